@@ -2,7 +2,7 @@
 # dependency diagram of lib/ARCHITECTURE.md, and tests/lint/layers.cmake checks the includes against it.
 function(durability_layer name)
     cmake_parse_arguments(ARG "" "" "LAYERS;LIBRARIES" ${ARGN})
-    file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp)
+    file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp)
     if(NOT sources)
         set(sources ${CMAKE_CURRENT_SOURCE_DIR}/base/errc.cpp)
     endif()

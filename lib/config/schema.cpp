@@ -14,6 +14,7 @@ constexpr std::array<string_view, 4> serve_names{
     "transient_local", "transient", "persistent", "never"};
 constexpr std::array<string_view, 3> storage_names{"auto", "disk", "memory"};
 constexpr std::array<string_view, 3> keyed_names{"auto", "yes", "no"};
+constexpr std::array<string_view, 2> after_names{"any_end", "crash"};
 constexpr std::array<string_view, 2> shutdown_names{"stay", "goodbye"};
 constexpr std::array<string_view, 2> vendor_names{"own", "cyclonedds"};
 #ifdef DURABILITYD_RT
@@ -124,8 +125,11 @@ const std::array rows{
            "Where samples are kept: with auto TRANSIENT topics in memory, and all others on "
            "disk.",
            [](Target t) -> Slot { return &t.rule->storage; }, Reload::live},
+    Option{"topics[].after", Type::choice, {}, after_names,
+           "Which end of a TRANSIENT_LOCAL publisher its samples outlive.",
+           [](Target t) -> Slot { return &t.rule->after; }, Reload::live},
     Option{"topics[].hold", Type::duration, {0, hour}, {},
-           "How long late readers wait for a new sample after a start of the machine.",
+           "How long the first late reader waits for a new sample before it gets an old one.",
            [](Target t) -> Slot { return &t.rule->hold; }, Reload::live},
     Option{"topics[].contract.history", Type::choice, {}, history_names,
            "As default_contract.history, for this rule.",

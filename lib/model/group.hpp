@@ -28,6 +28,9 @@ struct GroupKey {
     Buffer type_hash;
     // Its writers keep to this host (loopback alone), and so does what they wrote.
     bool stays_on_host{false};
+    // The encoded DEADLINE, LIVELINESS, LATENCY_BUDGET and DESTINATION_ORDER of writers that offer
+    // other ones than the topic's first writer; empty for the group of the first writer.
+    Buffer offer{};
     friend auto operator<=>(const GroupKey&, const GroupKey&) = default;
 };
 

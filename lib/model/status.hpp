@@ -111,6 +111,9 @@ struct TopicStatus {
     std::uint64_t evicted{0};     // gave way to newer ones
     std::uint64_t replayed{0};    // handed to late readers, each time
     std::vector<LimitCount> refused;
+    std::uint64_t resent{0};  // of `replayed`, samples that their reader may have had already
+    bool crash_cover{false};  // the topic is served only after a crash of its publisher
+    bool withheld{false};     // crash cover keeps samples of ended publishers, and serves none
 };
 
 // One source writer of a served group.
@@ -164,6 +167,9 @@ struct ReaderStatus {
     std::string state;   // "waiting", "replaying", "complete" or "unserved"
     std::string reason;  // what it waits for, or why it gets nothing
     std::string cure;    // what helps, where something does
+    // Samples that the reader may have had already, and why the last of them were sent.
+    std::uint64_t resent{0};
+    std::string resend_reason;
 };
 
 // A limit of the configuration: how much of it is used, and how often it refused something.

@@ -150,6 +150,7 @@ struct ListSamples {
     Arrival from{0};
     Arrival to{max_arrival};
     std::size_t max_entries{std::numeric_limits<std::size_t>::max()};
+    WallTime now{};  // for ListedSample::is_expired
 };
 // Payloads of the given samples, or of the first of them: as many as fit into max_octets, but one
 // at least.
@@ -168,12 +169,22 @@ struct WriterGone {
     Guid source_writer;
     WallTime now{};
 };
+// The QoS of one writer that decides what is retained of its samples.
+struct WriterQos {
+    QosDuration lifespan{infinite_qos_duration};
+    std::int32_t ownership_strength{0};
+    // The writer's own history, which replaces that of the contract. Empty: the contract's holds.
+    std::optional<History> history{};
+    friend bool operator==(const WriterQos&, const WriterQos&) = default;
+};
 // Somebody is there who sends samples of that writer: what is kept of it has no date any more.
 // Answered with WriterResumed: only the store knows which of its numbers need not be asked for.
 struct ResumeWriter {
     std::uint64_t ticket{0};
     GroupHandle group{0};
     Guid source_writer;
+    // In force for the samples that follow. Empty: the stored QoS stays, or else the group's holds.
+    std::optional<WriterQos> qos{};
 };
 // The writer counts from the beginning again under the same GUID (an incarnation of its own): what
 // it sends from now on is newer than everything stored and not a duplicate of it. Nothing that it
@@ -326,6 +337,7 @@ struct ListedSample {
     bool is_held{false};
     // Its writer has unregistered the instance since, or with it.
     bool is_left{false};
+    bool is_expired{false};  // the LIFESPAN of the sample's writer is over
     std::uint64_t instance{0};  // see number_of(); 0: not known
 };
 static_assert(sizeof(ListedSample) <= 64);

@@ -9,7 +9,7 @@ set(durabilityd_common_headers
 #   durabilityd_verify_headers(TARGET FOLDER PATTERN)
 set(CMAKE_VERIFY_INTERFACE_HEADER_SETS ON)
 function(durabilityd_verify_headers target folder pattern)
-    file(GLOB headers CONFIGURE_DEPENDS ${pattern})
+    file(GLOB_RECURSE headers CONFIGURE_DEPENDS ${pattern})
     string(MAKE_C_IDENTIFIER "headers_${pattern}" name)
     target_sources(${target} PUBLIC FILE_SET ${name} TYPE HEADERS BASE_DIRS ${folder} FILES ${headers})
 endfunction()

@@ -75,6 +75,11 @@ enum class StorageChoice : std::uint8_t {
     disk,
     memory
 };
+// Which end of a TRANSIENT_LOCAL publisher its samples outlive.
+enum class ServeAfter : std::uint8_t {
+    any_end,
+    crash  // crash cover: see durabilityd-ros2(7)
+};
 enum class KeyedChoice : std::uint8_t {
     automatic,
     yes,
@@ -119,8 +124,8 @@ struct TopicRule {
     std::string partition{"*"};
     ServeKind serve{ServeKind::transient};
     StorageChoice storage{StorageChoice::automatic};
-    // After a start of the machine late readers wait so long for a publisher before they get what
-    // was kept on disk.
+    // How long the first late reader waits for a new sample before it gets one from an earlier boot
+    // or, with ServeAfter::crash, from a crashed publisher.
     std::chrono::nanoseconds hold{0};
     KeyedChoice keyed{KeyedChoice::automatic};
     // Where the key is when nothing else tells: the members a sample begins with, such as "int32",
@@ -128,6 +133,7 @@ struct TopicRule {
     std::vector<std::string> key;
     ContractOverride contract;
     std::string origin;  // file:line, for messages
+    ServeAfter after{ServeAfter::any_end};
     friend bool operator==(const TopicRule&, const TopicRule&) = default;
 };
 
