@@ -42,10 +42,10 @@ function(durabilityd_add_test name)
     endforeach()
     if(ARG_BY_CASE)
         catch_discover_tests(${name} TEST_PREFIX "${name}: " EXTRA_ARGS --warn NoTests
-            PROPERTIES LABELS "${ARG_LABELS}")
+            PROPERTIES SKIP_RETURN_CODE 77 LABELS "${ARG_LABELS}")
     else()
         add_test(NAME ${name} COMMAND ${name})
-        set_tests_properties(${name} PROPERTIES LABELS "${ARG_LABELS}")
+        set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 LABELS "${ARG_LABELS}")
     endif()
 endfunction()
 

@@ -2,6 +2,7 @@
 
 #include "durability/version.hpp"
 #include "support/scratch_folder.hpp"
+#include "support/skip.hpp"
 
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
@@ -372,8 +373,8 @@ TEST_CASE("thread settings are refused at their place where they are not built i
     CHECK_THAT(said, Contains("DURABILITYD_RT"));
 }
 
-TEST_CASE("where thread settings are built in, a priority goes with fifo and rr only") {
-    if (!has_realtime()) return;
+TEST_CASE("where thread settings are built in, a priority goes with fifo and rr only",
+          test::only_if(has_realtime())) {
     const Loaded loaded = good("threads: { store: { policy: fifo, priority: 7, cpus: [0, 3] } }\n");
     CHECK(loaded.config.threads.store.policy == ThreadPolicy::fifo);
     CHECK(loaded.config.threads.store.priority == 7);

@@ -2,6 +2,7 @@
 
 #include "config/schema.hpp"
 #include "durability/version.hpp"
+#include "support/skip.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -72,8 +73,8 @@ TEST_CASE("the effective configuration is a configuration that says the same") {
     }
 }
 
-TEST_CASE("options two sections deep are printed as they are written") {
-    if (!has_realtime()) return;
+TEST_CASE("options two sections deep are printed as they are written",
+          test::only_if(has_realtime())) {
     const auto loaded = config::load_text(
         "d.yaml", "threads: { loop: { policy: rr, priority: 5 }, sync: { cpus: [0] } }\n");
     REQUIRE(loaded.has_value());

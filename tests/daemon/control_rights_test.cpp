@@ -2,6 +2,7 @@
 #include "house.hpp"
 
 #include "control/client.hpp"
+#include "support/skip.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -89,7 +90,7 @@ TEST_CASE("the control socket is for its owner and its group, whatever was there
 }
 
 TEST_CASE("another user can neither ask the daemon nor change anything") {
-    if (::geteuid() != 0) return;
+    if (!can_switch_user()) return skip_test("only root can act as another user");
     const House house;
     const auto daemon = house.serving();
     open_to_all(house);
@@ -113,7 +114,7 @@ TEST_CASE("another user can neither ask the daemon nor change anything") {
 }
 
 TEST_CASE("who is refused is told of the group that may use the socket") {
-    if (::geteuid() != 0) return;
+    if (!can_switch_user()) return skip_test("only root can act as another user");
     const House house;
     const auto daemon = house.serving();
     open_to_all(house);

@@ -3,6 +3,7 @@
 
 #include "support/file_content.hpp"
 #include "support/prepared_store.hpp"
+#include "support/skip.hpp"
 
 #include <filesystem>
 #include <fstream>
@@ -120,7 +121,7 @@ TEST_CASE("keep takes a pattern, and says what is kept by it") {
 }
 
 TEST_CASE("keep and forget say when the file system of the rules cannot be written") {
-    if (::geteuid() != 0) return;
+    if (::geteuid() != 0) return skip_test("only root can mount");
     const Robot robot;
     REQUIRE(robot.run({"keep", "/map"}).status == 0);
     for (const char* command : {"keep", "forget"}) {

@@ -3,6 +3,7 @@
 
 #include "durability/version.hpp"
 #include "support/places.hpp"
+#include "support/skip.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -59,8 +60,8 @@ bool may_be_realtime() {
 
 }  // namespace
 
-TEST_CASE("a build without real-time settings refuses them with 78, at their place") {
-    if (has_realtime()) return;
+TEST_CASE("a build without real-time settings refuses them with 78, at their place",
+          test::only_if(!has_realtime())) {
     const House house;
     const auto daemon = house.launch({"--config", house.write("d.yaml", some_threads)});
     CHECK(exit_of(*daemon) == 78);
@@ -68,8 +69,9 @@ TEST_CASE("a build without real-time settings refuses them with 78, at their pla
     CHECK_THAT(daemon->output(), Catch::Contains("feature missing"));
 }
 
-TEST_CASE("every thread of the daemon has the policy and priority that are set for it") {
-    if (!has_realtime() || !may_be_realtime()) return;
+TEST_CASE("every thread of the daemon has the policy and priority that are set for it",
+          test::only_if(has_realtime())) {
+    if (!may_be_realtime()) return skip_test("real-time scheduling is not permitted here");
     const House house;
     const auto daemon = house.serving({"--config", house.write("d.yaml", some_threads)});
     // A thread is there before it has given itself what it should have.
@@ -91,9 +93,8 @@ TEST_CASE("every thread of the daemon has the policy and priority that are set f
     CHECK(exit_after_sigterm(*daemon) == 0);
 }
 
-TEST_CASE(
-    "what the kernel refuses a thread is an event that names the cure, and the daemon serves") {
-    if (!has_realtime()) return;
+TEST_CASE("what the kernel refuses a thread is an event that names the cure, and the daemon serves",
+          test::only_if(has_realtime())) {
     const House house;
     const auto daemon = house.serving(
         {"--config", house.write("d.yaml", "threads: { cleanup: { cpus: [1023] } }\n")});

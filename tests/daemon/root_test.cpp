@@ -2,6 +2,7 @@
 #include "house.hpp"
 
 #include "support/prepared_store.hpp"
+#include "support/skip.hpp"
 
 #include <filesystem>
 
@@ -15,7 +16,7 @@ using namespace durability::test;
 namespace fs = std::filesystem;
 
 TEST_CASE("files that root's daemon makes belong to the owner of the store") {
-    if (::geteuid() != 0) return;
+    if (!can_switch_user()) return skip_test("only root can act as another user");
     const House house;
     prepare_store(house.path("state"), house.path("run"), 0, {"rt/map"}, 1);
     fs::remove_all(house.path("run"));

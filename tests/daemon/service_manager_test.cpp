@@ -4,6 +4,7 @@
 #include "control/client.hpp"
 #include "support/notify_socket.hpp"
 #include "support/places.hpp"
+#include "support/skip.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -189,7 +190,7 @@ TEST_CASE("the watchdog hears of a daemon whose threads all move, and of no othe
         const std::size_t from = service.daemon->line_count();
         Standstill standstill(service.daemon->pid(), thread);
         if (!standstill.held()) {
-            WARN("SKIPPED: a process may not trace another here");
+            skip_test("a process may not trace another here");
             break;
         }
         const auto late = service.daemon->wait_line("event=WatchdogLate", patience, from);

@@ -2,6 +2,7 @@
 #include "runtime/thread_settings.hpp"
 
 #include "durability/version.hpp"
+#include "support/skip.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -92,8 +93,8 @@ TEST_CASE("what is asked for is told in words") {
     CHECK(describe_scheduling(ThreadSettings{}).empty());
 }
 
-TEST_CASE("a thread runs with the policy, priority and processors that are set for it") {
-    if (!has_realtime()) return;
+TEST_CASE("a thread runs with the policy, priority and processors that are set for it",
+          test::only_if(has_realtime())) {
     Config::Threads threads;
     threads.store = rr(3);
     threads.sync.cpus = {some_cpu()};
@@ -116,8 +117,7 @@ TEST_CASE("a thread runs with the policy, priority and processors that are set f
     }
 }
 
-TEST_CASE("a thread does not inherit what its maker was given") {
-    if (!has_realtime()) return;
+TEST_CASE("a thread does not inherit what its maker was given", test::only_if(has_realtime())) {
     Config::Threads threads;
     if (may_be_realtime()) threads.loop = rr(2);
     threads.loop.cpus = {some_cpu()};
@@ -134,8 +134,7 @@ TEST_CASE("a thread does not inherit what its maker was given") {
     CHECK(made.cpus == CPU_COUNT(&all));
 }
 
-TEST_CASE("processors that do not exist are refused and told") {
-    if (!has_realtime()) return;
+TEST_CASE("processors that do not exist are refused and told", test::only_if(has_realtime())) {
     Config::Threads threads;
     threads.cleanup.cpus = {1'023};
     std::vector<ThreadScheduler::Refusal> refused;

@@ -2,6 +2,8 @@
 #include "harness.hpp"
 #include "networks.hpp"
 
+#include "support/skip.hpp"
+
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
@@ -75,7 +77,7 @@ Words with_tag(const std::string& tag) {
 
 TEST_CASE("a machine that may not take part is not served, until a reload lets it in") {
     if (const std::string reason = no_networks(); !reason.empty()) {
-        WARN(reason);
+        test::skip_test(reason);
         return;
     }
     const Vendor vendor = GENERATE(Vendor::cyclone, Vendor::fastdds);

@@ -3,6 +3,8 @@
 // rest of the plant goes on, and all heals by itself.
 #include "faults.hpp"
 
+#include "support/skip.hpp"
+
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
@@ -211,8 +213,8 @@ TEST_CASE("a store that cannot be used is refused by name") {
         check_refused(world, exit_permission, "Read-only file system");
     }
     SECTION("somebody else's") {
-        if (::getuid() != 0) {
-            fmt::print("SKIPPED, only root can start the daemon as somebody else\n");
+        if (!test::can_switch_user()) {
+            test::skip_test("only root can start the daemon as another user");
             return;
         }
         constexpr auto everybody = std::filesystem::perms(0755);

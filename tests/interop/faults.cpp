@@ -1,5 +1,7 @@
 #include "faults.hpp"
 
+#include "support/skip.hpp"
+
 #include <fmt/format.h>
 
 #include <cerrno>
@@ -51,9 +53,10 @@ bool can_inject() {
             "strace", {"-qq", "-o", "/dev/null", "-e", "inject=sync:error=EIO", "true"}, {}});
         const auto ended = trial.wait(patience);
         if (ended && ended->status == 0) return true;
-        fmt::print("SKIPPED, strace cannot trace here:\n{}\n", trial.output());
+        fmt::print("{}\n", trial.output());
         return false;
     }();
+    if (!possible) test::skip_test("strace cannot trace here");
     return possible;
 }
 
@@ -90,7 +93,8 @@ SmallDisk::SmallDisk(std::filesystem::path path, std::uint64_t bytes) : path_(st
     mounted_ =
         enter_private_mounts() &&
         ::mount("small", path_.c_str(), "tmpfs", 0, fmt::format("size={}", bytes).c_str()) == 0;
-    if (!mounted_) fmt::print("SKIPPED, nothing can be mounted here: {}\n", std::strerror(errno));
+    if (!mounted_)
+        test::skip_test(fmt::format("nothing can be mounted here: {}", std::strerror(errno)));
 }
 
 SmallDisk::~SmallDisk() {

@@ -6,6 +6,8 @@
 #include "harness.hpp"
 #include "networks.hpp"
 
+#include "support/skip.hpp"
+
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
@@ -382,7 +384,7 @@ void check_move_on_stuck_disk(Site& site, Process& writer) {
 
 bool can_run() {
     const std::string reason = no_networks();
-    if (!reason.empty()) WARN("skipped, networks of its own cannot be had: " << reason);
+    if (!reason.empty()) test::skip_test("no network namespaces: " + reason);
     return reason.empty();
 }
 

@@ -3,6 +3,8 @@
 #include "harness.hpp"
 #include "networks.hpp"
 
+#include "support/skip.hpp"
+
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
@@ -193,7 +195,7 @@ TEST_CASE("two robots whose daemons see each other and whose nodes do not: each 
           "[daemons][network]") {
     const std::string reason = no_networks();
     if (!reason.empty()) {
-        WARN("skipped, networks of its own cannot be had: " << reason);
+        test::skip_test("no network namespaces: " + reason);
         return;
     }
     const std::array<Network, 2> robots;

@@ -4,6 +4,7 @@
 #include "networks.hpp"
 
 #include "support/places.hpp"
+#include "support/skip.hpp"
 
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
@@ -154,7 +155,7 @@ TEST_CASE("trouble: another domain, another interface", "[explain][network]") {
 
     const std::string reason = no_networks();
     if (!reason.empty()) {
-        WARN("skipped, networks of its own cannot be had: " << reason);
+        test::skip_test("no network namespaces: " + reason);
         return;
     }
     const Network robot;

@@ -3,6 +3,7 @@
 #include "harness.hpp"
 
 #include "support/places.hpp"
+#include "support/skip.hpp"
 
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
@@ -223,7 +224,7 @@ std::string browse(const World& world, const Web& web, const std::string& page, 
 
 TEST_CASE("a browser shows the topics, and one of them with its map", "[web]") {
     if (std::system("command -v chromium >/dev/null") != 0) {  // NOLINT(concurrency-mt-unsafe)
-        WARN("SKIPPED: chromium is not installed");
+        test::skip_test("chromium is not installed");
         return;
     }
     World world(all_latched);

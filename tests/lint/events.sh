@@ -2,6 +2,8 @@
 # The kinds of events: daemon/message_ids.cpp, durabilityd-events(7) and the catalog of the journal name the same ones, the
 # catalog with the same message ids. The catalog is also read by journalctl, where that is installed.
 set -euo pipefail
+# shellcheck source=tests/support/skip.sh
+. "$(dirname "$0")/../support/skip.sh"
 cd "$1"
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
@@ -52,6 +54,6 @@ if command -v journalctl >/dev/null; then
     read_back=$(journalctl --root="$scratch/root" --no-pager --list-catalog | grep -cE '^[0-9a-f]{32} ' || true)
     [ "$read_back" -eq "$count" ] || wrong "journalctl reads $read_back entries of the catalog, not $count"
 else
-    echo "journalctl is not installed: how it reads the catalog is not checked"
+    skip "journalctl is not installed: how it reads the catalog is not checked"
 fi
 exit $status

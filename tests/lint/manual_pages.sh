@@ -2,6 +2,9 @@
 # Every manual page: valid mdoc, references to each other that exist. mandoc's remarks about pages that
 # are not installed on the machine are left out.
 set -euo pipefail
+# shellcheck source=tests/support/skip.sh
+. "$(dirname "$0")/../support/skip.sh"
+need_programs mandoc
 cd "$1/man"
 status=0
 for page in *.[1-8]; do

@@ -2,11 +2,10 @@
 # The unit, alone and with each drop-in of systemd/examples, all that is commented in it included: systemd reads
 # it without a remark, and the sandbox stays as tight as it is. Status 77, with a message, where systemd-analyze is not installed.
 set -euo pipefail
+# shellcheck source=tests/support/skip.sh
+. "$(dirname "$0")/../support/skip.sh"
+need_programs systemd-analyze systemd-sysusers
 cd "$1"
-command -v systemd-analyze >/dev/null || {
-    echo "SKIPPED: systemd-analyze is not installed (package systemd)"
-    exit 77
-}
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 status=0
@@ -60,15 +59,13 @@ done
     status=1
 }
 
-if command -v systemd-sysusers >/dev/null; then
-    mkdir -p "$scratch/root/etc"
-    systemd-sysusers --root="$scratch/root" "$PWD/systemd/durabilityd.sysusers.conf" >/dev/null 2>"$scratch/remarks" ||
-        status=1
-    if ! grep -q '^durabilityd:.*:/var/lib/durabilityd:/usr/sbin/nologin$' "$scratch/root/etc/passwd" ||
-        ! grep -q '^durabilityd:' "$scratch/root/etc/group"; then
-        echo "systemd-sysusers makes no user and group durabilityd:"
-        cat "$scratch/remarks" "$scratch/root/etc/passwd" || true
-        status=1
-    fi
+mkdir -p "$scratch/root/etc"
+systemd-sysusers --root="$scratch/root" "$PWD/systemd/durabilityd.sysusers.conf" >/dev/null 2>"$scratch/remarks" ||
+    status=1
+if ! grep -q '^durabilityd:.*:/var/lib/durabilityd:/usr/sbin/nologin$' "$scratch/root/etc/passwd" ||
+    ! grep -q '^durabilityd:' "$scratch/root/etc/group"; then
+    echo "systemd-sysusers makes no user and group durabilityd:"
+    cat "$scratch/remarks" "$scratch/root/etc/passwd" || true
+    status=1
 fi
 exit $status

@@ -85,13 +85,9 @@ if [ "${1:-}" = --inside ]; then
 fi
 
 build=$1
-skip() {
-    echo "SKIPPED: $*"
-    exit 77
-}
-for program in cpack dpkg-architecture dpkg-deb dpkg-shlibdeps file ip lintian perl pkg-config readelf setpriv; do
-    command -v $program >/dev/null || skip "$program is not installed (tools/packages says with which package)"
-done
+# shellcheck source=tests/support/skip.sh
+. "$(dirname "$0")/../support/skip.sh"
+need_programs cpack dpkg-architecture dpkg-deb dpkg-shlibdeps file ip lintian perl pkg-config readelf setpriv
 here=$(dirname "$(realpath "$0")")
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
@@ -261,4 +257,5 @@ inside() {
 inside /package/package.sh --inside /new.deb
 inside /package/inside_library.sh
 inside /package/inside_upgrade.sh
+[ -x "$scratch/given/peer" ] || skip "the checks with stock peers, which are not built"
 exit $status

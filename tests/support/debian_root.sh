@@ -5,10 +5,8 @@
 # Status 77, with a message, where something that it needs is missing.
 set -euo pipefail
 
-skip() {
-    echo "skipped: $*" >&2
-    exit 77
-}
+# shellcheck source=tests/support/skip.sh
+. "$(dirname "$0")/skip.sh"
 
 # Where this machine has its packages from.
 mirror() {

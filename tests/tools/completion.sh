@@ -6,10 +6,9 @@ set -uo pipefail
 export LC_ALL=C.UTF-8
 source_directory=$1 durabilityctl=$2 durabilityd=$3
 library=/usr/share/bash-completion/bash_completion
-[ -f $library ] || {
-    echo "SKIPPED: $library is not installed (package bash-completion)"
-    exit 77
-}
+# shellcheck source=tests/support/skip.sh
+. "$(dirname "$0")/../support/skip.sh"
+[ -f $library ] || skip "$library is not installed (package bash-completion)"
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 

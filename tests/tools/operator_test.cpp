@@ -3,6 +3,7 @@
 #include "support/prepared_store.hpp"
 #include "support/run_tool.hpp"
 #include "support/scratch_folder.hpp"
+#include "support/skip.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -119,7 +120,7 @@ TEST_CASE("a store in use is refused by name and holder") {
 }
 
 TEST_CASE("files that root's tool makes belong to the owner of the store") {
-    if (::geteuid() != 0) return;
+    if (!can_switch_user()) return skip_test("only root can act as another user");
     const Folder folder;
     prepare_store(folder.state(), folder.run(), 7, {"rt/map", false, 2}, 100);
     constexpr uid_t somebody = 12'345;
