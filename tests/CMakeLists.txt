@@ -18,13 +18,15 @@ target_link_libraries(durability_test_processes PUBLIC durability::base PRIVATE 
 target_precompile_headers(durability_test_processes PRIVATE ${durabilityd_common_headers} <catch2/catch.hpp>)
 
 # Adds one Catch2 executable and registers it with CTest.
-#   durabilityd_add_test(NAME LABELS unit SOURCES a_test.cpp LIBS durability::base [PRIVATE_NETWORK] [BY_CASE])
+#   durabilityd_add_test(NAME LABELS unit SOURCES a_test.cpp LIBS durability::base [PRIVATE_NETWORK] [BY_CASE | SHARDS N])
 # PRIVATE_NETWORK: the program runs in a network namespace of its own.
 # The target tests_LABEL builds the programs of a label, and what they start.
 # BY_CASE: each test case is an entry of CTest and runs in a process of its own, beside others: for cases that wait.
+# SHARDS: the test cases are split over N entries of CTest: for cases that compute. These run at low priority, so that
+# they do not delay tests with real timers. ENVIRONMENT sets variables for them.
 # How long any test may take says CMakePresets.json: it only ends what hangs, also with sanitizers on a busy machine.
 function(durabilityd_add_test name)
-    cmake_parse_arguments(ARG "PRIVATE_NETWORK;BY_CASE" "" "LABELS;SOURCES;LIBS" ${ARGN})
+    cmake_parse_arguments(ARG "PRIVATE_NETWORK;BY_CASE" "SHARDS" "LABELS;SOURCES;LIBS;ENVIRONMENT" ${ARGN})
     set(main ${CMAKE_SOURCE_DIR}/tests/support/catch_main.cpp)
     if(ARG_PRIVATE_NETWORK)
         set(main ${CMAKE_SOURCE_DIR}/tests/support/private_network_main.cpp)
@@ -43,6 +45,13 @@ function(durabilityd_add_test name)
     if(ARG_BY_CASE)
         catch_discover_tests(${name} TEST_PREFIX "${name}: " EXTRA_ARGS --warn NoTests
             PROPERTIES SKIP_RETURN_CODE 77 LABELS "${ARG_LABELS}")
+    elseif(ARG_SHARDS)
+        foreach(shard RANGE 1 ${ARG_SHARDS})
+            set(entry "${name}: shard ${shard}")
+            add_test(NAME ${entry} COMMAND nice -n 19 $<TARGET_FILE:${name}> --shards ${ARG_SHARDS} --shard ${shard})
+            set_tests_properties(${entry} PROPERTIES
+                SKIP_RETURN_CODE 77 LABELS "${ARG_LABELS}" ENVIRONMENT "${ARG_ENVIRONMENT}")
+        endforeach()
     else()
         add_test(NAME ${name} COMMAND ${name})
         set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 LABELS "${ARG_LABELS}")

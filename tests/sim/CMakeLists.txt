@@ -6,7 +6,9 @@ target_link_libraries(durability_sim_peers PUBLIC durability::participant PRIVAT
 target_precompile_headers(durability_sim_peers REUSE_FROM durability_test_processes)
 
 # The daemon in a simulated world: scenarios, one file each, and schedules made at random.
+file(GLOB days CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/days/*.cpp)
 add_library(durability_sim_world STATIC
+    ${days}
     sim_daemon.cpp
     world.cpp
     ../support/faulty_file_system.cpp
@@ -17,10 +19,11 @@ target_link_libraries(durability_sim_world
 target_precompile_headers(durability_sim_world REUSE_FROM durability_test_processes)
 
 file(GLOB scenarios CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)
-durabilityd_add_test(durability_sim_test LABELS sim
-    SOURCES ${scenarios}
-    LIBS durability_sim_world)
 if(DURABILITYD_SANITIZE)
     # Instrumented code is ten times slower; the schedules are the same, only fewer.
-    set_tests_properties(durability_sim_test PROPERTIES ENVIRONMENT DURABILITYD_SIM_RUNS=60)
+    set(fewer_runs DURABILITYD_SIM_RUNS=60)
 endif()
+durabilityd_add_test(durability_sim_test LABELS sim SHARDS 4
+    ENVIRONMENT ${fewer_runs}
+    SOURCES ${scenarios}
+    LIBS durability_sim_world)
