@@ -22,6 +22,11 @@ set(may_durabilityctl store config control exchange types wire model base)
 set(layers base model wire types rtps discovery participant store config service net runtime control exchange daemon
     durabilityctl)
 
+# Sub-folders of a layer, and the sub-folders that each must not include.
+set(hidden_from_service/core service/ingest service/replay)
+set(hidden_from_service/ingest service/replay)
+set(hidden_from_service/replay service/ingest)
+
 # A pattern, and the files (regular expressions of paths) that may contain it.
 set(pattern_1 "::now\\(\\)")
 set(allowed_1 "^lib/base/clock\\.cpp$|^lib/store/store_thread\\.cpp$")
@@ -70,7 +75,14 @@ foreach(file IN LISTS files)
         continue()
     endif()
     file(STRINGS ${SOURCE_DIR}/${file} includes REGEX "^#include \"")
+    string(REGEX REPLACE "^lib/([a-z]+/[a-z_]+)/.*" "\\1" folder ${file})
     foreach(include IN LISTS includes)
+        foreach(hidden IN LISTS hidden_from_${folder})
+            if(include MATCHES "^#include \"${hidden}/")
+                message(SEND_ERROR "${file}: ${include}: ${folder} may not see ${hidden}")
+                set(wrong 1)
+            endif()
+        endforeach()
         string(REGEX REPLACE "^#include \"([^/\"]+)/.*" "\\1" target "${include}")
         if(NOT target IN_LIST allowed)
             message(SEND_ERROR "${file}: ${include}: ${layer} may not see ${target}")
