@@ -48,11 +48,14 @@ install_packages() {
         install --no-install-recommends "${missing[@]}" </dev/null >&2
 }
 
-# configure PRESET [cmake arguments]
+in_ci() { [ "${CI:-}" = true ]; }
+
+# configure PRESET [cmake arguments]: warnings are errors only in CI, because a user's compiler may have new warnings.
 configure() {
-    local preset=$1
+    local preset=$1 strict=OFF
     shift
-    (cd "$root" && cmake --preset "$preset" "$@" </dev/null)
+    if in_ci; then strict=ON; fi
+    (cd "$root" && cmake --preset "$preset" -DDURABILITYD_WARNINGS_AS_ERRORS=$strict "$@" </dev/null)
 }
 
 # build PRESET [ninja targets]

@@ -20,5 +20,5 @@ foreach(part pairs keys lifecycle ros)
     add_test(NAME "interop_debian_13: ${part}"
         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/other_release.sh ${CMAKE_BINARY_DIR} trixie
             $<TARGET_FILE:interop_test> "[${part}]~without a daemon*")
-    set_tests_properties("interop_debian_13: ${part}" PROPERTIES LABELS interop SKIP_RETURN_CODE 77)
+    set_tests_properties("interop_debian_13: ${part}" PROPERTIES LABELS "interop;debian_13" SKIP_RETURN_CODE 77)
 endforeach()

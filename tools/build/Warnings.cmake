@@ -11,3 +11,9 @@ target_compile_options(durability_warnings INTERFACE
 if(CMAKE_UNITY_BUILD)
     target_compile_options(durability_warnings INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 endif()
+# g++ reports these for the code that sanitizers insert, and for the fences in Asio. The other builds check our own code.
+if(DURABILITYD_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL GNU AND DURABILITYD_WARNINGS_AS_ERRORS)
+    foreach(warning array-bounds conversion maybe-uninitialized restrict sign-conversion stringop-overflow tsan)
+        target_compile_options(durability_warnings INTERFACE -Wno-error=${warning})
+    endforeach()
+endif()
