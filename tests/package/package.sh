@@ -190,7 +190,6 @@ for program in usr/sbin/durabilityd usr/bin/durabilityctl; do
         status=1
     fi
 done
-# Warnings depend on the flags of the build; tools/package has none of them.
 # The library goes without the archive, which lintian reads for minutes; all that it could say is looked for here.
 bare=$scratch/bare
 dpkg-deb -R "$library" "$bare"
@@ -202,7 +201,7 @@ fi
 rm "$bare/usr/lib/$triplet/libdurability.a"
 sed -i '/libdurability\.a$/d' "$bare/DEBIAN/md5sums"
 dpkg-deb --root-owner-group -b "$bare" "$scratch/$(basename "$library")" >/dev/null
-lintian --allow-root --fail-on error "$package" "$scratch/$(basename "$library")" >"$scratch/lintian" || {
+"$here/../../tools/deb/check" "$package" "$scratch/$(basename "$library")" >"$scratch/lintian" || {
     cat "$scratch/lintian"
     status=1
 }
