@@ -61,7 +61,8 @@ TEST_CASE("a machine that is given without a port is asked where ROS 2 has its p
     REQUIRE(asked);
     REQUIRE(asked->size() == 34);
     for (std::uint16_t index = 0; index < 33; ++index)
-        CHECK((*asked)[index] == Locator::udp_v4(0x0a000007U, 7410 + 2 * index));
+        CHECK((*asked)[index] ==
+              Locator::udp_v4(0x0a000007U, static_cast<std::uint16_t>(7410 + 2 * index)));
     CHECK(asked->back() == Locator::udp_v4(0x0a000008U, 7500));
 }
 

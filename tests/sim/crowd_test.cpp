@@ -46,7 +46,7 @@ TEST_CASE("a process that answers the daemon and ends at once leaves nothing to 
     world.start_daemon();
     world.write_history(world.start_application(vendor::eclipse), 3);
     for (int i = 0; i < 200; ++i) {
-        Application& hasty = world.start_application(both_vendors[i % 2]);
+        Application& hasty = world.start_application(both_vendors[static_cast<std::size_t>(i) % 2]);
         AppReader& reader = world.create_reader(hasty, {});
         world.run((10 + 7 * (i % 40)) * 1ms);
         hasty.delete_reader(reader);

@@ -160,9 +160,10 @@ TEST_CASE("samples that replace smaller ones stay near the limit") {
     const GroupHandle topic = world.group(keyed_topic("t", keep_last(1)));
     constexpr int instances = 50;
     for (int i = 1; i <= instances; ++i)
-        world.append(topic, w1, i, payload_of(i), key_of(i));
+        world.append(topic, w1, i, payload_of(i), key_of(static_cast<std::uint32_t>(i)));
     for (int i = 1; i <= instances; ++i)
-        world.append(topic, w1, instances + i, payload_of(i, 10'000), key_of(i));
+        world.append(
+            topic, w1, instances + i, payload_of(i, 10'000), key_of(static_cast<std::uint32_t>(i)));
     world.sync();
     CHECK(world.store->status().use.bytes_disk > limit / 2);
     CHECK(world.store->status().use.bytes_disk <= limit + limit / 8);
