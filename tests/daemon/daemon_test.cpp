@@ -6,6 +6,7 @@
 
 #include <catch2/catch.hpp>
 
+#include <algorithm>
 #include <csignal>
 #include <filesystem>
 #include <fstream>
@@ -46,8 +47,18 @@ TEST_CASE("the daemon says when it serves and ends with 0 when asked to") {
 TEST_CASE("a second signal changes nothing") {
     const House house;
     const auto daemon = house.serving();
-    for (int i = 0; i < 5; ++i)
-        CHECK(exit_after_sigterm(*daemon) == 0);
+    // Two signals are pending at once, however fast the daemon exits.
+    for (const int signal : {SIGSTOP, SIGTERM, SIGINT, SIGCONT})
+        daemon->kill(signal);
+    // More arrive throughout the shutdown.
+    const auto deadline = std::chrono::steady_clock::now() + patience;
+    while (!daemon->wait(1ms) && std::chrono::steady_clock::now() < deadline)
+        daemon->kill(SIGTERM);
+    CAPTURE(daemon->output());
+    CHECK(exit_of(*daemon) == 0);
+    CHECK(std::ranges::count_if(daemon->lines(), [](const std::string& line) {
+              return line.find("event=Stopping") != std::string::npos;
+          }) == 1);
 }
 
 TEST_CASE("a daemon that was killed leaves nothing in the way of its successor") {

@@ -22,6 +22,7 @@ namespace fs = std::filesystem;
 
 TEST_CASE("without the lease file the folder is still taken, and the file comes back") {
     const House house;
+    prepare_store(house.path("state"), house.path("run"), 0, {"rt/a"}, 3);
     const auto first = house.serving();
     const fs::path lease = house.path("state/0/lease");
     REQUIRE(fs::remove(lease));
@@ -29,10 +30,19 @@ TEST_CASE("without the lease file the folder is still taken, and the file comes 
     CHECK(exit_of(*second) == 75);
     CHECK_THAT(second->output(), Contains("state/0/lease: held by"));
     // Nor may a command that changes the files begin.
-    const Ran purge = run_tool({"purge", "--all", "--yes", "--state-dir", house.path("state")});
-    CHECK(purge.status != 0);
+    const auto purge = [&] {
+        return run_tool({"purge", "rt/a", "--yes", "--state-dir", house.path("state")});
+    };
+    fs::remove(lease);
+    const Ran refused = purge();
+    CAPTURE(refused.output);
+    CHECK(refused.status == 75);
     CHECK(wait_until([&] { return fs::exists(lease); }, patience));
     CHECK(exit_after_sigterm(*first) == 0);
+    // The same command works once the folder is free, and finds all samples.
+    const Ran done = purge();
+    CHECK(done.status == 0);
+    CHECK_THAT(done.output, Contains("3 samples"));
 }
 
 TEST_CASE("a daemon whose folder was replaced ends, and its next start begins with the new one") {
