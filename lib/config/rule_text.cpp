@@ -22,6 +22,10 @@ TopicRule plain_rule(std::string topic) {
 
 std::string other_options(const Config& config, TopicRule rule, const std::string& topic) {
     TopicRule plain = plain_rule(topic);
+    if (rule.after == ServeAfter::crash) {
+        rule.after = plain.after;
+        rule.hold = plain.hold;
+    }
     // Topics of ROS have one of their own.
     if (plain.contract.scope && !rule.contract.scope)
         rule.contract.scope = config.default_contract.scope;

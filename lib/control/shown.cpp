@@ -77,6 +77,7 @@ std::string encode_data(const std::vector<RuleForTopic>& rules) {
         row["exact"] = rule.is_exact;
         if (rule.storage) row["storage"] = name(*rule.storage);
         row["partial"] = rule.is_partial;
+        row["crash_cover"] = rule.crash_cover;
         put_name(row, "options", rule.options);
         rows.push_back(std::move(row));
     }
@@ -96,6 +97,7 @@ std::vector<RuleForTopic> read_rules(const Json& data) {
             if (name(kind) == storage) rule.storage = kind;
         }
         rule.is_partial = row.value("partial", false);
+        rule.crash_cover = row.value("crash_cover", false);
         rule.options = get_name(row, "options");
     }
     return rules;

@@ -32,6 +32,7 @@ struct RuleForTopic {
     std::optional<StorageKind> storage;  // nothing: they are not kept
     bool is_partial{false};              // it is for some types or partitions only
     std::string options{};               // see config::other_options()
+    bool crash_cover{false};             // the rule says `after: crash`
     friend bool operator==(const RuleForTopic&, const RuleForTopic&) = default;
 };
 

@@ -3,6 +3,7 @@
 #include "types/type_check.hpp"
 
 #include "discovery/matching.hpp"
+#include "service/contract_resolver.hpp"
 
 #include <fmt/format.h>
 
@@ -59,11 +60,39 @@ ContractOverride all_of(const Contract& contract) {
             .max_age = contract.max_age};
 }
 
-// A rule that serves what is left out, for each of its types.
-std::vector<TopicRule> rules_for(const std::string& topic,
+// Rules that request the groups of a topic that have only crash cover, with the same storage and
+// contract.
+std::vector<TopicRule> rules_for_covered(const Runtime& runtime,
+                                         const std::string& topic,
+                                         std::string_view origin) {
+    std::vector<TopicRule> rules;
+    for (const service::DomainService* domain : runtime.services()) {
+        for (const service::ServedGroup* group : domain->groups().of_topic(topic)) {
+            const GroupKey& key = group->meta.key;
+            if (key.durability != DurabilityKind::transient_local) continue;
+            const TopicRule* cover =
+                service::find_rule(runtime.config().topics, topic, key.type, key.partitions);
+            if (cover == nullptr || cover->after != ServeAfter::crash) continue;
+            TopicRule& rule = rules.emplace_back(*cover);
+            rule.topic = topic;
+            rule.type = key.type;
+            rule.after = ServeAfter::any_end;
+            rule.hold = {};
+            // A rule with the exact name would move the samples from disk to memory.
+            if (group->meta.storage == StorageKind::disk && rule.storage == StorageChoice::memory)
+                rule.storage = StorageChoice::disk;
+            rule.origin = origin;
+        }
+    }
+    return rules;
+}
+
+// A rule that serves what is left out or has only crash cover, for each of its types.
+std::vector<TopicRule> rules_for(const Runtime& runtime,
+                                 const std::string& topic,
                                  const std::vector<service::DomainService::LeftOut>& left_out,
                                  std::string_view origin) {
-    std::vector<TopicRule> rules;
+    std::vector<TopicRule> rules = rules_for_covered(runtime, topic, origin);
     for (const auto& one : left_out) {
         TopicRule rule;
         rule.topic = topic;
@@ -172,7 +201,7 @@ Result<ServeChange> stored_topic(const Runtime& runtime, const std::string& topi
     }
     return ServeChange{.topic = topic,
                        .add = {},
-                       .widen = rules_for(topic, stored, "serve_if_stored()"),
+                       .widen = rules_for(runtime, topic, stored, "serve_if_stored()"),
                        .type = {}};
 }
 
@@ -194,7 +223,7 @@ Result<ServeChange> discovered_topic(const Runtime& runtime, const std::string& 
     }
     return ServeChange{.topic = topic,
                        .add = {},
-                       .widen = rules_for(topic, written, "serve_discovered()"),
+                       .widen = rules_for(runtime, topic, written, "serve_discovered()"),
                        .type = {}};
 }
 

@@ -50,4 +50,11 @@ TEST_CASE("a rule that says nothing else has no other options") {
     CHECK(other_options(config, config.topics.front(), "rt/map").empty());
 }
 
+TEST_CASE("crash cover and its hold are not among the other options") {
+    const Config config =
+        config_of("  - {topic: \"/*\", after: crash, hold: 3s, contract: {depth: 2}}\n");
+    CHECK(other_options(config, config.topics.front(), "rt/map") ==
+          "    contract:\n      depth: 2\n");
+}
+
 }  // namespace rule_text_test

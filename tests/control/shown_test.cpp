@@ -110,9 +110,10 @@ TEST_CASE("events come with their number, their severity and the run they are of
 }
 
 TEST_CASE("the rules for a topic come back as they were sent") {
-    const std::vector<RuleForTopic> rules{{"/etc/a.yaml:3", true, StorageKind::memory},
-                                          {"/etc/\xff.yaml:4", false, StorageKind::disk},
-                                          {"/etc/b.yaml:5", false, {}, true, "    hold: 1s\n"}};
+    const std::vector<RuleForTopic> rules{
+        {"/etc/a.yaml:3", true, StorageKind::memory},
+        {"/etc/\xff.yaml:4", false, StorageKind::disk},
+        {"/etc/b.yaml:5", false, {}, true, "    hold: 1s\n", true}};
     CHECK(read(encode_data(rules)).rules == rules);
 }
 

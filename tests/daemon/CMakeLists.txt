@@ -13,5 +13,5 @@ add_dependencies(daemon_test durabilityd durabilityctl)
 
 # The library in a program of its own, which has its disk and its network in hand.
 durabilityd_add_test(embedded_test LABELS daemon threads PRIVATE_NETWORK
-    SOURCES embedded_test.cpp domain_sockets_test.cpp
+    SOURCES embedded_test.cpp domain_sockets_test.cpp serve_change_test.cpp ../support/prepared_store.cpp
     LIBS durability::runtime)

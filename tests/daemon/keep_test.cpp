@@ -27,7 +27,11 @@ class Robot : public House {
         std::filesystem::copy_file(source_path("config/conf.d/zz-ros2.yaml"),
                                    path("conf.d/zz-ros2.yaml"));
         for (const char* topic : {"rt/map", "rt/camera/info"})
-            prepare_store(path("state"), path("run"), 0, {topic}, 1);
+            prepare_store(path("state"),
+                          path("run"),
+                          0,
+                          {.name = topic, .durability = DurabilityKind::transient_local},
+                          1);
         prepare_store(path("state"), path("run"), 0, {"rt/large"}, 1, false, 100'000);
         daemon_ = serving({"--config", path("durabilityd.yaml")});
     }
@@ -152,8 +156,7 @@ TEST_CASE("forget says which rule counts from then on") {
     const Ran forget = robot.run({"forget", "/map"});
     CHECK(forget.status == 0);
     CHECK_THAT(forget.output,
-               Contains("/map survives its node, until the machine is started again") &&
-                   Contains("zz-ros2.yaml:"));
+               Contains("/map survives only a crash of its node") && Contains("zz-ros2.yaml:"));
     const Ran again = robot.run({"forget", "/map"});
     CHECK(again.status == 69);
     CHECK_THAT(again.output, Contains("there is no rule") && Contains("zz-ros2.yaml:"));
@@ -173,7 +176,7 @@ TEST_CASE("what was kept on disk stays there where its rule is missing, until so
                Contains("still kept on disk") && Contains("keep --until-reboot /map"));
     CHECK_THAT(robot.run({"keep", "--until-reboot", "/map"}).output,
                Contains("until the machine is started again; 1 message"));
-    CHECK_THAT(robot.run({"forget", "/map"}).output, Contains("/map survives its node, until"));
+    CHECK_THAT(robot.run({"forget", "/map"}).output, Contains("/map survives only a crash"));
 }
 
 TEST_CASE("forget changes nothing while another rule has a mistake") {
@@ -186,6 +189,29 @@ TEST_CASE("forget changes nothing while another rule has a mistake") {
     CHECK_THAT(forget.output, Contains("own.yaml:2") && Contains("from before are in force"));
     REQUIRE(robot.has_rule("map"));
     CHECK(content_of(robot.path("conf.d/keep-map.yaml")) == rule);
+}
+
+TEST_CASE("keep requests a topic, whatever the packaged rules say of it") {
+    const Robot robot;
+    const bool until_reboot = GENERATE(false, true);
+    for (const std::string name : {"map", "robot_description", "cloud_map"}) {
+        const Ran keep = until_reboot ? robot.run({"keep", "--until-reboot", "/" + name})
+                                      : robot.run({"keep", "/" + name});
+        CAPTURE(name, until_reboot, keep.output);
+        CHECK(keep.status == 0);
+        REQUIRE(robot.has_rule(name));
+        CHECK_THAT(content_of(robot.path("conf.d/keep-" + name + ".yaml")),
+                   !Contains("after:") && !Contains("hold:"));
+    }
+}
+
+TEST_CASE("keep fails where an earlier rule leaves a topic with crash cover only") {
+    const Robot robot;
+    robot.write("conf.d/10-own.yaml", "topics: [{topic: /map, storage: memory, after: crash}]\n");
+    const Ran keep = robot.run({"keep", "--until-reboot", "/map"});
+    CHECK(keep.status == 78);
+    CHECK_THAT(keep.output, Contains("10-own.yaml:1 decides") && Contains("only after a crash"));
+    CHECK_FALSE(robot.has_rule("map"));
 }
 
 }  // namespace keep_test

@@ -58,7 +58,7 @@ void prepare_store(const std::string& state_directory,
     meta.key.type = topic.type;
     meta.key.keyed = topic.keyed;
     if (!topic.partition.empty()) meta.key.partitions = {topic.partition};
-    meta.key.durability = meta.qos.durability = DurabilityKind::persistent;
+    meta.key.durability = meta.qos.durability = topic.durability;
     if (topic.described) {
         meta.qos.type_information = small_key_information();
         meta.type_objects = {small_key_object()};

@@ -28,6 +28,7 @@ struct PreparedTopic {
     std::string type{"Map"};
     // Of every sample, with its encapsulation header; empty: as below.
     Buffer payload{};
+    DurabilityKind durability{DurabilityKind::persistent};
 };
 
 // One of the writers of a prepared store, by number.

@@ -56,6 +56,13 @@ RuleForTopic general_rule(const std::vector<RuleForTopic>& rules) {
     return rules.empty() || rules.back().is_partial ? RuleForTopic{} : rules.back();
 }
 
+// Whether the operator wrote a rule for this topic alone, which `keep` must not override. Crash
+// cover and the packaged exclusions are defaults, also where they have a topic's exact name.
+bool is_operators_choice(const RuleForTopic& rule) {
+    return rule.is_exact && !rule.crash_cover &&
+           rule.where.find("/zz-ros2.yaml:") == std::string::npos;
+}
+
 // The rules that decide for the topic now, with another storage.
 std::string rule_text(const std::string& topic,
                       bool until_reboot,
@@ -229,16 +236,34 @@ std::string_view place(StorageKind storage) {
     return storage == StorageKind::disk ? "on disk" : "in memory";
 }
 
-tl::unexpected<Error> decided_by(const std::string& where,
-                                 std::optional<StorageKind> storage,
-                                 const std::string& topic) {
+// The rule in force for a row, as far as the row shows it.
+RuleForTopic rule_of(const TopicStatus& row) {
+    return {.where = row.rule,
+            .storage = is_served(row) ? std::optional(row.storage) : std::nullopt,
+            .crash_cover = row.crash_cover};
+}
+
+std::string effect_of(const RuleForTopic& rule) {
+    if (!rule.storage) return "does not keep it";
+    if (rule.crash_cover) return "serves it only after a crash";
+    return fmt::format("keeps it {}", place(*rule.storage));
+}
+
+std::string_view survival_text(const RuleForTopic& rule) {
+    if (rule.storage == StorageKind::disk)
+        return rule.crash_cover ? "is still kept on disk, but served only after a crash"
+                                : "is still kept on disk";
+    return rule.crash_cover ? "survives only a crash of its node"
+                            : "survives its node, until the machine is started again";
+}
+
+tl::unexpected<Error> decided_by(const RuleForTopic& rule, const std::string& topic) {
     return fail(Errc::configuration,
                 fmt::format("the rule at {} decides for {}, and {}; change that rule, then run "
                             "'sudo durabilityctl reload'",
-                            where,
+                            rule.where,
                             topic,
-                            storage ? fmt::format("keeps it {}", place(*storage))
-                                    : std::string("does not keep it")));
+                            effect_of(rule)));
 }
 
 // Why a topic is not where its rule wants it.
@@ -268,7 +293,7 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule, Sto
     const auto status = all_topics(arguments);
     if (!status) return tl::unexpected(status.error());
     const RuleForTopic general = general_rule(*rules);
-    if (general.storage != wanted) return decided_by(general.where, general.storage, rule.topic);
+    if (general.storage != wanted || general.crash_cover) return decided_by(general, rule.topic);
     const std::string by =
         rule.is_at(general.where) ? "" : fmt::format("; the rule at {} says so", general.where);
     const auto is_ruled = [&](const TopicStatus& row) {
@@ -284,7 +309,8 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule, Sto
     bool is_kept = rows.empty();
     for (const TopicStatus& row : rows) {
         const bool is_held_up = is_trouble(row.state) && row.state != TopicState::damaged;
-        if (is_served(row) && row.storage == wanted && !is_held_up) {
+        const bool is_requested = is_ruled(row) || !row.crash_cover;
+        if (is_served(row) && is_requested && row.storage == wanted && !is_held_up) {
             samples += row.retained_samples;
             is_kept = true;
         } else if (is_ruled(row)) {
@@ -293,11 +319,7 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule, Sto
             other = &row;
         }
     }
-    if (!is_kept) {
-        return decided_by(other->rule,
-                          is_served(*other) ? std::optional(other->storage) : std::nullopt,
-                          rule.topic);
-    }
+    if (!is_kept) return decided_by(rule_of(*other), rule.topic);
     if (rows.empty()) {
         return fmt::format(
             "{} will be kept as soon as a node publishes it as latched (transient local){}",
@@ -323,9 +345,8 @@ Outcome run_keep(const Arguments& arguments) {
     if (auto loaded = reload(arguments, topic); !loaded) return tl::unexpected(loaded.error());
     const auto rules = rules_for(arguments, topic);
     if (!rules) return tl::unexpected(rules.error());
-    // Somebody wrote it by hand.
     const RuleForTopic general = general_rule(*rules);
-    const bool has_rule = general.is_exact && !rule->is_at(general.where);
+    const bool has_rule = is_operators_choice(general) && !rule->is_at(general.where);
     const auto before = read(file);
     if (!has_rule) {
         if (auto written = write(file, rule_text(topic, arguments.until_reboot, *rules)); !written)
@@ -374,7 +395,7 @@ Outcome run_forget(const Arguments& arguments) {
     RuleForTopic now = general;
     const std::vector<TopicStatus> rows = rows_of(*status, topic);
     if (const auto served = std::ranges::find_if(rows, is_served); served != rows.end())
-        now = {served->rule, false, served->storage};
+        now = rule_of(*served);
     std::string by = now.where.empty() ? "its publisher asks for that"
                                        : fmt::format("the rule at {} says so", now.where);
     if (now.where == general.where && now.storage == StorageKind::disk &&
@@ -383,13 +404,7 @@ Outcome run_forget(const Arguments& arguments) {
                          topic);
     }
     const std::string text = !now.storage ? fmt::format("{} is not kept", topic)
-                             : now.storage == StorageKind::disk
-                                 ? fmt::format("{} is still kept on disk: {}", topic, by)
-                                 : fmt::format(
-                                       "{} survives its node, until the machine is started "
-                                       "again: {}",
-                                       topic,
-                                       by);
+                                          : fmt::format("{} {}: {}", topic, survival_text(now), by);
     if (!was_there) {
         return fail(
             Errc::not_found,
