@@ -8,6 +8,7 @@
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cctype>
 #include <cstdlib>
 #include <filesystem>
@@ -16,6 +17,8 @@
 #include <set>
 #include <sstream>
 #include <string>
+
+#include <fnmatch.h>
 
 namespace shipped_test {
 
@@ -207,6 +210,46 @@ TEST_CASE("the page of threads shows settings that builds with them take") {
             CHECK_THAT(
                 text,
                 Contains(".It Ic " + std::string(option.path.substr(option.path.rfind('.') + 1))));
+    }
+}
+
+TEST_CASE("the packaged rules give crash cover, except to topics that are computed on demand") {
+    const auto loaded = load_text("zz-ros2.yaml", read(source / "config/conf.d/zz-ros2.yaml"));
+    REQUIRE(loaded.has_value());
+    const std::string space = GENERATE("rt/", "rt/r1/", "rt/fleet/r2/");
+    const auto rule_for = [&](const std::string& name) {
+        const auto found = std::ranges::find_if(loaded->config.topics, [&](const TopicRule& rule) {
+            return ::fnmatch(rule.topic.c_str(), (space + name).c_str(), 0) == 0;
+        });
+        REQUIRE(found != loaded->config.topics.end());
+        return *found;
+    };
+    for (const std::string name : {"map",
+                                   "map/pointcloud_map",
+                                   "costmap_filter_info",
+                                   "keepout_costmap_filter_info",
+                                   "pointcloud_ground",
+                                   "octomap_binary",
+                                   "rtabmap/map",
+                                   "robot_description",
+                                   "robot_description_semantic"}) {
+        CAPTURE(space, name);
+        const TopicRule rule = rule_for(name);
+        CHECK(rule.serve == ServeKind::transient_local);
+        CHECK(rule.storage == StorageChoice::memory);
+        CHECK(rule.after == ServeAfter::crash);
+        CHECK(rule.hold == std::chrono::seconds{name == "robot_description" ? 3 : 0});
+    }
+    for (const std::string name : {"global_costmap/costmap",
+                                   "local_costmap/voxel_layer_raw",
+                                   "costmap/costmap_raw_updates",
+                                   "downsampled_costmap",
+                                   "cloud_map",
+                                   "rtabmap/cloud_obstacles",
+                                   "rtabmap/octomap_grid",
+                                   "grid_prob_map"}) {
+        CAPTURE(space, name);
+        CHECK(rule_for(name).serve == ServeKind::never);
     }
 }
 

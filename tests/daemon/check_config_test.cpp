@@ -129,4 +129,14 @@ TEST_CASE("every value is printed with where it came from") {
     CHECK_THAT(effective(""), Contains("topics: []"));
 }
 
+TEST_CASE("the effective configuration shows after, and the hold that follows from it") {
+    CHECK_THAT(effective("topics: [{topic: /map}]"),
+               Contains("    after: any_end ") && Contains("    hold: 10s "));
+    CHECK_THAT(effective("topics: [{topic: /map, after: crash}]"),
+               Contains("    after: crash ") && Contains("    hold: 0s "));
+    const auto wrong = config::load_text("d.yaml", "topics: [{topic: /map, after: exit}]");
+    REQUIRE_FALSE(wrong.has_value());
+    CHECK_THAT(config::to_text(wrong.error()), Contains("any_end") && Contains("crash"));
+}
+
 }  // namespace check_config_test
