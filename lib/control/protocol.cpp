@@ -115,6 +115,9 @@ TopicStatus read_topic(const Json& json) {
     topic.duplicates = json.value("duplicates", topic.duplicates);
     topic.evicted = json.value("evicted", topic.evicted);
     topic.replayed = json.value("replayed", topic.replayed);
+    topic.resent = json.value("resent", topic.resent);
+    topic.crash_cover = json.value("crash_cover", topic.crash_cover);
+    topic.withheld = json.value("withheld", topic.withheld);
     const Json refused = json.value("refused", Json::object());
     for (const auto& [limit, samples] : refused.items())
         topic.refused.push_back({limit, samples.get<std::uint64_t>()});
@@ -173,6 +176,8 @@ ReaderStatus read_reader(const Json& json) {
     reader.state = get_name(json, "state");
     reader.reason = get_name(json, "reason");
     reader.cure = get_name(json, "cure");
+    reader.resent = json.value("resent", reader.resent);
+    reader.resend_reason = get_name(json, "resend_reason");
     return reader;
 }
 

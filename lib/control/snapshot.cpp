@@ -83,6 +83,9 @@ Json topic_json(std::uint32_t domain, const TopicStatus& topic) {
     json["duplicates"] = topic.duplicates;
     json["evicted"] = topic.evicted;
     json["replayed"] = topic.replayed;
+    json["resent"] = topic.resent;
+    json["crash_cover"] = topic.crash_cover;
+    json["withheld"] = topic.withheld;
     Json refused = Json::object();
     for (const LimitCount& one : topic.refused)
         refused[one.limit] = one.samples;
@@ -137,6 +140,8 @@ Json reader_json(std::uint32_t domain, const ReaderStatus& reader) {
     put_name(json, "state", reader.state);
     put_if_any(json, "reason", reader.reason);
     put_if_any(json, "cure", reader.cure);
+    json["resent"] = reader.resent;
+    put_if_any(json, "resend_reason", reader.resend_reason);
     return json;
 }
 

@@ -150,4 +150,23 @@ TEST_CASE("a question for newer events and one for metrics are read as they were
                     .has_value());
 }
 
+TEST_CASE("crash cover and resends come back as they were sent") {
+    Explanation sent;
+    TopicExplanation& explained = sent.topics.emplace_back();
+    TopicStatus& topic = explained.groups.emplace_back().topic;
+    topic.resent = 3;
+    topic.crash_cover = true;
+    topic.withheld = GENERATE(false, true);
+    ReaderStatus& reader = explained.readers.emplace_back().groups.emplace_back().served.emplace();
+    reader.resent = 2;
+    reader.resend_reason = "the reader was unreachable";
+    const TopicExplanation back = read(encode_data(sent)).explanation.topics.at(0);
+    CHECK(back.groups.at(0).topic.resent == 3);
+    CHECK(back.groups.at(0).topic.crash_cover);
+    CHECK(back.groups.at(0).topic.withheld == topic.withheld);
+    const ReaderStatus& served = back.readers.at(0).groups.at(0).served.value();
+    CHECK(served.resent == 2);
+    CHECK(served.resend_reason == reader.resend_reason);
+}
+
 }  // namespace shown_test

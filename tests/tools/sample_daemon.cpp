@@ -32,6 +32,7 @@ TopicStatus sample_topic(const std::string& name, std::uint64_t stored) {
     topic.duplicates = 3;
     topic.evicted = stored - 5;
     topic.replayed = 15;
+    topic.resent = 1;
     return topic;
 }
 
@@ -59,6 +60,8 @@ ReaderStatus sample_reader() {
     reader.reliable = true;
     reader.owed = 5;
     reader.sent = 5;
+    reader.resent = 1;
+    reader.resend_reason = "the reader was unreachable";
     reader.acknowledged = 2;
     reader.not_owed = {{"expired", 4}};
     reader.state = "replaying";
@@ -109,6 +112,11 @@ Explanation sample_explanation() {
     match.offered = "TRANSIENT";
     match.requested = "PERSISTENT";
     match.cure = "request less";
+    ReaderExplanation served = reader;
+    served.guid = prepared_writer(8);
+    served.groups.front() = {};
+    served.groups.front().served = sample_reader();
+    topic.readers.push_back(served);
     return explanation;
 }
 

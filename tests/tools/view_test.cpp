@@ -238,4 +238,32 @@ TEST_CASE("moments are read as people write them") {
     ::tzset();
 }
 
+TEST_CASE("a topic without a publisher is shown as kept, or as withheld with the keep command") {
+    ServiceStatus status;
+    TopicStatus& topic = status.domains.emplace_back().topics.emplace_back();
+    topic.topic = "rt/map";
+    topic.retained_samples = 1;
+    topic.storage = StorageKind::memory;
+    topic.state = TopicState::gone;
+    topic.crash_cover = true;
+    const auto screen = [&] { return overview_text(overview_of(status)); };
+    const auto top = [&] { return top_lines(status, status, TopOrder::rate, 24, "").back(); };
+    CHECK_THAT(screen(),
+               Contains("kept, no publisher") && Contains("0 survive the node; 1 only a crash"));
+    CHECK_THAT(top(), Contains("kept, no publisher"));
+
+    topic.withheld = true;
+    topic.reason = "its publisher exited cleanly";
+    CHECK_THAT(screen(),
+               Contains("  withheld\n") &&
+                   Contains("Withheld (/map): its publisher exited cleanly\n") &&
+                   Contains("durabilityctl keep /map\n"));
+    CHECK_THAT(top(), Contains("withheld"));
+    CHECK_THAT(advice_for(topic), Contains("durabilityctl keep /map"));
+
+    topic.topic = GENERATE("rt/robot_description", "rt/r1/robot_description");
+    topic.withheld = GENERATE(false, true);
+    CHECK_THAT(screen() + advice_for(topic), !Contains("durabilityctl keep"));
+}
+
 }  // namespace view_test

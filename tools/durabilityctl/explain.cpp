@@ -64,8 +64,11 @@ std::string group_text(std::size_t number, const GroupExplanation& group) {
             topic.keyed ? "Instances are told apart by: " + group.key : "It has no key";
         text += line(fmt::format("Type: {}. {}", type_text(group), key));
     }
-    text += line(topic.reason);
-    return text + to_do(topic.cure);
+    if (topic.crash_cover) text += line("Crash cover: served only after a crash of its publisher");
+    if (topic.resent > 0)
+        text += line(counted(topic.resent, "sample") + " resent, possibly as duplicates");
+    text += line(is_withheld(topic) ? "Withheld: " + topic.reason : topic.reason);
+    return text + to_do(advice_for(topic));
 }
 
 std::string endpoint_text(const EndpointExplanation& endpoint) {
@@ -104,6 +107,8 @@ std::string history_text(std::size_t group, const ReaderStatus& reader) {
             counts += fmt::format("; {} not owed: {}", unowed.samples, unowed.why);
         text += line(counts);
     }
+    if (reader.resent > 0)
+        text += line(fmt::format("{} resent: {}", reader.resent, reader.resend_reason));
     return text + to_do(reader.cure);
 }
 

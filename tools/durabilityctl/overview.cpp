@@ -35,9 +35,10 @@ TopicLine line_of(const TopicStatus& topic, std::uint32_t domain, std::string na
     line.publishers = topic.publishers;
     line.late_readers = topic.readers;
     line.state = topic.state;
-    line.state_text = durability::name(topic.state);
+    line.withheld = is_withheld(topic);
+    line.state_text = state_label(topic.state, line.withheld);
     if (topic.state == TopicState::gone && topic.unpublished.count() >= 0)
-        line.state_text += " " + brief_duration(topic.unpublished);
+        line.unpublished = brief_duration(topic.unpublished);
     line.reason = printable(topic.reason, 400);
     return line;
 }
@@ -55,12 +56,14 @@ std::string headline_of(const std::vector<TopicLine>& topics) {
     };
     const auto reboot = count(Survival::reboot);
     const auto node = count(Survival::node);
-    return fmt::format("{} of {} survive{} a reboot; {} survive{} the node.",
+    const auto crash = count(Survival::crash) - node;
+    return fmt::format("{} of {} survive{} a reboot; {} survive{} the node{}.",
                        reboot,
                        counted(names.size(), "latched topic"),
                        reboot == 1 ? "s" : "",
                        node,
-                       node == 1 ? "s" : "");
+                       node == 1 ? "s" : "",
+                       crash == 0 ? "" : fmt::format("; {} only a crash", crash));
 }
 
 // A reader that something could be done for.
@@ -89,6 +92,7 @@ Survival survival_of(const TopicStatus& topic) {
     const bool is_served = topic.state != TopicState::not_kept &&
                            topic.state != TopicState::stored && topic.state != TopicState::failed;
     if (!is_served || topic.retained_samples == 0) return Survival::nothing;
+    if (topic.crash_cover) return Survival::crash;
     // What the disk refused waits in memory, and is served from there.
     const bool is_on_disk = topic.state != TopicState::degraded || topic.synced;
     return topic.storage == StorageKind::disk && is_on_disk ? Survival::reboot : Survival::node;
@@ -98,12 +102,34 @@ std::string_view name(Survival survival) {
     switch (survival) {
         case Survival::nothing:
             return "-";
+        case Survival::crash:
+            return "crash";
         case Survival::node:
             return "node";
         case Survival::reboot:
             return "reboot";
     }
     return "?";
+}
+
+bool is_withheld(const TopicStatus& topic) {
+    return topic.withheld && topic.state == TopicState::gone;
+}
+
+std::string_view state_label(TopicState state, bool withheld) {
+    if (state != TopicState::gone) return durability::name(state);
+    return withheld ? "withheld" : "kept, no publisher";
+}
+
+std::string keep_suggestion(const std::string& topic) {
+    if (topic.find("/robot_description") != std::string::npos) return {};
+    return "durabilityctl keep " + people_name(topic);
+}
+
+std::string advice_for(const TopicStatus& topic) {
+    if (!is_withheld(topic)) return topic.cure;
+    const std::string command = keep_suggestion(topic.topic);
+    return command.empty() ? "" : fmt::format("run '{}' to serve it anyway", command);
 }
 
 bool is_trouble(TopicState state) {

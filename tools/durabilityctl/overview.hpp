@@ -22,11 +22,12 @@ struct Concern {
 // What a late reader would still get of a topic.
 enum class Survival : std::uint8_t {
     nothing,
+    crash,  // something after a crash of the node that published it, but not after a clean exit
     node,   // something after the end of the node that published it
     reboot  // and after the machine was switched off
 };
 [[nodiscard]] Survival survival_of(const TopicStatus& topic);
-// "-", "node", "reboot"
+// "-", "crash", "node", "reboot"
 [[nodiscard]] std::string_view name(Survival survival);
 
 struct TopicLine {
@@ -39,7 +40,9 @@ struct TopicLine {
     std::uint64_t publishers{0};
     std::uint64_t late_readers{0};
     TopicState state{TopicState::ok};
-    std::string state_text;  // "ok", "gone 5 min"
+    std::string state_text;   // see state_label()
+    std::string unpublished;  // "5 min" without a publisher; empty: unknown, or there is one
+    bool withheld{false};
     std::string reason;
 };
 
@@ -51,6 +54,15 @@ struct Overview {
 
 [[nodiscard]] Overview overview_of(const ServiceStatus& status);
 
+// The topic has no publisher, and crash cover does not serve its samples.
+[[nodiscard]] bool is_withheld(const TopicStatus& topic);
+// The state for people: "kept, no publisher" or "withheld" where programs read "gone".
+[[nodiscard]] std::string_view state_label(TopicState state, bool withheld);
+// "durabilityctl keep /map" for "rt/map". Empty for a robot's description: an outdated one does
+// harm.
+[[nodiscard]] std::string keep_suggestion(const std::string& topic);
+// What the operator can do about the topic's state; may be empty.
+[[nodiscard]] std::string advice_for(const TopicStatus& topic);
 // Samples are kept out, or were lost.
 [[nodiscard]] bool is_trouble(TopicState state);
 // "/map" for "rt/map"; every other name as it is, made safe.

@@ -9,7 +9,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
+#include <set>
 
 namespace durability::ctl {
 namespace {
@@ -101,6 +103,26 @@ const DomainStatus* find(const ServiceStatus* status, std::uint32_t domain) {
     return found == status->domains.end() ? nullptr : &*found;
 }
 
+// One paragraph for each reason, because a robot that was shut down has all its topics withheld.
+std::string withheld_text(const std::vector<TopicLine>& topics) {
+    std::map<std::string, std::set<std::string>> topics_by_reason;
+    for (const TopicLine& line : topics) {
+        if (line.withheld) topics_by_reason[line.reason].insert(line.topic);
+    }
+    std::string text;
+    for (const auto& [reason, names] : topics_by_reason) {
+        std::vector<std::string> shown;
+        std::string command;
+        for (const std::string& topic : names) {
+            shown.push_back(people_name(topic));
+            if (command.empty()) command = keep_suggestion(topic);
+        }
+        text += "\n" + wrapped(fmt::format("Withheld ({}): {}", fmt::join(shown, ", "), reason), 0);
+        if (!command.empty()) text += fmt::format("To serve a topic anyway: {}\n", command);
+    }
+    return text;
+}
+
 }  // namespace
 
 std::string topics_text(const std::vector<TopicLine>& topics) {
@@ -110,17 +132,19 @@ std::string topics_text(const std::vector<TopicLine>& topics) {
                  {"SIZE", Align::right},
                  {"SURVIVES"},
                  {"PUBLISHERS", Align::right},
-                 {"LATE READERS", Align::right},
+                 {"READERS", Align::right},
                  {"STATE"}});
     for (const TopicLine& line : topics) {
-        table.add({line.name,
-                   line.kept,
-                   line.size,
-                   std::string(name(line.survives)),
-                   std::to_string(line.publishers),
-                   std::to_string(line.late_readers),
-                   line.state_text},
-                  is_trouble(line.state) ? Colour::red : Colour::none);
+        table.add(
+            {line.name,
+             line.kept,
+             line.size,
+             std::string(name(line.survives)),
+             line.unpublished.empty() ? std::to_string(line.publishers)
+                                      : fmt::format("{} ({})", line.publishers, line.unpublished),
+             std::to_string(line.late_readers),
+             line.state_text},
+            is_trouble(line.state) ? Colour::red : Colour::none);
     }
     return table.to_text(screen_width);
 }
@@ -137,13 +161,15 @@ std::string overview_text(const Overview& overview) {
     if (shown < overview.concerns.size())
         text += fmt::format("  and {} more\n", overview.concerns.size() - shown);
     if (!overview.topics.empty()) text += "\n" + topics_text(overview.topics);
+    text += withheld_text(overview.topics);
     const auto at_risk = std::ranges::find_if(overview.topics, [](const TopicLine& line) {
-        return line.name.starts_with('/') && line.survives == Survival::node &&
-               !is_trouble(line.state);
+        return line.name.starts_with('/') &&
+               (line.survives == Survival::node || line.survives == Survival::crash) &&
+               !line.withheld && !is_trouble(line.state) && !keep_suggestion(line.topic).empty();
     });
     if (at_risk == overview.topics.end()) return text;
-    return text + fmt::format("\nTo keep a topic over a reboot: durabilityctl keep {}\n",
-                              at_risk->name.substr(0, at_risk->name.find(' ')));
+    return text +
+           fmt::format("\nTo keep a topic over a reboot: {}\n", keep_suggestion(at_risk->topic));
 }
 
 std::string details_text(const ServiceStatus* before,

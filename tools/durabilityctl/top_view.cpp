@@ -30,6 +30,7 @@ struct Line {
     std::uint64_t writers{0};
     std::uint64_t readers{0};
     TopicState state{TopicState::ok};  // of its groups, the one that counts
+    bool withheld{false};
     std::optional<double> rate;
     std::optional<double> replay_rate;
 };
@@ -50,6 +51,7 @@ Lines sum(const ServiceStatus& status) {
             line.writers += topic.writers;
             line.readers += topic.readers;
             line.state = std::min(line.state, topic.state);
+            line.withheld = line.withheld || is_withheld(topic);
         }
     }
     return lines;
@@ -171,7 +173,7 @@ std::vector<std::string> top_lines(const ServiceStatus& before,
                    std::to_string(line.readers),
                    std::to_string(line.samples),
                    rounded_size(line.payload),
-                   std::string(name(line.state))},
+                   std::string(state_label(line.state, line.withheld))},
                   is_trouble(line.state) ? Colour::red : Colour::none);
     }
     for (std::string& line : lines_of(table.to_text()))

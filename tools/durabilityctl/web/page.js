@@ -59,7 +59,7 @@ function topic_row(topic) {
     number('Size', topic.size),
     number('Publishers', topic.publishers),
     number('Late readers', topic.late_readers),
-    cell(make('span', {class: topic.is_trouble ? 'bad' : 'quiet'}, topic.state)));
+    cell(make('span', {class: topic.is_trouble ? 'bad' : 'quiet'}, topic.state, topic.unpublished && ` (${topic.unpublished})`)));
 }
 
 function overview(said) {
@@ -212,7 +212,7 @@ function line_of_time(said) {
 
 function facts(group) {
   const fact = (name, ...values) => [make('dt', {}, name), make('dd', {}, ...values)];
-  const state = make('span', {class: group.is_trouble ? 'bad' : ''}, group.state);
+  const state = make('span', {class: group.is_trouble ? 'bad' : ''}, group.state_text);
   return make('dl', {},
     fact('Type', group.type),
     group.partitions.length ? fact('Partition', group.partitions.join(', ')) : [],

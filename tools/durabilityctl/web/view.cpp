@@ -40,12 +40,11 @@ std::string what_survives(const TopicStatus& topic, const ServiceStatus& status)
         return "Nothing: without its publisher a late reader gets no message.";
     if (survival == Survival::node && topic.storage == StorageKind::disk)
         return "The end of its node. Not a reboot: the disk has not taken it.";
-    if (survival == Survival::node) {
-        return fmt::format(
-            "The end of its node. Not a reboot: it is kept in memory. For that: durabilityctl keep "
-            "{}",
-            people_name(topic.topic));
-    }
+    const std::string command = keep_suggestion(topic.topic);
+    const std::string hint = command.empty() ? "" : " For that: " + command;
+    if (survival == Survival::crash) return "A crash of its node. Not a clean exit." + hint;
+    if (survival == Survival::node)
+        return "The end of its node. Not a reboot: it is kept in memory." + hint;
     return fmt::format("The end of its node, and a reboot: it is kept on disk, in {}.",
                        printable(status.store_directory));
 }
@@ -73,10 +72,11 @@ Json group_json(const TopicStatus& topic, const ServiceStatus& status) {
     json["survives"] = what_survives(topic, status);
     json["kept"] = what_is_kept(topic);
     json["state"] = name(topic.state);
+    json["state_text"] = state_label(topic.state, is_withheld(topic));
     json["is_trouble"] = is_trouble(topic.state);
     const bool is_unpublished = topic.state == TopicState::gone && topic.reason.empty();
     json["reason"] = is_unpublished ? "nobody publishes it now" : printable(topic.reason, 400);
-    json["cure"] = printable(topic.cure, 400);
+    json["cure"] = printable(advice_for(topic), 400);
     json["changes"] = topic.stored + topic.retained_samples;
     return json;
 }
@@ -222,6 +222,7 @@ std::string overview_json(const Seen& seen) {
                                   {"publishers", line.publishers},
                                   {"late_readers", line.late_readers},
                                   {"state", line.state_text},
+                                  {"unpublished", line.unpublished},
                                   {"is_trouble", is_trouble(line.state)}});
     }
     return text_of(json);
