@@ -11,3 +11,4 @@ add_lint(shell_scripts ${CMAKE_CURRENT_SOURCE_DIR}/shell_scripts.sh ${CMAKE_SOUR
 add_lint(events ${CMAKE_CURRENT_SOURCE_DIR}/events.sh ${CMAKE_SOURCE_DIR})
 add_lint(options ${CMAKE_CURRENT_SOURCE_DIR}/options.sh ${CMAKE_SOURCE_DIR})
 add_lint(systemd_unit ${CMAKE_CURRENT_SOURCE_DIR}/systemd_unit.sh ${CMAKE_SOURCE_DIR})
+add_lint(tool ${CMAKE_CURRENT_SOURCE_DIR}/lint_tool.sh ${CMAKE_SOURCE_DIR})
