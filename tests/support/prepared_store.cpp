@@ -59,6 +59,9 @@ void prepare_store(const std::string& state_directory,
     meta.key.keyed = topic.keyed;
     if (!topic.partition.empty()) meta.key.partitions = {topic.partition};
     meta.key.durability = meta.qos.durability = topic.durability;
+    // Like a latched topic of ROS 2. Crash cover leaves best-effort writers alone.
+    if (topic.durability == DurabilityKind::transient_local)
+        meta.qos.reliability = ReliabilityKind::reliable;
     if (topic.described) {
         meta.qos.type_information = small_key_information();
         meta.type_objects = {small_key_object()};
