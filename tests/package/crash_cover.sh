@@ -57,6 +57,9 @@ time_to_map() {
 
 # check_crash SERVER_VENDOR SUBSCRIBER_VENDOR: the map must arrive in every try. The best times are compared, because a
 # busy machine delays single tries. Each try kills a new server, so that no lease has expired yet.
+# A live Fast DDS server often waits 3 s for its next heartbeat, which would excuse a slow daemon: so the subscriber's
+# best time from any live server so far is the reference.
+declare -A reference=([cyclone]=999999 [fastdds]=999999)
 check_crash() {
     local try topic live covered best_live=999999 best_covered=999999
     for try in $(seq $tries); do
@@ -73,7 +76,9 @@ check_crash() {
         best_covered=$((covered < best_covered ? covered : best_covered))
     done
     echo "$1 to $2: $best_live ms from the live server, $best_covered ms after its crash (best of $tries)"
-    [ $((best_covered - best_live)) -le $allowed_delay_ms ] || fail "that is more than $allowed_delay_ms ms later"
+    [ "${reference[$2]}" -le $best_live ] || reference[$2]=$best_live
+    [ "$best_covered" -le $((${reference[$2]} + allowed_delay_ms)) ] ||
+        fail "that is more than $allowed_delay_ms ms later than ${reference[$2]} ms"
 }
 
 check_clean_exit() {
