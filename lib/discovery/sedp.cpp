@@ -76,7 +76,9 @@ void Sedp::add_participant(const ParticipantFound& found, MonoTime now, rtps::Ou
     Remote remote;
     remote.vendor = found.data.vendor;
     remote.added = now;
+    remote.destination = found.metatraffic;
     remotes_.insert_or_assign(found.data.guid.prefix, remote);
+    admit_anew(found.data.guid.prefix);
     endpoints_.add_participant(found, now, outbox);
 }
 
@@ -90,6 +92,9 @@ void Sedp::change_participant(const ParticipantData& data, MonoTime now, rtps::O
 void Sedp::remove_participant(GuidPrefix prefix, LossReason reason) {
     if (remotes_.erase(prefix) == 0) return;
     endpoints_.remove_participant(prefix);
+    for (auto& [id, local] : locals_) {
+        if (local.recipients) local.recipients->erase(prefix);
+    }
     table_.remove_all(prefix,
                       reason == LossReason::disposed ? LossReason::participant_disposed : reason,
                       events_);
@@ -104,13 +109,62 @@ void Sedp::note_heard(const wire::ReceiverState& from, MonoTime now, rtps::Outbo
     if (now - found->second.added > still_repeating) endpoints_.repeat(from.source, now, outbox);
 }
 
-SequenceNumber Sedp::announce(const EndpointData& data,
-                              std::optional<GuidPrefix> only_for,
-                              bool stays_on_host) {
+bool Sedp::admit(Local& local, const GuidPrefix& peer) {
+    if (local.recipients->contains(peer) || !local.audience(peer)) return false;
+    local.recipients->try_emplace(peer);
+    return true;
+}
+
+void Sedp::admit_anew(const GuidPrefix& peer) {
+    for (auto& [id, local] : locals_) {
+        if (!local.recipients) continue;
+        if (local.recipients->contains(peer) || local.audience(peer))
+            (*local.recipients)[peer] = {};
+    }
+}
+
+bool Sedp::is_told(const Local& local, const GuidPrefix& peer) const {
+    const auto remote = remotes_.find(peer);
+    if (remote == remotes_.end()) return false;
+    if (local.stays_on_host && !remote->second.destination->is_on_this_host) return false;
+    return !local.recipients || local.recipients->contains(peer);
+}
+
+// Participants that know the endpoint must also learn of its changes.
+void Sedp::set_audience(Local& local, Audience audience) const {
+    std::shared_ptr<rtps::Recipients> recipients;
+    if (audience) {
+        recipients = std::make_shared<rtps::Recipients>();
+        const bool was_announced = local.number.value > 0;
+        for (const auto& [peer, remote] : remotes_) {
+            if ((was_announced && is_told(local, peer)) || audience(peer))
+                recipients->try_emplace(peer);
+        }
+    }
+    local.audience = std::move(audience);
+    local.recipients = std::move(recipients);
+}
+
+// A participant that got a GAP for the announcement accepts it only under a new number.
+void Sedp::refresh_audience(EntityId id) {
+    const auto found = locals_.find(id);
+    if (found == locals_.end() || !found->second.recipients) return;
+    Local& local = found->second;
+    bool has_grown = false;
+    for (const auto& [peer, remote] : remotes_) {
+        if (admit(local, peer) && is_told(local, peer)) has_grown = true;
+    }
+    if (!has_grown) return;
+    Announcements& announcements = announcements_of(id);
+    announcements.live.erase(local.number);
+    local.number = announcements.topic.writer.add(local.announcement);
+    announcements.live.emplace(local.number, id);
+}
+
+SequenceNumber Sedp::announce(const EndpointData& data, Audience audience, bool stays_on_host) {
     rtps::Change change;
     change.payload = encode_endpoint(data);
     change.instance = to_octets(data.guid);
-    change.only_for = only_for;
     change.stays_on_host = stays_on_host;
     // Fast DDS before 2.14 sends key hashes to no other reader; Cyclone DDS ignores a reader that
     // says so altogether (fact sheet 6.6).
@@ -126,8 +180,11 @@ SequenceNumber Sedp::announce(const EndpointData& data,
     Local& local = locals_[id];
     const bool promised = !local.liveliness_lease.infinite();
     announcements.live.erase(local.number);
+    set_audience(local, std::move(audience));
+    local.stays_on_host = stays_on_host;
+    change.recipients = local.recipients;
+    local.announcement = local.recipients ? change : rtps::Change{};
     local.number = announcements.topic.writer.add(std::move(change));
-    local.only_for = only_for;
     // MANUAL_BY_TOPIC is for the writer itself to say.
     const bool promises =
         data.is_writer() && data.qos.liveliness.kind != LivelinessKind::manual_by_topic;
@@ -148,7 +205,6 @@ void Sedp::retract(EntityId id) {
     change.dispose = true;
     Announcements& announcements = announcements_of(id);
     if (const auto local = locals_.find(id); local != locals_.end()) {
-        change.only_for = local->second.only_for;
         announcements.live.erase(local->second.number);
         const bool promised = !local->second.liveliness_lease.infinite();
         locals_.erase(local);
@@ -160,7 +216,9 @@ void Sedp::retract(EntityId id) {
 bool Sedp::acknowledged_by(GuidPrefix peer, EntityId id) const {
     const auto local = locals_.find(id);
     if (local == locals_.end()) return false;
-    if (local->second.only_for && *local->second.only_for != peer) return false;
+    if (!is_told(local->second, peer)) return false;
+    const auto& recipients = local->second.recipients;
+    if (recipients && recipients->at(peer).has_contents) return true;
     const BuiltinTopic& topic = announcements_of(id).topic;
     return topic.writer.acknowledged_by({peer, topic.reader.id()}, local->second.number);
 }
@@ -196,13 +254,21 @@ std::optional<SedpEvent> Sedp::next_event() {
     return event;
 }
 
+// A participant that restarted has just been sent GAPs for what its earlier run had received.
+void Sedp::announce_again_to(const GuidPrefix& peer) {
+    for (auto& [id, local] : locals_) {
+        if (local.recipients && local.recipients->erase(peer) != 0) refresh_audience(id);
+    }
+}
+
 void Sedp::take_news(MonoTime now) {
     for (const rtps::ReceivedSample& sample : endpoints_.take_samples())
         take_sample(sample);
     for (const GuidPrefix& prefix : endpoints_.take_restarted()) {
         table_.remove_all(prefix, LossReason::participant_restarted, events_);
         Remote& remote = remotes_.at(prefix);
-        remote = {.vendor = remote.vendor, .added = now};
+        remote = {.vendor = remote.vendor, .added = now, .destination = remote.destination};
+        announce_again_to(prefix);
     }
     take_acknowledgements();
 }
@@ -287,8 +353,10 @@ void Sedp::report_acknowledged(const Announcements& announcements,
         const auto local = locals_.find(entry->second);
         if (!invariant(local != locals_.end(), "an endpoint is announced while it exists"))
             continue;
-        const auto& only_for = local->second.only_for;
-        if (only_for && *only_for != acked.reader.prefix) continue;
+        if (!is_told(local->second, acked.reader.prefix)) continue;
+        const auto& recipients = local->second.recipients;
+        if (recipients && std::exchange(recipients->at(acked.reader.prefix).has_contents, true))
+            continue;
         events_.push_back(LocalAcknowledged{acked.reader.prefix, entry->second});
     }
     reported = std::max(reported, acked.number);

@@ -23,7 +23,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <unordered_map>
 #include <vector>
@@ -32,6 +34,11 @@ namespace durability::discovery {
 
 // Announcements are small: what a peer can make us hold stays far below what user data may take.
 [[nodiscard]] rtps::ReaderLimits default_sedp_reader_limits();
+
+// The participants that an endpoint is announced to; empty means everybody. It is called when the
+// endpoint is announced, when a participant is found, and by refresh_audience(). A participant that
+// was included once stays included until it is lost.
+using Audience = std::function<bool(const GuidPrefix&)>;
 
 struct SedpOptions {
     // Numbers of the built-in writers and counts of HEARTBEATs and ACKNACKs: above all those an
@@ -66,12 +73,14 @@ class Sedp {
     void remove_participant(GuidPrefix prefix, LossReason reason);
 
     // Announces an own writer or reader, or its changed QoS; returns the number of the
-    // announcement. With `only_for`, to that participant alone. Readers are announced to Fast DDS
+    // announcement. Only `audience` learns of the endpoint. Readers are announced to Fast DDS
     // as expecting inline QoS, to nobody else (fact sheet, rule 7). What stays on this host is told
     // to participants there. Sent by the next tick(), which is due at once.
     SequenceNumber announce(const EndpointData& data,
-                            std::optional<GuidPrefix> only_for = std::nullopt,
+                            Audience audience = {},
                             bool stays_on_host = false);
+    // Announces the endpoint to participants that its audience has come to include, if any.
+    void refresh_audience(EntityId id);
     // Disposes it, also one that an earlier run announced and this one will not (12.3).
     void retract(EntityId local);
     // Whether that peer has acknowledged the newest announcement of `local`.
@@ -149,10 +158,15 @@ class Sedp {
         // Announcements up to here were reported as acknowledged.
         SequenceNumber acked_writers{0};
         SequenceNumber acked_readers{0};
+        rtps::DestinationPtr destination{};
     };
     struct Local {
         SequenceNumber number;
-        std::optional<GuidPrefix> only_for;
+        bool stays_on_host{false};
+        // These three are set only for an endpoint with an audience.
+        Audience audience;
+        std::shared_ptr<rtps::Recipients> recipients;
+        rtps::Change announcement;
         // Of a writer whose liveliness is that of the participant.
         QosDuration liveliness_lease{infinite_qos_duration};
         LivelinessKind liveliness{LivelinessKind::automatic};
@@ -164,6 +178,12 @@ class Sedp {
     [[nodiscard]] const Announcements& announcements_of(EntityId local) const {
         return local.is_writer() ? publications_ : subscriptions_;
     }
+    // True if the participant is a new recipient.
+    static bool admit(Local& local, const GuidPrefix& peer);
+    void set_audience(Local& local, Audience audience) const;
+    [[nodiscard]] bool is_told(const Local& local, const GuidPrefix& peer) const;
+    void admit_anew(const GuidPrefix& peer);
+    void announce_again_to(const GuidPrefix& peer);
     // The first message that names us: what we sent before may have come too early for the peer.
     void note_heard(const wire::ReceiverState& from, MonoTime now, rtps::Outbox& outbox);
     // What the endpoints have received.

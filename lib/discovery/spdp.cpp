@@ -47,15 +47,16 @@ bool Spdp::is_ignored(GuidPrefix prefix) const {
 
 bool Spdp::restore(const ParticipantData& data,
                    MonoTime now,
-                   std::vector<std::uint32_t> reaches_us_at) {
+                   std::vector<std::uint32_t> reaches_us_at,
+                   Sighting sighting) {
     const GuidPrefix prefix = data.guid.prefix;
     if (is_ignored(prefix) || find(prefix) != nullptr || !is_for_us(data, prefix)) return false;
-    RemoteParticipant* remote = add(data, data.vendor, std::nullopt, now);
+    RemoteParticipant* remote = add(data, data.vendor, std::nullopt, std::move(sighting), now);
     if (remote == nullptr) return false;
     remote->reaches_us_at = std::move(reaches_us_at);
     // Only those that answered are remembered.
     acquaint(*remote);
-    events_.push_back(ParticipantFound{remote->data, remote->metatraffic, remote->user, true});
+    report_when_located(*remote, now);
     return true;
 }
 
@@ -76,7 +77,8 @@ void Spdp::on_data(const wire::ReceiverState& from,
                    const std::optional<Locator>& came_from,
                    const wire::Data& data,
                    MonoTime now,
-                   rtps::Outbox& outbox) {
+                   rtps::Outbox& outbox,
+                   std::uint32_t at) {
     if (data.writer != entity::spdp_writer || is_ignored(from.source)) return;
     const auto qos = wire::decode_inline_qos(data.inline_qos, data.order);
     if (!qos) {
@@ -88,14 +90,15 @@ void Spdp::on_data(const wire::ReceiverState& from,
         on_departure(from, *qos, data);
         return;
     }
-    if (data.has_data) on_announcement(from, came_from, data, now, outbox);
+    if (data.has_data) on_announcement(from, came_from, data, now, outbox, at == 0);
 }
 
 void Spdp::on_announcement(const wire::ReceiverState& from,
                            const std::optional<Locator>& came_from,
                            const wire::Data& data,
                            MonoTime now,
-                           rtps::Outbox& outbox) {
+                           rtps::Outbox& outbox,
+                           bool by_multicast) {
     auto decoded = decode_participant(data.payload, options_.string_limits, from.source_vendor);
     if (!decoded) {
         events_.push_back(MalformedAnnouncement{{from.source, data.writer}, decoded.error()});
@@ -109,6 +112,7 @@ void Spdp::on_announcement(const wire::ReceiverState& from,
     const auto known = participants_.find(from.source);
     if (known != participants_.end()) {
         update(known->second, std::move(*decoded), came_from, now);
+        note_sighting(known->second, came_from, by_multicast);
         const bool was_confirmed = std::exchange(known->second.confirmed, true);
         if (is_answer(from, known->second, came_from)) acquaint(known->second);
         // It may have been away when start() addressed it.
@@ -123,7 +127,10 @@ void Spdp::on_announcement(const wire::ReceiverState& from,
         }
         return;
     }
-    RemoteParticipant* remote = add(std::move(*decoded), from.source_vendor, came_from, now);
+    Sighting sighting{.uses_multicast = by_multicast || answers_multicast(from, *decoded)};
+    if (came_from) sighting.sources = {came_from->ipv4()};
+    RemoteParticipant* remote =
+        add(std::move(*decoded), from.source_vendor, came_from, std::move(sighting), now);
     if (remote == nullptr) return;
     remote->confirmed = true;
     if (is_answer(from, *remote, came_from)) acquaint(*remote);
@@ -132,7 +139,18 @@ void Spdp::on_announcement(const wire::ReceiverState& from,
     // is given to directed messages too; no loop, because only the first message finds somebody
     // new.
     send(remote->metatraffic, {}, announcement_, PayloadKind::data, outbox);
-    events_.push_back(ParticipantFound{remote->data, remote->metatraffic, remote->user, false});
+    report_when_located(*remote, now);
+}
+
+// On Wi-Fi, Cyclone DDS announces no multicast locator, and its next multicast may be 8 s away. If
+// its first message names us although we sent nothing to its port, it has heard our multicast.
+bool Spdp::answers_multicast(const wire::ReceiverState& from, const ParticipantData& data) const {
+    if (data.vendor == vendor::eprosima || from.destination != own_.guid.prefix) return false;
+    const std::vector<Locator>& peers = options_.announce_to;
+    return std::ranges::none_of(data.metatraffic_unicast, [&](const Locator& one) {
+        return local_probes_.may_have_probed(one.port) ||
+               std::ranges::find(peers, one.port, &Locator::port) != peers.end();
+    });
 }
 
 std::vector<Locator> Spdp::choose(std::span<const Locator> unicast,
@@ -189,6 +207,7 @@ bool Spdp::is_for_us(const ParticipantData& data, GuidPrefix source) const {
 RemoteParticipant* Spdp::add(ParticipantData data,
                              VendorId vendor,
                              const std::optional<Locator>& came_from,
+                             Sighting sighting,
                              MonoTime now) {
     const GuidPrefix prefix = data.guid.prefix;
     auto metatraffic = metatraffic_of(data, came_from);
@@ -212,18 +231,14 @@ RemoteParticipant* Spdp::add(ParticipantData data,
     remote.data = std::move(data);
     remote.heard = remote.announced = now;
     remote.found = remote.counted_at = now;
-    remote.keeps_to_host = !keeps_to_loopback(own_.default_unicast);
+    remote.sighting = std::move(sighting);
+    // The sighting of an earlier run stands, if that run recorded one.
+    if (came_from || remote.sighting.sources.empty())
+        remote.sighting.predates_network = keeps_to_loopback(own_.default_unicast);
     locate(remote);
     RemoteParticipant& added = participants_.emplace(prefix, std::move(remote)).first->second;
     schedule_lease(prefix, added);
     return &added;
-}
-
-void Spdp::locate(RemoteParticipant& remote) const {
-    const std::vector<Locator>& its = remote.data.default_unicast;
-    remote.keeps_to_host = remote.keeps_to_host && keeps_to_loopback(its);
-    remote.metatraffic->is_on_this_host = remote.user->is_on_this_host =
-        is_same_host(its, own_.default_unicast) || keeps_to_loopback(remote.user->locators);
 }
 
 void Spdp::note_hidden(const ParticipantData& data, VendorId vendor, MonoTime now) {
@@ -275,7 +290,7 @@ void Spdp::update(RemoteParticipant& remote,
     const GuidPrefix prefix = remote.data.guid.prefix;
     lease_checks_.erase({remote.checked_at, prefix});
     schedule_lease(prefix, remote);
-    events_.push_back(ParticipantChanged{remote.data});
+    if (!unreported_.contains(prefix)) events_.push_back(ParticipantChanged{remote.data});
 }
 
 // Each announcement comes from all addresses of the participant that are left, within a second;
@@ -304,6 +319,7 @@ bool Spdp::has_moved(RemoteParticipant& remote,
 void Spdp::remove(GuidPrefix prefix, LossReason reason) {
     const auto found = participants_.find(prefix);
     if (found == participants_.end()) return;
+    report_found(prefix);
     lease_checks_.erase({found->second.checked_at, prefix});
     cancel_greeting(found->second);
     const MonoTime heard = found->second.heard;
@@ -469,9 +485,30 @@ void Spdp::expire_leases(MonoTime now) {
     }
 }
 
+// Without INFO_DST, like announce(). A participant that was last heard before the socket appeared
+// may be the port's previous owner.
+void Spdp::probe_local_sockets(MonoTime now, rtps::Outbox& outbox) {
+    std::vector<Locator> unanswered;
+    for (const LocalProbes::Probe& probe : local_probes_.take_due(now)) {
+        const bool is_known = std::ranges::any_of(participants_, [&](const auto& entry) {
+            const RemoteParticipant& remote = entry.second;
+            return remote.knows_us && remote.heard > probe.opened && remote.user->is_on_this_host &&
+                   remote.metatraffic->locators.front().port == probe.to.port;
+        });
+        if (!is_known) unanswered.push_back(probe.to);
+    }
+    const bool is_announcing = next_announcement_ != MonoTime::max();
+    if (unanswered.empty() || !is_announcing) return;
+    const auto destination = std::make_shared<rtps::Destination>(
+        rtps::Destination{unknown_prefix, std::move(unanswered), vendor::unknown});
+    send(destination, {}, announcement_, PayloadKind::data, outbox);
+}
+
 void Spdp::tick(MonoTime now, rtps::Outbox& outbox) {
     expire_leases(now);
+    report_overdue(now);
     greet_again(now, outbox);
+    probe_local_sockets(now, outbox);
     if (next_announcement_ <= now) {
         announce(outbox);
         if (initial_left_ > 0) --initial_left_;
@@ -486,7 +523,11 @@ void Spdp::tick(MonoTime now, rtps::Outbox& outbox) {
 MonoTime Spdp::next_deadline() const {
     const MonoTime lease = lease_checks_.empty() ? MonoTime::max() : lease_checks_.begin()->first;
     const MonoTime greeting = greetings_.empty() ? MonoTime::max() : greetings_.begin()->first;
-    return std::min({lease, greeting, next_announcement_, next_directed_});
+    MonoTime due = std::min(
+        {lease, greeting, next_announcement_, next_directed_, local_probes_.next_deadline()});
+    for (const auto& [prefix, unreported] : unreported_)
+        due = std::min(due, unreported.due);
+    return due;
 }
 
 std::optional<SpdpEvent> Spdp::next_event() {

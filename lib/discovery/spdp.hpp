@@ -5,7 +5,10 @@
 
 #include "base/time.hpp"
 #include "discovery/discovery_event.hpp"
+#include "discovery/local_probes.hpp"
+#include "discovery/location.hpp"
 #include "discovery/participant_data.hpp"
+#include "discovery/sighting.hpp"
 #include "model/access_list.hpp"
 #include "model/guid.hpp"
 #include "model/locator.hpp"
@@ -20,6 +23,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -108,7 +112,8 @@ struct RemoteParticipant {
     MonoTime checked_at{};                           // its entry in the timetable of leases
     bool confirmed{false};                           // heard in this run, not only remembered
     bool knows_us{false};                            // it has sent something to us by name
-    // It uses loopback alone although the host has another interface: its data is for this host.
+    // The participant is confined to its host: it uses loopback alone although the host has another
+    // interface, or it is local and uses no multicast while no peers on other hosts are configured.
     bool keeps_to_host{false};
     MonoTime found{};
     std::size_t greetings{0};  // answers repeated so far
@@ -121,6 +126,7 @@ struct RemoteParticipant {
     // sent to, and when that was last counted.
     unsigned times_elsewhere{0};
     MonoTime counted_at{};
+    Sighting sighting{};
 };
 
 // A participant of which nothing becomes known: it announces no address that may be answered to, or
@@ -165,18 +171,20 @@ class Spdp {
     // many.
     bool restore(const ParticipantData& data,
                  MonoTime now,
-                 std::vector<std::uint32_t> reaches_us_at = {});
+                 std::vector<std::uint32_t> reaches_us_at = {},
+                 Sighting sighting = {.uses_multicast = true});
 
     // The first announcement; the machine announces by itself from then on.
     void start(MonoTime now, rtps::Outbox& outbox);
 
     // A DATA of an SPDP writer. `from` is the receiver state, `came_from` the address of the
-    // datagram.
+    // datagram; `at` as for renew().
     void on_data(const wire::ReceiverState& from,
                  const std::optional<Locator>& came_from,
                  const wire::Data& data,
                  MonoTime now,
-                 rtps::Outbox& outbox);
+                 rtps::Outbox& outbox,
+                 std::uint32_t at = 0);
 
     // Any valid message of the participant came in: its lease starts again (8.4.13; fact
     // sheet 1.4). One that names us shows that it knows us. `at`: the address of ours it was sent
@@ -205,6 +213,13 @@ class Spdp {
     void set_broadcasts(std::vector<std::uint32_t> broadcasts) {
         options_.broadcasts = std::move(broadcasts);
     }
+    // The addresses of this host, without loopback. While there are none, all participants count as
+    // being on one network.
+    void set_networks(std::vector<Network> networks);
+    // The discovery ports that other processes of this host have open; see LocalProbes.
+    void set_local_sockets(std::span<const LocalSocket> sockets, MonoTime now) {
+        local_probes_.set_sockets(sockets, now);
+    }
     // Other addresses are refused than before: whoever is at one of them is lost, as if its lease
     // had ended.
     void drop_refused();
@@ -225,6 +240,9 @@ class Spdp {
     [[nodiscard]] const std::unordered_map<GuidPrefix, RemoteParticipant>& participants() const {
         return participants_;
     }
+    // An unknown participant is on an unknown other host.
+    [[nodiscard]] Location location_of(const GuidPrefix& prefix) const;
+    [[nodiscard]] bool is_own_address(std::uint32_t address) const;
     // Whether the two can find each other. Fast DDS 2.9 goes on announcing addresses of this host
     // that are gone: who began later, or is elsewhere, finds nobody there.
     [[nodiscard]] bool can_meet(const GuidPrefix& one, const GuidPrefix& other) const;
@@ -246,11 +264,18 @@ class Spdp {
         no
     };
 
+    // A local participant whose ParticipantFound waits for evidence of multicast.
+    struct Unreported {
+        MonoTime due{};
+        bool returning{false};
+    };
+
     void on_announcement(const wire::ReceiverState& from,
                          const std::optional<Locator>& came_from,
                          const wire::Data& data,
                          MonoTime now,
-                         rtps::Outbox& outbox);
+                         rtps::Outbox& outbox,
+                         bool by_multicast);
     void on_departure(const wire::ReceiverState& from,
                       const wire::InlineQos& qos,
                       const wire::Data& data);
@@ -261,6 +286,7 @@ class Spdp {
     RemoteParticipant* add(ParticipantData data,
                            VendorId vendor,
                            const std::optional<Locator>& came_from,
+                           Sighting sighting,
                            MonoTime now);
     [[nodiscard]] std::vector<Locator> metatraffic_of(const ParticipantData& data,
                                                       const std::optional<Locator>& came_from,
@@ -286,6 +312,17 @@ class Spdp {
                                         MonoTime now);
     // Where the participant is, as far as its addresses and ours tell.
     void locate(RemoteParticipant& remote) const;
+    [[nodiscard]] bool lacks_multicast(const RemoteParticipant& remote) const;
+    [[nodiscard]] bool has_remote_peers() const;
+    [[nodiscard]] bool answers_multicast(const wire::ReceiverState& from,
+                                         const ParticipantData& data) const;
+    void note_sighting(RemoteParticipant& remote,
+                       const std::optional<Locator>& came_from,
+                       bool by_multicast);
+    void report_when_located(const RemoteParticipant& remote, MonoTime now);
+    void report_found(GuidPrefix prefix);
+    void report_overdue(MonoTime now);
+    void probe_local_sockets(MonoTime now, rtps::Outbox& outbox);
     void note_hidden(const ParticipantData& data, VendorId vendor, MonoTime now);
     void remove(GuidPrefix prefix, LossReason reason);
     // Makes room for a new participant. False: all others have answered us.
@@ -318,6 +355,9 @@ class Spdp {
     std::vector<GuidPrefix> ignored_;
 
     std::unordered_map<GuidPrefix, RemoteParticipant> participants_;
+    std::map<GuidPrefix, Unreported> unreported_;
+    std::vector<Network> networks_;
+    LocalProbes local_probes_;
     std::vector<HiddenParticipant> hidden_;
     std::deque<MissedParticipant> missed_;  // ascending times
     // When to look at whose lease. A renewal does not touch it: the entry comes up early and is put

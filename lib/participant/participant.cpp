@@ -48,8 +48,9 @@ void Participant::ignore(const GuidPrefix& prefix) {
 
 void Participant::restore_peer(const discovery::ParticipantData& peer,
                                MonoTime now,
-                               std::vector<std::uint32_t> reaches_us_at) {
-    if (spdp_.restore(peer, now, std::move(reaches_us_at))) collect_events();
+                               std::vector<std::uint32_t> reaches_us_at,
+                               discovery::Sighting sighting) {
+    if (spdp_.restore(peer, now, std::move(reaches_us_at), std::move(sighting))) collect_events();
 }
 
 void Participant::start(MonoTime now) {
@@ -131,7 +132,7 @@ void Participant::receive(ByteView datagram, const Locator& from, MonoTime now, 
             if (state.destination == prefix_) spdp_.note_answer(state.source, from);
             renewed = named;
         }
-        dispatch(**submessage, state, from, now);
+        dispatch(**submessage, state, from, now, at);
     }
     credit(reader.state().source, datagram.size(), now);
     collect_events();
@@ -159,9 +160,10 @@ bool Participant::may_go_out(rtps::Transmit& transmit) {
 void Participant::dispatch(const wire::Submessage& submessage,
                            const wire::ReceiverState& state,
                            const Locator& from,
-                           MonoTime now) {
+                           MonoTime now,
+                           std::uint32_t at) {
     if (const auto* data = std::get_if<wire::Data>(&submessage)) {
-        on(*data, state, from, now);
+        on(*data, state, from, now, at);
     } else if (const auto* fragment = std::get_if<wire::DataFrag>(&submessage)) {
         on(*fragment, state, now);
     } else if (const auto* heartbeat = std::get_if<wire::Heartbeat>(&submessage)) {
@@ -215,9 +217,10 @@ bool Participant::is_taken_by_discovery(const Submessage& submessage,
 void Participant::on(const wire::Data& data,
                      const wire::ReceiverState& state,
                      const Locator& from,
-                     MonoTime now) {
+                     MonoTime now,
+                     std::uint32_t at) {
     if (data.writer == entity::spdp_writer) {
-        spdp_.on_data(state, from, data, now, spdp_outbox_);
+        spdp_.on_data(state, from, data, now, spdp_outbox_, at);
         return;
     }
     if (is_taken_by_discovery(data, state, now)) return;
@@ -311,7 +314,9 @@ void Participant::on(const wire::NackFrag& nack_frag,
 void Participant::unreachable(const Locator& locator) {
     for (auto probe = probes_.begin(); probe != probes_.end();) {
         const rtps::DestinationPtr& destination = probe->second.destination;
+        // An address that a local process still announces may belong to another host by now.
         if (destination == nullptr ||
+            (destination->is_on_this_host && !spdp_.is_own_address(locator.ipv4())) ||
             std::ranges::find(destination->locators, locator) == destination->locators.end()) {
             ++probe;
             continue;
@@ -398,6 +403,7 @@ void Participant::collect_events() {
                     if (remote != nullptr) {
                         sedp_.add_participant(found, remote->heard, outbox_);
                         type_lookup_.add_participant(found, remote->heard, outbox_);
+                        end_probes_of_replaced();
                     }
                 } else if constexpr (std::is_same_v<T, discovery::ParticipantChanged>) {
                     const auto* remote = spdp_.find(found.data.guid.prefix);

@@ -63,11 +63,19 @@ class Participant {
     // A peer known to an earlier run of this identity (fact sheet 12.3).
     void restore_peer(const discovery::ParticipantData& peer,
                       MonoTime now,
-                      std::vector<std::uint32_t> reaches_us_at = {});
+                      std::vector<std::uint32_t> reaches_us_at = {},
+                      discovery::Sighting sighting = {.uses_multicast = true});
     void start(MonoTime now);
     // See SpdpOptions::broadcasts.
     void set_broadcasts(std::vector<std::uint32_t> broadcasts) {
         spdp_.set_broadcasts(std::move(broadcasts));
+    }
+    // See Spdp for both.
+    void set_networks(std::vector<discovery::Network> networks) {
+        spdp_.set_networks(std::move(networks));
+    }
+    void set_local_sockets(std::span<const discovery::LocalSocket> sockets, MonoTime now) {
+        spdp_.set_local_sockets(sockets, now);
     }
     // See Spdp::drop_refused().
     void drop_refused();
@@ -93,12 +101,18 @@ class Participant {
 
     // --- endpoints of ours
 
-    // `data.guid.entity` is the id, also across restarts. Announced to every peer.
-    void add_reader(const discovery::EndpointData& data);
+    // `data.guid.entity` is the id, also across restarts.
+    void add_reader(const discovery::EndpointData& data, discovery::Audience audience = {});
     // In two steps: what readers it matches are to have can be found out before anybody hears of
     // it.
     void create_replay_writer(EntityId id);
-    void announce_replay_writer(const discovery::EndpointData& data, bool stays_on_host = false);
+    void announce_replay_writer(const discovery::EndpointData& data,
+                                bool stays_on_host = false,
+                                discovery::Audience audience = {});
+    // See Sedp::refresh_audience().
+    void refresh_audience(EntityId id) { sedp_.refresh_audience(id); }
+    // Announces the changed QoS of an endpoint to everybody.
+    void announce_change(const discovery::EndpointData& data) { sedp_.announce(data); }
     // Disposes the endpoint; also one that only an earlier run announced (semantics.md, section
     // 7a).
     void retract(EntityId id);
@@ -108,7 +122,10 @@ class Participant {
     // A reliable writer of few words: late readers get the last change of each instance. There is
     // one at most.
     void add_writer(const discovery::EndpointData& data);
-    void match_own_writer(const discovery::EndpointData& reader, MonoTime now);
+    // See rtps::Change::alternative_payload.
+    void match_own_writer(const discovery::EndpointData& reader,
+                          MonoTime now,
+                          bool gets_alternative = false);
     void say(rtps::Change change) { own_writer_->add(std::move(change)); }
 
     // --- types
@@ -134,12 +151,15 @@ class Participant {
     // the one that match_writer() named; where there is none, all that the writer says it wrote.
     void match_echo(EntityId reader, const discovery::EndpointData& writer);
     // Samples held out of order come out of samples() before the writer is forgotten.
-    void unmatch_writer(const Guid& writer);
+    // If the writer may return they are dropped instead: it can still fill the gap before them.
+    void unmatch_writer(const Guid& writer, bool may_return = false);
     // Everything of `writer` up to `through` is safe: it may be acknowledged.
     void committed(const Guid& writer, SequenceNumber through, MonoTime now);
     // Asks the writer what it holds, and its process for any word, again after 50, 100, 200, 200 ms
     // and so on until the writer answers (WriterAnswered), is gone (WriterSilent) or is unmatched.
     void probe_writer(const Guid& writer, MonoTime now);
+    // Sends one HEARTBEAT that a live participant answers, which moves RemoteParticipant::heard.
+    void probe_participant(const GuidPrefix& prefix) { sedp_.ask(prefix, outbox_); }
     // NumberingRestarted was a mistake: the writer has dropped what it wrote last.
     void deny_restart(const Guid& writer, MonoTime now);
     // While paused, samples are dropped before they are received, and asked for afterwards.
@@ -252,11 +272,13 @@ class Participant {
     void dispatch(const wire::Submessage& submessage,
                   const wire::ReceiverState& state,
                   const Locator& from,
-                  MonoTime now);
+                  MonoTime now,
+                  std::uint32_t at);
     void on(const wire::Data& data,
             const wire::ReceiverState& state,
             const Locator& from,
-            MonoTime now);
+            MonoTime now,
+            std::uint32_t at);
     void on(const wire::DataFrag& data_frag, const wire::ReceiverState& state, MonoTime now);
     void on(const wire::Heartbeat& heartbeat, const wire::ReceiverState& state, MonoTime now);
     void on(const wire::HeartbeatFrag& heartbeat_frag,
@@ -288,6 +310,7 @@ class Participant {
     [[nodiscard]] rtps::DestinationPtr destination_of(
         const discovery::EndpointData& endpoint) const;
     [[nodiscard]] bool replaced(const discovery::RemoteParticipant& owner) const;
+    void end_probes_of_replaced();
     void collect_events();
 
     GuidPrefix prefix_;

@@ -16,9 +16,33 @@ constexpr Duration early_probe_delay = std::chrono::milliseconds{200};
 constexpr int early_probes = 20;
 constexpr Duration max_probe_delay = std::chrono::seconds{30};
 
+// Fast DDS has ports for each participant, Cyclone DDS for each process.
+bool may_share_ports(const discovery::ParticipantData& one,
+                     const discovery::ParticipantData& other) {
+    if (one.vendor != other.vendor || one.vendor == vendor::eprosima) return false;
+    return one.vendor != vendor::eclipse ||
+           discovery::process_of(one) == discovery::process_of(other);
+}
+
+bool have_same_port(const discovery::RemoteParticipant& one,
+                    const discovery::RemoteParticipant& other) {
+    if (one.user->locators.empty() || other.user->locators.empty() ||
+        one.user->is_on_this_host != other.user->is_on_this_host)
+        return false;
+    const Locator& left = one.user->locators.front();
+    const Locator& right = other.user->locators.front();
+    if (left.is_multicast() || left.port != right.port) return false;
+    if (!one.user->is_on_this_host) return left == right && !one.keeps_to_host;
+    // Cyclone DDS binds its port on every address; Fast DDS may bind only those that it announces.
+    const std::vector<Locator>& announced = one.data.default_unicast;
+    return left == right || one.data.vendor == vendor::eclipse ||
+           other.data.vendor == vendor::eclipse ||
+           std::ranges::find_first_of(announced, other.data.default_unicast) != announced.end();
+}
+
 }  // namespace
 
-void Participant::add_reader(const discovery::EndpointData& data) {
+void Participant::add_reader(const discovery::EndpointData& data, discovery::Audience audience) {
     const EntityId id = data.guid.entity;
     IngestReader& reader = readers_[id];
     reader.topic = data.topic;
@@ -31,7 +55,7 @@ void Participant::add_reader(const discovery::EndpointData& data) {
     } else {
         reader.best_effort = std::make_unique<rtps::BestEffortReader>(id, memory_);
     }
-    sedp_.announce(data);
+    sedp_.announce(data, std::move(audience));
 }
 
 void Participant::add_writer(const discovery::EndpointData& data) {
@@ -43,16 +67,20 @@ void Participant::add_writer(const discovery::EndpointData& data) {
     sedp_.announce(data);
 }
 
-void Participant::match_own_writer(const discovery::EndpointData& reader, MonoTime now) {
+void Participant::match_own_writer(const discovery::EndpointData& reader,
+                                   MonoTime now,
+                                   bool gets_alternative) {
     if (auto destination = destination_of(reader))
-        own_writer_->match(reader.guid, std::move(destination), now, outbox_);
+        own_writer_->match(reader.guid, std::move(destination), now, outbox_, gets_alternative);
 }
 
 void Participant::create_replay_writer(EntityId id) {
     replays_[id].writer = std::make_unique<rtps::ReplayWriter>(id, options_.first_count);
 }
 
-void Participant::announce_replay_writer(const discovery::EndpointData& data, bool stays_on_host) {
+void Participant::announce_replay_writer(const discovery::EndpointData& data,
+                                         bool stays_on_host,
+                                         discovery::Audience audience) {
     const auto& liveliness = data.qos.liveliness;
     const bool by_topic =
         liveliness.kind == LivelinessKind::manual_by_topic && !liveliness.lease_duration.infinite();
@@ -61,7 +89,7 @@ void Participant::announce_replay_writer(const discovery::EndpointData& data, bo
         replay->second.writer->assert_liveliness_every(
             by_topic ? to_duration(liveliness.lease_duration) / 3 : infinite_duration);
     }
-    sedp_.announce(data, std::nullopt, stays_on_host);
+    sedp_.announce(data, std::move(audience), stays_on_host);
 }
 
 void Participant::retract(EntityId id) {
@@ -195,12 +223,14 @@ void Participant::answer_refused(const Guid& writer, const wire::Heartbeat& hear
     ++refused_count_;
 }
 
-void Participant::unmatch_writer(const Guid& writer) {
+void Participant::unmatch_writer(const Guid& writer, bool may_return) {
     echoes_.erase(writer);
     const auto source = writers_.find(writer);
     if (source == writers_.end()) return;
     if (IngestReader* reader = reader_of(writer)) {
-        if (reader->reliable) {
+        if (reader->reliable && may_return) {
+            reader->reliable->unmatch(writer);
+        } else if (reader->reliable) {
             reader->reliable->unmatch(writer, samples_);
         } else {
             reader->best_effort->unmatch(writer);
@@ -250,6 +280,9 @@ void Participant::committed(const Guid& writer, SequenceNumber through, MonoTime
 }
 
 void Participant::repeat_probes(MonoTime now) {
+    if (std::ranges::any_of(probes_,
+                            [now](const auto& entry) { return entry.second.again <= now; }))
+        end_probes_of_replaced();
     for (auto& [writer, probe] : probes_) {
         if (probe.again > now) continue;
         // Quickly at first: a living writer whose answers are lost is taken for dead.
@@ -267,15 +300,21 @@ void Participant::ask(IngestReader& reader, const Guid& writer, MonoTime now) {
     sedp_.ask(writer.prefix, outbox_);
 }
 
-// Fast DDS has ports of its own for each participant: a younger one at the same address took the
-// place of a process that died without a word.
+// A younger process has the owner's port, so the owner has died and no ICMP error will say so.
 bool Participant::replaced(const discovery::RemoteParticipant& owner) const {
-    if (owner.data.vendor != vendor::eprosima) return false;
     return std::ranges::any_of(spdp_.participants(), [&](const auto& entry) {
         const discovery::RemoteParticipant& other = entry.second;
-        return &other != &owner && other.heard > owner.heard &&
-               other.data.vendor == vendor::eprosima &&
-               other.user->locators == owner.user->locators;
+        return other.heard > owner.heard && other.found >= owner.found &&
+               have_same_port(owner, other) && !may_share_ports(owner.data, other.data);
+    });
+}
+
+void Participant::end_probes_of_replaced() {
+    std::erase_if(probes_, [this](const auto& entry) {
+        const discovery::RemoteParticipant* owner = spdp_.find(entry.first.prefix);
+        if (owner == nullptr || !replaced(*owner)) return false;
+        events_.emplace_back(WriterSilent{entry.first});
+        return true;
     });
 }
 

@@ -59,6 +59,7 @@ class ReaderProxy {
     // One more HEARTBEAT is owed after everything was acknowledged, final, so that a forged
     // acknowledgement does not go unnoticed.
     bool confirmation_due{false};
+    bool gets_alternative{false};  // see Change::alternative_payload
 
   private:
     struct Counted {

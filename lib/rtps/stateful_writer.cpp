@@ -84,10 +84,12 @@ bool StatefulWriter::relevant(const Change& change, const ReaderProxy& reader) c
     if (change.stays_on_host &&
         (reader.destination() == nullptr || !reader.destination()->is_on_this_host))
         return false;
+    if (change.recipients && !change.recipients->contains(reader.guid().prefix)) return false;
     return !change.only_for || *change.only_for == reader.guid().prefix;
 }
 
 ByteView StatefulWriter::payload_for(const Change& change, const ReaderProxy& reader) const {
+    if (reader.gets_alternative) return change.alternative_payload;
     if (change.vendor_payload && reader.destination() != nullptr &&
         reader.destination()->vendor == change.vendor_payload->vendor) {
         return change.vendor_payload->payload;
@@ -116,7 +118,8 @@ SequenceNumber StatefulWriter::first_for(const ReaderProxy& reader) const {
 void StatefulWriter::match(const Guid& reader,
                            DestinationPtr destination,
                            MonoTime now,
-                           Outbox& outbox) {
+                           Outbox& outbox,
+                           bool gets_alternative) {
     unmatch(reader);
     // To a new reader the holes in front of the oldest change never existed.
     const bool from_now_on = options_.volatile_history || history_.empty();
@@ -124,6 +127,7 @@ void StatefulWriter::match(const Guid& reader,
     ReaderProxy& added =
         readers_.try_emplace(reader, reader, std::move(destination), before).first->second;
     added.matched_at = now;
+    added.gets_alternative = gets_alternative;
     added.heartbeat_delay = options_.heartbeat_interval;
     added.set_sent(push(added, next(before), push_bytes(added), outbox));
     send_heartbeat(added, false, outbox);

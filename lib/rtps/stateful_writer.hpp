@@ -24,6 +24,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <unordered_map>
 #include <vector>
@@ -58,6 +59,12 @@ struct WriterOptions {
     bool volatile_history{false};
 };
 
+// The participants that a change is for.
+struct Recipient {
+    bool has_contents{false};  // from this change or from an equal one that it replaced
+};
+using Recipients = std::map<GuidPrefix, Recipient>;
+
 // What add() takes. The payload has its encapsulation header; the inline QoS is an encoded
 // parameter list.
 struct Change {
@@ -74,6 +81,10 @@ struct Change {
     std::optional<GuidPrefix> only_for;
     // Likewise for participants on this host.
     bool stays_on_host{false};
+    // Likewise for these participants, unless null. The owner may add one before it is matched.
+    std::shared_ptr<const Recipients> recipients;
+    // What readers that were matched with `gets_alternative` get instead of `payload`.
+    Buffer alternative_payload;
     // What readers of that vendor get instead of `payload` (fact sheet, rule 7).
     struct VendorPayload {
         VendorId vendor;
@@ -106,7 +117,11 @@ class StatefulWriter {
     // Sends the history and a HEARTBEAT at once, and again after 1, 3 and 6 ms until the reader
     // acknowledges; what a participant sends before it has processed our SPDP is lost (fact
     // sheet 12.6). A second match of the same reader starts over: its participant came back.
-    void match(const Guid& reader, DestinationPtr destination, MonoTime now, Outbox& outbox);
+    void match(const Guid& reader,
+               DestinationPtr destination,
+               MonoTime now,
+               Outbox& outbox,
+               bool gets_alternative = false);
     void unmatch(const Guid& reader);
     [[nodiscard]] bool matched(const Guid& reader) const { return readers_.count(reader) != 0; }
 

@@ -12,9 +12,18 @@ namespace {
 
 // A DATA_FRAG without inline QoS and payload (RTPS 2.5, 9.4.5.5).
 constexpr std::size_t data_frag_overhead = 36;
+// Cyclone DDS asks for no more numbers at once than its reorder buffer holds.
+constexpr std::uint32_t long_request = 64;
 
 void send(std::optional<wire::Gap> gap, const ReaderProxy& reader, Outbox& outbox) {
     if (gap) outbox.gap(reader.destination(), *gap);
+}
+
+// Such a reader gets the change only on request. A reader on another host may have dropped this
+// writer unnoticed while the link was down, so a GAP is not safe there.
+bool has_contents(const Change& change, const ReaderProxy& reader) {
+    return change.recipients && change.recipients->at(reader.guid().prefix).has_contents &&
+           reader.destination() != nullptr && reader.destination()->is_on_this_host;
 }
 
 }  // namespace
@@ -37,7 +46,8 @@ SequenceNumber StatefulWriter::push(const ReaderProxy& reader,
             send(gaps.finish(), reader, outbox);
             return previous(at);
         }
-        const bool wanted = relevant(change->second, reader);
+        const bool wanted =
+            relevant(change->second, reader) && !has_contents(change->second, reader);
         const SequenceNumber hole_end = wanted ? previous(change->first) : change->first;
         send(gaps.add({at, hole_end}), reader, outbox);
         at = next(change->first);
@@ -70,6 +80,14 @@ StatefulWriter::Repaired StatefulWriter::repair(ReaderProxy& reader,
             send_change(reader, number, at->second, outbox);
         }
     });
+    // A long request that ends in a hole: the rest of the hole would take a round trip per request.
+    if (result.any && wanted.num_bits >= long_request) {
+        const SequenceNumber end{wanted.base.value + wanted.num_bits};
+        const auto kept = history_.lower_bound(end);
+        send(gaps.add({end, kept == history_.end() ? last_ : previous(kept->first)}),
+             reader,
+             outbox);
+    }
     send(gaps.finish(), reader, outbox);
     return result;
 }

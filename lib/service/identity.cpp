@@ -2,6 +2,7 @@
 
 #include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
+#include "discovery/parameter_walk.hpp"
 #include "store/commands.hpp"
 
 namespace durability::service {
@@ -51,6 +52,40 @@ std::optional<Guid> source_of_key(ByteView key, std::uint8_t kind) {
     const auto octets = in.octets<16>();
     if (!in.ok() || in.remaining() != 0) return std::nullopt;
     return guid_from_octets(octets);
+}
+
+constexpr std::uint16_t pid_sighting = 0xbf00;
+
+void append_sighting(Buffer& announcement, const discovery::Sighting& sighting) {
+    if (sighting == discovery::Sighting{}) return;
+    Buffer value;
+    ByteWriter out(value);
+    for (const bool flag : {sighting.uses_multicast, sighting.is_local, sighting.predates_network})
+        out.u8(flag ? 1 : 0);
+    out.align(4);
+    for (const std::uint32_t source : sighting.sources)
+        out.u32(source);
+    constexpr std::size_t sentinel_size = 4;
+    announcement.resize(announcement.size() - sentinel_size);
+    wire::ParameterListBuilder list(announcement);
+    list.octets(pid_sighting, value);
+    list.finish();
+}
+
+discovery::Sighting find_sighting(ByteView announcement) {
+    discovery::Sighting sighting;
+    const auto take = [&](const wire::Parameter& parameter,
+                          std::endian order) -> discovery::Complaint {
+        if (parameter.id != pid_sighting) return std::nullopt;
+        ByteReader in(parameter.value, order);
+        sighting = {in.u8() != 0, in.u8() != 0, in.u8() != 0};
+        in.align(4);
+        while (in.remaining() >= 4 && sighting.sources.size() < discovery::Sighting::max_sources)
+            sighting.sources.push_back(in.u32());
+        return std::nullopt;
+    };
+    if (discovery::walk_parameters(announcement, take)) return {};
+    return sighting;
 }
 
 template <class T>
@@ -139,9 +174,10 @@ std::optional<std::pair<Standpoint, GuidPrefix>> standpoint_of_key(ByteView key)
 }
 
 // Behind the announcement come the addresses, and how many: a record without them ends with a
-// sentinel, whose last octet is 0.
+// sentinel, whose last octet is 0. The sighting is a vendor-specific parameter of the announcement.
 Buffer encode(const RememberedPeer& peer) {
     Buffer bytes = discovery::encode_participant(peer.data);
+    append_sighting(bytes, peer.sighting);
     if (peer.reaches_us_at.empty()) return bytes;
     ByteWriter out(bytes);
     for (const std::uint32_t address : peer.reaches_us_at)
@@ -153,7 +189,7 @@ Buffer encode(const RememberedPeer& peer) {
 std::optional<RememberedPeer> decode_peer(ByteView bytes, const wire::StringLimits& limits) {
     auto data = discovery::decode_participant(bytes, limits, vendor::unknown);
     if (!data) return std::nullopt;
-    return RememberedPeer{std::move(*data), decode_reached(bytes)};
+    return RememberedPeer{std::move(*data), decode_reached(bytes), find_sighting(bytes)};
 }
 
 std::vector<std::uint32_t> decode_reached(ByteView bytes) {

@@ -5,6 +5,7 @@
 
 #include "base/bytes.hpp"
 #include "discovery/participant_data.hpp"
+#include "discovery/sighting.hpp"
 #include "model/guid.hpp"
 #include "model/sample.hpp"
 #include "model/sequence_number.hpp"
@@ -102,6 +103,7 @@ enum class Standpoint : std::uint8_t {
 struct RememberedPeer {
     discovery::ParticipantData data;
     std::vector<std::uint32_t> reaches_us_at;  // see discovery::RemoteParticipant
+    discovery::Sighting sighting{};
 };
 // IPv4 addresses in host byte order.
 struct PeerRoute {

@@ -31,7 +31,8 @@ std::optional<ParticipantNodes> decode(ByteView body, std::endian order, std::si
     const std::uint32_t nodes = in.u32();
     for (std::uint32_t i = 0; i < nodes && in.ok(); ++i) {
         const std::string space = wire::read_text(in);
-        const std::string node = (space.ends_with('/') ? space : space + "/") + wire::read_text(in);
+        const std::string& name = result.names.emplace_back(wire::read_text(in));
+        const std::string node = (space.ends_with('/') ? space : space + "/") + name;
         // Readers, then writers.
         for (int list = 0; list < 2; ++list) {
             in.align(4);
@@ -107,6 +108,11 @@ void RosGraph::on_writer_found(const discovery::EndpointData& writer, Now now) {
         reader_ = context_.claim(Side::ingest, std::string(reader_name), EntityKind::reader_no_key);
         type_hash_ = type_hash_in(writer.qos.user_data);
         participant_.add_reader(endpoint(reader_));
+    } else if (type_hash_.empty() && !type_hash_in(writer.qos.user_data).empty()) {
+        // Humble ignores the hash; later releases warn about endpoints without one.
+        type_hash_ = type_hash_in(writer.qos.user_data);
+        participant_.announce_change(endpoint(reader_));
+        if (writer_ != entity::unknown) participant_.announce_change(endpoint(writer_));
     }
     participant_.match_writer(reader_, writer, {}, now.mono);
 }
@@ -126,22 +132,48 @@ discovery::EndpointData RosGraph::endpoint(EntityId id) const {
     return data;
 }
 
-void RosGraph::begin_to_speak(std::size_t size, Now now) {
-    if (guid_size_ != 0 || !context_.config.compatibility.ros_node) return;
-    guid_size_ = size;
-    participant_.add_writer(endpoint(
-        context_.claim(Side::ingest, std::string(writer_name), EntityKind::writer_no_key)));
-    for (const auto& [guid, reader] : participant_.sedp().readers())
-        on_reader_found(reader, now);
+void RosGraph::begin_to_speak(const GuidPrefix& listener, std::size_t size, Now now) {
+    if (!context_.config.compatibility.ros_node) return;
+    if (!guid_sizes_.try_emplace(listener, size).second) return;
+    if (writer_ == entity::unknown) {
+        writer_ = context_.claim(Side::ingest, std::string(writer_name), EntityKind::writer_no_key);
+        participant_.add_writer(endpoint(writer_));
+    }
+    for (const Guid& guid : participant_.sedp().of_topic(std::string(topic))) {
+        if (guid.prefix != listener) continue;
+        if (const auto* reader = participant_.sedp().find_reader(guid))
+            on_reader_found(*reader, now);
+    }
 }
 
+// Both layouts have the same sequence numbers, so the readers of a Cyclone DDS process, which share
+// one position, can be matched at different times.
 void RosGraph::on_reader_found(const discovery::EndpointData& reader, Now now) {
-    if (guid_size_ != 0 && reader.topic == topic && reader.type == type)
-        participant_.match_own_writer(reader, now.mono);
+    const auto size = guid_sizes_.find(reader.guid.prefix);
+    if (size != guid_sizes_.end() && reader.topic == topic && reader.type == type)
+        participant_.match_own_writer(reader, now.mono, size->second == guid_size_of_humble);
+}
+
+void RosGraph::on_participant_lost(const GuidPrefix& participant) {
+    nodes_.erase(participant);
+    guid_sizes_.erase(participant);
+}
+
+RosGraph::Kind RosGraph::kind_of(const GuidPrefix& participant) const {
+    if (const auto known = nodes_.find(participant); known != nodes_.end())
+        return known->second.kind;
+    const std::set<Guid>& endpoints = participant_.sedp().of_topic(std::string(topic));
+    for (auto guid = endpoints.lower_bound({participant, entity::unknown});
+         guid != endpoints.end() && guid->prefix == participant;
+         ++guid) {
+        const discovery::EndpointData* writer = participant_.sedp().find_writer(*guid);
+        if (writer != nullptr && writer->type == type) return Kind::pending;
+    }
+    return Kind::not_ros;
 }
 
 void RosGraph::tick(Now now) {
-    if (guid_size_ == 0) return;
+    if (writer_ == entity::unknown) return;
     const std::pair announced{participant_.sedp().last_number(), replay_.sedp().last_number()};
     if (announced != said_behind_ && due_ == MonoTime::max())
         due_ = after(now.mono, pause_before_speaking);
@@ -159,12 +191,13 @@ void RosGraph::tick(Now now) {
 }
 
 void RosGraph::say(const OwnNode& node, Now now) {
-    Buffer payload = encode_own_node(node, guid_size_);
+    Buffer payload = encode_own_node(node, guid_size);
     Buffer& said = said_[node.participant];
     if (payload == said) return;
     said = payload;
     rtps::Change change;
     change.payload = std::move(payload);
+    change.alternative_payload = encode_own_node(node, guid_size_of_humble);
     change.source_timestamp = to_timestamp(now.wall);
     change.instance.emplace();
     std::ranges::copy(node.participant.octets, change.instance->begin());
@@ -178,14 +211,21 @@ void RosGraph::take(const rtps::ReceivedSample& sample, Now now) {
     if (sample.irrelevant) return;
     auto told = decode_participant_nodes(sample.payload.view());
     if (!told || !may_speak_for(sample.writer.prefix, told->participant)) return;
-    begin_to_speak(told->guid_size, now);
+    begin_to_speak(sample.writer.prefix, told->guid_size, now);
     // The one it speaks for may not have been met yet, may be gone, or may be made up.
     if (nodes_.size() >= context_.config.limits.remote_participants) {
         std::erase_if(nodes_, [this](const auto& entry) {
             return participant_.spdp().find(entry.first) == nullptr;
         });
     }
-    auto& known = nodes_[told->participant];
+    Nodes& nodes = nodes_[told->participant];
+    // A process that shuts down removes its nodes first, and keeps its kind.
+    if (!told->names.empty()) {
+        const bool is_tool = std::ranges::all_of(
+            told->names, [](const std::string& name) { return name.starts_with("_ros2cli_"); });
+        nodes.kind = is_tool ? Kind::tool : Kind::node;
+    }
+    auto& known = nodes.of_endpoint;
     for (const auto& [endpoint, node] : told->endpoints) {
         const auto before = known.find(endpoint);
         if (before == known.end() || before->second != node) news_.push_back(endpoint);
@@ -197,8 +237,8 @@ const std::string& RosGraph::node_of(const Guid& endpoint) const {
     static const std::string unknown;
     const auto participant = nodes_.find(endpoint.prefix);
     if (participant == nodes_.end()) return unknown;
-    const auto node = participant->second.find(endpoint);
-    return node == participant->second.end() ? unknown : node->second;
+    const auto node = participant->second.of_endpoint.find(endpoint);
+    return node == participant->second.of_endpoint.end() ? unknown : node->second;
 }
 
 }  // namespace durability::service

@@ -21,7 +21,8 @@ namespace durability::service {
 struct ParticipantNodes {
     GuidPrefix participant;
     std::map<Guid, std::string> endpoints;
-    std::size_t guid_size{0};  // 16 octets, and 24 up to ROS 2 Humble
+    std::size_t guid_size{0};          // 16 octets, and 24 up to ROS 2 Humble
+    std::vector<std::string> names{};  // of all nodes, without their namespaces
 };
 // Nothing for what is no such message. Pure.
 [[nodiscard]] std::optional<ParticipantNodes> decode_participant_nodes(ByteView payload);
@@ -45,6 +46,13 @@ class RosGraph {
     static constexpr std::string_view reader_name = "ros_discovery_info";
     static constexpr std::string_view writer_name = "ros_discovery_info writer";
 
+    enum class Kind : std::uint8_t {
+        not_ros,  // no writer of the topic is known, so far
+        pending,  // has such a writer, but has named no node yet
+        node,
+        tool  // all its nodes are those of the ros2 command
+    };
+
     RosGraph(Context& context,
              participant::Participant& ingest,
              const participant::Participant& replay)
@@ -54,19 +62,25 @@ class RosGraph {
     void on_writer_found(const discovery::EndpointData& writer, Now now);
     // Any reader; those of the topic hear of us.
     void on_reader_found(const discovery::EndpointData& reader, Now now);
-    void on_participant_lost(const GuidPrefix& participant) { nodes_.erase(participant); }
+    void on_participant_lost(const GuidPrefix& participant);
     // What no group received.
     void take(const rtps::ReceivedSample& sample, Now now);
     void tick(Now now);
     [[nodiscard]] MonoTime next_deadline() const { return due_; }
     // Empty: not known.
     [[nodiscard]] const std::string& node_of(const Guid& endpoint) const;
+    [[nodiscard]] Kind kind_of(const GuidPrefix& participant) const;
     // Endpoints whose node became known since the last call.
     [[nodiscard]] std::vector<Guid> take_news() { return std::exchange(news_, {}); }
 
   private:
-    // All nodes have the same size, and cannot read another one: we speak when one has spoken.
-    void begin_to_speak(std::size_t guid_size, Now now);
+    struct Nodes {
+        std::map<Guid, std::string> of_endpoint;
+        Kind kind{Kind::pending};
+    };
+
+    // A node can read only Gids of the size that it writes, so it is sent nothing before it writes.
+    void begin_to_speak(const GuidPrefix& listener, std::size_t guid_size, Now now);
     void say(const OwnNode& node, Now now);
     [[nodiscard]] discovery::EndpointData endpoint(EntityId id) const;
 
@@ -75,12 +89,13 @@ class RosGraph {
     const participant::Participant& replay_;
     EntityId reader_{entity::unknown};  // until ROS 2 is there
     Buffer type_hash_;
-    std::size_t guid_size_{0};  // 0: we do not speak
+    EntityId writer_{entity::unknown};  // until a node has written
+    std::unordered_map<GuidPrefix, std::size_t> guid_sizes_;
     std::map<GuidPrefix, Buffer> said_;
     // Of our announcements, when we spoke last.
     std::pair<SequenceNumber, SequenceNumber> said_behind_{};
     MonoTime due_{MonoTime::max()};
-    std::unordered_map<GuidPrefix, std::map<Guid, std::string>> nodes_;
+    std::unordered_map<GuidPrefix, Nodes> nodes_;
     std::vector<Guid> news_;
 };
 

@@ -365,8 +365,10 @@ TEST_CASE("readers expect inline QoS towards Fast DDS and nobody else") {
 
 TEST_CASE("an endpoint for one participant is not known to another") {
     Pair pair;
-    pair.left.sedp.announce(endpoint(pair.left.prefix, writer_id), prefix_of(9));
-    pair.left.sedp.announce(endpoint(pair.left.prefix, 0x00000202), pair.right.prefix);
+    pair.left.sedp.announce(endpoint(pair.left.prefix, writer_id),
+                            [](const GuidPrefix& peer) { return peer == prefix_of(9); });
+    pair.left.sedp.announce(endpoint(pair.left.prefix, 0x00000202),
+                            [&](const GuidPrefix& peer) { return peer == pair.right.prefix; });
     pair.meet();
     pair.run(20ms);
     const auto found = only<WriterFound>(pair.right.events());

@@ -1,0 +1,45 @@
+// When to announce a participant to the discovery ports that are open on this host. Nodes without
+// multicast probe only the low participant indexes, which the daemon leaves to them, so the daemon
+// has to speak first. No sockets, no clock.
+#pragma once
+
+#include "base/time.hpp"
+#include "model/locator.hpp"
+
+#include <cstdint>
+#include <span>
+#include <vector>
+
+namespace durability::discovery {
+
+struct LocalSocket {
+    Locator locator;
+    std::uint64_t id{0};  // changes when another process takes the port
+    friend bool operator==(const LocalSocket&, const LocalSocket&) = default;
+};
+
+class LocalProbes {
+  public:
+    struct Probe {
+        Locator to;
+        MonoTime opened{};  // when the socket was first seen
+    };
+
+    // A new socket is due at once, and then at growing intervals.
+    void set_sockets(std::span<const LocalSocket> sockets, MonoTime now);
+    [[nodiscard]] std::vector<Probe> take_due(MonoTime now);
+    [[nodiscard]] MonoTime next_deadline() const;
+    // False only if no probe can have gone to that port.
+    [[nodiscard]] bool may_have_probed(std::uint32_t port) const;
+
+  private:
+    struct Target {
+        LocalSocket socket;
+        MonoTime opened{};
+        MonoTime due{};
+    };
+    std::vector<Target> targets_;
+    std::vector<std::uint32_t> ports_;  // of all targets so far
+};
+
+}  // namespace durability::discovery

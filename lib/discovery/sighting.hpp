@@ -1,0 +1,23 @@
+// What the arrival of a participant's announcements showed, as opposed to their contents.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+namespace durability::discovery {
+
+struct Sighting {
+    static constexpr std::size_t max_sources = 8;
+    // The participant announced itself by multicast, or answered a multicast announcement.
+    bool uses_multicast{false};
+    // A source address belonged to this host at some time.
+    bool is_local{false};
+    // The daemon had only loopback when it found the participant.
+    bool predates_network{false};
+    // Source addresses (IPv4, host byte order), oldest first.
+    std::vector<std::uint32_t> sources{};
+    friend bool operator==(const Sighting&, const Sighting&) = default;
+};
+
+}  // namespace durability::discovery

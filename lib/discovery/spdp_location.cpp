@@ -1,0 +1,144 @@
+// The part of Spdp that works out where a participant is and whether it is confined to its host.
+#include "discovery/locator_choice.hpp"
+#include "discovery/spdp.hpp"
+#include "model/ipv4.hpp"
+
+#include <algorithm>
+
+namespace durability::discovery {
+namespace {
+
+// Fast DDS answers a new participant by unicast and by multicast, in either order.
+constexpr Duration multicast_wait = std::chrono::milliseconds{30};
+
+bool contains_any(const Network& network, const std::vector<std::uint32_t>& addresses) {
+    return std::ranges::any_of(addresses,
+                               [&](std::uint32_t address) { return network.contains(address); });
+}
+
+std::vector<std::uint32_t> ipv4_addresses(const std::vector<Locator>& locators) {
+    std::vector<std::uint32_t> addresses(locators.size());
+    std::ranges::transform(locators, addresses.begin(), &Locator::ipv4);
+    return addresses;
+}
+
+void split_networks(const std::vector<Network>& all,
+                    const std::vector<std::uint32_t>& addresses,
+                    Location& location) {
+    location.networks.clear();
+    location.other_networks.clear();
+    for (const Network& network : all) {
+        auto& list = contains_any(network, addresses) ? location.networks : location.other_networks;
+        list.push_back({network.address & network.netmask, network.netmask});
+    }
+}
+
+}  // namespace
+
+void Spdp::set_networks(std::vector<Network> networks) {
+    networks_ = std::move(networks);
+    for (auto& [prefix, remote] : participants_)
+        locate(remote);
+}
+
+bool Spdp::is_own_address(std::uint32_t address) const {
+    const std::vector<Locator>& own = own_.default_unicast;
+    return is_loopback(Locator::udp_v4(address, 0)) ||
+           std::ranges::find(own, address, &Locator::ipv4) != own.end() ||
+           std::ranges::find(networks_, address, &Network::address) != networks_.end();
+}
+
+// Without multicast of its own the daemon cannot tell.
+bool Spdp::lacks_multicast(const RemoteParticipant& remote) const {
+    return !remote.sighting.uses_multicast && remote.data.metatraffic_multicast.empty() &&
+           std::ranges::any_of(options_.announce_to, &Locator::is_multicast);
+}
+
+bool Spdp::has_remote_peers() const {
+    return std::ranges::any_of(options_.announce_to, [this](const Locator& peer) {
+        return !peer.is_multicast() && !is_own_address(peer.ipv4());
+    });
+}
+
+void Spdp::locate(RemoteParticipant& remote) const {
+    const std::vector<Locator>& announced = remote.data.default_unicast;
+    Sighting& sighting = remote.sighting;
+    sighting.is_local =
+        sighting.is_local || std::ranges::any_of(sighting.sources, [this](std::uint32_t source) {
+            return is_own_address(source);
+        });
+    const bool is_local = sighting.sources.empty() ? is_same_host(announced, own_.default_unicast)
+                                                   : sighting.is_local;
+    remote.metatraffic->is_on_this_host = remote.user->is_on_this_host = is_local;
+    const bool chose_loopback =
+        keeps_to_loopback(announced) && (!sighting.predates_network || !is_local);
+    remote.keeps_to_host =
+        chose_loopback || (is_local && lacks_multicast(remote) && !has_remote_peers());
+}
+
+void Spdp::note_sighting(RemoteParticipant& remote,
+                         const std::optional<Locator>& came_from,
+                         bool by_multicast) {
+    Sighting& sighting = remote.sighting;
+    const bool starts_multicast = by_multicast && !std::exchange(sighting.uses_multicast, true);
+    const bool is_new_source =
+        came_from && sighting.sources.size() < Sighting::max_sources &&
+        std::ranges::find(sighting.sources, came_from->ipv4()) == sighting.sources.end();
+    if (is_new_source) sighting.sources.push_back(came_from->ipv4());
+    if (!starts_multicast && !is_new_source) return;
+    locate(remote);
+    const GuidPrefix prefix = remote.data.guid.prefix;
+    if (unreported_.contains(prefix)) {
+        if (starts_multicast) report_found(prefix);
+    } else if (starts_multicast) {
+        events_.emplace_back(ParticipantChanged{remote.data});
+    }
+}
+
+void Spdp::report_when_located(const RemoteParticipant& remote, MonoTime now) {
+    const GuidPrefix prefix = remote.data.guid.prefix;
+    unreported_[prefix] = {after(now, multicast_wait), !remote.confirmed};
+    if (!remote.user->is_on_this_host || !lacks_multicast(remote)) report_found(prefix);
+}
+
+void Spdp::report_found(GuidPrefix prefix) {
+    const auto entry = unreported_.extract(prefix);
+    if (entry.empty()) return;
+    const RemoteParticipant& remote = participants_.at(prefix);
+    events_.emplace_back(
+        ParticipantFound{remote.data, remote.metatraffic, remote.user, entry.mapped().returning});
+}
+
+void Spdp::report_overdue(MonoTime now) {
+    for (auto entry = unreported_.begin(); entry != unreported_.end();) {
+        const auto [prefix, unreported] = *entry++;
+        if (unreported.due <= now) report_found(prefix);
+    }
+}
+
+Location Spdp::location_of(const GuidPrefix& prefix) const {
+    const RemoteParticipant* remote = find(prefix);
+    if (remote == nullptr) return {.is_local = false};
+    Location location{.is_local = remote->user->is_on_this_host,
+                      .is_confined = remote->keeps_to_host,
+                      .has_only_loopback = keeps_to_loopback(remote->data.default_unicast)};
+    if (location.is_local) {
+        location.is_unicast_peer = lacks_multicast(*remote);
+        split_networks(networks_, ipv4_addresses(remote->data.default_unicast), location);
+        return location;
+    }
+    // Another host also announces its private subnets, which may be numbered like ours.
+    const std::vector<std::uint32_t> addresses = remote->sighting.sources.empty()
+                                                     ? ipv4_addresses(remote->metatraffic->locators)
+                                                     : remote->sighting.sources;
+    location.host = ipv4_text(addresses.front());
+    location.is_unicast_peer =
+        std::ranges::find_first_of(options_.announce_to, addresses, {}, &Locator::ipv4) !=
+        options_.announce_to.end();
+    split_networks(networks_, addresses, location);
+    // A host behind a router belongs to the network through which it reaches this host.
+    if (location.networks.empty()) split_networks(networks_, remote->reaches_us_at, location);
+    return location;
+}
+
+}  // namespace durability::discovery
