@@ -178,7 +178,7 @@ void StatefulReader::on_data_frag(const Guid& writer,
         case FragmentVerdict::duplicate:
             return;
         case FragmentVerdict::no_room:
-            // The writer does send it: it is not to be given up.
+            // The writer does send it: the request is not stuck.
             known->stuck_rounds = 0;
             [[fallthrough]];
         case FragmentVerdict::mismatch:
@@ -341,22 +341,9 @@ void StatefulReader::count_stuck_round(Writer& writer, MonoTime now) {
     }
     if (*missing != writer.stuck_at || writer.stuck_rounds == 0) {
         writer.stuck_at = *missing;
-        writer.stuck_since = now;
         writer.stuck_rounds = 0;
     }
     ++writer.stuck_rounds;
-    if (writer.stuck_rounds >= options_.limits.give_up_rounds) schedule(writer, now);
-}
-
-// The writer hears us, answers, and still does not send what was asked for: it never will.
-void StatefulReader::give_up_if_stuck(Writer& writer,
-                                      MonoTime now,
-                                      std::vector<ReceivedSample>& out) {
-    if (writer.stuck_rounds < options_.limits.give_up_rounds) return;
-    if (now - writer.stuck_since < options_.limits.give_up_after) return;
-    writer.stuck_rounds = 0;
-    memory_->fragments.erase_through(source(writer.proxy.guid()), writer.stuck_at);
-    refuse_for_good(writer, writer.stuck_at, AbsentRanges::Reason::lost, now, out);
 }
 
 void StatefulReader::deny_restart(const Guid& writer, MonoTime now, Outbox& outbox) {

@@ -38,10 +38,6 @@ struct ReaderLimits {
     std::size_t absent_ranges_per_writer{1'024};
     // Requests in a row without any answer; a new sample or HEARTBEAT starts the count again.
     std::uint32_t repair_retries{20};
-    // A sample is given up as lost after that many requests were followed by HEARTBEATs and not by
-    // the sample, and so long after the first of them.
-    std::uint32_t give_up_rounds{100};
-    Duration give_up_after{std::chrono::seconds{30}};
 };
 
 enum class AckPolicy : std::uint8_t {
@@ -214,9 +210,8 @@ class StatefulReader {
         std::optional<MonoTime> asked_at;
         Duration repair_delay{};
         std::uint32_t unanswered{0};
-        // For giving up: the number in question, and how often a HEARTBEAT came instead of it.
+        // The first missing number, and how often a HEARTBEAT came instead of it.
         SequenceNumber stuck_at{0};
-        MonoTime stuck_since{};
         std::uint32_t stuck_rounds{0};
         // Each waits for a second message that agrees: the first may be forged.
         std::map<SequenceNumber, Objection> objections;
@@ -268,7 +263,6 @@ class StatefulReader {
                          std::vector<ReceivedSample>& out);
     void count_stuck_round(Writer& writer, MonoTime now);
     [[nodiscard]] static bool must_begin_anew(const Writer& writer);
-    void give_up_if_stuck(Writer& writer, MonoTime now, std::vector<ReceivedSample>& out);
 
     [[nodiscard]] Plan plan(Writer& writer, MonoTime now);
     [[nodiscard]] Duration repeat_after(const Writer& writer) const;

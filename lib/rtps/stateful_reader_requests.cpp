@@ -242,7 +242,6 @@ void StatefulReader::tick_writer(Writer& writer,
         return;
     }
     if (!writer.proxy.plain()) advance(writer, now, out);
-    give_up_if_stuck(writer, now, out);
     const Plan plan = this->plan(writer, now);
     if (!plan.asks_nothing()) {
         if (writer.unanswered >= options_.limits.repair_retries) return;

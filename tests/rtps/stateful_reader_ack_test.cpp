@@ -272,30 +272,21 @@ TEST_CASE("messages are addressed to the writer and its participant") {
     CHECK(sent.to[0] == destination(1)->locators);
 }
 
-TEST_CASE("a sample that never comes while the writer goes on answering is given up in the end") {
-    rtps::ReaderOptions options;
-    options.limits.give_up_rounds = 10;
-    options.limits.give_up_after = 5s;
-    ReaderUnderTest r(options);
+TEST_CASE("a sample that the writer still offers is awaited, however many requests are lost") {
+    ReaderUnderTest r;
     r.data(2, bytes(8));
-    for (int i = 0; i < 40; ++i) {
+    for (int i = 0; i < 1'200; ++i) {
         r.heartbeat(1, 2);
         r.run_until(r.now + 100ms);
     }
     CHECK(r.delivered().empty());
-    for (int i = 0; i < 40; ++i) {
-        r.heartbeat(1, 2);
-        r.run_until(r.now + 100ms);
-    }
-    CHECK(r.delivered() == "{1-1} 2");
-    CHECK(r.status().lost == 1);
+    r.data(1);
+    CHECK(r.delivered() == "1 2");
+    CHECK(r.status().lost == 0);
 }
 
 TEST_CASE("silence of the writer is no reason to give anything up") {
-    rtps::ReaderOptions options;
-    options.limits.give_up_rounds = 10;
-    options.limits.give_up_after = 5s;
-    ReaderUnderTest r(options);
+    ReaderUnderTest r;
     r.heartbeat(1, 2);
     r.run_until(r.now + 24h);
     r.heartbeat(1, 2);
@@ -306,10 +297,7 @@ TEST_CASE("silence of the writer is no reason to give anything up") {
 }
 
 TEST_CASE("a paused reader asks for nothing and gives nothing up, and has it all afterwards") {
-    rtps::ReaderOptions options;
-    options.limits.give_up_rounds = 10;
-    options.limits.give_up_after = 5s;
-    ReaderUnderTest r(options);
+    ReaderUnderTest r;
     r.data(1);
     r.commit(1);
     r.reader.pause(r.writer, true, r.now);
