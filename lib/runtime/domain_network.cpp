@@ -60,6 +60,12 @@ StoredIdentity stored_identity(const std::vector<store::Record>& records) {
     return stored;
 }
 
+// The kernel reports no event when a port is bound. A node without multicast waits this long, at
+// most, for the daemon's announcement.
+constexpr Duration local_sockets_period = std::chrono::milliseconds{100};
+// Running nodes first get time to answer the multicast announcement, which shows their range.
+constexpr Duration local_sockets_start = std::chrono::milliseconds{200};
+
 constexpr std::string_view addresses_gone = "the addresses that peers know it by are gone";
 constexpr std::string_view other_machine =
     "the store was written on another machine: it may be a copy";
@@ -106,6 +112,7 @@ Status DomainRuntime::choose_identity(service::DomainOptions& options) {
     auto available = net::system_interfaces();
     if (!available) return tl::unexpected(available.error());
     place(options);
+    host_interfaces_ = *available;
     options.own_addresses = net::addresses_of(*available);
 
     std::string void_for_both;
@@ -152,12 +159,43 @@ std::vector<store::SaveRecord> DomainRuntime::identity_records(
     return records;
 }
 
+void DomainRuntime::set_networks() {
+    std::vector<discovery::Network> networks;
+    for (const net::Interface& interface : host_interfaces_) {
+        if (!interface.loopback) networks.push_back({interface.address, interface.netmask});
+    }
+    for (const service::Side side : {service::Side::ingest, service::Side::replay})
+        service_->participant_of(side).set_networks(networks);
+}
+
+void DomainRuntime::watch_local_sockets() {
+    local_sockets_.clear();
+    poll_local_sockets(local_sockets_start);
+}
+
+void DomainRuntime::poll_local_sockets(Duration delay) {
+    local_sockets_timer_.expires_after(delay);
+    local_sockets_timer_.async_wait([this, alive = alive_](const boost::system::error_code& error) {
+        if (error || !*alive || stopped_) return;
+        poll_local_sockets(local_sockets_period);
+        if (!service_->announced()) return;
+        auto sockets = sockets_.local_discovery_sockets(domain_);
+        if (sockets == local_sockets_) return;
+        local_sockets_ = std::move(sockets);
+        for (const service::Side side : {service::Side::ingest, service::Side::replay})
+            service_->participant_of(side).set_local_sockets(local_sockets_, system_now().mono);
+        turn();
+    });
+}
+
 void DomainRuntime::look_at_network() {
     if (stopped_) return;
     const auto available = net::system_interfaces();
     // It will be asked again with the next change; what is in use stays.
     if (!available) return;
     service_->set_own_addresses(net::addresses_of(*available));
+    host_interfaces_ = *available;
+    set_networks();
     std::vector<net::Interface> chosen = net::select_interfaces(*available, wanted_interfaces_);
     const Now now = system_now();
     std::vector<service::PeerRoute> peers = service_->peer_routes(now.mono);

@@ -39,6 +39,7 @@ DomainRuntime::DomainRuntime(Shared shared, std::uint32_t domain, std::function<
       on_turn_(std::move(on_turn)),
       timer_(shared_.context),
       farewell_timer_(shared_.context),
+      local_sockets_timer_(shared_.context),
       requests_([this](store::Command& command) {
           return !stopped_ && store_ && store_->submit(command);
       }),
@@ -125,12 +126,14 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
 }
 
 void DomainRuntime::start() {
+    set_networks();
     service_->start(system_now());
     turn();
 }
 
 void DomainRuntime::listen() {
     listening_ = true;
+    watch_local_sockets();
     static constexpr std::array both{service::Side::ingest, service::Side::replay};
     for (const service::Side side : both) {
         SideSockets& sockets = sockets_.sides[side];
@@ -148,14 +151,14 @@ void DomainRuntime::listen() {
 
 void DomainRuntime::on_readable(net::UdpSocket& socket, std::span<const service::Side> sides) {
     read(socket, sides);
+    read_errors(socket, sides);
     turn();
 }
 
 void DomainRuntime::read(net::UdpSocket& socket, std::span<const service::Side> sides) {
-    std::size_t received = 0;
     for (int batch = 0; batch < max_receive_batches; ++batch) {
         const Now now = system_now();
-        received = socket.receive(
+        const std::size_t received = socket.receive(
             shared_.buffers, [&](ByteView datagram, const net::UdpSocket::Arrival& arrival) {
                 // While participants are replaced nobody is there to be spoken to.
                 if (!service_->announced() || !is_to_be_heard(arrival)) return;
@@ -164,12 +167,17 @@ void DomainRuntime::read(net::UdpSocket& socket, std::span<const service::Side> 
             });
         if (received < net::ReceiveBuffers::count) break;
     }
-    // Readable without a datagram: an error waits. The socket sends for one side only.
-    if (received == 0) {
-        socket.receive_errors([&](const Locator& nobody_there) {
-            for (const service::Side side : sides)
-                service_->unreachable(side, nobody_there, system_now());
-        });
+}
+
+void DomainRuntime::read_errors(net::UdpSocket& socket, std::span<const service::Side> sides) {
+    std::vector<Locator> closed;
+    socket.receive_errors([&](const Locator& port) { closed.push_back(port); });
+    if (closed.empty()) return;
+    // A process that exited cleanly said goodbye before its port closed, perhaps to another socket.
+    read_all();
+    for (const Locator& port : closed) {
+        for (const service::Side side : sides)
+            service_->unreachable(side, port, system_now());
     }
 }
 
@@ -344,6 +352,7 @@ void DomainRuntime::stop(bool goodbye) {
     stopped_ = true;
     answer_open();
     timer_.cancel();
+    local_sockets_timer_.cancel();
     for (SideSockets& side : sockets_.sides) {
         side.metatraffic->close();
         side.user->close();

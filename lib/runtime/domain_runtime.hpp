@@ -101,6 +101,7 @@ class DomainRuntime {
     void on_readable(net::UdpSocket& socket, std::span<const service::Side> sides);
     void read(net::UdpSocket& socket, std::span<const service::Side> sides);
     void read_all();
+    void read_errors(net::UdpSocket& socket, std::span<const service::Side> sides);
     [[nodiscard]] bool is_to_be_heard(const net::UdpSocket::Arrival& arrival) const;
     void accept(std::vector<store::Completion> completions);
     void note(const store::LoadProgress& load);
@@ -111,6 +112,11 @@ class DomainRuntime {
     void send(service::Side side, std::span<const rtps::Transmit> transmits);
     void arm_timer();
     void report_network();
+    // Tells both participants the addresses of this host.
+    void set_networks();
+    // Keeps both participants informed of the discovery ports that are open on this host.
+    void watch_local_sockets();
+    void poll_local_sockets(Duration delay);
     // --- identity (domain_network.cpp)
     // That of an earlier run where it is still good. Binds the sockets.
     Status choose_identity(service::DomainOptions& options);
@@ -145,6 +151,9 @@ class DomainRuntime {
     // they hold for the old ones: once these are gone they drop it (fact sheet 12.3).
     service::PerSide<std::vector<rtps::Transmit>> farewell_;
     boost::asio::steady_timer farewell_timer_;
+    boost::asio::steady_timer local_sockets_timer_;
+    std::vector<discovery::LocalSocket> local_sockets_;
+    std::vector<net::Interface> host_interfaces_;  // also those that are not in use
     std::vector<net::UdpSocket::Outgoing> outgoing_;
     std::vector<rtps::Transmit> transmits_;
     store::StoreStatus last_status_;

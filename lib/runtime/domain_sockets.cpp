@@ -1,10 +1,12 @@
 #include "runtime/domain_sockets.hpp"
 
 #include "model/ipv4.hpp"
+#include "net/bound_sockets.hpp"
 #include "wire/locator.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <tuple>
 
@@ -14,11 +16,11 @@ namespace {
 // Participants of one domain on one host; the ports of the next domain begin after 120
 // (RTPS 2.5, 9.6.1).
 constexpr std::uint32_t max_index = 119;
-// Where others look for a peer that is given without a port: Fast DDS at four, Cyclone DDS up to
-// ten (fact sheet 1.1).
-constexpr std::uint32_t indexes_tried_by_others = 10;
-// Where we do: ROS 2 has places for so many programs on a host since Iron.
-constexpr std::uint32_t indexes_tried = 33;
+// Nodes without multicast find each other only at the indexes that they probe: Fast DDS 0 to 3,
+// Cyclone DDS 0 to 9, ROS 2 since Iron up to 32. The daemon leaves all of those to them.
+constexpr std::uint32_t first_own_index = 33;
+// Where we look for a peer that is given without a port: at its nodes, and at up to two daemons.
+constexpr std::uint32_t indexes_tried = first_own_index + 4;
 // Candidates of `port_base: auto`.
 constexpr std::uint32_t first_base = 7'400;
 constexpr std::uint32_t last_base = 60'000;
@@ -47,7 +49,7 @@ Result<SideSockets> bind_pair(boost::asio::io_context& context,
 Result<SideSockets> bind_free_index(boost::asio::io_context& context,
                                     const wire::PortMapping& ports,
                                     std::uint32_t domain) {
-    for (std::uint32_t index = 0; index <= max_index; ++index) {
+    for (std::uint32_t index = first_own_index; index <= max_index; ++index) {
         const auto metatraffic = ports.unicast_metatraffic(domain, index);
         const auto user = ports.unicast_user(domain, index);
         if (!metatraffic || !user) break;
@@ -57,15 +59,15 @@ Result<SideSockets> bind_free_index(boost::asio::io_context& context,
     return fail(Errc::unavailable,
                 fmt::format("domain {}: no participant index with two free UDP ports from {} on",
                             domain,
-                            ports.unicast_metatraffic(domain, 0).value_or(0)));
+                            ports.unicast_metatraffic(domain, first_own_index).value_or(0)));
 }
 
-// Whether they are those of one of the first `indexes` participants.
+// Whether they are those of an index for daemons below `indexes`.
 bool are_among(const service::ParticipantIdentity& stored,
                const wire::PortMapping& ports,
                std::uint32_t domain,
                std::uint32_t indexes) {
-    for (std::uint32_t index = 0; index < indexes; ++index) {
+    for (std::uint32_t index = first_own_index; index < indexes; ++index) {
         if (ports.unicast_metatraffic(domain, index) == stored.metatraffic_port)
             return ports.unicast_user(domain, index) == stored.user_port;
     }
@@ -86,7 +88,7 @@ Result<service::PerSide<SideSockets>> bind_sides(
         const std::uint16_t user = stored[side]->user_port;
         if (!are_among(*stored[side], ports, domain, indexes_kept)) {
             sides[side].moved =
-                fmt::format("other programs do not look for it at UDP port {}", metatraffic);
+                fmt::format("UDP port {} is not among the ports for the daemon", metatraffic);
         } else if (auto pair = bind_pair(context, metatraffic, user)) {
             sides[side] = std::move(*pair);
         } else {
@@ -110,7 +112,7 @@ Result<std::uint16_t> choose_base(boost::asio::io_context& context, std::uint32_
         ports.port_base = static_cast<std::uint16_t>(base);
         // Held together until the set is complete: one free at a time proves nothing.
         std::vector<SideSockets> held;
-        for (std::uint32_t index = 0; index < service::side_count; ++index) {
+        for (std::uint32_t index = first_own_index; held.size() < service::side_count; ++index) {
             const auto metatraffic = ports.unicast_metatraffic(domain, index);
             const auto user = ports.unicast_user(domain, index);
             if (!metatraffic || !user) break;
@@ -163,6 +165,35 @@ bool DomainSockets::has_ports_of(service::Side side,
            own.user->port() == identity.user_port;
 }
 
+std::vector<discovery::LocalSocket> DomainSockets::local_discovery_sockets(
+    std::uint32_t domain) const {
+    constexpr std::uint32_t loopback = 0x7f000001U;
+    const wire::PortMapping ports{.port_base = port_base};
+    std::vector<discovery::LocalSocket> found;
+    const auto first_port = ports.unicast_metatraffic(domain, 0);
+    if (interfaces.empty() || !first_port) return found;
+    const auto bound = net::bound_udp_sockets();
+    if (!bound) {
+        for (std::uint32_t index = 0; index < first_own_index; ++index) {
+            if (const auto port = ports.unicast_metatraffic(domain, index))
+                found.push_back({Locator::udp_v4(loopback, *port)});
+        }
+        return found;
+    }
+    for (const net::BoundSocket& socket : *bound) {
+        const auto index =
+            static_cast<std::uint32_t>(socket.port - *first_port) / ports.participant_gain;
+        if (index > max_index || ports.unicast_metatraffic(domain, index) != socket.port) continue;
+        const bool is_own = std::ranges::any_of(sides, [&](const SideSockets& side) {
+            return side.metatraffic->port() == socket.port;
+        });
+        const Locator at =
+            Locator::udp_v4(socket.address == 0 ? loopback : socket.address, socket.port);
+        if (!is_own && !at.is_multicast()) found.push_back({at, socket.inode});
+    }
+    return found;
+}
+
 Result<DomainSockets> open_sockets(
     boost::asio::io_context& context,
     const Config::Network& network,
@@ -184,7 +215,7 @@ Result<DomainSockets> open_sockets(
     sockets.port_base = ports.port_base;
 
     auto sides = bind_sides(
-        context, ports, domain, stored, is_first_of_boot ? indexes_tried_by_others : max_index + 1);
+        context, ports, domain, stored, is_first_of_boot ? indexes_tried : max_index + 1);
     if (!sides) return tl::unexpected(sides.error());
     sockets.sides = std::move(*sides);
 
@@ -225,6 +256,12 @@ Result<std::vector<Locator>> announce_locators(const Config::Network& network,
                             fmt::format("'{}' is not ADDRESS or ADDRESS:PORT", peer));
             }
             locators.push_back(Locator::udp_v4(*address, port));
+            // The entry may mean a daemon, which took the first indexes in earlier releases.
+            for (std::uint32_t index = 0; index < service::side_count; ++index) {
+                const auto moved = ports.unicast_metatraffic(domain, first_own_index + index);
+                if (moved && ports.unicast_metatraffic(domain, index) == port)
+                    locators.push_back(Locator::udp_v4(*address, *moved));
+            }
             continue;
         }
         for (std::uint32_t index = 0; index < indexes_tried; ++index) {

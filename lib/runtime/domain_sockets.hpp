@@ -2,6 +2,7 @@
 // multicast socket for both. Loop thread.
 #pragma once
 
+#include "discovery/local_probes.hpp"
 #include "durability/config.hpp"
 #include "durability/error.hpp"
 #include "model/locator.hpp"
@@ -34,15 +35,19 @@ struct DomainSockets {
     void use(std::vector<net::Interface> chosen);
     [[nodiscard]] std::vector<Locator> metatraffic_locators(service::Side side) const;
     [[nodiscard]] std::vector<Locator> user_locators(service::Side side) const;
+    // The discovery ports of the domain that other participants on this host have open. If the
+    // kernel does not tell, all ports that nodes without multicast may use.
+    [[nodiscard]] std::vector<discovery::LocalSocket> local_discovery_sockets(
+        std::uint32_t domain) const;
     [[nodiscard]] bool has_ports_of(service::Side side,
                                     const service::ParticipantIdentity& identity) const;
 };
 
 // Binds what the domain needs. `stored` are the identities of an earlier run: their ports are taken
 // again if they are free, since peers do not learn new ones (fact sheet 12.3). Else the first
-// participant index whose two ports are free; so it is where peers would not look for the stored
-// ones: after a change of the port base, and with a high index, which is left when the machine was
-// started and no program beside us knows it. That no interface is up, or none of those that are
+// free participant index above those that nodes probe. Stored ports are also given up after a
+// change of the port base, if nodes probe them, and at boot if other daemons do not probe them.
+// That no interface is up, or none of those that are
 // wanted, is no error: one may come (cases R11.1). Errors: unavailable (port named), io.
 [[nodiscard]] Result<DomainSockets> open_sockets(
     boost::asio::io_context& context,

@@ -52,6 +52,8 @@ void DomainRuntime::succeed(store::Inventory inventory) {
         std::ignore = store_->submit(command);
     service_ =
         std::make_unique<service::DomainService>(std::move(options), shared_.events, shared_.rate);
+    set_networks();
+    watch_local_sockets();
     service_->start(system_now());
     farewell_timer_.expires_after(service_->config().replay.handover_window);
     farewell_timer_.async_wait([this, alive = alive_](const boost::system::error_code& error) {

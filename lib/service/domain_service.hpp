@@ -96,6 +96,9 @@ class DomainService {
     [[nodiscard]] const std::vector<std::uint32_t>& own_addresses() const {
         return gate_.own_addresses();
     }
+    [[nodiscard]] participant::Participant& participant_of(Side side) {
+        return *participants_[side];
+    }
     // The end of both participants: what was received is handed over, and how far late readers have
     // come is recorded. Commands and a good-bye can still be taken out; nothing else happens.
     void end(Now now);

@@ -68,14 +68,14 @@ TEST_CASE("an acceptance run fills every limit, gives all back, and says so in i
 
 TEST_CASE("an acceptance run names a port that is taken, or takes the next free base") {
     const ScratchFolder folder;
-    const UniqueFd other = occupy(7'411);
+    const UniqueFd other = occupy(7'477);
     const std::vector<std::string> short_run{
         "--cycles", "1", "--rounds", "0", "--limit", "limits.remote_writers"};
     std::vector<std::string> explicit_run = short_run;
     explicit_run.insert(explicit_run.end(), {"--port-base", "7400"});
     const Ran refused = run(folder, explicit_run);
     CHECK(refused.status == 69);
-    CHECK_THAT(refused.output, Contains("UDP 0.0.0.0:7411") && Contains("in use"));
+    CHECK_THAT(refused.output, Contains("UDP 0.0.0.0:7477") && Contains("in use"));
     const Ran chosen = run(folder, short_run);
     INFO(chosen.output);
     CHECK(chosen.status == 0);

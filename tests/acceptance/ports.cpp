@@ -17,7 +17,7 @@ namespace {
 
 // Of domain 0 (RTPS 2.5, 9.6.2.3): the two multicast ports, and those of the daemon's two
 // participants. The peers of a run let the kernel choose.
-constexpr std::array<std::uint16_t, 6> offsets{0, 1, 10, 11, 12, 13};
+constexpr std::array<std::uint16_t, 6> offsets{0, 1, 76, 77, 78, 79};
 constexpr std::uint16_t first_base = 7'400;
 constexpr std::uint16_t last_base = 32'000;
 constexpr std::uint16_t step = 250;

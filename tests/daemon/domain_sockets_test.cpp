@@ -39,18 +39,30 @@ Ports ports_after(const Ports& stored, Start start, std::uint16_t port_base = 74
 }  // namespace
 
 TEST_CASE("ports of an earlier run are kept") {
-    CHECK(ports_after({7414, 7420}, Start::later) == Ports{7414, 7420});
-    CHECK(ports_after({7414, 7420}, Start::first_of_boot) == Ports{7414, 7420});
+    CHECK(ports_after({7478, 7482}, Start::later) == Ports{7478, 7482});
+    CHECK(ports_after({7478, 7482}, Start::first_of_boot) == Ports{7478, 7482});
 }
 
-TEST_CASE("ports that nodes without multicast do not try are kept until the machine is started") {
-    CHECK(ports_after({7474, 7476}, Start::later) == Ports{7474, 7476});
-    CHECK(ports_after({7474, 7476}, Start::first_of_boot) == Ports{7410, 7412});
-    CHECK(ports_after({7412, 7476}, Start::first_of_boot) == Ports{7412, 7410});
+TEST_CASE("ports that nodes probe are given up") {
+    CHECK(ports_after({7410, 7474}, Start::later) == Ports{7476, 7478});
+}
+
+TEST_CASE("ports that other daemons do not probe are kept until the machine is started") {
+    CHECK(ports_after({7490, 7492}, Start::later) == Ports{7490, 7492});
+    CHECK(ports_after({7490, 7492}, Start::first_of_boot) == Ports{7476, 7478});
+    CHECK(ports_after({7478, 7492}, Start::first_of_boot) == Ports{7478, 7476});
+}
+
+TEST_CASE("a peer at a port that daemons of earlier releases took is also sought at today's") {
+    Config::Network network;
+    network.multicast = false;
+    network.peers = {"10.0.0.8:7412"};
+    CHECK(runtime::announce_locators(network, 0, 7400).value() ==
+          std::vector{Locator::udp_v4(0x0a000008U, 7412), Locator::udp_v4(0x0a000008U, 7478)});
 }
 
 TEST_CASE("ports of another port base are not kept") {
-    CHECK(ports_after({7410, 7412}, Start::later, 9400) == Ports{9410, 9412});
+    CHECK(ports_after({7476, 7478}, Start::later, 9400) == Ports{9476, 9478});
 }
 
 TEST_CASE("a machine that is given without a port is asked where ROS 2 has its programs") {
@@ -59,8 +71,8 @@ TEST_CASE("a machine that is given without a port is asked where ROS 2 has its p
     network.peers = {"10.0.0.7", "10.0.0.8:7500"};
     const auto asked = runtime::announce_locators(network, 0, 7400);
     REQUIRE(asked);
-    REQUIRE(asked->size() == 34);
-    for (std::uint16_t index = 0; index < 33; ++index)
+    REQUIRE(asked->size() == 38);
+    for (std::uint16_t index = 0; index < 37; ++index)
         CHECK((*asked)[index] ==
               Locator::udp_v4(0x0a000007U, static_cast<std::uint16_t>(7410 + 2 * index)));
     CHECK(asked->back() == Locator::udp_v4(0x0a000008U, 7500));

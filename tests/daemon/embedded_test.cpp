@@ -342,7 +342,7 @@ TEST_CASE("who comes in by an interface that is not to be used is not answered")
     auto service = DurabilityService::start(std::move(options));
     REQUIRE(service);
     std::uint8_t number = 0;
-    for (const std::uint16_t port : std::array<std::uint16_t, 2>{7400, 7410}) {
+    for (const std::uint16_t port : std::array<std::uint16_t, 2>{7400, 7476}) {
         CAPTURE(port);
         const GuidPrefix stranger{{1, 0x0f, ++number}};
         const GuidPrefix neighbour{{1, 0x0f, ++number}};

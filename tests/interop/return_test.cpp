@@ -178,7 +178,7 @@ TEST_CASE("back after its lease, the daemon is met anew and nothing is lost or r
 // Everything from the first unicast port of the domain on that nobody uses.
 std::vector<UniqueFd> occupy_ports(std::uint32_t domain) {
     std::vector<UniqueFd> taken;
-    const std::uint32_t first = 7400 + 250 * domain + 10;
+    const std::uint32_t first = 7400 + 250 * domain + 76;
     for (std::uint32_t port = first; port < first + 20; ++port) {
         UniqueFd socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
         sockaddr_in address{};

@@ -1,0 +1,54 @@
+#include "net/bound_sockets.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <fstream>
+#include <string>
+#include <string_view>
+
+#include <netinet/in.h>
+
+namespace durability::net {
+namespace {
+
+template <class Number>
+bool parse_field(std::string_view text, Number& value, int base) {
+    return std::from_chars(text.data(), text.data() + text.size(), value, base).ec == std::errc{};
+}
+
+// The columns are described in proc(5); both spaces and colons separate them here.
+std::optional<BoundSocket> parse_socket_line(std::string_view line) {
+    constexpr std::size_t address = 1;
+    constexpr std::size_t port = 2;
+    constexpr std::size_t remote_port = 4;
+    constexpr std::size_t inode = 13;
+    std::array<std::string_view, inode + 1> fields;
+    for (std::string_view& field : fields) {
+        line.remove_prefix(std::min(line.find_first_not_of(" :"), line.size()));
+        field = line.substr(0, line.find_first_of(" :"));
+        line.remove_prefix(field.size());
+    }
+    BoundSocket socket;
+    if (fields[remote_port] != "0000" || !parse_field(fields[address], socket.address, 16) ||
+        !parse_field(fields[port], socket.port, 16) ||
+        !parse_field(fields[inode], socket.inode, 10))
+        return std::nullopt;
+    socket.address = ntohl(socket.address);
+    return socket;
+}
+
+}  // namespace
+
+std::optional<std::vector<BoundSocket>> bound_udp_sockets() {
+    // Unlike /proc/net, this path exists under systemd's ProcSubset=pid.
+    std::ifstream table("/proc/thread-self/net/udp");
+    if (!table) return std::nullopt;
+    std::vector<BoundSocket> sockets;
+    for (std::string line; std::getline(table, line);) {
+        if (const auto socket = parse_socket_line(line)) sockets.push_back(*socket);
+    }
+    return sockets;
+}
+
+}  // namespace durability::net

@@ -1,0 +1,19 @@
+// The UDP sockets of all processes in this network namespace, as the kernel lists them.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+namespace durability::net {
+
+struct BoundSocket {
+    std::uint32_t address{0};  // IPv4, host byte order; 0 for every address
+    std::uint16_t port{0};
+    std::uint64_t inode{0};
+};
+
+// Unconnected IPv4 sockets only. Nothing if /proc cannot be read.
+[[nodiscard]] std::optional<std::vector<BoundSocket>> bound_udp_sockets();
+
+}  // namespace durability::net
