@@ -379,6 +379,59 @@ TEST_CASE("an endpoint for one participant is not known to another") {
     CHECK(acknowledged[0].local.value == 0x00000202);
 }
 
+TEST_CASE("an audience that grows tells the newcomer, and changes nothing for the others") {
+    Pair pair;
+    Sedp& sedp = pair.left.sedp;
+    const EntityId id{reader_id};
+    std::set<GuidPrefix> audience;
+    sedp.announce(endpoint(pair.left.prefix, reader_id),
+                  [&](const GuidPrefix& peer) { return audience.contains(peer); });
+    ParticipantFound right = pair.right.as_found();
+    const auto destination = std::make_shared<rtps::Destination>(*right.metatraffic);
+    destination->is_on_this_host = GENERATE(false, true);
+    right.metatraffic = destination;
+    sedp.add_participant(right, pair.now, pair.left.outbox);
+    pair.right.sedp.add_participant(pair.left.as_found(), pair.now, pair.right.outbox);
+    pair.run(2s);
+    sedp.refresh_audience(id);
+    CHECK(sedp.last_number() == SequenceNumber{1});
+    CHECK(pair.right.sedp.readers().empty());
+
+    audience.insert(pair.right.prefix);
+    sedp.refresh_audience(id);
+    CHECK_FALSE(sedp.acknowledged_by(pair.right.prefix, id));
+    pair.run(2s);
+    CHECK(only<ReaderFound>(pair.right.events()).size() == 1);
+    CHECK(only<LocalAcknowledged>(pair.left.events()).size() == 1);
+
+    sedp.add_participant(Node(3, vendor::own).as_found(), pair.now, pair.left.outbox);
+    audience.insert(prefix_of(3));
+    sedp.refresh_audience(id);
+    CHECK(sedp.acknowledged_by(pair.right.prefix, id));
+    pair.run(2s);
+    CHECK(pair.right.events().empty());
+    CHECK(pair.left.events().empty());
+
+    // A lease that expires on one side only: the announcement is still there on request.
+    pair.right.sedp.remove_participant(pair.left.prefix, LossReason::lease_expired);
+    pair.right.sedp.add_participant(pair.left.as_found(), pair.now, pair.right.outbox);
+    pair.run(2s);
+    CHECK(pair.right.sedp.readers().size() == 1);
+}
+
+TEST_CASE("a long run of replaced announcements is skipped in a few round trips") {
+    SedpOptions options;
+    options.push_bytes = 0;
+    Pair pair(options);
+    pair.left.sedp.announce(endpoint(pair.left.prefix, writer_id));
+    for (int i = 0; i < 10'000; ++i)
+        pair.left.sedp.announce(endpoint(pair.left.prefix, 0x00000202));
+    pair.meet();
+    pair.run(100ms);
+    CHECK(pair.right.sedp.writers().size() == 2);
+    CHECK(pair.datagrams < 30);
+}
+
 TEST_CASE("changed QoS is a change, another topic is another endpoint") {
     Pair pair;
     EndpointData data = endpoint(pair.left.prefix, writer_id);

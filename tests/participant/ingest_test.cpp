@@ -189,6 +189,16 @@ TEST_CASE("a writer that is gone leaves what was held, and is not heard again") 
     CHECK_FALSE(node.participant.writer_status(remote_writer(1)));
 }
 
+TEST_CASE("a writer that may return can still fill its gap") {
+    Ingesting node;
+    node.receive(Message(1).data(1).data(3));
+    node.participant.unmatch_writer(remote_writer(1), true);
+    CHECK(node.samples() == "1:1");
+    node.match(1, reader_id, SequenceNumber{1});
+    node.receive(Message(1).data(2).data(3));
+    CHECK(node.samples() == "1:2 1:3");
+}
+
 TEST_CASE("a writer that moves to another reader of ours is heard by that one") {
     Ingesting node;
     node.receive(Message(1).data(1));

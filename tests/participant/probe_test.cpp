@@ -143,7 +143,7 @@ TEST_CASE("a writer whose port is closed is silent; others are asked on") {
     CHECK(node.events<WriterSilent>().empty());
 }
 
-TEST_CASE("Fast DDS: a younger participant at the same port took the place of the writer's") {
+TEST_CASE("a younger process of any vendor at the same port took the place of the writer's") {
     struct Row {
         VendorId vendor;
         VendorId younger;
@@ -152,9 +152,10 @@ TEST_CASE("Fast DDS: a younger participant at the same port took the place of th
     };
     for (const Row& row : {Row{vendor::eprosima, vendor::eprosima, 1, true},
                            Row{vendor::eprosima, vendor::eprosima, 3, false},
-                           Row{vendor::eprosima, vendor::eclipse, 1, false},
-                           Row{vendor::eclipse, vendor::eprosima, 1, false},
-                           Row{vendor::eclipse, vendor::eclipse, 1, false}}) {
+                           Row{vendor::eprosima, vendor::eclipse, 1, true},
+                           Row{vendor::eclipse, vendor::eprosima, 1, true},
+                           Row{vendor::eclipse, vendor::eclipse, 1, true},
+                           Row{vendor::opendds, vendor::opendds, 1, false}}) {
         Probing node(row.vendor);
         node.run(1s);
         node.meet(2, row.younger, 0, locator(row.port));
@@ -165,6 +166,39 @@ TEST_CASE("Fast DDS: a younger participant at the same port took the place of th
         node.run(50ms);
         CHECK(node.user_traffic().size() == (row.silent ? 0 : 1));
     }
+}
+
+TEST_CASE("a probe ends when the new owner of the port is found") {
+    Probing node;
+    node.probe();
+    node.run(10ms);
+    node.meet(2, vendor::eprosima, 0, locator(1));
+    CHECK(node.events<WriterSilent>().size() == 1);
+}
+
+TEST_CASE("a second participant of a Cyclone DDS process does not replace the first") {
+    Probing node;
+    node.run(1s);
+    discovery::ParticipantData second = node.participant.spdp().find(prefix(1))->data;
+    ++second.guid.prefix.octets.back();
+    node.receive(Message(1)
+                     .in_the_name_of(second.guid.prefix)
+                     .data(entity::spdp_writer, 1, discovery::encode_participant(second)));
+    REQUIRE(node.participant.spdp().find(second.guid.prefix) != nullptr);
+    node.probe();
+    node.run(1s);
+    CHECK(node.events<WriterSilent>().empty());
+}
+
+TEST_CASE("a participant is probed with one HEARTBEAT that demands an answer") {
+    ParticipantUnderTest node;
+    node.meet(1, vendor::eclipse, discovery::builtin_endpoint::publications_reader);
+    node.settle();
+    node.participant.probe_participant(prefix(1));
+    const Lines sent = node.sent().discovery;
+    REQUIRE(sent.size() == 1);
+    CHECK(sent[0].starts_with("7001 HEARTBEAT"));
+    CHECK_FALSE(sent[0].ends_with("final"));
 }
 
 TEST_CASE("Fast DDS: a writer whose participant was heard last is asked") {

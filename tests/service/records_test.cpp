@@ -55,12 +55,15 @@ TEST_CASE("a peer comes back with the addresses that it reaches us at") {
     for (const std::vector<std::uint32_t>& addresses :
          {std::vector<std::uint32_t>{}, {0x0a000007U}, {0x0a000007U, 0xc0a80101U, 0x100U}}) {
         peer.reaches_us_at = addresses;
+        peer.sighting = {
+            addresses.size() == 1, !addresses.empty(), addresses.size() == 3, addresses};
         const Buffer record = encode(peer);
         const auto decoded = decode_peer(record, {});
         REQUIRE(decoded);
         CHECK(decoded->data.guid == peer.data.guid);
         CHECK(decoded->data.metatraffic_unicast == peer.data.metatraffic_unicast);
         CHECK(decoded->reaches_us_at == addresses);
+        CHECK(decoded->sighting == peer.sighting);
         CHECK(decode_reached(record) == addresses);
     }
     // As written before there were any.
