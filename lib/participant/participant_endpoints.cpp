@@ -384,8 +384,14 @@ void Participant::match_reader(EntityId replay_writer,
     const discovery::RemoteParticipant* owner = spdp_.find(reader.guid.prefix);
     auto destination = destination_of(reader);
     if (owner == nullptr || destination == nullptr) return;
+    rtps::ReplayReaderTraits with_durability = traits;
+    with_durability.is_volatile = reader.qos.durability == DurabilityKind::volatile_;
+    with_durability.catches_up = reader.qos.durability == DurabilityKind::transient_local;
     replay(replay_writer)
-        ->match(reader.guid, discovery::process_of(owner->data), std::move(destination), traits);
+        ->match(reader.guid,
+                discovery::process_of(owner->data),
+                std::move(destination),
+                with_durability);
 }
 
 std::optional<Participant::PayloadRequest> Participant::next_payload_request() {

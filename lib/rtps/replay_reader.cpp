@@ -149,6 +149,27 @@ void ReplayReader::extend(SequenceNumber high, MonoTime now) {
     if (traits_.reliable) heartbeat_due_ = now;
 }
 
+void ReplayReader::bypass(const ReplayReader* sibling) {
+    bypassed_ = sibling == nullptr ? entity::unknown : sibling->guid_.entity;
+    bypassed_at_ = sibling == nullptr ? nullptr : sibling->destination_;
+}
+
+// Cyclone DDS moves the shared position past the first HEARTBEAT that it sees, and past a GAP for
+// any reader. A best-effort reader confirms neither, so both go in front of the samples. The GAP
+// also discards incomplete samples, and must not be repeated between fragments.
+void ReplayReader::skip_shared_position(const ReplayContext& context, Outbox& out) const {
+    if (traits_.shares_position && traits_.catches_up && context.singly &&
+        !context.process_confirmed)
+        put_heartbeat(high_, true, context, out);
+    if (bypassed_at_ == nullptr || !next_owned(acked_)) return;
+    wire::Gap gap;
+    gap.reader = bypassed_;
+    gap.writer = context.writer;
+    gap.start = SequenceNumber{1};
+    gap.list.base = next(high_);
+    out.gap(bypassed_at_, gap);
+}
+
 void ReplayReader::charge(Loaded& loaded, std::size_t octets) {
     in_flight_ = in_flight_ - loaded.charged + octets;
     loaded.charged = octets;
@@ -309,6 +330,9 @@ void ReplayReader::pump(const ReplayContext& context, MonoTime now, Outbox& out)
     }
     std::optional<Outbox::SinglePackets> single_packets;
     if (loses_packets()) single_packets.emplace(out);
+    // Before a HEARTBEAT or GAP can bring this reader in sync with the shared position.
+    if (bypassed_at_ != nullptr && next_send_ <= next_owned(acked_))
+        skip_shared_position(context, out);
     pace(now);
     const bool is_large_held = now < out.large_from();
     while (send_next(context, is_large_held, out)) {
@@ -428,6 +452,7 @@ void ReplayReader::send_data(SequenceNumber number,
     fields.inline_qos = sample.inline_qos;
     fields.payload = sample.payload;
     fields.payload_kind = sample.payload_kind;
+    skip_shared_position(context, out);
     out.data(destination_, fields, sample.source_timestamp);
     since_heartbeat_ += wire_size(sample);
 }
@@ -472,6 +497,7 @@ std::uint32_t ReplayReader::send_fragments(SequenceNumber number,
     fields.payload =
         sample.payload.subspan(offset, std::min(count * size, sample.payload.size() - offset));
     fields.key = sample.payload_kind == PayloadKind::key;
+    if (first == 1 && number == next_owned(acked_)) skip_shared_position(context, out);
     out.data_frag(destination_, fields, sample.source_timestamp);
     since_heartbeat_ += fields.payload.size();
     return count;

@@ -76,6 +76,10 @@ struct ReplayReaderTraits {
     bool reliable{true};
     // The readers of its process share one position in our numbers (Cyclone DDS).
     bool shares_position{false};
+    // These two matter only with a shared position. A volatile reader takes every sample that
+    // reaches that position; a reader that catches up starts with a position of its own.
+    bool is_volatile{false};
+    bool catches_up{false};
 };
 
 struct ReplayContext {
@@ -143,6 +147,8 @@ class ReplayReader {
                           MonoTime now);
     // Numbers up to `high` now exist for others of its process; they are irrelevant to this reader.
     void extend(SequenceNumber high, MonoTime now);
+    // Keeps this reader's samples from a volatile reader of its process; null if there is none.
+    void bypass(const ReplayReader* sibling);
 
     void on_acknack(const wire::AckNack& acknack,
                     const ReplayContext& context,
@@ -233,6 +239,7 @@ class ReplayReader {
                        Outbox& out,
                        bool liveliness = false) const;
     void send_heartbeat(const ReplayContext& context, MonoTime now, Outbox& out);
+    void skip_shared_position(const ReplayContext& context, Outbox& out) const;
     void send_empty_heartbeat(const ReplayContext& context, Outbox& out) const;
     void repair(const wire::SequenceNumberSet& wanted,
                 const ReplayContext& context,
@@ -247,6 +254,8 @@ class ReplayReader {
     Guid guid_;
     DestinationPtr destination_;
     ReplayReaderTraits traits_;
+    EntityId bypassed_{entity::unknown};
+    DestinationPtr bypassed_at_;  // null if no reader is bypassed
     bool begun_{false};
     std::vector<SequenceRange> owned_;
     std::vector<SequenceRange> open_;

@@ -201,8 +201,26 @@ void ReplayWriter::close(const Guid& reader, std::span<const ArrivalRange> send,
     note_completion(*target, was_settled);
 }
 
-void ReplayWriter::guard(Process& process, const ReplayReader& target, MonoTime now) {
+// The first delivery also avoids volatile readers that are not discovered yet, unless a durable
+// reader depends on the shared position.
+void ReplayWriter::bypass_volatile(Process& process, ReplayReader& target) {
+    if (target.samples_owned() == 0) return;
+    const ReplayReader* sibling = nullptr;
+    bool all_catch_up = true;
+    for (const auto& reader : process.readers) {
+        if (reader->traits().is_volatile && reader.get() != &target) {
+            sibling = reader.get();
+        } else if (!reader->traits().catches_up) {
+            all_catch_up = false;
+        }
+    }
+    target.bypass(sibling);
+    if (sibling != nullptr || (all_catch_up && !process.contacted)) process.singly = true;
+}
+
+void ReplayWriter::guard(Process& process, ReplayReader& target, MonoTime now) {
     if (!target.traits().shares_position) return;
+    bypass_volatile(process, target);
     // Those above what each of them was told of, whether this reader or an earlier one made them.
     const SequenceNumber last = process.numbers.last();
     SequenceNumber from = next(last);

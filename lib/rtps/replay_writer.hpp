@@ -171,7 +171,8 @@ class ReplayWriter {
     [[nodiscard]] bool others_confirmed(const Process& process,
                                         const Process::Barrier& barrier) const;
     // Others of the process must know that numbers are not theirs before these are used.
-    static void guard(Process& process, const ReplayReader& target, MonoTime now);
+    static void guard(Process& process, ReplayReader& target, MonoTime now);
+    static void bypass_volatile(Process& process, ReplayReader& target);
     void lift_barriers(Process& process, MonoTime now);
     // Not to be spoken to now: it is owed nothing, and a HEARTBEAT for it would tell another reader
     // of the process, whose share is still being worked out, that its history ends there (fact

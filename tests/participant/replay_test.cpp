@@ -271,4 +271,36 @@ TEST_CASE("HEARTBEAT counts of replay writers go on above those of an earlier ru
     CHECK(node.user_traffic() == Lines{"7001 HEARTBEAT 00000303 -> 00000b04 1..0 count 500 final"});
 }
 
+TEST_CASE("the shared position of a Cyclone DDS process passes a sample before it is sent") {
+    ParticipantUnderTest node;
+    node.participant.create_replay_writer(replay_id);
+    node.meet(1);
+    auto durable = endpoint(remote_reader(1));
+    durable.qos.durability = DurabilityKind::transient_local;
+    node.participant.match_reader(replay_id, durable, {.shares_position = true});
+    const bool knows_sibling = GENERATE(false, true);
+    if (knows_sibling) {
+        auto sibling = endpoint({prefix(1), EntityId{0xc04}}, ReliabilityKind::best_effort);
+        sibling.qos.durability = DurabilityKind::volatile_;
+        node.participant.match_reader(
+            replay_id, sibling, {.reliable = false, .shares_position = true});
+    }
+    node.participant.replay(replay_id)->prepare({{durable.guid, {{1, 1}}}});
+    node.participant.replay(replay_id)->begin(durable.guid, node.now);
+    REQUIRE(node.participant.next_payload_request());
+    const Buffer bytes = payload();
+    rtps::ReplaySample sample;
+    sample.available = true;
+    sample.payload = bytes;
+    node.participant.provide_payloads(replay_id, durable.guid, {sample}, node.now);
+
+    std::string sent;
+    for (const std::string& line : node.user_traffic())
+        sent += line + "\n";
+    CAPTURE(sent);
+    REQUIRE(sent.find("DATA") != std::string::npos);
+    CHECK(sent.starts_with("7001 HEARTBEAT 00000303 -> 00000b04 1..1"));
+    CHECK((sent.find("GAP 00000303 -> 00000c04") < sent.find("DATA")) == knows_sibling);
+}
+
 }  // namespace replay_test
