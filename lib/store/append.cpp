@@ -1,5 +1,6 @@
 // Appending: duplicates, the retention rule, frames, marks.
 #include "store/store_core.hpp"
+#include "store/writer_changes.hpp"
 
 #include <fmt/format.h>
 
@@ -15,20 +16,13 @@ namespace {
 // was lost with the files that held it.
 constexpr std::uint64_t arrival_block = 1U << 20U;
 
-std::string_view reason_of(Admission admission) {
-    switch (admission) {
-        case Admission::admitted:
-            return "";
-        case Admission::instances_exhausted:
-            return "max_instances";
-        case Admission::samples_per_instance_exhausted:
-            return "max_samples_per_instance";
-        case Admission::samples_exhausted:
-            return "max_samples";
-        case Admission::bytes_exhausted:
-            return "max_bytes";
-    }
-    return "?";
+// The writer itself has delivered the sample. One with a persistence GUID does so under another
+// GUID.
+bool is_first_hand(const Group& group, const AppendBatch::Entry& entry) {
+    if (entry.must_be_newest || entry.transport_number != entry.meta.id.number) return false;
+    if (entry.transport_writer == entry.meta.id.writer) return true;
+    const auto live = group.live_writers.find(entry.meta.id.writer);
+    return live != group.live_writers.end() && live->second.is_matched;
 }
 
 }  // namespace
@@ -62,6 +56,7 @@ void StoreCore::reserve_arrivals(std::size_t count) {
 void StoreCore::append(const AppendBatch& batch, Out& out) {
     reserve_arrivals(batch.entries().size());
     std::vector<GroupHandle> with_rejects;
+    std::set<GroupHandle> overfull;
     const std::span<const AppendBatch::Entry> entries(batch.entries());
     for (std::size_t i = 0; i < entries.size();) {
         const std::size_t count = std::max<std::size_t>(1, entries[i].joined);
@@ -77,10 +72,15 @@ void StoreCore::append(const AppendBatch& batch, Out& out) {
         if (!held_up.empty() && held_up.contains(name)) continue;  // it comes again
         Group& group = *groups[handle];
         const bool had_rejects = group.rejected_in_batch > 0;
-        if (!take(group, some, out)) continue;
+        if (!take(group, some, out)) {
+            if (group.deferred.bytes() > options.limits.uncommitted_bytes / 4)
+                overfull.insert(handle);
+            continue;
+        }
         if (!had_rejects && group.rejected_in_batch > 0) with_rejects.push_back(handle);
         note_mark(group, name.second, some.back().transport_number);
     }
+    write_due_marks(out);
     flush_batch(out);
     std::sort(with_rejects.begin(), with_rejects.end());
     with_rejects.erase(std::unique(with_rejects.begin(), with_rejects.end()), with_rejects.end());
@@ -93,15 +93,69 @@ void StoreCore::append(const AppendBatch& batch, Out& out) {
                 {"limit", std::string(group.reject_reason)}});
         group.rejected_in_batch = 0;
     }
+    for (const GroupHandle handle : overfull)
+        WriterChanges(*this, out).stop_deferring(*groups[handle]);
 }
 
 bool StoreCore::take(Group& group, std::span<const AppendBatch::Entry> entries, Out& out) {
-    if (entries.size() > 1) return store_set(group, entries, out);
-    const AppendBatch::Entry& entry = entries.front();
-    if (entry.kind != AppendBatch::Kind::mark) return store_sample(group, entry, out);
-    if (SourceWriter* const writer = find_writer(group, entry.transport_writer))
-        writer->passed = std::max(writer->passed, entry.transport_number);
+    if (!group.deferred.empty()) {
+        group.deferred.add(entries);
+        return false;
+    }
+    const AppendBatch::Entry& entry = entries.back();
+    if (entry.kind == AppendBatch::Kind::mark) {
+        const auto known = group.by_guid.find(entry.transport_writer);
+        if (known == group.by_guid.end()) return true;
+        SourceWriter& writer = group.writers[known->second];
+        writer.passed = std::max(writer.passed, entry.transport_number);
+        settle_number(group, known->second, entry.transport_number);
+        return true;
+    }
+    const SequenceNumber number = entry.meta.id.number;
+    const bool is_set = entries.size() > 1;
+    if (!is_set && (number.value < 1 || number > max_sequence_number)) return true;
+    const WriterIndex index = obtain_writer(group, entry.meta.id.writer);
+    if (!(is_set ? store_set(group, index, entries, out) : store_sample(group, index, entry, out)))
+        return false;
+    if (group.writers[index].known.has_open_holes() && is_first_hand(group, entry))
+        settle_number(group, index, number);
     return true;
+}
+
+void StoreCore::note_detour(Group& group,
+                            WriterIndex index,
+                            const AppendBatch::Entry& entry,
+                            Out& out) {
+    SourceWriter& writer = group.writers[index];
+    if (is_first_hand(group, entry) || writer.known.has_open_holes()) return;
+    const SequenceNumber settled =
+        std::min(std::max(writer.known.greatest(), writer.passed), max_sequence_number);
+    if (previous(entry.meta.id.number) <= settled) return;
+    writer.known.open_holes_above(settled);
+    write_marks(group, index, out);
+}
+
+void StoreCore::settle_number(Group& group, WriterIndex index, SequenceNumber number) {
+    NumberSet& known = group.writers[index].known;
+    if (!known.has_open_holes()) return;
+    known.settle(number);
+    if (!known.has_open_holes()) due_marks.emplace(group.handle, index);
+}
+
+void StoreCore::write_due_marks(Out& out) {
+    for (const auto& [handle, index] : due_marks) {
+        Group& group = *groups[handle];
+        Buffer marks;
+        encode_marks(group.writers[index].known, marks);
+        const LogId id = log_for(group, index, marks.size(), out);
+        Log& log = *logs[id];
+        Buffer& frames = log.file.batch();
+        frames.insert(frames.end(), marks.begin(), marks.end());
+        // Counted as dead, so that the log of a writer that always loses is compacted too.
+        change_frames(log, [&] { log.sample_bytes += marks.size(); });
+        consider(id);
+    }
+    due_marks.clear();
 }
 
 void StoreCore::note_mark(Group& group, const Guid& writer, SequenceNumber number) {
@@ -185,6 +239,14 @@ struct StoreCore::Incoming {
     SampleMeta meta;
     SampleIndex::Entry indexed;
     std::uint64_t size{0};  // of its frame
+    Ruling ruling{Ruling::accept};
+    [[nodiscard]] Arbiter::Candidate candidate(const Group& group) const {
+        const SampleIndex& index = group.histories[group.writers[writer].history]->index;
+        return {writer, &indexed, usable(index, meta.key), entry->received, entry->must_be_newest};
+    }
+    [[nodiscard]] Contract contract(const Group& group) const {
+        return group.writers[writer].policies.contract(group.meta);
+    }
 };
 
 StoreCore::Incoming StoreCore::prepare(Group& group,
@@ -236,7 +298,7 @@ Need StoreCore::need_of(Group& group, const Incoming& sample) {
         return {1, sample.size, written};
     }
     const Replaced old =
-        replaced_by(known, group.meta.key.keyed, group.meta.contract, sample.indexed, key);
+        replaced_by(known, group.meta.key.keyed, sample.contract(group), sample.indexed, key);
     return {old.samples > 0 ? 0U : 1U, sample.size - std::min(sample.size, old.octets), written};
 }
 
@@ -251,45 +313,61 @@ LogId StoreCore::log_for(Group& group, WriterIndex index, std::uint64_t size, Ou
     return id;
 }
 
-bool StoreCore::is_newest(const Group& group, const AppendBatch::Entry& entry) {
-    const auto key = key_of(group, entry.meta, entry.payload);
-    return std::ranges::none_of(group.histories, [&](const auto& history) {
-        const SampleIndex& index = history->index;
-        const SampleIndex::InstanceId id = !group.meta.key.keyed ? SampleIndex::unkeyed
-                                           : key                 ? index.find_instance(*key)
-                                                                 : SampleIndex::none;
-        return index.count_of(id) > 0 &&
-               index.at(index.instance(id).newest).source_timestamp > entry.meta.source_timestamp;
-    });
+Ruling StoreCore::arbitrate(Group& group, Incoming& sample) {
+    if (!Arbiter::is_needed(group, group.writers[sample.writer], *sample.entry))
+        return Ruling::accept;
+    sample.ruling = Arbiter(group, logs).rule(sample.candidate(group));
+    if (sample.ruling == Ruling::unregister_only) {
+        sample.meta.lifecycle = Lifecycle::unregister;
+        sample.indexed.flags = sample_flags(sample.meta);
+    }
+    return sample.ruling;
 }
 
-bool StoreCore::store_sample(Group& group, const AppendBatch::Entry& entry, Out& out) {
+void StoreCore::discard(Group& group, const Incoming& sample) {
+    // The writer itself may still deliver what is not taken from another daemon.
+    if (sample.entry->must_be_newest) return;
+    Arbiter(group, logs).record(sample.candidate(group), sample.ruling);
+    note_number(group.writers[sample.writer], sample);
+    // Else the sample would be asked for again after a restart, when the owner may be gone.
+    due_marks.emplace(group.handle, sample.writer);
+}
+
+bool StoreCore::store_sample(Group& group,
+                             WriterIndex index,
+                             const AppendBatch::Entry& entry,
+                             Out& out) {
     const SequenceNumber number = entry.meta.id.number;
-    if (number.value < 1 || number > max_sequence_number) return true;
-    if (entry.must_be_newest && !is_newest(group, entry)) return true;
-    const WriterIndex index = obtain_writer(group, entry.meta.id.writer);
     if (group.writers[index].known.contains(number)) {
         ++group.duplicates;
         return true;
     }
+    note_detour(group, index, entry, out);
     if (entry.payload.size() > options.limits.sample_size) {
         reject(group, index, number, "limits.sample_size");
         return true;
     }
     Incoming sample = prepare(group, index, entry, out);
+    if (arbitrate(group, sample) == Ruling::defer) {
+        group.deferred.add({&entry, 1});
+        return false;
+    }
+    if (sample.ruling == Ruling::discard) {
+        discard(group, sample);
+        return true;
+    }
     if (!lacking_room(group, {1, sample.size, sample.size}).empty()) {
         const Need need = need_of(group, sample);
         const std::string_view limit = lacking_room(group, need);
         if (!limit.empty()) return refuse_for_room(group, sample, need, limit, out);
     }
 
-    const SampleIndex& known = history_of(group, group.writers[index]).index;
-    const Admission admission = admit(known,
-                                      group.meta.key.keyed,
-                                      group.meta.contract,
-                                      sample.indexed,
-                                      usable(known, sample.meta.key));
+    History& history = history_of(group, group.writers[index]);
+    const Arriving arriving{&sample.indexed, usable(history.index, sample.meta.key)};
+    const Admission admission = admit(
+        history.index, group.meta.key.keyed, sample.contract(group), sample.indexed, arriving.key);
     if (admission != Admission::admitted) {
+        history.rejection.set(entry.meta.id.writer, {&arriving, 1});
         reject(group, index, number, reason_of(admission));
         return true;
     }
@@ -304,6 +382,7 @@ bool StoreCore::refuse_for_room(
     const SampleIndex& known = history_of(group, group.writers[index]).index;
     if (usable(known, sample.meta.key) != nullptr && known.is_operation(sample.indexed)) {
         // Of an instance that is not retained it need not be known that it has ended.
+        Arbiter(group, logs).record(sample.candidate(group), sample.ruling);
         note_number(group.writers[index], sample);
         return true;
     }
@@ -329,9 +408,10 @@ void StoreCore::write_sample(Group& group, LogId id, Incoming& sample) {
     sample.indexed.arrival = next_arrival;
     sample.indexed.log = id;
     sample.indexed.offset8 = static_cast<std::uint32_t>(log.file.end() / 8);
+    if (is_exclusive(group)) Arbiter(group, logs).record(sample.candidate(group), sample.ruling);
     retain(history.index,
            group.meta.key.keyed,
-           group.meta.contract,
+           sample.contract(group),
            sample.indexed,
            key,
            evicted,
@@ -358,19 +438,26 @@ void StoreCore::write_sample(Group& group, LogId id, Incoming& sample) {
 }
 
 std::string_view StoreCore::refusal_of(Group& group, std::span<const Incoming> samples) {
-    const SampleIndex& known = history_of(group, group.writers[samples.front().writer]).index;
+    History& history = history_of(group, group.writers[samples.front().writer]);
+    const SampleIndex& known = history.index;
     std::vector<Arriving> arriving;
     for (const Incoming& sample : samples) {
         if (sample.entry->payload.size() > options.limits.sample_size) return "limits.sample_size";
         arriving.push_back({&sample.indexed, usable(known, sample.meta.key)});
     }
-    return reason_of(admit_all(known, group.meta.key.keyed, group.meta.contract, arriving));
+    const Admission admission =
+        admit_all(known, group.meta.key.keyed, samples.front().contract(group), arriving);
+    if (admission != Admission::admitted)
+        history.rejection.set(samples.front().meta.id.writer, arriving);
+    return reason_of(admission);
 }
 
-bool StoreCore::store_set(Group& group, std::span<const AppendBatch::Entry> entries, Out& out) {
-    const WriterIndex index = obtain_writer(group, entries.front().meta.id.writer);
+bool StoreCore::store_set(Group& group,
+                          WriterIndex index,
+                          std::span<const AppendBatch::Entry> entries,
+                          Out& out) {
     std::vector<Incoming> samples;
-    std::uint64_t length = 0;
+    std::vector<Incoming> losers;
     for (const AppendBatch::Entry& entry : entries) {
         const SequenceNumber number = entry.meta.id.number;
         if (number.value < 1 || number > max_sequence_number) continue;
@@ -379,10 +466,28 @@ bool StoreCore::store_set(Group& group, std::span<const AppendBatch::Entry> entr
             ++group.duplicates;
             continue;
         }
-        samples.push_back(prepare(group, index, entry, out));
-        length += samples.back().size;
+        note_detour(group, index, entry, out);
+        Incoming sample = prepare(group, index, entry, out);
+        if (arbitrate(group, sample) == Ruling::defer) {
+            group.deferred.add(entries);
+            return false;
+        }
+        (sample.ruling == Ruling::discard ? losers : samples).push_back(sample);
     }
-    if (samples.empty()) return true;
+    if (!samples.empty() && !store_together(group, entries.front(), samples, out)) return false;
+    for (const Incoming& sample : losers)
+        discard(group, sample);
+    return true;
+}
+
+bool StoreCore::store_together(Group& group,
+                               const AppendBatch::Entry& first,
+                               std::span<Incoming> samples,
+                               Out& out) {
+    const WriterIndex index = samples.front().writer;
+    std::uint64_t length = 0;
+    for (const Incoming& sample : samples)
+        length += sample.size;
     const std::uint64_t size = length + (samples.size() > 1 ? set_frame_size : 0);
     std::string_view refusal = refusal_of(group, samples);
     if (refusal.empty()) {
@@ -393,7 +498,7 @@ bool StoreCore::store_set(Group& group, std::span<const AppendBatch::Entry> entr
                 need.samples + one.samples, need.octets + one.octets, need.written + one.written};
         }
         refusal = lacking_room(group, need);
-        if (!refusal.empty() && hold_up(group, entries.front(), need, refusal, out)) return false;
+        if (!refusal.empty() && hold_up(group, first, need, refusal, out)) return false;
     }
     if (!refusal.empty()) {
         for (const Incoming& sample : samples)

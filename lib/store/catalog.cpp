@@ -48,6 +48,11 @@ class GroupLoader::Sink final : public FrameSink {
                 const auto meta = decode_group_meta(body);
                 return meta && meta->key == loader_.group_.meta.key;
             }
+            case FrameKind::writer_qos: {
+                auto policies = WriterPolicies::decode(body);
+                if (policies) writer_.policies = std::move(*policies);
+                return policies.has_value();
+            }
             case FrameKind::expiry: {
                 const auto expiry = decode_expiry(body);
                 if (!expiry) return false;
@@ -153,6 +158,7 @@ void GroupLoader::reset() {
     }
     group_.writers.clear();
     group_.by_guid.clear();
+    group_.ownership = {};
     group_.histories.clear();
     if (group_.meta.contract.scope == ContractScope::topic) {
         group_.histories.push_back(std::make_unique<History>(group_.meta.key.keyed));
@@ -385,6 +391,9 @@ Result<GroupLoader::Outcome> GroupLoader::load_log(const FoundLog& found) {
 Status GroupLoader::finish_log(LogId id, const ScanResult& scan, File& file) {
     Log& log = *core_.logs[id];
     log.file.adopt(scan.header.salt, scan.good_end, scan.covered);
+    // Segments are read in order. One of an older format does not grow any more.
+    group_.writers[log.writer].has_active =
+        scan.header.version == store_format_version && scan.header.salt != 0;
     core_.usage_of(group_).files += scan.good_end;
     // A process that was killed leaves frames in the page cache only, and the name of a new log.
     // They are acknowledged from now on, so they have to be on disk first.
@@ -465,12 +474,14 @@ void GroupLoader::feed(std::size_t at) {
     } else {
         retain(history.index,
                keyed,
-               group_.meta.contract,
+               group_.writers[log.writer].policies.contract(group_.meta),
                entry,
                key,
                core_.evicted,
                StoreCore::ends_elsewhere(group_, entry, key));
     }
+    if (is_exclusive(group_))
+        Arbiter(group_, core_.logs).record({log.writer, &entry, key, received}, Ruling::accept);
     history.note_received(entry.arrival, received, group_.meta.contract.max_age, false);
     if ((entry.flags & sample_flag::lifecycle_mask) != 0 && key != nullptr) {
         history.note_ending(*key, entry.arrival, received, false);
@@ -481,8 +492,9 @@ void GroupLoader::feed(std::size_t at) {
 
 bool GroupLoader::feed_together(std::size_t begin, std::size_t end) {
     const auto row = std::span(collected_.entries).subspan(begin, end - begin);
-    const Contract& contract = group_.meta.contract;
-    if (group_.meta.key.keyed || contract.max_age != infinite_duration ||
+    Log& log = *core_.logs[row.front().log];
+    const Contract contract = group_.writers[log.writer].policies.contract(group_.meta);
+    if (group_.meta.key.keyed || is_exclusive(group_) || contract.max_age != infinite_duration ||
         (checkpoint_ && row.front().arrival <= checkpoint_->as_of))
         return false;
     Arrival last = last_fed_;
@@ -494,7 +506,6 @@ bool GroupLoader::feed_together(std::size_t begin, std::size_t end) {
         payload += entry.payload_size;
         frames += sample_frame_size(entry.flags, entry.payload_size);
     }
-    Log& log = *core_.logs[row.front().log];
     History& history = core_.history_of(group_, group_.writers[log.writer]);
     if (!has_room_for(history.index, contract, row.size(), payload)) return false;
     history.index.append(row);
@@ -570,15 +581,12 @@ void GroupLoader::feed_collected() {
 void GroupLoader::finish_writers() {
     for (SourceWriter& writer : group_.writers) {
         writer.next_segment = std::max<std::uint32_t>(1, next_segment_[writer.guid]);
-        const Log* const last =
-            writer.logs.empty() ? nullptr : core_.logs[writer.logs.back()].get();
-        // A file without salt (version 1) does not grow any more.
-        writer.has_active = last != nullptr && last->file.salt() != 0;
         writer.synced = writer.known.greatest();  // finish_log() saw to it
         if (writer.retired) ++core_.retired_writers;
     }
     for (const Guid& guid : with_others_)
         group_.taken_segments[guid] = next_segment_[guid];
+    Arbiter(group_, core_.logs).finish_recovery();
     group_.evicted = 0;
     core_.consider_group(group_);
 }

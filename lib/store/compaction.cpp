@@ -121,7 +121,7 @@ void StoreCore::begin_compaction(LogId id, Out& out) {
     if (!target) return;
     next.target = std::move(*target);
     next.salt = new_salt();
-    const Buffer front = log_front(group, log.file.name(), next.salt);
+    const Buffer front = log_front(group, log.file.name(), writer.policies, next.salt);
     next.size = front.size();
     rewrite = std::move(next);
     log.wanted = false;  // what is purged from now on may be copied before

@@ -37,10 +37,37 @@ void NumberSet::insert(SequenceRange range) {
     } else {
         ranges_.insert(begin, range);
     }
-    if (ranges_.size() > max_ranges) {
+    if (ranges_.size() > max_ranges) bound_ranges();
+}
+
+void NumberSet::bound_ranges() {
+    if (!open_above_ || previous(ranges_[1].first) <= *open_above_) {
         ranges_[1].first = ranges_[0].first;
         ranges_.erase(ranges_.begin());
+    } else if (ranges_.size() > max_open_ranges) {
+        ranges_.erase(ranges_.begin() + 1);
     }
+}
+
+void NumberSet::settle(SequenceNumber number) {
+    if (!open_above_) return;
+    open_above_ = std::max(*open_above_, number);
+    if (settled() >= greatest()) open_above_.reset();
+}
+
+SequenceNumber NumberSet::settled() const {
+    if (!open_above_) return greatest();
+    const auto above = std::ranges::upper_bound(ranges_, *open_above_, {}, &SequenceRange::last);
+    const bool adjoins = above != ranges_.end() && previous(above->first) <= *open_above_;
+    return adjoins ? above->last : *open_above_;
+}
+
+NumberSet NumberSet::below(SequenceNumber number) const {
+    NumberSet part;
+    part.open_holes_above(std::min(settled(), previous(number)));
+    for (const SequenceRange& range : ranges_)
+        part.insert({range.first, std::min(range.last, previous(number))});
+    return part;
 }
 
 SequenceNumber NumberSet::greatest() const {

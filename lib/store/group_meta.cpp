@@ -25,7 +25,7 @@ void put(ByteWriter& out, const std::vector<std::string>& texts) {
     for (const std::string& text : texts)
         put(out, text);
 }
-void put(ByteWriter& out, const History& history) {
+void put(ByteWriter& out, const durability::History& history) {
     out.u8(static_cast<std::uint8_t>(history.kind));
     out.i32(history.depth);
 }
@@ -74,8 +74,8 @@ std::vector<std::string> get_texts(ByteReader& in) {
         texts.push_back(get_text(in));
     return texts;
 }
-History get_history(ByteReader& in) {
-    History history;
+durability::History get_history(ByteReader& in) {
+    durability::History history;
     history.kind = get_enum(in, HistoryKind::keep_all);
     history.depth = in.i32();
     return history;
@@ -229,6 +229,7 @@ void put_type(ByteWriter& out, const GroupMeta& meta) {
         put(out, object);
     put(out, meta.key.type_hash);
     out.u8(meta.key.stays_on_host ? 1 : 0);
+    if (!meta.key.offer.empty()) put(out, meta.key.offer);
 }
 
 void get_type(ByteReader& in, GroupMeta& meta) {
@@ -238,6 +239,7 @@ void get_type(ByteReader& in, GroupMeta& meta) {
         meta.type_objects.push_back(get_bytes(in));
     meta.key.type_hash = get_bytes(in);
     if (in.remaining() != 0) meta.key.stays_on_host = get_bool(in);
+    if (in.remaining() != 0) meta.key.offer = get_bytes(in);
 }
 
 }  // namespace
@@ -245,6 +247,13 @@ void get_type(ByteReader& in, GroupMeta& meta) {
 void encode_group_key(const GroupKey& key, Buffer& out) {
     ByteWriter writer(out);
     put_key(writer, key);
+    if (!key.offer.empty()) {
+        // With the fields before it, so that an offer is never mistaken for a type hash.
+        put(writer, key.type_hash);
+        writer.u8(key.stays_on_host ? 1 : 0);
+        put(writer, key.offer);
+        return;
+    }
     if (!key.type_hash.empty()) put(writer, key.type_hash);
     if (key.stays_on_host) writer.u8(1);
 }

@@ -32,6 +32,11 @@ class GroupRepair::Sink final : public FrameSink {
             if (expiry) expiries.emplace_back(certain_runs.size() - 1, *expiry);
             return expiry.has_value();
         }
+        if (header.kind == FrameKind::writer_qos) {
+            const auto found = WriterPolicies::decode(body);
+            if (found) policies.emplace_back(certain_runs.size() - 1, *found);
+            return found.has_value();
+        }
         if (header.kind == FrameKind::group) {
             const auto meta = decode_group_meta(body);
             if (meta && hash_of(meta->key) != group_.hash) other_topic = true;
@@ -63,7 +68,8 @@ class GroupRepair::Sink final : public FrameSink {
     // Whether the frames of a run are where they were written, for each run: from the beginning of
     // the file, or around a commit frame.
     std::vector<bool> certain_runs;
-    std::vector<std::pair<std::size_t, ExpiryFrame>> expiries;  // with the run each is in
+    std::vector<std::pair<std::size_t, ExpiryFrame>> expiries;     // with the run each is in
+    std::vector<std::pair<std::size_t, WriterPolicies>> policies;  // likewise
     std::vector<FoundSet> sets;
 
   private:
@@ -218,6 +224,9 @@ Status GroupRepair::read_source(Source& source, const OnWork& on_work, WorkProgr
     for (const auto& [run, expiry] : sink.expiries) {
         if (sink.certain_runs[run]) source.expiry = expiry;
     }
+    for (const auto& [run, policies] : sink.policies) {
+        if (sink.certain_runs[run]) source.policies = policies;
+    }
     report.unreadable += remove_half_sets(source.samples, sink.sets);
     report.unreadable += remove_strays(source.samples, sink.certain_runs, unknown_arrival_);
     report.found = source.samples.size();
@@ -316,6 +325,24 @@ void GroupRepair::judge(Source& source) {
     }
 }
 
+const WriterPolicies& GroupRepair::policies_of(const Guid& guid) const {
+    static const WriterPolicies of_group;
+    const WriterPolicies* newest = &of_group;
+    std::uint32_t segment = 0;
+    const SourceWriter* const writer = core_.find_writer(group_, guid);
+    if (writer != nullptr && writer->policies.qos() && !writer->logs.empty()) {
+        newest = &writer->policies;
+        segment = core_.logs[writer->logs.back()]->file.name().segment;
+    }
+    for (const Source& source : sources_) {
+        if (source.refused || source.log.writer != guid || !source.policies.qos()) continue;
+        if (source.log.segment <= segment) continue;
+        newest = &source.policies;
+        segment = source.log.segment;
+    }
+    return *newest;
+}
+
 // What comes back takes its place by arrival number among what is retained, under the rule.
 void GroupRepair::retain_all() {
     struct Item {
@@ -359,7 +386,8 @@ void GroupRepair::retain_all() {
         };
         const bool is_elsewhere = item.key != nullptr && index.is_operation(item.entry) &&
                                   std::ranges::any_of(histories, has_it);
-        retain(index, keyed, group_.meta.contract, item.entry, item.key, evicted, is_elsewhere);
+        const Contract contract = policies_of(item.writer).contract(group_.meta);
+        retain(index, keyed, contract, item.entry, item.key, evicted, is_elsewhere);
     }
     std::unordered_set<Arrival> gone;
     for (const SampleIndex::Entry& entry : evicted)

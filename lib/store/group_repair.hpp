@@ -63,6 +63,7 @@ class GroupRepair {
         std::uint32_t salt{0};
         std::vector<Found> samples;
         std::optional<ExpiryFrame> expiry;  // the last one that is whole
+        WriterPolicies policies;            // likewise
         bool in_place{false};  // damaged so that the daemon did not know it for its own
         bool exact{false};     // the checkpoint was written while the file was whole
         bool refused{false};
@@ -100,6 +101,8 @@ class GroupRepair {
     Status look_for_whole_frames();
     void note_retained();
     void judge(Source& source);
+    // As the newest segment of the writer says, whether that is whole or damaged.
+    [[nodiscard]] const WriterPolicies& policies_of(const Guid& guid) const;
     void retain_all();
     void count();
     [[nodiscard]] std::set<Arrival> final_list() const;

@@ -162,7 +162,7 @@ Status GroupRepair::write_file(const LogName& log, const std::vector<Piece>& pie
     auto target = core_.files.open(temporary, OpenMode::create);
     if (!target) return tl::unexpected(target.error());
     const std::uint32_t salt = new_salt();
-    const Buffer front = StoreCore::log_front(group_, log, salt);
+    const Buffer front = StoreCore::log_front(group_, log, policies_of(log.writer), salt);
     std::uint64_t size = front.size();
     Status done = (*target)->write(0, front);
     if (done) done = copy_frames(pieces, **target, salt, size);

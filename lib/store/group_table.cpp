@@ -2,6 +2,7 @@
 #include "base/invariant.hpp"
 #include "store/group_meta.hpp"
 #include "store/store_core.hpp"
+#include "store/writer_changes.hpp"
 
 #include <fmt/format.h>
 
@@ -44,6 +45,7 @@ void StoreCore::open_group(const OpenGroup& command, Out& out) {
     }
     group.meta.storage = command.meta.storage;
     misplaced.insert(group.handle);
+    WriterChanges(*this, out).follow_rule(group, command.meta);
     const bool changed = known != nullptr && takes_effect(group.meta, command.meta) &&
                          apply_contract(group, command.meta);
     date_retired_writers(group, out);
@@ -219,8 +221,7 @@ bool StoreCore::apply_contract(Group& group, const GroupMeta& meta) {
     group.meta.contract = meta.contract;
     group.meta.contract_source = meta.contract_source;
     if (before.scope != meta.contract.scope) make_histories(group);
-    for (const auto& history : group.histories)
-        trim(history->index, meta.contract, evicted);
+    trim_histories(group, evicted);
     const bool trimmed = !evicted.empty();
     account_evicted(group);
     group.work.checkpoint = group.work.checkpoint || before != meta.contract;

@@ -1,6 +1,7 @@
 // Instances: how samples find theirs, how they stand, and what a type that becomes known changes.
 #include "store/catalog.hpp"
 #include "store/store_core.hpp"
+#include "store/writer_changes.hpp"
 
 #include <algorithm>
 #include <cstring>
@@ -15,10 +16,6 @@ namespace {
 // that the keys are found at the next start.
 constexpr std::size_t most_found_at_once = 100'000;
 constexpr std::size_t read_octets = 4U << 20U;
-
-bool is_dispose(const SampleIndex::Entry& entry) {
-    return (entry.flags & static_cast<std::uint8_t>(Lifecycle::dispose)) != 0;
-}
 
 }  // namespace
 
@@ -61,7 +58,7 @@ std::vector<SampleIndex::Entry> samples_of(const SampleIndex& index, SampleIndex
 
 bool is_disposed(const std::vector<SampleIndex::Entry>& samples) {
     for (auto at = samples.rbegin(); at != samples.rend(); ++at) {
-        if (is_dispose(*at)) return true;
+        if (disposes(at->flags)) return true;
         if (holds_value(at->flags)) return false;
     }
     return false;
@@ -175,8 +172,7 @@ void StoreCore::find_missing_keys(Group& group, Out& out) {
     const FoundKeys found = read_missing_keys(group, out);
     if (found.empty()) return;
     make_histories(group, found);
-    for (const auto& history : group.histories)
-        trim(history->index, group.meta.contract, evicted);
+    trim_histories(group, evicted);
     const bool trimmed = !evicted.empty();
     account_evicted(group);
     group.work.checkpoint = true;
@@ -244,7 +240,8 @@ bool StoreCore::take_out(Group& group, const std::function<bool(const SampleInde
         const SampleIndex& index = history->index;
         for (auto at = index.begin_position(); at != index.end_position(); ++at) {
             const SampleIndex::Entry& entry = index.at(at);
-            if (entry.dead || entry.instance == SampleIndex::none || !is_dispose(entry)) continue;
+            if (entry.dead || entry.instance == SampleIndex::none || !disposes(entry.flags))
+                continue;
             if (goes(entry)) ended.insert(index.instance(entry.instance).key);
         }
     }

@@ -264,7 +264,8 @@ void encode_marks(const NumberSet& numbers, Buffer& out) {
     Buffer body;
     ByteWriter writer(body);
     writer.u32(static_cast<std::uint32_t>(numbers.ranges().size()));
-    writer.u32(0);
+    writer.u32(numbers.has_open_holes() ? 1 : 0);
+    if (numbers.has_open_holes()) writer.i64(numbers.settled().value);
     for (const SequenceRange& range : numbers.ranges()) {
         writer.i64(range.first.value);
         writer.i64(range.last.value);
@@ -275,9 +276,13 @@ void encode_marks(const NumberSet& numbers, Buffer& out) {
 std::optional<NumberSet> decode_marks(ByteView body) {
     ByteReader in(body);
     const std::uint32_t count = in.u32();
-    in.skip(4);
+    const std::uint32_t has_open_holes = in.u32();
+    const SequenceNumber settled{has_open_holes == 1 ? in.i64() : 0};
     if (!in.ok() || in.remaining() != std::uint64_t{count} * 16) return std::nullopt;
+    if (has_open_holes > 1 || settled.value < 0 || settled > max_sequence_number)
+        return std::nullopt;
     NumberSet numbers;
+    if (has_open_holes == 1) numbers.open_holes_above(settled);
     for (std::uint32_t i = 0; i < count; ++i) {
         const SequenceRange range{{in.i64()}, {in.i64()}};
         if (range.first.value < 1 || range.empty() || range.last > max_sequence_number) {

@@ -68,7 +68,8 @@ enum class FrameKind : std::uint8_t {
     checkpoint_end = 7,  // how many there are, and up to which arrival number the list speaks
     record = 8,
     record_erased = 9,
-    set = 10,  // the samples that follow are a coherent set: there as a whole, or not at all
+    set = 10,         // the samples that follow are a coherent set: there as a whole, or not at all
+    writer_qos = 11,  // see writer_policies.hpp
 };
 
 // Bits of a sample frame's flags. The other kinds have none.
@@ -86,6 +87,10 @@ inline constexpr std::uint8_t key_tag = 0x80;  // only with key_hash
 [[nodiscard]] constexpr bool holds_value(std::uint8_t flags) {
     return (flags & sample_flag::payload_kind_mask) == static_cast<unsigned>(PayloadKind::data)
                                                            << sample_flag::payload_kind_shift;
+}
+
+[[nodiscard]] constexpr bool disposes(std::uint8_t flags) {
+    return (flags & static_cast<unsigned>(Lifecycle::dispose)) != 0;
 }
 
 [[nodiscard]] constexpr bool is_unregister(std::uint8_t flags) {
@@ -115,7 +120,8 @@ struct FrameHeader {
 // A kind, flag or reserved bit that only a newer version can have written.
 [[nodiscard]] constexpr bool is_from_newer_version(const FrameHeader& header) {
     return header.reserved != 0 || header.kind < FrameKind::sample ||
-           header.kind > FrameKind::set || (header.kind != FrameKind::sample && header.flags != 0);
+           header.kind > FrameKind::writer_qos ||
+           (header.kind != FrameKind::sample && header.flags != 0);
 }
 
 // Frames are encoded without salt. This gives it to a row of whole frames, or takes it away again;

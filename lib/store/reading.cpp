@@ -69,6 +69,20 @@ bool retains_newer(const SampleIndex& index,
     return false;
 }
 
+// A dispose outlasts its LIFESPAN while a value that it has ended is still served.
+bool ends_lasting_value(const StoreCore& core,
+                        const Group& group,
+                        const SampleIndex& index,
+                        const SampleIndex::Entry& entry,
+                        WallTime now) {
+    if (!disposes(entry.flags) || entry.instance == SampleIndex::none) return false;
+    const auto samples = core.samples_of_instance(group, index.instance(entry.instance).key);
+    return std::ranges::any_of(samples, [&](const SampleIndex::Entry& other) {
+        return other.arrival < entry.arrival && holds_value(other.flags) &&
+               !core.is_expired(group, other, now);
+    });
+}
+
 // How many of the arrivals asked for are answered; `wanted` are those that are retained.
 std::size_t fitting(const std::vector<StoreCore::Wanted>& wanted, const ReadSamples& command) {
     std::size_t all = 0;
@@ -127,6 +141,8 @@ SamplesListed StoreCore::list(const ListSamples& command) {
             }
             ListedSample& sample = answer.samples.emplace_back(listed(
                 index, group.meta.key.keyed, entry, group.writers[logs[entry.log]->writer].guid));
+            sample.is_expired = is_expired(group, entry, command.now) &&
+                                !ends_lasting_value(*this, group, index, entry, command.now);
             const bool may_be_left =
                 group.meta.key.keyed && entry.instance != SampleIndex::none &&
                 index.count_of(entry.instance) > index.values_of(entry.instance);

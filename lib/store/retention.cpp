@@ -107,6 +107,22 @@ bool is_above(const SampleIndex& index, const Bounds& bounds) {
 
 }  // namespace
 
+std::string_view reason_of(Admission admission) {
+    switch (admission) {
+        case Admission::admitted:
+            return "";
+        case Admission::instances_exhausted:
+            return "max_instances";
+        case Admission::samples_per_instance_exhausted:
+            return "max_samples_per_instance";
+        case Admission::samples_exhausted:
+            return "max_samples";
+        case Admission::bytes_exhausted:
+            return "max_bytes";
+    }
+    return "?";
+}
+
 Admission admit(const SampleIndex& index,
                 bool keyed,
                 const Contract& contract,

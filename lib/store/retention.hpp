@@ -18,6 +18,8 @@ enum class Admission : std::uint8_t {
     samples_exhausted,
     bytes_exhausted,  // also for a sample that alone is above the quota
 };
+// The name of the limit; empty for `admitted`.
+[[nodiscard]] std::string_view reason_of(Admission admission);
 
 // Whether the contract takes a sample of the instance `key` (null: none is known, or the topic has
 // no key). Why not, if not.

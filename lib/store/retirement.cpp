@@ -151,7 +151,7 @@ SequenceNumber StoreCore::last_safe(const SourceWriter& writer) const {
     std::ranges::copy_if(writer.logs, std::back_inserter(unsafe), [&](LogId id) {
         return waits_for_sync || logs[id]->file.failed();
     });
-    SequenceNumber last = std::max(writer.known.greatest(), writer.passed);
+    SequenceNumber last = std::max(writer.known.settled(), writer.passed);
     for (const UnsafeFrame& frame : unsafe_originals(unsafe, Lacking::any_copy))
         last = std::min(last, previous(frame.number));
     return last;
@@ -353,13 +353,20 @@ bool StoreCore::purge_ended_instances(Group& group, History& history, const Swee
     return purged;
 }
 
+bool StoreCore::is_expired(const Group& group,
+                           const SampleIndex::Entry& entry,
+                           WallTime now) const {
+    const WriterPolicies& policies = group.writers[logs[entry.log]->writer].policies;
+    return policies.is_expired(group.meta, entry.arrival, entry.source_timestamp, now);
+}
+
 bool StoreCore::purge_lifespan(Group& group, WallTime now) {
-    const Duration lifespan = to_duration(group.meta.qos.lifespan);
-    if (lifespan == infinite_duration) return false;
-    return take_out(group, [&](const SampleIndex::Entry& entry) {
-        return entry.source_timestamp.valid() &&
-               saturating_add(to_wall_time(entry.source_timestamp), lifespan) <= now;
-    });
+    const auto can_expire = [&](const SourceWriter& writer) {
+        return writer.retained > 0 && writer.policies.can_expire(group.meta);
+    };
+    if (std::ranges::none_of(group.writers, can_expire)) return false;
+    return take_out(group,
+                    [&](const SampleIndex::Entry& entry) { return is_expired(group, entry, now); });
 }
 
 void History::note_received(Arrival arrival, WallTime received, Duration max_age, bool this_run) {
@@ -418,6 +425,7 @@ void StoreCore::sweep(const Sweep& command, Out& out) {
                 logs[id]->wanted = logs[id]->wanted || logs[id]->dead_bytes() > 0;
         }
         if (!due.empty()) expire_writers(group, due);
+        Arbiter(group, logs).prune();
         bool purged = purge_lifespan(group, command.now);
         for (const auto& history : group.histories) {
             purged = purge_ended_instances(group, *history, command) || purged;

@@ -2,6 +2,7 @@
 
 #include "store/catalog.hpp"
 #include "store/store_core.hpp"
+#include "store/writer_changes.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -131,6 +132,19 @@ Status Store::close(std::vector<Completion>& out) {
 
 namespace {
 
+// The limit at which the history rejects samples now; empty when there is none.
+std::string_view limit_reached(const Group& group, const History& history) {
+    const auto known = group.by_guid.find(history.rejection.writer());
+    const SourceWriter* const writer =
+        known == group.by_guid.end() ? nullptr : &group.writers[known->second];
+    const bool has_ended = writer == nullptr || writer->retired;
+    if (has_ended && group.meta.contract.scope != ContractScope::topic) return {};
+    const Contract contract =
+        has_ended ? group.meta.contract : writer->policies.contract(group.meta);
+    return reason_of(history.rejection.retry(
+        history.index, group.meta.key.keyed, contract, history.newest.arrival));
+}
+
 // One command, one answer.
 struct Executor {
     StoreCore& core;
@@ -145,9 +159,9 @@ struct Executor {
         auto answer = core.read(command, out);
         out.push_back(std::move(answer));
     }
-    void operator()(WriterGone& command) { core.writer_gone(command, out); }
-    void operator()(ResumeWriter& command) { core.resume_writer(command, out); }
-    void operator()(WriterRestarted& command) { core.writer_restarted(command, out); }
+    void operator()(WriterGone& command) { WriterChanges(core, out).gone(command); }
+    void operator()(ResumeWriter& command) { WriterChanges(core, out).resume(command); }
+    void operator()(WriterRestarted& command) { WriterChanges(core, out).restarted(command); }
     void operator()(SaveRecord& command) {
         Status done =
             core.records.set(command.kind, std::move(command.key), std::move(command.value));
@@ -217,6 +231,7 @@ StoreStatus StoreCore::status(bool totals_only) const {
         for (const auto& history : group->histories) {
             one.retained += history->index.size();
             one.instances += history->index.instance_count();
+            if (one.full_at.empty()) one.full_at = limit_reached(*group, *history);
         }
         for (const SourceWriter& writer : group->writers) {
             if (!writer.in_use) continue;

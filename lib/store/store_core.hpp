@@ -3,6 +3,7 @@
 #pragma once
 
 #include "base/invariant.hpp"
+#include "store/arbiter.hpp"
 #include "store/checkpoint.hpp"
 #include "store/chore.hpp"
 #include "store/commands.hpp"
@@ -110,6 +111,7 @@ struct StoreCore {
     std::optional<Move> move;
     std::set<std::uint64_t> record_tickets;  // of records that are to be on disk
     std::map<HeldUpName, HeldUp> held_up;
+    std::set<std::pair<GroupHandle, WriterIndex>> due_marks;  // written at the end of the batch
     // Transport writers that began to count anew since the job began: its marks are not theirs.
     std::vector<std::pair<GroupHandle, Guid>> restarted_in_job;
     std::uint64_t unsafe_bytes{0};
@@ -137,19 +139,33 @@ struct StoreCore {
     // One entry, or joined ones. These three are false when they have to come again: then nothing
     // was changed, and they are not acknowledged.
     [[nodiscard]] bool take(Group& group, std::span<const AppendBatch::Entry> entries, Out& out);
-    // Nothing newer of its instance is stored, by whomever.
-    [[nodiscard]] static bool is_newest(const Group& group, const AppendBatch::Entry& entry);
-    [[nodiscard]] bool store_sample(Group& group, const AppendBatch::Entry& entry, Out& out);
+    [[nodiscard]] bool store_sample(Group& group,
+                                    WriterIndex index,
+                                    const AppendBatch::Entry& entry,
+                                    Out& out);
     // All of them, or none.
     [[nodiscard]] bool store_set(Group& group,
+                                 WriterIndex index,
                                  std::span<const AppendBatch::Entry> entries,
                                  Out& out);
     // A sample as it would be stored.
     struct Incoming;
+    [[nodiscard]] bool store_together(Group& group,
+                                      const AppendBatch::Entry& first,
+                                      std::span<Incoming> samples,
+                                      Out& out);
     [[nodiscard]] Incoming prepare(Group& group,
                                    WriterIndex index,
                                    const AppendBatch::Entry& entry,
                                    Out& out);
+    // Asks the Arbiter, and takes the dispose out of a sample that may only unregister.
+    [[nodiscard]] Ruling arbitrate(Group& group, Incoming& sample);
+    // The sample has lost: it is acknowledged, and only its number is stored.
+    void discard(Group& group, const Incoming& sample);
+    // Before a number becomes known: see NumberSet::has_open_holes().
+    void note_detour(Group& group, WriterIndex index, const AppendBatch::Entry& entry, Out& out);
+    void settle_number(Group& group, WriterIndex index, SequenceNumber number);
+    void write_due_marks(Out& out);
     // It was dealt with.
     static void note_number(SourceWriter& writer, const Incoming& sample);
     // It was decided upon, so it is not asked for again.
@@ -274,6 +290,7 @@ struct StoreCore {
     // What every log begins with.
     [[nodiscard]] static Buffer log_front(const Group& group,
                                           const LogName& name,
+                                          const WriterPolicies& policies,
                                           std::uint32_t salt);
     void release_log(LogId id);
     Status remove_log_file(LogId id);
@@ -525,6 +542,9 @@ struct StoreCore {
     void follow_clock(const Sweep& command, Out& out);
     [[nodiscard]] bool is_due(SourceWriter& writer, const Sweep& command);
     bool purge_ended_instances(Group& group, History& history, const Sweep& command);
+    [[nodiscard]] bool is_expired(const Group& group,
+                                  const SampleIndex::Entry& entry,
+                                  WallTime now) const;
     bool purge_lifespan(Group& group, WallTime now);
     bool purge_aged(Group& group, History& history, const Sweep& command);
     // `delay` has passed since a date of this run (see Ending::this_run) or of an earlier one.

@@ -31,6 +31,13 @@ TopicStatus topic_status(const GroupStatus& group) {
     topic.synced = std::ranges::any_of(group.writers, [](const WriterStatus& writer) {
         return writer.retained > 0 && writer.synced.value > 0;
     });
+    if (!group.full_at.empty()) {
+        topic.state = TopicState::full;
+        topic.reason =
+            fmt::format("contract.{} is reached: new samples are rejected", group.full_at);
+        topic.cure = fmt::format(
+            "raise contract.{} in a rule for the topic, or purge what nobody needs", group.full_at);
+    }
     if (group.damaged_files > 0) {
         topic.state = TopicState::damaged;
         topic.reason = fmt::format("{} of it {} damaged and set aside; what they held is missing",

@@ -39,6 +39,7 @@ struct GroupStatus {
     std::uint64_t duplicates{0};      // samples not stored because they already were, since start
     std::uint64_t evicted{0};         // since start
     std::vector<LimitCount> refused;  // since start
+    std::string full_at;  // the limit of the contract that rejects samples now; empty: none
     bool degraded{false};
     std::string trouble;             // why it is degraded
     std::string stays;               // why it cannot go to the storage that it belongs in

@@ -5,11 +5,15 @@
 #include "durability/event.hpp"
 #include "store/commands.hpp"
 #include "store/dedup.hpp"
+#include "store/deferred_input.hpp"
 #include "store/folder_copy.hpp"
 #include "store/key_finder.hpp"
+#include "store/last_rejection.hpp"
 #include "store/layout.hpp"
 #include "store/log_file.hpp"
+#include "store/ownership.hpp"
 #include "store/sample_index.hpp"
+#include "store/writer_policies.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -52,6 +56,7 @@ struct History {
     std::vector<Ending> endings;  // by arrival
     std::deque<AgeMark> ages;
     AgeMark newest;  // the mark that the next sample may set
+    LastRejection rejection;
 };
 
 struct SourceWriter {
@@ -72,6 +77,13 @@ struct SourceWriter {
     SequenceNumber last_unregister;  // the greatest number of such an operation
     SequenceNumber passed;           // the greatest that it sent and that needs no storing
     SequenceNumber synced;           // everything known up to it was on disk together
+    WriterPolicies policies;
+};
+
+// A writer between ResumeWriter and WriterGone. It becomes a SourceWriter with its first sample.
+struct LiveWriter {
+    std::optional<WriterQos> qos;  // for that SourceWriter to begin with
+    bool is_matched{false};        // the service reads the writer itself, not only a relay
 };
 
 // What has changed in a group without a file saying so yet: done by one Chore, in this order.
@@ -104,6 +116,9 @@ struct Group {
     std::vector<SourceWriter> writers;
     std::unordered_map<Guid, WriterIndex> by_guid;
     std::vector<WriterIndex> free_writers;  // places in the table
+    std::unordered_map<Guid, LiveWriter> live_writers;
+    Ownership ownership;
+    DeferredInput deferred;
     // Where writers go on that have files in the folder which are not served: these keep their
     // names.
     std::unordered_map<Guid, std::uint32_t> taken_segments;

@@ -3,6 +3,7 @@
 #include "store/group_meta.hpp"
 #include "store/layout.hpp"
 #include "store/record_file.hpp"
+#include "store/writer_policies.hpp"
 
 #include <charconv>
 
@@ -29,6 +30,8 @@ class CheckingSink final : public FrameSink {
                 return decode_set(body).has_value();
             case FrameKind::marks:
                 return decode_marks(body).has_value();
+            case FrameKind::writer_qos:
+                return WriterPolicies::decode(body).has_value();
             case FrameKind::expiry:
                 return decode_expiry(body).has_value();
             case FrameKind::group: {

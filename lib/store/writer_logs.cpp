@@ -38,6 +38,9 @@ WriterIndex StoreCore::obtain_writer(Group& group, const Guid& guid) {
         const std::uint32_t own_history = writer.history;
         writer = SourceWriter{};
         writer.guid = guid;
+        const auto live = group.live_writers.find(guid);
+        if (live != group.live_writers.end() && live->second.qos)
+            writer.policies.set(*live->second.qos, {});
         if (const auto taken = group.taken_segments.find(guid); taken != group.taken_segments.end())
             writer.next_segment = taken->second;
         if (group.meta.contract.scope != ContractScope::topic) {
@@ -263,7 +266,10 @@ LogId StoreCore::active_log(Group& group, WriterIndex index, Out& out, std::uint
     return id;
 }
 
-Buffer StoreCore::log_front(const Group& group, const LogName& name, std::uint32_t salt) {
+Buffer StoreCore::log_front(const Group& group,
+                            const LogName& name,
+                            const WriterPolicies& policies,
+                            std::uint32_t salt) {
     Buffer front;
     FileHeader header;
     header.writer = name.writer;
@@ -272,6 +278,7 @@ Buffer StoreCore::log_front(const Group& group, const LogName& name, std::uint32
     header.salt = salt;
     encode_file_header(header, front);
     encode_group_frame(group.meta, front);
+    policies.encode(front);
     salt_frames(std::span(front).subspan(file_header_size), salt);
     return front;
 }
@@ -283,7 +290,14 @@ Result<LogId> StoreCore::create_log(Group& group,
     SourceWriter& writer = group.writers[index];
     LogFile file(group.folder, {writer.guid, writer.next_segment}, safety_for(group));
     const std::uint32_t salt = new_salt();
-    const Buffer front = log_front(group, file.name(), salt);
+    Buffer front = log_front(group, file.name(), writer.policies, salt);
+    if (writer.known.has_open_holes() && !content.empty()) {
+        // A power cut may leave the content without the marks behind it.
+        const std::size_t at = front.size();
+        const UnsafeFrame lowest = std::ranges::min(content, {}, &UnsafeFrame::number);
+        encode_marks(writer.known.below(lowest.number), front);
+        salt_frames(std::span(front).subspan(at), salt);
+    }
     content_offset = front.size();
     // Behind the content: whoever reads that a number is known has read the sample too.
     Buffer frames;

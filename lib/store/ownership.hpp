@@ -1,0 +1,57 @@
+// EXCLUSIVE ownership within one group (DDS 1.4, 2.2.3.9.2). A writer claims an instance by writing
+// it. The strongest claim owns the instance; of equal ones, that of the lower GUID.
+#pragma once
+
+#include "model/sample.hpp"
+
+#include <functional>
+#include <map>
+#include <set>
+#include <vector>
+
+namespace durability::store {
+
+class Ownership {
+  public:
+    using StrengthOf = std::function<std::int64_t(const Guid&)>;
+    struct Claim {
+        Guid writer;
+        WallTime written{};
+    };
+    enum class Standing : std::uint8_t {
+        owner,
+        outranked,
+        undecided,  // outranked only by unconfirmed writers
+    };
+
+    // Claims that were not renewed within `deadline` do not count.
+    [[nodiscard]] Standing standing(const InstanceKey& instance,
+                                    const Claim& claim,
+                                    Duration deadline,
+                                    const StrengthOf& strength_of) const;
+    void add(const InstanceKey& instance, const Claim& claim);
+    // A sample of `owner` was accepted, so all stronger claims had lapsed.
+    void drop_stronger(const InstanceKey& instance,
+                       const Guid& owner,
+                       const StrengthOf& strength_of);
+    void unregister(const InstanceKey& instance, const Guid& writer);
+    void drop_writers(const std::function<bool(const Guid&)>& is_gone);
+    void drop_instances(const std::function<bool(const InstanceKey&)>& is_unused);
+    [[nodiscard]] std::size_t instances() const { return claims_.size(); }
+
+    // An unconfirmed writer was alive when the daemon stopped, and was not heard of since.
+    void set_unconfirmed(const Guid& writer) { unconfirmed_.insert(writer); }
+    // Returns whether the writer was unconfirmed.
+    bool confirm(const Guid& writer) { return unconfirmed_.erase(writer) != 0; }
+    void drop_unconfirmed();
+
+  private:
+    // The key under which the instance is known: a key without a tag matches by its hash.
+    [[nodiscard]] InstanceKey known_key(const InstanceKey& instance) const;
+    void drop_claims(const InstanceKey& instance, const std::function<bool(const Claim&)>& lapsed);
+
+    std::map<InstanceKey, std::vector<Claim>> claims_;
+    std::set<Guid> unconfirmed_;
+};
+
+}  // namespace durability::store

@@ -1,0 +1,99 @@
+// Stores of every released format open whole; see formats/README.md.
+#include "store_world.hpp"
+
+#include "base/sha256.hpp"
+#include "store/posix_file_system.hpp"
+#include "support/places.hpp"
+#include "support/process.hpp"
+#include "support/scratch_folder.hpp"
+
+#include <catch2/catch.hpp>
+#include <fmt/format.h>
+
+#include <fstream>
+#include <set>
+
+namespace formats_test {
+
+using namespace durability;
+using namespace durability::store;
+using namespace durability::test;
+
+namespace {
+
+using Lines = std::multiset<std::string>;
+
+struct Unpacked {
+    explicit Unpacked(const std::string& name) {
+        const std::string archive = source_path("tests/store/formats/" + name + ".tar.gz");
+        const std::string root = folder.path();
+        Process tar({"tar", {"--no-same-owner", "-xzf", archive, "-C", root}, {}});
+        REQUIRE(tar.wait(std::chrono::seconds{60}).value_or(Ended{}).status == 0);
+        world.options.disk_directory = root + "/state/0";
+        world.options.memory_directory = root + "/run/0";
+        REQUIRE(world.open());
+    }
+    Lines samples_on_disk() {
+        Lines lines;
+        for (const OpenedGroup& group : world.store->groups()) {
+            if (group.meta.storage != StorageKind::disk) continue;
+            for (const Kept& one : world.kept(group.handle)) {
+                lines.insert(fmt::format("{} writer={} number={} size={} sha256={:.16}",
+                                         group.meta.key.topic,
+                                         to_string(one.writer),
+                                         one.number,
+                                         one.payload.size(),
+                                         to_hex(sha256(one.payload))));
+            }
+        }
+        return lines;
+    }
+    void give_each_writer_a_qos() {
+        for (const OpenedGroup& group : world.store->groups()) {
+            for (const KnownWriter& writer : group.writers)
+                world.store->execute(
+                    ResumeWriter{1, group.handle, writer.source_writer, WriterQos{}}, world.out);
+        }
+    }
+    ScratchFolder folder;
+    PosixFileSystem files;
+    StoreWorld world{files};
+};
+
+Lines listing(const std::string& name) {
+    std::ifstream file(source_path("tests/store/formats/" + name + ".txt"));
+    Lines lines;
+    for (std::string line; std::getline(file, line);)
+        lines.insert(line);
+    return lines;
+}
+
+}  // namespace
+
+TEST_CASE("stores of formats 1 and 2 open whole, and stay whole when their writers return") {
+    const std::string name =
+        GENERATE("format-1-sigterm", "format-1-sigkill", "format-2-sigterm", "format-2-sigkill");
+    CAPTURE(name);
+    Unpacked old(name);
+    CHECK(old.samples_on_disk() == listing(name));
+    old.give_each_writer_a_qos();
+    REQUIRE(old.world.reopen());
+    CHECK(old.samples_on_disk() == listing(name));
+    CHECK(old.world.kept(old.world.opened("transient").handle).size() == 3);
+    CHECK(old.world.count(EventKind::CorruptLog) + old.world.count(EventKind::ForeignFile) == 0);
+}
+
+TEST_CASE("a store of format 3 opens with its offer, its writers' QoS and its open holes") {
+    Unpacked stored("format-3");
+    StoreWorld& world = stored.world;
+    const OpenedGroup group = world.opened("t");
+    CHECK(group.meta.key.offer == Buffer{1, 2, 3});
+    CHECK(group.writers.at(1).last_safe.value == 0);
+    world.tell(ResumeWriter{1, group.handle, writer_guid(2)});
+    world.append(group.handle, writer_guid(1), 900, payload_of(900));
+    CHECK(numbers_of(world.kept(group.handle)) == std::vector<std::int64_t>{5, 2, 3});
+    world.tell(Sweep{wall_at(1'800'000'060)});
+    CHECK(numbers_of(world.kept(group.handle)) == std::vector<std::int64_t>{5, 3});
+}
+
+}  // namespace formats_test
