@@ -38,6 +38,25 @@ discovery::ParticipantData participant_data(const GuidPrefix& prefix,
     return data;
 }
 
+discovery::ParticipantData configured(discovery::ParticipantData data,
+                                      const ParticipantChoice& choice,
+                                      const Locator& group) {
+    data.lease = choice.lease;
+    data.properties = choice.properties;
+    if (choice.announces_multicast) data.metatraffic_multicast = data.default_multicast = {group};
+    return data;
+}
+
+void announce_depth_as_ros(discovery::EndpointData& data) {
+    if (data.vendor == vendor::eprosima) {
+        data.qos.history = discovery::EndpointData{}.qos.history;
+        data.qos.durability_service.emplace();
+    } else if (data.qos.durability == DurabilityKind::transient_local &&
+               data.qos.history.depth > 1) {
+        data.qos.durability_service.emplace().history = data.qos.history;
+    }
+}
+
 bool is_silent(const AppReader& reader) {
     return reader.data.qos.reliability == ReliabilityKind::best_effort;
 }
@@ -66,13 +85,19 @@ std::string AppReader::numbers_of(const Guid& writer) const {
     return text;
 }
 
-Application::Application(
-    GuidPrefix prefix, VendorId vendor, Locator own, Locator group, Now now, std::uint32_t domain)
+Application::Application(GuidPrefix prefix,
+                         VendorId vendor,
+                         Locator own,
+                         Locator group,
+                         Now now,
+                         std::uint32_t domain,
+                         const ParticipantChoice& choice)
     : prefix_(prefix),
       vendor_(vendor),
       locator_(own),
       out_(header_of(prefix, vendor)),
-      spdp_(participant_data(prefix, vendor, own, domain), spdp_options(group)),
+      spdp_(configured(participant_data(prefix, vendor, own, domain), choice, group),
+            spdp_options(group)),
       sedp_(prefix, {}) {
     spdp_.start(now.mono, out_);
 }
@@ -117,6 +142,8 @@ discovery::EndpointData Application::announce(const EndpointChoice& choice, Enti
     data.qos.presentation.coherent_access = choice.coherent;
     data.qos.durability_service = choice.service;
     data.qos.partitions = choice.partitions;
+    data.qos.user_data.assign(choice.user_data.begin(), choice.user_data.end());
+    if (choice.applies_depth) announce_depth_as_ros(data);
     sedp_.announce(data);
     return data;
 }
@@ -124,7 +151,8 @@ discovery::EndpointData Application::announce(const EndpointChoice& choice, Enti
 ModelWriter& Application::create_writer(const EndpointChoice& choice, Now now) {
     const EntityKind kind = choice.keyed ? EntityKind::writer_with_key : EntityKind::writer_no_key;
     const EntityId id{(next_entity_++ << 8U) | static_cast<std::uint32_t>(kind)};
-    writers_.push_back(std::make_unique<ModelWriter>(announce(choice, id)));
+    writers_.push_back(std::make_unique<ModelWriter>(announce(choice, id),
+                                                     choice.applies_depth ? choice.depth : 0));
     for (const auto& [guid, reader] : sedp_.readers())
         on_reader(reader, now);
     return *writers_.back();
@@ -164,6 +192,15 @@ void Application::delete_reader(AppReader& reader) {
     reader.own.reset();
     for (auto& [guid, proxy] : *proxies_)
         proxy.remove_reader(reader.data.guid);
+}
+
+void Application::retract_endpoints(Now now) {
+    for (const auto& writer : writers_)
+        sedp_.retract(writer->guid().entity);
+    for (const auto& reader : readers_) {
+        if (!reader->deleted) delete_reader(*reader);
+    }
+    sedp_.tick(now.mono, out_);
 }
 
 rtps::DestinationPtr Application::destination(const GuidPrefix& prefix) const {

@@ -37,6 +37,17 @@ struct EndpointChoice {
     bool keyed{false};
     // Of a keyed one: its type id is another one, as where vendors describe one type differently.
     bool describes_type_otherwise{false};
+    // `depth` works as in ROS 2: a writer evicts older samples, Cyclone DDS repeats the depth in
+    // DURABILITY_SERVICE, and Fast DDS does not announce it. Otherwise it is only announced.
+    bool applies_depth{false};
+    std::string user_data{};
+};
+
+// The parts of a participant's announcement that depend on its configuration.
+struct ParticipantChoice {
+    QosDuration lease{10, 0};
+    bool announces_multicast{false};
+    discovery::Properties properties{};
 };
 
 inline constexpr std::array both_vendors{vendor::eprosima, vendor::eclipse};
@@ -69,7 +80,8 @@ class Application {
                 Locator own,
                 Locator group,
                 Now now,
-                std::uint32_t domain = 0);
+                std::uint32_t domain = 0,
+                const ParticipantChoice& choice = {});
 
     ModelWriter& create_writer(const EndpointChoice& choice, Now now);
     // One that is announced and never writes nor answers.
@@ -96,6 +108,8 @@ class Application {
     void announce_shared_memory_only(Now now);
     // It has an identity to prove, and talks to those who have none as well.
     void announce_identity(Now now);
+    // Disposes every endpoint, as an orderly shutdown does before goodbye().
+    void retract_endpoints(Now now);
     void goodbye() { spdp_.goodbye(out_); }
 
     void receive(ByteView datagram, const Locator& from, Now now);
@@ -104,6 +118,7 @@ class Application {
     [[nodiscard]] std::optional<rtps::Transmit> next_transmit() { return out_.next_transmit(); }
     [[nodiscard]] const Locator& locator() const { return locator_; }
     [[nodiscard]] const GuidPrefix& prefix() const { return prefix_; }
+    [[nodiscard]] VendorId vendor() const { return vendor_; }
     [[nodiscard]] bool knows(const GuidPrefix& other) const { return spdp_.find(other) != nullptr; }
     [[nodiscard]] const std::vector<std::unique_ptr<AppReader>>& readers() const {
         return readers_;

@@ -18,9 +18,10 @@ constexpr std::size_t largest_data = 8'000;
 
 }  // namespace
 
-ModelWriter::ModelWriter(discovery::EndpointData announced)
+ModelWriter::ModelWriter(discovery::EndpointData announced, std::int32_t depth)
     : data_(std::move(announced)),
-      serves_history_(!discovery::forgets_acknowledged(data_.vendor, data_.qos.durability)) {}
+      serves_history_(!discovery::forgets_acknowledged(data_.vendor, data_.qos.durability)),
+      depth_(depth) {}
 
 bool ModelWriter::all_acknowledged() const {
     return std::ranges::all_of(remotes_,
@@ -78,6 +79,7 @@ std::int64_t ModelWriter::publish(Stored sample, Now now, rtps::Outbox& out) {
     ++last_;
     written_[last_] = now.mono;
     history_[last_] = std::move(sample);
+    if (depth_ > 0) history_.erase(last_ - depth_);
     for (auto& [reader, remote] : remotes_) {
         send_data(reader, remote, last_, out);
         remote.delay = {};

@@ -22,7 +22,9 @@ inline constexpr VendorId dust_dds{0x0114};
 
 class ModelWriter {
   public:
-    explicit ModelWriter(discovery::EndpointData announced);
+    // With a `depth` (KEEP_LAST, for topics without a key) a new sample evicts the oldest one,
+    // acknowledged or not. HEARTBEATs then start later, and a request for it gets a GAP.
+    explicit ModelWriter(discovery::EndpointData announced, std::int32_t depth = 0);
 
     [[nodiscard]] const Guid& guid() const { return data_.guid; }
     [[nodiscard]] const discovery::EndpointData& data() const { return data_; }
@@ -100,6 +102,7 @@ class ModelWriter {
 
     discovery::EndpointData data_;
     bool serves_history_;
+    std::int32_t depth_;
     std::int64_t last_{0};
     std::int32_t count_{0};
     std::int64_t set_{0};  // number of the first sample of the set being written; 0: none

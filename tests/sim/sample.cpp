@@ -28,6 +28,7 @@ Delivered to_delivered(const Guid& writer,
                        ByteView payload) {
     Delivered delivered;
     delivered.id = {writer, number};
+    delivered.sender = writer;
     const auto qos = wire::decode_inline_qos(inline_qos, order);
     if (qos && qos->original_writer) {
         delivered.id = *qos->original_writer;

@@ -22,6 +22,7 @@ struct Delivered {
     bool has_key_hash{false};
     Buffer words;          // the payload, where it is not one of the tests
     bool is_empty{false};  // neither payload nor status: it ends a coherent set
+    Guid sender{};         // the writer that sent the DATA
 };
 
 // A CDR payload of `size` octets that only sample `number` has.

@@ -1,6 +1,7 @@
 #include "sim/sim_daemon.hpp"
 
 #include "service/key_finders.hpp"
+#include "support/sim_network.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -33,7 +34,7 @@ SimDaemon::SimDaemon(FaultyFileSystem& files,
 
     service::DomainOptions domain;
     domain.config = std::move(config);
-    domain.host_name = "simulated";
+    domain.host_name = addresses.host_name;
     domain.announce_to = {addresses.group};
     domain.is_first_of_boot = std::ranges::none_of(
         before, [](const std::string& path) { return path.starts_with("/run/"); });
@@ -50,7 +51,11 @@ void SimDaemon::begin_service(service::DomainOptions options, store::Inventory i
         options.sides[side].metatraffic = {addresses_.locators[side]};
         options.sides[side].user = {addresses_.locators[side]};
         options.own_addresses.push_back(addresses_.locators[side].ipv4());
+        if (!addresses_.has_loopback) continue;
+        options.sides[side].metatraffic.push_back(Locator::udp_v4(loopback_address, port));
+        options.sides[side].user.push_back(Locator::udp_v4(loopback_address, port));
     }
+    if (addresses_.has_loopback) options.own_addresses.push_back(loopback_address);
     replacing_ = false;
     service_ = std::make_unique<service::DomainService>(std::move(options), events_, rate_);
     service_->start(now);

@@ -19,7 +19,9 @@ struct DaemonAddresses {
     service::PerSide<GuidPrefix> prefixes;
     service::PerSide<Locator> locators;
     Locator group;
-    bool are_new{false};  // other ones than in the run before
+    bool are_new{false};       // other ones than in the run before
+    bool has_loopback{false};  // the ports of `locators` are announced on 127.0.0.1 too
+    std::string host_name{"simulated"};
 };
 
 class SimDaemon {
@@ -40,8 +42,9 @@ class SimDaemon {
     // While set, syncs do not come to an end.
     bool disk_hangs{false};
 
-    void receive(service::Side side, ByteView datagram, const Locator& from, Now now) {
-        service_->receive(side, datagram, from, now);
+    void receive(
+        service::Side side, ByteView datagram, const Locator& from, Now now, std::uint32_t at = 0) {
+        service_->receive(side, datagram, from, now, at);
     }
     void unreachable(service::Side side, const Locator& locator, Now now) {
         service_->unreachable(side, locator, now);

@@ -1,5 +1,6 @@
 #include "sim/world.hpp"
 
+#include "discovery/named_address.hpp"
 #include "wire/message_reader.hpp"
 
 #include <catch2/catch.hpp>
@@ -18,6 +19,21 @@ GuidPrefix prefix_of(std::size_t index, VendorId vendor) {
     prefix.octets[10] = static_cast<std::uint8_t>(index >> 8U);
     prefix.octets[11] = static_cast<std::uint8_t>(index & 0xffU);
     return prefix;
+}
+
+// Both vendors begin a prefix with octets that differ between hosts and between processes.
+GuidPrefix prefix_on_host(std::size_t index, VendorId vendor, std::size_t host) {
+    GuidPrefix prefix = prefix_of(index, vendor);
+    prefix.octets[2] = static_cast<std::uint8_t>(host + 1);
+    prefix.octets[4] = prefix.octets[11];
+    prefix.octets[5] = prefix.octets[10];
+    return prefix;
+}
+
+// A process without multicast announces itself to the participant ports of 127.0.0.1.
+bool uses_multicast(VendorId vendor, Confinement confinement) {
+    return confinement == Confinement::none ||
+           (confinement == Confinement::localhost_only && vendor == vendor::eprosima);
 }
 
 template <class Kind, class Predicate = decltype([](const Kind&) { return true; })>
@@ -72,6 +88,18 @@ void World::add_host() {
     give_addresses(*hosts_.emplace_back(std::make_unique<Host>()));
 }
 
+void World::use_hosts(std::size_t count) {
+    while (hosts_.size() < count)
+        add_host();
+    for (std::size_t which = 0; which < count; ++which) {
+        Host& host = *hosts_[which];
+        host.address = 0x0a010001U + static_cast<std::uint32_t>(which);
+        host.addresses.has_loopback = true;
+        host.addresses.host_name = "host" + std::to_string(which);
+        give_addresses(host);
+    }
+}
+
 void World::move_daemon(std::size_t which) {
     give_addresses(*hosts_[which]);
     hosts_[which]->addresses.are_new = true;
@@ -83,6 +111,8 @@ void World::give_addresses(Host& host) {
         host.addresses.prefixes[side] = prefix_of(index, vendor::own);
         host.addresses.locators[side] =
             Locator::udp_v4(0x0a000000U + static_cast<std::uint32_t>(index), 7410);
+        if (host.address != 0)
+            host.addresses.locators[side] = Locator::udp_v4(host.address, host.take_port());
         host.sides[side] = network.add_machine({});
         locators_.push_back(host.addresses.locators[side]);
     }
@@ -94,7 +124,12 @@ SimDaemon& World::start_daemon(std::size_t which) {
         add_host();
     Host& host = *hosts_[which];
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
-        network.set_locators(host.sides[side], {host.addresses.locators[side], group_});
+        const Locator& own = host.addresses.locators[side];
+        if (host.address != 0) {
+            network.bind(host.sides[side], {host.address, static_cast<std::uint16_t>(own.port)});
+        } else {
+            network.set_locators(host.sides[side], {own, group_});
+        }
     }
     host.daemon =
         std::make_unique<SimDaemon>(host.files, config, host.addresses, now_, sweep_interval);
@@ -122,8 +157,10 @@ void World::end_daemon(Ending ending, std::size_t which) {
     host.daemon.reset();
     host.files.restart(ending == Ending::power_cut ? PowerCut::drop_unsynced
                                                    : PowerCut::keep_everything);
-    for (const SimNetwork::Machine machine : host.sides)
+    for (const SimNetwork::Machine machine : host.sides) {
         network.set_locators(machine, {});
+        network.close(machine);
+    }
 }
 
 void World::restart_machine(std::size_t which) {
@@ -170,9 +207,50 @@ Application& World::start_application(VendorId vendor, std::uint32_t network_add
     return *processes_.back()->application;
 }
 
+Application& World::start_application(VendorId vendor, const Placement& placement) {
+    Host& host = *hosts_.at(placement.host);
+    if (host.address == 0) FAIL("a Placement needs use_hosts()");
+    const std::uint16_t port = host.take_port();
+    const bool is_on_loopback = placement.confinement == Confinement::localhost_only;
+    const Locator own = Locator::udp_v4(is_on_loopback ? loopback_address : host.address, port);
+    const bool has_multicast = uses_multicast(vendor, placement.confinement);
+
+    auto process = std::make_unique<Process>();
+    process->placement = placement;
+    process->machine = network.add_machine({});
+    network.bind(process->machine,
+                 {.host = host.address,
+                  .port = port,
+                  .hears_loopback_multicast = has_multicast && vendor == vendor::eprosima,
+                  .hears_external_multicast = has_multicast && !is_on_loopback});
+    for (const SimNetwork::Machine isolated : isolated_) {
+        network.cut(process->machine, isolated);
+        network.cut(isolated, process->machine);
+    }
+    ParticipantChoice choice;
+    choice.lease = {static_cast<std::int32_t>(default_lease(vendor).count()), 0};
+    if (vendor == vendor::eclipse) {
+        choice.announces_multicast = has_multicast;
+        choice.properties = {{"__Hostname", host.addresses.host_name}};
+    }
+    process->application =
+        std::make_unique<Application>(prefix_on_host(locators_.size(), vendor, placement.host),
+                                      vendor,
+                                      own,
+                                      group_,
+                                      now_,
+                                      0,
+                                      choice);
+    locators_.push_back(Locator::udp_v4(host.address, port));
+    processes_.push_back(std::move(process));
+    turn_all();
+    return *processes_.back()->application;
+}
+
 Application& World::start_participant(const Application& first) {
     auto process = std::make_unique<Process>();
     process->machine = process_of(first).machine;
+    process->placement = process_of(first).placement;
     const Locator& own = first.locator();
     // Prefixes of one process begin alike.
     process->application = std::make_unique<Application>(
@@ -187,7 +265,7 @@ Application& World::start_participant(const Application& first) {
     return *processes_.back()->application;
 }
 
-World::Process& World::process_of(const Application& application) {
+World::Process& World::process_of(const Application& application) const {
     const auto found = std::ranges::find_if(processes_, [&](const auto& process) {
         return process->application.get() == &application;
     });
@@ -201,13 +279,15 @@ void World::end_application(Application& application, Ending ending) {
     if (ending != Ending::killed) {
         application.goodbye();
         while (auto transmit = application.next_transmit())
-            send(process.machine, *transmit);
+            send(process, *transmit);
     }
     process.alive = false;
     const bool is_last = std::ranges::none_of(processes_, [&](const auto& other) {
         return other->alive && other->machine == process.machine;
     });
-    if (is_last) network.set_locators(process.machine, {});
+    if (!is_last) return;
+    network.set_locators(process.machine, {});
+    network.close(process.machine);
 }
 
 ModelWriter& World::create_writer(Application& application, const EndpointChoice& choice) {
@@ -290,14 +370,13 @@ void World::send(SimNetwork::Machine from, const rtps::Transmit& transmit) {
     const bool from_replay =
         sender != hosts_.end() && from == (*sender)->sides[service::Side::replay];
     if (watches && sender != hosts_.end()) watches(transmit.datagram, transmit.to.size());
+    if (sender != hosts_.end() && (*sender)->address != 0)
+        return route(
+            **sender, from_replay ? service::Side::replay : service::Side::ingest, transmit);
     for (const Locator& to : transmit.to) {
         if (to.is_multicast()) continue;
-        const auto count = [&](std::map<Locator, Traffic>& traffic) {
-            ++traffic[to].datagrams;
-            traffic[to].octets += transmit.datagram.size();
-        };
-        if (sender != hosts_.end()) count(sent_);
-        if (from_replay) count(replayed_);
+        if (sender != hosts_.end()) sent_[to].count(transmit.datagram);
+        if (from_replay) replayed_[to].count(transmit.datagram);
         const bool gone = std::ranges::any_of(processes_, [&](const auto& process) {
             return !process->alive && process->application->locator() == to;
         });
@@ -306,6 +385,49 @@ void World::send(SimNetwork::Machine from, const rtps::Transmit& transmit) {
             from_replay ? service::Side::replay : service::Side::ingest, to);
     }
     network.send(from, transmit.to, transmit.datagram, now_.mono);
+}
+
+void World::send(const Process& process, const rtps::Transmit& transmit) {
+    if (!process.placement) return send(process.machine, transmit);
+    if (loses && loses(transmit.datagram)) return;
+    const Application& application = *process.application;
+    const auto send_to = [&](const Locator& to) {
+        // Cyclone DDS binds its sending socket to its interface; Fast DDS lets the route decide.
+        const bool via_loopback =
+            application.vendor() != vendor::eclipse && to.ipv4() == loopback_address;
+        const std::uint32_t source = via_loopback ? loopback_address : application.locator().ipv4();
+        network.route(process.machine, source, to, transmit.datagram, now_.mono);
+    };
+    for (const Locator& to : transmit.to) {
+        if (!to.is_multicast() ||
+            uses_multicast(application.vendor(), process.placement->confinement)) {
+            send_to(to);
+            continue;
+        }
+        for (const std::uint16_t port :
+             network.open_ports(hosts_[process.placement->host]->address))
+            send_to(Locator::udp_v4(loopback_address, port));
+    }
+}
+
+// Chooses interfaces and source addresses as DomainRuntime::send() does.
+void World::route(Host& host, service::Side side, const rtps::Transmit& transmit) {
+    const auto send_from = [&](std::uint32_t source, const Locator& to) {
+        Buffer datagram = transmit.datagram;
+        if (transmit.is_announcement) discovery::name_only(datagram, source);
+        if (!network.route(host.sides[side], source, to, datagram, now_.mono))
+            host.nobody_there.emplace_back(side, to);
+    };
+    for (const Locator& to : transmit.to) {
+        const bool is_loopback = to.ipv4() == loopback_address;
+        if (is_loopback || to.is_multicast()) send_from(loopback_address, to);
+        if (!is_loopback) send_from(host.address, to);
+        if (to.is_multicast()) continue;
+        const Locator socket = Locator::udp_v4(is_loopback ? host.address : to.ipv4(),
+                                               static_cast<std::uint16_t>(to.port));
+        sent_[socket].count(transmit.datagram);
+        if (side == service::Side::replay) replayed_[socket].count(transmit.datagram);
+    }
 }
 
 void World::cut(const Application& application, std::size_t which) {
@@ -378,7 +500,7 @@ void World::part(const Application& one, const Application& other) {
 }
 
 World::Traffic World::replayed_to(const Application& application) const {
-    const auto found = replayed_.find(application.locator());
+    const auto found = replayed_.find(locators_[process_of(application).machine]);
     return found == replayed_.end() ? Traffic{} : found->second;
 }
 
@@ -401,11 +523,11 @@ void World::forge(const Buffer& datagram) {
 }
 
 void World::deliver(const SimNetwork::Arrival& arrival) {
-    const Locator& from = locators_[arrival.from];
+    const Locator from = arrival.source.value_or(locators_[arrival.from]);
     for (const auto& host : hosts_) {
         for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
             if (arrival.to == host->sides[side] && host->daemon)
-                host->daemon->receive(side, arrival.datagram, from, now_);
+                host->daemon->receive(side, arrival.datagram, from, now_, arrival.at);
         }
     }
     for (const auto& process : processes_) {
@@ -436,7 +558,7 @@ void World::turn_all() {
         if (!process->alive) continue;
         process->application->turn(now_);
         while (auto transmit = process->application->next_transmit())
-            send(process->machine, *transmit);
+            send(*process, *transmit);
     }
 }
 

@@ -19,6 +19,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 namespace durability::test {
@@ -32,9 +33,35 @@ enum class Ending : std::uint8_t {
     power_cut  // of a daemon: nothing is left that was not synced
 };
 
+// The ROS 2 setting that keeps a process from discovering other hosts.
+enum class Confinement : std::uint8_t {
+    none,
+    localhost_only,  // ROS_LOCALHOST_ONLY=1: announces 127.0.0.1 only
+    discovery_range  // ROS_AUTOMATIC_DISCOVERY_RANGE=LOCALHOST: the host's address, no multicast
+};
+
+struct Placement {
+    std::size_t host{0};
+    Confinement confinement{Confinement::none};
+    friend bool operator==(const Placement&, const Placement&) = default;
+};
+
+// The default participant lease of a vendor, which applications on hosts announce.
+[[nodiscard]] constexpr std::chrono::seconds default_lease(VendorId vendor) {
+    return vendor == vendor::eprosima ? 20s : 10s;
+}
+
 class World {
   public:
     explicit World(std::uint64_t seed = 1, LinkConditions conditions = {});
+
+    // --- hosts
+    // Call before anything starts. Daemon N and the applications placed on host N then share an
+    // address and a loopback interface, and a closed port of the same host is reported to the
+    // daemon. `network.host_link` connects the hosts. Applications without a Placement cannot reach
+    // them.
+    void use_hosts(std::size_t count);
+    Application& start_application(VendorId vendor, const Placement& placement);
 
     // --- the daemon, or that of the given number
     Duration sweep_interval{std::chrono::seconds{30}};  // of daemons that start
@@ -117,6 +144,10 @@ class World {
     struct Traffic {
         std::uint64_t datagrams{0};
         std::uint64_t octets{0};
+        void count(const Buffer& datagram) {
+            ++datagrams;
+            octets += datagram.size();
+        }
     };
     [[nodiscard]] Traffic replayed_to(const Application& application) const;
     // The same of both participants of the daemons, to any address.
@@ -131,6 +162,7 @@ class World {
         SimNetwork::Machine machine{0};
         std::unique_ptr<Application> application;
         bool alive{true};
+        std::optional<Placement> placement;
     };
     // What of a daemon outlives it.
     struct Host {
@@ -140,6 +172,11 @@ class World {
         std::unique_ptr<SimDaemon> daemon;
         MonoTime next_turn{};
         std::vector<std::pair<service::Side, Locator>> nobody_there;
+        std::uint32_t address{0};  // 0 without use_hosts()
+        std::uint16_t next_port{7410};
+        std::uint16_t take_port() {
+            return std::exchange(next_port, static_cast<std::uint16_t>(next_port + 2));
+        }
     };
     void add_host();
     [[nodiscard]] static const DaemonAddresses& addresses_of(const Host& host) {
@@ -153,7 +190,9 @@ class World {
     void deliver(const SimNetwork::Arrival& arrival);
     void turn_all();
     void send(SimNetwork::Machine from, const rtps::Transmit& transmit);
-    [[nodiscard]] Process& process_of(const Application& application);
+    void send(const Process& process, const rtps::Transmit& transmit);
+    void route(Host& host, service::Side side, const rtps::Transmit& transmit);
+    [[nodiscard]] Process& process_of(const Application& application) const;
 
     Now now_;
     Locator group_;

@@ -42,22 +42,21 @@ Buffer participant_info(const GuidPrefix& participant,
     return payload;
 }
 
-Buffer transform_message(const std::vector<std::string>& frames) {
+Buffer transform_message(const std::vector<std::string>& frames, std::uint32_t value) {
     Buffer body;
     ByteWriter out(body);
     out.u32(static_cast<std::uint32_t>(frames.size()));
     for (const std::string& frame : frames) {
         out.align(4);
-        out.u32(0);
+        out.u32(value);
         out.u32(0);
         put(out, "base_link");
         put(out, frame);
         out.align(8);
         out.zeros(56);
     }
-    Buffer payload{0, 1, 0, 0};
-    payload.insert(payload.end(), body.begin(), body.end());
-    return payload;
+    body.insert(body.begin(), {0, 1, 0, 0});
+    return body;
 }
 
 }  // namespace durability::test

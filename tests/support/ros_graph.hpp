@@ -5,6 +5,7 @@
 #include "model/guid.hpp"
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -17,8 +18,10 @@ struct RosNode {
     std::vector<Guid> writers{};
 };
 
-// A tf2_msgs/TFMessage that places these frames.
-[[nodiscard]] Buffer transform_message(const std::vector<std::string>& frames);
+// A tf2_msgs/TFMessage that places these frames. `value` tells messages apart: it is the
+// time stamp of each transform, in seconds.
+[[nodiscard]] Buffer transform_message(const std::vector<std::string>& frames,
+                                       std::uint32_t value = 0);
 
 // GUIDs take 16 octets, or 24 as they do up to ROS 2 Humble.
 [[nodiscard]] Buffer participant_info(const GuidPrefix& participant,

@@ -79,6 +79,42 @@ void SimNetwork::carry(Machine from, Machine to, const Buffer& datagram, MonoTim
     }
 }
 
+std::vector<std::uint16_t> SimNetwork::open_ports(std::uint32_t host) const {
+    std::vector<std::uint16_t> ports;
+    for (const auto& [machine, socket] : sockets_) {
+        if (socket.host == host) ports.push_back(socket.port);
+    }
+    return ports;
+}
+
+bool SimNetwork::route(
+    Machine from, std::uint32_t source, const Locator& to, const Buffer& datagram, MonoTime now) {
+    constexpr Duration local_delay = std::chrono::microseconds{50};
+    const Socket& own = sockets_.at(from);
+    const bool via_loopback = source == loopback_address;
+    const std::uint32_t host = to.ipv4() == loopback_address ? own.host : to.ipv4();
+    const auto listens = [&](const Socket& socket) {
+        if (!to.is_multicast()) return socket.host == host && socket.port == to.port;
+        return via_loopback ? socket.hears_loopback_multicast : socket.hears_external_multicast;
+    };
+    bool has_listener = false;
+    for (const auto& [machine, socket] : sockets_) {
+        if (!listens(socket)) continue;
+        has_listener = true;
+        const bool is_local = socket.host == own.host;
+        if (!is_local && (via_loopback || !host_link.is_up)) continue;
+        if (cut_.contains({from, machine})) continue;
+        ++counters_.sent;
+        under_way_.emplace(std::pair{now + (is_local ? local_delay : host_link.delay), serial_++},
+                           Arrival{machine,
+                                   from,
+                                   datagram,
+                                   Locator::udp_v4(source, own.port),
+                                   to.is_multicast() ? 0 : to.ipv4()});
+    }
+    return has_listener || host != own.host;
+}
+
 std::optional<SimNetwork::Arrival> SimNetwork::receive(MonoTime now) {
     if (under_way_.empty() || under_way_.begin()->first.first > now) return std::nullopt;
     Arrival arrival = std::move(under_way_.begin()->second);

@@ -27,6 +27,8 @@ struct LinkConditions {
     Duration max_delay{std::chrono::microseconds{50}};
 };
 
+inline constexpr std::uint32_t loopback_address = 0x7f000001U;
+
 class SimNetwork {
   public:
     using Machine = std::size_t;
@@ -34,6 +36,16 @@ class SimNetwork {
         Machine to{0};
         Machine from{0};
         Buffer datagram;
+        // Set by route(): the source, and the destination address (0 for a multicast group).
+        std::optional<Locator> source{};
+        std::uint32_t at{0};
+    };
+    // A UDP port on a host that has loopback and one external interface.
+    struct Socket {
+        std::uint32_t host{0};  // the address of the external interface
+        std::uint16_t port{0};
+        bool hears_loopback_multicast{true};
+        bool hears_external_multicast{true};
     };
     struct Counters {
         std::uint64_t sent{0};
@@ -64,6 +76,24 @@ class SimNetwork {
     [[nodiscard]] MonoTime next_arrival() const;
     [[nodiscard]] const Counters& counters() const { return counters_; }
 
+    // --- Hosts. Datagrams between sockets ignore LinkConditions and draw no random numbers, so the
+    // traffic of one socket has no influence on that of another. cut() applies.
+    void bind(Machine machine, const Socket& socket) { sockets_[machine] = socket; }
+    void close(Machine machine) { sockets_.erase(machine); }
+    [[nodiscard]] std::vector<std::uint16_t> open_ports(std::uint32_t host) const;
+    // Sends from the socket of `from`; the address `source` also selects the multicast interface.
+    // Returns false for ICMP port unreachable, which only the sender's own host reports.
+    bool route(Machine from,
+               std::uint32_t source,
+               const Locator& to,
+               const Buffer& datagram,
+               MonoTime now);
+    // The link that connects all hosts.
+    struct HostLink {
+        bool is_up{true};
+        Duration delay{std::chrono::microseconds{500}};
+    } host_link;
+
   private:
     void carry(Machine from, Machine to, const Buffer& datagram, MonoTime now);
     [[nodiscard]] const LinkConditions& conditions(Machine from, Machine to) const;
@@ -76,6 +106,7 @@ class SimNetwork {
     std::map<std::pair<Machine, Machine>, LinkConditions> links_;
     std::set<std::pair<Machine, Machine>> cut_;
     std::vector<std::vector<Locator>> machines_;
+    std::map<Machine, Socket> sockets_;
     // Ordered by arrival, then by the order of sending.
     std::map<std::pair<MonoTime, std::uint64_t>, Arrival> under_way_;
     std::uint64_t serial_{0};
