@@ -1,0 +1,323 @@
+#include "sim/days/generator.hpp"
+
+#include <algorithm>
+#include <random>
+#include <utility>
+
+namespace durability::test::days {
+namespace {
+
+std::vector<Endpoint> of_node(std::vector<Endpoint> endpoints, std::size_t node) {
+    std::erase_if(endpoints, [node](const Endpoint& one) { return one.node != node; });
+    return endpoints;
+}
+
+// A day is a sequence of episodes with pauses between them. No function call has two arguments
+// that draw random numbers, because their order of evaluation is unspecified.
+class DayGenerator {
+  public:
+    explicit DayGenerator(std::uint64_t seed) : random_(seed) {}
+
+    Plan generate() && {
+        choose_setting();
+        pause();
+        start_publisher();
+        for (std::size_t left = 6 + below(8); left > 0; --left) {
+            pause();
+            episode();
+            while (running_.size() > most_running)
+                end(pick(running_), Action::exit);
+        }
+        finish();
+        return std::move(plan_);
+    }
+
+  private:
+    static constexpr std::size_t most_running = 5;
+
+    std::size_t below(std::size_t bound) { return random_() % bound; }
+    bool percent(std::size_t chance) { return below(100) < chance; }
+    template <class Choices>
+    typename Choices::value_type pick(const Choices& choices) {
+        return choices[below(choices.size())];
+    }
+    Duration up_to(std::chrono::milliseconds longest) {
+        return std::chrono::milliseconds{1 + below(static_cast<std::size_t>(longest.count()))};
+    }
+    void pause() {
+        plan_.wait(up_to(pick(std::array{20ms, 300ms, 300ms, 1500ms, 1500ms, 3000ms, 7000ms})));
+    }
+    void short_pause() { plan_.wait(up_to(pick(std::array{2ms, 50ms, 600ms}))); }
+
+    void choose_setting() {
+        has_crashes_ = percent(70);
+        remote_percent_ = pick(std::array<std::size_t, 4>{0, 20, 40, 50});
+        plan_.has_daemon[1] = remote_percent_ > 0 && percent(50);
+        plan_.link_delay = pick(std::array{230us, 1700us, 19300us});
+        for (Confinement& confinement : confinement_) {
+            if (percent(30))
+                confinement =
+                    pick(std::array{Confinement::localhost_only, Confinement::discovery_range});
+        }
+        const bool needs_iron = std::ranges::count(confinement_, Confinement::discovery_range) > 0;
+        release_ = needs_iron || percent(40) ? RosRelease::iron : RosRelease::humble;
+        for (std::size_t left = 1 + below(2); left > 0; --left)
+            topics_.emplace_back(pick(std::array{"/map",
+                                                 "/estop",
+                                                 "/cmd_vel",
+                                                 "/robot_description",
+                                                 "/tf_static",
+                                                 "/r1/tf_static"}));
+    }
+
+    void episode() {
+        using Episode = void (DayGenerator::*)();
+        static constexpr std::array<std::pair<std::size_t, Episode>, 11> percentages{
+            {{13, &DayGenerator::start_publisher},
+             {18, &DayGenerator::start_subscriber},
+             {13, &DayGenerator::publish_again},
+             {10, &DayGenerator::end_node},
+             {14, &DayGenerator::subscribe_after_end},
+             {8, &DayGenerator::respawn},
+             {4, &DayGenerator::relaunch},
+             {7, &DayGenerator::run_tool},
+             {4, &DayGenerator::run_waiting_tool},
+             {7, &DayGenerator::drop_link},
+             {2, &DayGenerator::restart_daemon}}};
+        std::size_t drawn = below(100);
+        for (const auto& [share, run] : percentages) {
+            if (drawn < share) return (this->*run)();
+            drawn -= share;
+        }
+    }
+
+    // The day ends with late subscribers, and lasts until the lease of every ended node is over.
+    void finish() {
+        pause();
+        for (const std::string& topic : topics_)
+            subscribe(start("late", placement()), topic, true);
+        plan_.length = std::max({plan_.length, link_returns_, daemon_returns_});
+        plan_.wait(default_lease(vendor::eprosima) + 4s);
+        std::ranges::stable_sort(plan_.steps, {}, &Step::at);
+    }
+
+    // --- episodes
+
+    void start_publisher() {
+        // Few names, so that live nodes share one at times; launch files also make up names.
+        std::string name = pick(std::array{"driver", "panel", "planner", "server"});
+        if (percent(25)) name += "_" + std::to_string(plan_.nodes.size());
+        const std::size_t node = start(name, placement());
+        if (percent(50)) short_pause();
+        for (std::size_t left = percent(15) ? 2 : 1; left > 0; --left) {
+            const std::string topic = pick(topics_);
+            RosQos qos;
+            if (!has_frames(topic)) qos = {percent(85), pick(std::array{1, 1, 1, 3, 10})};
+            const std::size_t publisher = plan_.advertise(node, topic, qos);
+            if (percent(90)) publish(publisher);
+        }
+    }
+
+    void start_subscriber() {
+        const std::string topic = pick(topics_);
+        const bool is_latched = percent(65);
+        if (!running_.empty() && percent(25)) return subscribe(pick(running_), topic, is_latched);
+        const std::string name = percent(15) ? tool_name() : "listener";
+        const std::size_t node = start(name, placement());
+        if (percent(50)) short_pause();
+        subscribe(node, topic, is_latched);
+    }
+
+    void publish_again() {
+        const std::size_t publisher = running_publisher();
+        for (std::size_t left = pick(std::array<std::size_t, 3>{1, 1, 4}); left > 0; --left)
+            publish(publisher);
+    }
+
+    void end_node() {
+        if (!running_.empty()) end(pick(running_), ending());
+    }
+
+    void subscribe_after_end() {
+        const std::size_t index = running_publisher();
+        const Endpoint publisher = plan_.publishers[index];
+        if (percent(70)) {
+            end_other_publishers(publisher);
+            plan_.wait(300ms);
+            publish(index);
+            plan_.wait(200ms);
+        }
+        pause();
+        end(publisher.node, ending());
+        pause();
+        const Placement where = percent(75) ? plan_.nodes[publisher.node].placement : placement();
+        subscribe(start("viewer", where), publisher.topic, true);
+        if (percent(70)) plan_.wait(4s);
+    }
+
+    void respawn() {
+        const std::size_t node = plan_.publishers[running_publisher()].node;
+        short_pause();
+        end(node, ending());
+        pause();
+        start_again(node);
+    }
+
+    // All nodes of a host end and start again in another order.
+    void relaunch() {
+        const std::size_t host = placement().host;
+        std::vector<std::size_t> nodes = running_;
+        std::erase_if(nodes,
+                      [&](std::size_t node) { return plan_.nodes[node].placement.host != host; });
+        for (const std::size_t node : nodes)
+            end(node, percent(50) ? ending() : Action::exit);
+        pause();
+        while (!nodes.empty()) {
+            const std::size_t node = pick(nodes);
+            std::erase(nodes, node);
+            start_again(node);
+            short_pause();
+        }
+    }
+
+    void run_tool() {
+        const std::size_t node = start(tool_name(), placement());
+        if (percent(50)) short_pause();
+        const RosQos qos{.is_latched = percent(75)};
+        publish(plan_.advertise(node, pick(topics_), qos));
+        plan_.wait(up_to(1500ms));
+        end(node, percent(30) ? ending() : Action::exit);
+    }
+
+    // A covered topic has one more subscriber, the daemon, which would end the wait of a latched
+    // tool (durabilityd-guarantees(7)). So a latched tool that starts before its subscriber uses a
+    // topic on which only tools publish.
+    void run_waiting_tool() {
+        const Placement where = placement();
+        const RosQos qos{.is_latched = percent(75)};
+        const bool is_subscriber_first = percent(35);
+        const std::string topic = qos.is_latched && !is_subscriber_first ? "/goal" : pick(topics_);
+        const auto start_receiver = [&] {
+            const std::size_t node = start("receiver", where);
+            subscribe(node, topic, qos.is_latched && percent(50));
+        };
+        if (is_subscriber_first) start_receiver();
+        short_pause();
+        const std::size_t tool = start(tool_name(), where);
+        if (percent(50)) short_pause();
+        plan_.publish(
+            plan_.advertise(tool, topic, qos), frames(topic), Action::publish_when_matched);
+        if (!is_subscriber_first) {
+            plan_.wait(up_to(4000ms));
+            start_receiver();
+        }
+        plan_.wait(500ms);
+        end(tool, Action::exit);
+    }
+
+    // The next episodes happen during the outage, which may outlast any lease.
+    void drop_link() {
+        if (remote_percent_ == 0 || plan_.length <= link_returns_) return;
+        plan_.add(Action::drop_link);
+        link_returns_ = plan_.length + up_to(pick(std::array{2000ms, 6000ms, 15000ms, 40000ms}));
+        plan_.steps.push_back({link_returns_, Action::restore_link, 0});
+    }
+
+    void restart_daemon() {
+        if (plan_.length <= daemon_returns_) return;
+        const std::size_t host = plan_.has_daemon[1] ? below(host_count) : 0;
+        plan_.add(percent(50) ? Action::stop_daemon : Action::kill_daemon, host);
+        daemon_returns_ = plan_.length + up_to(pick(std::array{300ms, 4000ms}));
+        plan_.steps.push_back({daemon_returns_, Action::start_daemon, host});
+    }
+
+    // --- parts of episodes
+
+    Placement placement() {
+        const std::size_t host = percent(remote_percent_) ? 1 : 0;
+        // Some processes are started from a shell that lacks the host's setting.
+        return {host, percent(8) ? Confinement::none : confinement_[host]};
+    }
+    [[nodiscard]] bool is_running(std::size_t node) const {
+        return std::ranges::count(running_, node) > 0;
+    }
+    Action ending() { return has_crashes_ && percent(70) ? Action::crash : Action::exit; }
+    [[nodiscard]] std::string tool_name() const {
+        return "_ros2cli_" + std::to_string(4000 + plan_.nodes.size());
+    }
+
+    std::size_t start(const std::string& name, const Placement& where) {
+        return running_.emplace_back(plan_.start({name, pick(both_vendors), where, release_}));
+    }
+
+    void start_again(std::size_t ended) {
+        const std::size_t node = running_.emplace_back(plan_.start(plan_.nodes[ended]));
+        for (const Endpoint& old : of_node(plan_.subscribers, ended))
+            plan_.subscribe(node, old.topic, old.qos);
+        for (const Endpoint& old : of_node(plan_.publishers, ended)) {
+            const std::size_t publisher = plan_.advertise(node, old.topic, old.qos);
+            if (percent(85)) publish(publisher);
+        }
+    }
+
+    void end(std::size_t node, Action action) {
+        plan_.add(action, node);
+        std::erase(running_, node);
+    }
+
+    void end_other_publishers(const Endpoint& kept) {
+        for (const Endpoint& other : plan_.publishers) {
+            if (other.topic == kept.topic && other.node != kept.node && is_running(other.node))
+                end(other.node, ending());
+        }
+    }
+
+    void subscribe(std::size_t node, const std::string& topic, bool is_latched) {
+        plan_.subscribe(node, topic, {is_latched, pick(std::array{1, 1, 5, 10, 100})});
+    }
+
+    void publish(std::size_t publisher) {
+        short_pause();
+        plan_.publish(publisher, frames(plan_.publishers[publisher].topic));
+    }
+
+    std::vector<std::string> frames(const std::string& topic) {
+        std::vector<std::string> chosen;
+        while (has_frames(topic) && chosen.empty()) {
+            for (const char* frame : {"camera", "gripper_link", "imu", "lidar"}) {
+                if (percent(35)) chosen.emplace_back(frame);
+            }
+        }
+        return chosen;
+    }
+
+    // Starts a publisher if none is running.
+    std::size_t running_publisher() {
+        std::vector<std::size_t> found;
+        for (std::size_t index = 0; index < plan_.publishers.size(); ++index) {
+            if (is_running(plan_.publishers[index].node)) found.push_back(index);
+        }
+        if (!found.empty()) return pick(found);
+        start_publisher();
+        return plan_.publishers.size() - 1;
+    }
+
+    std::mt19937_64 random_;
+    Plan plan_;
+    bool has_crashes_{false};
+    std::size_t remote_percent_{0};  // the share of nodes on host 1
+    std::array<Confinement, host_count> confinement_{};
+    RosRelease release_{};
+    std::vector<std::string> topics_;
+    std::vector<std::size_t> running_;  // nodes
+    Duration link_returns_{0};
+    Duration daemon_returns_{0};
+};
+
+}  // namespace
+
+Plan generate_day(std::uint64_t seed) {
+    return DayGenerator(seed).generate();
+}
+
+}  // namespace durability::test::days

@@ -1,0 +1,12 @@
+// Random robot days. A seed gives the same day with every compiler and standard library.
+#pragma once
+
+#include "sim/days/plan.hpp"
+
+#include <cstdint>
+
+namespace durability::test::days {
+
+[[nodiscard]] Plan generate_day(std::uint64_t seed);
+
+}  // namespace durability::test::days

@@ -1,0 +1,250 @@
+#include "sim/days/oracle.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <span>
+
+namespace durability::test::days {
+namespace {
+
+// A running daemon learns of an endpoint or a message on its own host within this time.
+constexpr Duration time_to_record = 200ms;
+// A daemon that starts has heard every participant's periodic announcement after this time.
+constexpr Duration time_to_rediscover = 4s;
+// A late subscriber gets a due value within this time, which includes any packaged `hold`.
+constexpr Duration time_to_serve = 4s;
+
+// Messages without frames always concern the same thing.
+bool concern_the_same(const RosMessage& one, const RosMessage& other) {
+    return one.frames.empty() ||
+           std::ranges::find_first_of(one.frames, other.frames) != one.frames.end();
+}
+
+bool is_part_of(const RosMessage& part, const RosMessage& whole) {
+    return part.value == whole.value && part.frames.empty() == whole.frames.empty() &&
+           std::ranges::all_of(part.frames, [&](const std::string& frame) {
+               return std::ranges::count(part.frames, frame) ==
+                      std::ranges::count(whole.frames, frame);
+           });
+}
+
+// One message for each frame, or the message itself.
+std::vector<RosMessage> split_by_frame(const RosMessage& message) {
+    if (message.frames.empty()) return {message};
+    std::vector<RosMessage> parts;
+    parts.reserve(message.frames.size());
+    for (const std::string& frame : message.frames)
+        parts.push_back({message.value, {frame}});
+    return parts;
+}
+
+bool is_latched_node(const EndpointLife& endpoint) {
+    return endpoint.qos.is_latched && !endpoint.node.is_tool();
+}
+
+// The rules of crash cover, applied to one day.
+class CoverRules {
+  public:
+    CoverRules(const Plan& plan, const Timeline& timeline) : plan_(plan), timeline_(timeline) {}
+
+    // `received[index]` came from a daemon.
+    [[nodiscard]] std::optional<Fault> check_extra(const EndpointLife& subscriber,
+                                                   std::span<const Reception> received,
+                                                   std::size_t index) const {
+        const Reception& extra = received[index];
+        const std::uint32_t value = extra.message.value;
+        if (published(value) > extra.at) return Fault::invented;
+        const Message& original = plan_.messages[value];
+        const EndpointLife& publisher = timeline_.publishers[original.publisher];
+        if (publisher.topic != subscriber.topic || !is_part_of(extra.message, original.content))
+            return Fault::invented;
+        if (!subscriber.qos.is_latched) return Fault::to_volatile;
+        if (!could_discover(subscriber, publisher)) return Fault::bridged;
+        if (publisher.node.is_tool()) return Fault::of_tool;
+        if (!publisher.crashed || extra.at < publisher.life.to) return Fault::without_crash;
+        if (!publisher.qos.is_latched || !plan_.has_daemon[publisher.node.placement.host])
+            return Fault::not_covered;
+        if (publisher.messages.end() - std::ranges::find(publisher.messages, value) >
+            publisher.qos.depth)
+            return Fault::not_last;
+        if (const auto fault = check_order(received, index)) return fault;
+        if (is_superseded(publisher, extra)) return Fault::superseded;
+        return std::nullopt;
+    }
+
+    // The parts of the last message of `publisher` that `subscriber` must get.
+    [[nodiscard]] std::vector<RosMessage> due(const EndpointLife& subscriber,
+                                              const EndpointLife& publisher) const {
+        if (!publisher.crashed || publisher.messages.empty() || publisher.topic != subscriber.topic)
+            return {};
+        if (!is_latched_node(publisher) || !is_latched_node(subscriber)) return {};
+        if (publisher.node.placement != subscriber.node.placement) return {};
+        const Period wait{subscriber.life.from, subscriber.life.from + time_to_serve};
+        if (wait.from <= publisher.life.to || !subscriber.life.contains(wait)) return {};
+        const std::size_t last = publisher.messages.back();
+        if (published(last) + time_to_record > publisher.life.to) return {};
+        if (!daemon_watched(publisher, wait.to)) return {};
+
+        std::vector<RosMessage> parts = split_by_frame(plan_.messages[last].content);
+        for (const EndpointLife& other : timeline_.publishers) {
+            if (&other == &publisher || other.topic != publisher.topic) continue;
+            std::erase_if(parts, [&](const RosMessage& part) {
+                return may_replace(other, publisher, part, wait);
+            });
+        }
+        return parts;
+    }
+
+  private:
+    [[nodiscard]] Duration published(std::size_t message) const {
+        return message < timeline_.published.size() ? timeline_.published[message] : never;
+    }
+
+    [[nodiscard]] bool daemon_watched(const EndpointLife& publisher, Duration until) const {
+        return !any_overlaps(timeline_.daemon_down[publisher.node.placement.host],
+                             {publisher.life.from - time_to_rediscover, until});
+    }
+
+    [[nodiscard]] bool could_discover(const EndpointLife& subscriber,
+                                      const EndpointLife& publisher) const {
+        const Placement& here = subscriber.node.placement;
+        const Placement& there = publisher.node.placement;
+        if (here.host == there.host) return true;
+        if (here.confinement != Confinement::none || there.confinement != Confinement::none)
+            return false;
+        return std::ranges::none_of(timeline_.link_down, [&](const Period& outage) {
+            return outage.contains({publisher.node_started, publisher.life.to});
+        });
+    }
+
+    [[nodiscard]] std::optional<Fault> check_order(std::span<const Reception> received,
+                                                   std::size_t index) const {
+        const RosMessage& extra = received[index].message;
+        std::optional<Fault> fault;
+        for (std::size_t other = 0; other < received.size(); ++other) {
+            const RosMessage& message = received[other].message;
+            if (!concern_the_same(extra, message)) continue;
+            // The publisher's own copy can still be on its way when the daemon's copy arrives.
+            if (message.value == extra.value && (other < index || !received[other].daemon))
+                return Fault::duplicate;
+            if (other < index && published(message.value) > published(extra.value))
+                fault = Fault::outdated;
+        }
+        return fault;
+    }
+
+    [[nodiscard]] bool is_superseded(const EndpointLife& crashed, const Reception& extra) const {
+        return std::ranges::any_of(timeline_.publishers, [&](const EndpointLife& other) {
+            if (other.topic != crashed.topic || other.node.placement != crashed.node.placement)
+                return false;
+            if (!is_latched_node(other) || other.life.to < extra.at ||
+                !daemon_watched(other, extra.at))
+                return false;
+            const auto current = std::find_if(
+                other.messages.rbegin(), other.messages.rend(), [&](std::size_t message) {
+                    return published(message) <= extra.at;
+                });
+            return current != other.messages.rend() &&
+                   published(*current) + time_to_record <= extra.at &&
+                   concern_the_same(extra.message, plan_.messages[*current].content);
+        });
+    }
+
+    // Whether `other` is a reason to withhold `part` from a subscriber that waits during `wait`.
+    [[nodiscard]] bool may_replace(const EndpointLife& other,
+                                   const EndpointLife& crashed,
+                                   const RosMessage& part,
+                                   const Period& wait) const {
+        const Period later{published(part.value) - time_to_record, wait.to};
+        const bool is_local = other.node.placement.host == crashed.node.placement.host;
+        const bool is_recorded = is_local && is_latched_node(other) &&
+                                 daemon_watched(other, wait.to) &&
+                                 other.life.from + time_to_record <= other.life.to;
+        // Any other publisher may have written for as long as it appeared to be alive.
+        if (!is_recorded) return apparent_life(other, crashed.node.placement.host).overlaps(later);
+
+        const auto competes = [&](std::size_t message) {
+            return other.node.name == crashed.node.name ||
+                   concern_the_same(part, plan_.messages[message].content);
+        };
+        const bool is_live = other.life.overlaps(wait);
+        if (is_live && (other.messages.empty() || published(other.messages.front()) > wait.from))
+            return true;
+        return std::ranges::any_of(other.messages, [&](std::size_t message) {
+            return competes(message) &&
+                   (is_live || later.contains({published(message), published(message)}));
+        });
+    }
+
+    // If no goodbye reaches the daemon of `host`, an endpoint appears alive for one more lease.
+    [[nodiscard]] Period apparent_life(const EndpointLife& endpoint, std::size_t host) const {
+        const Period end{endpoint.life.to, endpoint.life.to + plan_.link_delay};
+        const bool is_cut_off =
+            endpoint.node.placement.host != host && any_overlaps(timeline_.link_down, end);
+        const std::vector<Period>& downtimes = timeline_.daemon_down[host];
+        if (!endpoint.crashed && !is_cut_off && !any_overlaps(downtimes, end)) return endpoint.life;
+        const Duration lease = default_lease(endpoint.node.vendor);
+        Period apparent{endpoint.life.from, end.to + lease};
+        // A daemon that restarts grants the participants that it remembers a new lease.
+        for (const Period& downtime : downtimes) {
+            if (downtime.overlaps(apparent))
+                apparent.to = std::max(apparent.to, downtime.to + lease);
+        }
+        return apparent;
+    }
+
+    const Plan& plan_;
+    const Timeline& timeline_;
+};
+
+std::optional<RosMessage> first_change(const std::vector<Reception>& without,
+                                       std::vector<Reception> with) {
+    std::erase_if(with, [](const Reception& one) { return one.daemon.has_value(); });
+    const auto [expected, actual] =
+        std::ranges::mismatch(without, with, {}, &Reception::message, &Reception::message);
+    if (expected != without.end()) return expected->message;
+    if (actual != with.end()) return actual->message;
+    return std::nullopt;
+}
+
+}  // namespace
+
+std::vector<DueValue> due_values(const Plan& plan, const Timeline& timeline) {
+    const CoverRules rules(plan, timeline);
+    std::vector<DueValue> values;
+    for (std::size_t index = 0; index < timeline.subscribers.size(); ++index) {
+        const EndpointLife& subscriber = timeline.subscribers[index];
+        for (const EndpointLife& publisher : timeline.publishers) {
+            for (RosMessage& part : rules.due(subscriber, publisher))
+                values.push_back({index, std::move(part), subscriber.life.from + time_to_serve});
+        }
+    }
+    return values;
+}
+
+std::vector<Finding> judge(const Plan& plan, const Trace& without, const Trace& with) {
+    const Timeline timeline(plan, with.steps);
+    const CoverRules rules(plan, timeline);
+    std::vector<Finding> findings;
+    for (std::size_t subscriber = 0; subscriber < plan.subscribers.size(); ++subscriber) {
+        const std::vector<Reception>& received = with.received[subscriber];
+        if (const auto change = first_change(without.received[subscriber], received))
+            findings.push_back({Fault::changed, subscriber, *change});
+        for (std::size_t index = 0; index < received.size(); ++index) {
+            if (!received[index].daemon) continue;
+            if (const auto fault =
+                    rules.check_extra(timeline.subscribers[subscriber], received, index))
+                findings.push_back({*fault, subscriber, received[index].message});
+        }
+    }
+    for (const DueValue& due : due_values(plan, timeline)) {
+        const bool arrived =
+            std::ranges::any_of(with.received[due.subscriber], [&](const Reception& one) {
+                return one.at <= due.deadline && is_part_of(due.message, one.message);
+            });
+        if (!arrived) findings.push_back({Fault::missing, due.subscriber, due.message});
+    }
+    return findings;
+}
+
+}  // namespace durability::test::days

@@ -1,0 +1,48 @@
+// Judges a day by crash cover as durabilityd-guarantees(7) defines it. The oracle knows the plan
+// and what subscribers received with and without daemons, and nothing of a daemon's state.
+#pragma once
+
+#include "sim/days/player.hpp"
+#include "sim/days/timeline.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace durability::test::days {
+
+enum class Fault : std::uint8_t {
+    changed,  // the messages that came from applications differ between the runs
+    // An extra message has the first of these faults that applies.
+    invented,       // nobody published it on this topic
+    to_volatile,    // H1
+    bridged,        // H3: the subscriber could not have discovered the publisher
+    of_tool,        // a command-line tool published it
+    without_crash,  // its publisher is alive, or exited cleanly
+    not_covered,    // its publisher was volatile, or had no daemon on its host
+    not_last,       // its publisher had evicted it
+    duplicate,
+    outdated,    // H2: the subscriber had received a newer value
+    superseded,  // H2: a live publisher on the same host had a value
+    // A late subscriber did not get a value that was due.
+    missing
+};
+
+struct Finding {
+    Fault fault{};
+    std::size_t subscriber{0};
+    RosMessage message;  // for Fault::changed, the first one that differs
+};
+
+// The last value of a crashed publisher, or some of its frames, that a late subscriber must get.
+struct DueValue {
+    std::size_t subscriber{0};
+    RosMessage message;
+    Duration deadline{};
+};
+
+[[nodiscard]] std::vector<DueValue> due_values(const Plan& plan, const Timeline& timeline);
+[[nodiscard]] std::vector<Finding> judge(const Plan& plan, const Trace& without, const Trace& with);
+
+}  // namespace durability::test::days

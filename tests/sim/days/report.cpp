@@ -1,0 +1,143 @@
+#include "sim/days/report.hpp"
+
+#include "discovery/peer_facts.hpp"
+
+#include <fmt/format.h>
+
+namespace durability::test::days {
+namespace {
+
+double in_seconds(Duration time) {
+    return std::chrono::duration<double>(time).count();
+}
+
+std::string node_text(const Plan& plan, std::size_t node) {
+    return fmt::format("{}#{}", plan.nodes[node].name, node);
+}
+
+std::string setting_text(const RosNodeChoice& node) {
+    constexpr std::array confinements{"", ", localhost only", ", range LOCALHOST"};
+    return fmt::format("host {}, {}, {}{}",
+                       node.placement.host,
+                       discovery::vendor_name(node.vendor),
+                       node.release == RosRelease::humble ? "Humble" : "Iron",
+                       confinements.at(static_cast<std::size_t>(node.placement.confinement)));
+}
+
+std::string endpoint_text(const Plan& plan, const Endpoint& endpoint, std::string_view verb) {
+    return fmt::format("{} {} {} ({}, depth {})",
+                       node_text(plan, endpoint.node),
+                       verb,
+                       endpoint.topic,
+                       endpoint.qos.is_latched ? "latched" : "volatile",
+                       endpoint.qos.depth);
+}
+
+std::string message_text(const Plan& plan, const Message& message, std::string_view verb) {
+    const Endpoint& publisher = plan.publishers[message.publisher];
+    return fmt::format("{} {} {} on {} (p{})",
+                       node_text(plan, publisher.node),
+                       verb,
+                       describe(message.content),
+                       publisher.topic,
+                       message.publisher);
+}
+
+std::string step_text(const Plan& plan, const Step& step) {
+    const std::size_t subject = step.subject;
+    switch (step.action) {
+        case Action::start:
+            return node_text(plan, subject) + " starts: " + setting_text(plan.nodes[subject]);
+        case Action::exit:
+            return node_text(plan, subject) + " exits";
+        case Action::crash:
+            return node_text(plan, subject) + " CRASHES";
+        case Action::advertise:
+            return fmt::format(
+                "{}: p{}", endpoint_text(plan, plan.publishers[subject], "advertises"), subject);
+        case Action::subscribe:
+            return fmt::format("{}: s{}",
+                               endpoint_text(plan, plan.subscribers[subject], "subscribes to"),
+                               subject);
+        case Action::publish:
+            return message_text(plan, plan.messages[subject], "publishes");
+        case Action::publish_when_matched:
+            return message_text(plan, plan.messages[subject], "waits to publish");
+        case Action::stop_daemon:
+            return fmt::format("daemon {} stops", subject);
+        case Action::kill_daemon:
+            return fmt::format("daemon {} is killed", subject);
+        case Action::start_daemon:
+            return fmt::format("daemon {} starts", subject);
+        case Action::drop_link:
+            return "the link drops";
+        case Action::restore_link:
+            return "the link returns";
+    }
+    return {};
+}
+
+std::string sequence_text(const std::vector<Reception>& received) {
+    std::string text;
+    for (const Reception& one : received) {
+        text += fmt::format(
+            "{}{} at {:.3f}", text.empty() ? "" : ", ", describe(one.message), in_seconds(one.at));
+        if (one.daemon) text += fmt::format(" from daemon {}", *one.daemon);
+    }
+    return text.empty() ? "nothing" : text;
+}
+
+}  // namespace
+
+std::string_view fault_name(Fault fault) {
+    switch (fault) {
+        case Fault::changed:
+            return "changed";
+        case Fault::invented:
+            return "invented";
+        case Fault::to_volatile:
+            return "to_volatile";
+        case Fault::bridged:
+            return "bridged";
+        case Fault::of_tool:
+            return "of_tool";
+        case Fault::without_crash:
+            return "without_crash";
+        case Fault::not_covered:
+            return "not_covered";
+        case Fault::not_last:
+            return "not_last";
+        case Fault::duplicate:
+            return "duplicate";
+        case Fault::outdated:
+            return "outdated";
+        case Fault::superseded:
+            return "superseded";
+        case Fault::missing:
+            return "missing";
+    }
+    return {};
+}
+
+std::string report(const Plan& plan,
+                   const Trace& without,
+                   const Trace& with,
+                   const std::vector<Finding>& findings) {
+    if (findings.empty()) return {};
+    std::string text = fmt::format("daemon on each host: {}; link delay {:.4f} s\n",
+                                   fmt::join(plan.has_daemon, ", "),
+                                   in_seconds(plan.link_delay));
+    for (const Step& step : with.steps)
+        text += fmt::format("{:7.3f} {}\n", in_seconds(step.at), step_text(plan, step));
+    for (const auto& [fault, subscriber, message] : findings) {
+        text += fmt::format("FAULT {}: message {} at s{}\n  without: {}\n  with:    {}\n",
+                            fault_name(fault),
+                            describe(message),
+                            subscriber,
+                            sequence_text(without.received[subscriber]),
+                            sequence_text(with.received[subscriber]));
+    }
+    return text;
+}
+
+}  // namespace durability::test::days

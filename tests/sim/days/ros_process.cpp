@@ -1,0 +1,143 @@
+#include "sim/days/ros_process.hpp"
+
+#include "base/byte_reader.hpp"
+#include "base/byte_writer.hpp"
+#include "config/loader.hpp"
+#include "support/places.hpp"
+#include "wire/cdr.hpp"
+
+#include <catch2/catch.hpp>
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace durability::test {
+namespace {
+
+EndpointChoice ros_endpoint(std::string topic, std::string type, RosQos qos, RosRelease release) {
+    EndpointChoice choice{.topic = std::move(topic),
+                          .type = std::move(type),
+                          .depth = qos.depth,
+                          .applies_depth = true};
+    if (!qos.is_latched) choice.durability = DurabilityKind::volatile_;
+    if (release == RosRelease::iron)
+        choice.user_data = "typehash=RIHS01_" + std::string(64, 'a') + ";";
+    return choice;
+}
+
+EndpointChoice topic_endpoint(const std::string& topic, RosQos qos, RosRelease release) {
+    const char* type =
+        has_frames(topic) ? "tf2_msgs::msg::dds_::TFMessage_" : "std_msgs::msg::dds_::UInt32_";
+    return ros_endpoint("rt" + topic, type, qos, release);
+}
+
+EndpointChoice graph_endpoint(std::int32_t depth, RosRelease release) {
+    return ros_endpoint("ros_discovery_info",
+                        "rmw_dds_common::msg::dds_::ParticipantEntitiesInfo_",
+                        {.depth = depth},
+                        release);
+}
+
+Buffer ros_payload(std::string_view topic, const RosMessage& message) {
+    if (has_frames(topic)) return transform_message(message.frames, message.value);
+    Buffer payload;
+    ByteWriter out(payload);
+    out.bytes(Buffer{0, 1, 0, 0});  // little-endian CDR
+    out.u32(message.value);
+    return payload;
+}
+
+RosMessage read_transforms(ByteReader& in) {
+    RosMessage message;
+    for (std::uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
+        message.value = in.u32();
+        in.skip(4);           // nanoseconds
+        wire::read_text(in);  // parent frame
+        message.frames.push_back(wire::read_text(in));
+        in.align(8);
+        in.skip(7 * sizeof(double));
+    }
+    return message;
+}
+
+}  // namespace
+
+const Config& packaged_config() {
+    static const Config packaged = [] {
+        config::Sources sources;
+        sources.file = source_path("config/durabilityd.yaml");
+        sources.conf_d = source_path("config/conf.d");
+        const auto loaded = config::load(sources);
+        REQUIRE(loaded.has_value());
+        return loaded->config;
+    }();
+    return packaged;
+}
+
+std::optional<RosMessage> ros_message(const AppReader& reader, const Delivered& sample) {
+    if (sample.words.size() <= wire::encapsulation_size) return std::nullopt;
+    ByteReader in(ByteView(sample.words).subspan(wire::encapsulation_size), std::endian::little);
+    RosMessage message = has_frames(reader.data.topic) ? read_transforms(in) : RosMessage{in.u32()};
+    if (ros_payload(reader.data.topic, message) != sample.words) message.value = malformed_value;
+    return message;
+}
+
+std::string describe(const RosMessage& message) {
+    if (message.frames.empty()) return std::to_string(message.value);
+    return fmt::format("{}({})", message.value, fmt::join(message.frames, ","));
+}
+
+std::string heard_by(const AppReader& reader) {
+    std::vector<std::string> messages;
+    for (const Delivered& sample : reader.received) {
+        if (const auto message = ros_message(reader, sample))
+            messages.push_back(describe(*message));
+    }
+    return fmt::format("{}", fmt::join(messages, " "));
+}
+
+RosProcess::RosProcess(World& world, const RosNodeChoice& choice)
+    : world_(world),
+      release_(choice.release),
+      node_{"/", choice.name},
+      application_(world.start_application(choice.vendor, choice.placement)),
+      graph_writer_(world.create_writer(application_, graph_endpoint(1, release_))),
+      graph_reader_(world.create_reader(application_, graph_endpoint(0, release_))) {
+    publish_graph({node_});
+}
+
+ModelWriter& RosProcess::advertise(const std::string& topic, RosQos qos) {
+    ModelWriter& writer = world_.create_writer(application_, topic_endpoint(topic, qos, release_));
+    node_.writers.push_back(writer.guid());
+    publish_graph({node_});
+    return writer;
+}
+
+AppReader& RosProcess::subscribe(const std::string& topic, RosQos qos) {
+    AppReader& reader = world_.create_reader(application_, topic_endpoint(topic, qos, release_));
+    node_.readers.push_back(reader.data.guid);
+    publish_graph({node_});
+    return reader;
+}
+
+void RosProcess::publish(ModelWriter& writer, const RosMessage& message) {
+    world_.say(application_, writer, ros_payload(writer.data().topic, message));
+}
+
+void RosProcess::exit() {
+    publish_graph({});
+    application_.retract_endpoints(world_.now());
+    world_.end_application(application_, Ending::farewell);
+}
+
+void RosProcess::crash() {
+    world_.end_application(application_, Ending::killed);
+}
+
+void RosProcess::publish_graph(const std::vector<RosNode>& nodes) {
+    const std::size_t gid_size = release_ == RosRelease::humble ? 24 : 16;
+    world_.say(
+        application_, graph_writer_, participant_info(application_.prefix(), nodes, gid_size));
+}
+
+}  // namespace durability::test

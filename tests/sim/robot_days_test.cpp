@@ -1,0 +1,330 @@
+// The differential test of crash cover: generated robot days, each played with and without daemons.
+// Then the tests of its own parts: the simulated hosts, and the oracle.
+#include "sim/days/generator.hpp"
+#include "sim/days/report.hpp"
+#include "sim/days/situations.hpp"
+#include "sim/schedules.hpp"
+
+#include <catch2/catch.hpp>
+#include <fmt/format.h>
+
+#include <map>
+#include <set>
+
+namespace robot_days_test {
+
+using namespace durability;
+using namespace durability::test;
+using namespace durability::test::days;
+
+namespace {
+
+std::set<std::string_view> fault_names(const std::vector<Finding>& findings) {
+    std::set<std::string_view> names;
+    for (const Finding& finding : findings)
+        names.insert(fault_name(finding.fault));
+    return names;
+}
+
+// A hand-written day, with made-up receptions. Each step takes a second.
+struct Script {
+    Plan plan;
+    Trace without;
+    Trace with;
+    std::string topic{"/map"};
+
+    // A new node publishes; returns the message.
+    std::size_t latch(const RosNodeChoice& node = {},
+                      const std::vector<std::string>& frames = {},
+                      RosQos qos = {}) {
+        return publish(plan.advertise(plan.start(node), topic, qos), frames);
+    }
+    std::size_t publish(std::size_t publisher, const std::vector<std::string>& frames = {}) {
+        const std::size_t message = plan.publish(publisher, frames);
+        plan.wait(1s);
+        return message;
+    }
+    // Ends the node that published the message; returns the message.
+    std::size_t end(std::size_t message, Action action = Action::crash) {
+        plan.add(action, plan.publishers[plan.messages[message].publisher].node);
+        plan.wait(1s);
+        return message;
+    }
+    void subscribe(Placement placement = {}, RosQos qos = {}) {
+        plan.subscribe(plan.start({.name = "listener", .placement = placement}), topic, qos);
+        without.received.emplace_back();
+        with.received.emplace_back();
+        plan.wait(1s);
+    }
+    void from_publisher(std::size_t message) {
+        for (Trace* trace : {&without, &with})
+            trace->received.back().push_back({plan.length, plan.messages[message].content});
+    }
+    void from_daemon(std::size_t message, const std::vector<std::string>& frames = {}) {
+        with.received.back().push_back(
+            {plan.length, {static_cast<std::uint32_t>(message), frames}, 0});
+    }
+    std::string faults() {
+        plan.wait(10s);
+        without.steps = with.steps = plan.steps;
+        return fmt::format("{}", fmt::join(fault_names(judge(plan, without, with)), " "));
+    }
+    // The faults if a new subscriber gets the message from the daemon.
+    std::string serve_late(std::size_t message, Placement placement = {}, RosQos qos = {}) {
+        subscribe(placement, qos);
+        from_daemon(message);
+        return faults();
+    }
+    std::string serve_nothing() {
+        subscribe();
+        return faults();
+    }
+};
+
+}  // namespace
+
+TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[days]") {
+    std::size_t played = 0;
+    std::map<std::string_view, std::size_t> situations;
+    std::map<std::string_view, std::vector<std::uint64_t>> seeds_by_fault;
+    run_schedules(3'000, [&](std::uint64_t seed) {
+        const Plan plan = generate_day(seed);
+        const Trace without = play_without_daemons(plan);
+        const Trace with = play_with_daemons(plan, packaged_config());
+        const std::vector<Finding> findings = judge(plan, without, with);
+        ++played;
+        for (const auto& [situation, occurs] : situations_of(plan, without))
+            situations[situation] += occurs ? 1U : 0U;
+        for (const std::string_view fault : fault_names(findings))
+            seeds_by_fault[fault].push_back(seed);
+        return report(plan, without, with, findings);
+    });
+    for (const auto& [fault, seeds] : seeds_by_fault)
+        WARN(fmt::format(
+            "{} on {} of {} days, first with seed {}", fault, seeds.size(), played, seeds.front()));
+    // The rarest situation occurs on about one day in 30.
+    for (const auto& [situation, count] : situations) {
+        INFO(situation);
+        CHECK(count >= played / 300);
+    }
+}
+
+TEST_CASE("robot days: a day repeats exactly, also beside daemons that serve nothing", "[days]") {
+    Config idle = packaged_config();
+    for (TopicRule& rule : idle.topics)
+        rule.serve = ServeKind::never;
+    std::set<std::string_view> faults;
+    for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+        CAPTURE(seed);
+        const Plan plan = generate_day(seed);
+        const Trace without = play_without_daemons(plan);
+        const Trace with = play_with_daemons(plan, idle);
+        CHECK(without == play_without_daemons(generate_day(seed)));
+        CHECK(without == with);
+        faults.merge(fault_names(judge(plan, without, with)));
+    }
+    CHECK(faults == std::set<std::string_view>{"missing"});
+}
+
+TEST_CASE("simulated hosts: a confined node meets only nodes of its own host", "[days]") {
+    const VendorId writes = GENERATE(from_range(both_vendors));
+    const VendorId reads = GENERATE(from_range(both_vendors));
+    const Confinement confinement =
+        GENERATE(Confinement::none, Confinement::localhost_only, Confinement::discovery_range);
+    World world;
+    world.use_hosts(2);
+    RosProcess robot(world, {"robot", writes, {0, confinement}});
+    RosProcess laptop(world, {"laptop", reads, {1}});
+    robot.publish(robot.advertise("/map"), {1});
+    laptop.publish(laptop.advertise("/cmd_vel"), {2});
+    const AppReader& local =
+        RosProcess(world, {"planner", reads, {0, confinement}}).subscribe("/map");
+    const AppReader& outward = laptop.subscribe("/map");
+    const AppReader& inward = robot.subscribe("/cmd_vel");
+    world.run(5s);
+    CHECK(heard_by(local) == "1");
+    CHECK(heard_by(outward) + heard_by(inward) == (confinement == Confinement::none ? "12" : ""));
+}
+
+TEST_CASE("simulated hosts: a publisher repairs an outage only within its depth", "[days]") {
+    const VendorId writes = GENERATE(from_range(both_vendors));
+    const VendorId reads = GENERATE(from_range(both_vendors));
+    World world;
+    world.use_hosts(2);
+    RosProcess robot(world, {"robot", writes});
+    ModelWriter& map = robot.advertise("/map", {.depth = 2});
+    const AppReader& remote = RosProcess(world, {"rviz", reads, {1}}).subscribe("/map");
+    robot.publish(map, {1});
+    world.run(1s);
+    world.network.host_link.is_up = false;
+    for (const std::uint32_t value : {2U, 3U, 4U})
+        robot.publish(map, {value});
+    const AppReader& late = RosProcess(world, {"planner", reads}).subscribe("/map");
+    world.run(2s);
+    CHECK(heard_by(late) == "3 4");
+    CHECK(heard_by(remote) == "1");
+    world.network.host_link.is_up = true;
+    world.run(2s);
+    CHECK(heard_by(remote) == "1 3 4");
+}
+
+TEST_CASE_METHOD(Script, "day oracle: only a crashed node's last values may be added", "[days]") {
+    SECTION("crash") {
+        CHECK(serve_late(end(latch())).empty());
+    }
+    SECTION("clean exit") {
+        CHECK(serve_late(end(latch(), Action::exit)) == "without_crash");
+    }
+    SECTION("before the crash") {
+        const std::size_t message = latch();
+        subscribe();
+        from_daemon(message);
+        plan.wait(1s);
+        end(message);
+        CHECK(faults() == "without_crash");
+    }
+    SECTION("tool") {
+        CHECK(serve_late(end(latch({"_ros2cli_1"}))) == "of_tool");
+    }
+    SECTION("volatile publisher") {
+        CHECK(serve_late(end(latch({}, {}, {false}))) == "not_covered");
+    }
+    SECTION("host without a daemon") {
+        CHECK(serve_late(end(latch({.placement = {1}}))) == "not_covered");
+    }
+    SECTION("unknown value") {
+        CHECK(serve_late(malformed_value) == "invented");
+    }
+    SECTION("another topic") {
+        const std::size_t message = end(latch());
+        topic = "/estop";
+        CHECK(serve_late(message) == "invented");
+    }
+    SECTION("depth") {
+        const int depth = GENERATE(1, 2);
+        const std::size_t first = latch({}, {}, {.depth = depth});
+        const std::size_t second = end(publish(0));
+        subscribe();
+        from_daemon(first);
+        from_daemon(second);
+        CHECK(faults() == (depth == 1 ? "not_last" : ""));
+    }
+}
+
+TEST_CASE_METHOD(Script, "day oracle: only latched subscribers within reach are served", "[days]") {
+    const Confinement confined =
+        GENERATE(Confinement::localhost_only, Confinement::discovery_range);
+    SECTION("volatile") {
+        CHECK(serve_late(end(latch()), {}, {false}) == "to_volatile");
+    }
+    SECTION("another host") {
+        CHECK(serve_late(end(latch()), {1}).empty());
+    }
+    SECTION("confined subscriber") {
+        CHECK(serve_late(end(latch()), {1, confined}) == "bridged");
+    }
+    SECTION("confined publisher") {
+        CHECK(serve_late(end(latch({.placement = {0, confined}})), {1}) == "bridged");
+    }
+    SECTION("no link while the publisher lived") {
+        plan.add(Action::drop_link);
+        const std::size_t message = end(latch());
+        plan.add(Action::restore_link);
+        CHECK(serve_late(message, {1}) == "bridged");
+    }
+}
+
+TEST_CASE_METHOD(Script, "day oracle: a value comes once, and not after a newer one", "[days]") {
+    subscribe();
+    const std::size_t old = end(latch());
+    SECTION("twice from the daemon") {
+        from_daemon(old);
+        from_daemon(old);
+        CHECK(faults() == "duplicate");
+    }
+    SECTION("from the publisher and the daemon") {
+        from_publisher(old);
+        from_daemon(old);
+        CHECK(faults() == "duplicate");
+    }
+    SECTION("after a newer value") {
+        from_publisher(end(latch({"panel"}), Action::exit));
+        from_daemon(old);
+        CHECK(faults() == "outdated");
+    }
+    SECTION("before a newer value is published") {
+        from_daemon(old);
+        from_publisher(latch({"panel"}));
+        CHECK(faults().empty());
+    }
+    SECTION("while a live publisher has a value") {
+        latch({"panel"});
+        CHECK(serve_late(old) == "superseded");
+    }
+}
+
+TEST_CASE_METHOD(Script, "day oracle: the applications' own messages stay the same", "[days]") {
+    subscribe();
+    from_publisher(latch());
+    from_publisher(publish(0));
+    std::vector<Reception>& received = with.received.back();
+    SECTION("lost") {
+        received.pop_back();
+    }
+    SECTION("repeated") {
+        received.push_back(received.back());
+    }
+    SECTION("reordered") {
+        std::swap(received[0], received[1]);
+    }
+    CHECK(faults() == "changed");
+}
+
+TEST_CASE_METHOD(Script, "day oracle: on tf_static each frame is judged alone", "[days]") {
+    using Frames = std::vector<std::string>;
+    const auto [served, expected] =
+        GENERATE(table<Frames, std::string>({{Frames{"camera"}, ""},
+                                             {Frames{"camera", "lidar"}, "outdated"},
+                                             {Frames{"camera", "imu"}, "invented"},
+                                             {Frames{"lidar"}, "missing outdated"}}));
+    topic = "/r1/tf_static";
+    const std::size_t old = end(latch({}, {"camera", "lidar"}));
+    const std::size_t newer = latch({"calibration"}, {"lidar"});
+    subscribe();
+    from_publisher(newer);
+    from_daemon(old, served);
+    CHECK(faults() == expected);
+}
+
+TEST_CASE_METHOD(Script,
+                 "day oracle: a late subscriber must get a crashed node's value",
+                 "[days]") {
+    const std::size_t message = end(latch());
+    SECTION("never sent") {
+        CHECK(serve_nothing() == "missing");
+    }
+    SECTION("sent too late") {
+        subscribe();
+        plan.wait(5s);
+        from_daemon(message);
+        CHECK(faults() == "missing");
+    }
+    SECTION("unless a node or a tool wrote later") {
+        end(latch({GENERATE(as<std::string>{}, "panel", "_ros2cli_1")}), Action::exit);
+        CHECK(serve_nothing().empty());
+    }
+    SECTION("unless the daemon was down") {
+        plan.add(Action::kill_daemon);
+        plan.add(Action::start_daemon);
+        CHECK(serve_nothing().empty());
+    }
+}
+
+TEST_CASE_METHOD(Script, "day oracle: the report has the steps and both sequences", "[days]") {
+    REQUIRE(serve_late(end(latch(), Action::exit)) == "without_crash");
+    const std::string text = report(plan, without, with, judge(plan, without, with));
+    CHECK_THAT(text, Catch::Contains("1.000 node#0 exits\n"));
+    CHECK_THAT(text, Catch::Contains("without: nothing\n  with:    0 at 3.000 from daemon 0\n"));
+}
+
+}  // namespace robot_days_test
