@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 #include <variant>
 
 namespace durability::test {
@@ -95,6 +96,7 @@ Application::Application(GuidPrefix prefix,
     : prefix_(prefix),
       vendor_(vendor),
       locator_(own),
+      is_order_stable_(choice.is_order_stable),
       out_(header_of(prefix, vendor)),
       spdp_(configured(participant_data(prefix, vendor, own, domain), choice, group),
             spdp_options(group)),
@@ -154,7 +156,7 @@ ModelWriter& Application::create_writer(const EndpointChoice& choice, Now now) {
     writers_.push_back(std::make_unique<ModelWriter>(announce(choice, id),
                                                      choice.applies_depth ? choice.depth : 0));
     for (const auto& [guid, reader] : sedp_.readers())
-        on_reader(reader, now);
+        on_reader(reader, now, is_order_stable_ ? writers_.size() - 1 : 0);
     return *writers_.back();
 }
 
@@ -208,10 +210,12 @@ rtps::DestinationPtr Application::destination(const GuidPrefix& prefix) const {
     return remote == nullptr ? nullptr : remote->user;
 }
 
-void Application::on_reader(const discovery::EndpointData& reader, Now now) {
+void Application::on_reader(const discovery::EndpointData& reader,
+                            Now now,
+                            std::size_t first_writer) {
     const auto to = destination(reader.guid.prefix);
     if (to == nullptr) return;
-    for (const auto& writer : writers_) {
+    for (const auto& writer : std::span(writers_).subspan(first_writer)) {
         if (discovery::match(writer->data(), reader) != discovery::MismatchReason::none) continue;
         writer->match(reader, to, now, out_);
     }
@@ -325,16 +329,25 @@ void Application::dispatch(const wire::Submessage& submessage,
             take_received(reader);
         });
     } else if (const auto* acknack = std::get_if<wire::AckNack>(&submessage)) {
-        for (const auto& writer : writers_) {
-            if (writer->guid().entity == acknack->writer)
-                writer->on_acknack({state.source, acknack->reader}, *acknack, now, out_);
-        }
+        acknacks_.emplace(std::pair{acknack->writer, Guid{state.source, acknack->reader}},
+                          *acknack);
+        if (!is_order_stable_) answer_acknacks(now);
     } else if (const auto* nack_frag = std::get_if<wire::NackFrag>(&submessage)) {
         for (const auto& writer : writers_) {
             if (writer->guid().entity == nack_frag->writer)
                 writer->on_nack_frag({state.source, nack_frag->reader}, *nack_frag, out_);
         }
     }
+}
+
+void Application::answer_acknacks(Now now) {
+    for (const auto& [endpoints, acknack] : acknacks_) {
+        for (const auto& writer : writers_) {
+            if (writer->guid().entity == acknack.writer)
+                writer->on_acknack(endpoints.second, acknack, now, out_);
+        }
+    }
+    acknacks_.clear();
 }
 
 void Application::take_received(AppReader& reader) {
@@ -372,6 +385,7 @@ void Application::collect(Now now) {
 }
 
 void Application::turn(Now now) {
+    answer_acknacks(now);
     if (spdp_.next_deadline() <= now.mono) spdp_.tick(now.mono, out_);
     collect(now);
     if (sedp_.next_deadline() <= now.mono) sedp_.tick(now.mono, out_);

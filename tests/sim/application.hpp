@@ -19,6 +19,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace durability::test {
@@ -43,11 +44,13 @@ struct EndpointChoice {
     std::string user_data{};
 };
 
-// The parts of a participant's announcement that depend on its configuration.
 struct ParticipantChoice {
     QosDuration lease{10, 0};
     bool announces_multicast{false};
     discovery::Properties properties{};
+    // What it sends to one peer does not depend on who else is present. The machines of lib/ walk
+    // hash tables, so ACKNACKs of one instant are answered in the order of GUIDs, not of arrival.
+    bool is_order_stable{false};
 };
 
 inline constexpr std::array both_vendors{vendor::eprosima, vendor::eclipse};
@@ -135,7 +138,8 @@ class Application {
                   Now now);
     void collect(Now now);
     void on_writer(const discovery::EndpointData& writer, Now now);
-    void on_reader(const discovery::EndpointData& reader, Now now);
+    void on_reader(const discovery::EndpointData& reader, Now now, std::size_t first_writer = 0);
+    void answer_acknacks(Now now);
     void on_gone(const Guid& endpoint, discovery::LossReason reason);
     void join(AppReader& reader, const discovery::EndpointData& writer, Now now);
     void take_received(AppReader& reader);
@@ -145,6 +149,8 @@ class Application {
     GuidPrefix prefix_;
     VendorId vendor_;
     Locator locator_;
+    bool is_order_stable_;
+    std::multimap<std::pair<EntityId, Guid>, wire::AckNack> acknacks_;  // by writer and reader
     rtps::Outbox out_;
     discovery::Spdp spdp_;
     discovery::Sedp sedp_;

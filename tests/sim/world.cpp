@@ -227,7 +227,7 @@ Application& World::start_application(VendorId vendor, const Placement& placemen
         network.cut(process->machine, isolated);
         network.cut(isolated, process->machine);
     }
-    ParticipantChoice choice;
+    ParticipantChoice choice{.is_order_stable = true};
     choice.lease = {static_cast<std::int32_t>(default_lease(vendor).count()), 0};
     if (vendor == vendor::eclipse) {
         choice.announces_multicast = has_multicast;

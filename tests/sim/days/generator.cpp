@@ -189,14 +189,12 @@ class DayGenerator {
         end(node, percent(30) ? ending() : Action::exit);
     }
 
-    // A covered topic has one more subscriber, the daemon, which would end the wait of a latched
-    // tool (durabilityd-guarantees(7)). So a latched tool that starts before its subscriber uses a
-    // topic on which only tools publish.
+    // The daemon must not end the wait, whether or not it already covers the topic.
     void run_waiting_tool() {
         const Placement where = placement();
         const RosQos qos{.is_latched = percent(75)};
         const bool is_subscriber_first = percent(35);
-        const std::string topic = qos.is_latched && !is_subscriber_first ? "/goal" : pick(topics_);
+        const std::string topic = percent(40) ? "/goal" : pick(topics_);
         const auto start_receiver = [&] {
             const std::size_t node = start("receiver", where);
             subscribe(node, topic, qos.is_latched && percent(50));

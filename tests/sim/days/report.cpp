@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <map>
+
 namespace durability::test::days {
 namespace {
 
@@ -129,11 +131,13 @@ std::string report(const Plan& plan,
                                    in_seconds(plan.link_delay));
     for (const Step& step : with.steps)
         text += fmt::format("{:7.3f} {}\n", in_seconds(step.at), step_text(plan, step));
-    for (const auto& [fault, subscriber, message] : findings) {
-        text += fmt::format("FAULT {}: message {} at s{}\n  without: {}\n  with:    {}\n",
-                            fault_name(fault),
-                            describe(message),
-                            subscriber,
+    std::map<std::size_t, std::string> by_subscriber;
+    for (const auto& [fault, subscriber, message] : findings)
+        by_subscriber[subscriber] += fmt::format(
+            "FAULT {}: message {} at s{}\n", fault_name(fault), describe(message), subscriber);
+    for (const auto& [subscriber, faults] : by_subscriber) {
+        text += fmt::format("{}  without: {}\n  with:    {}\n",
+                            faults,
                             sequence_text(without.received[subscriber]),
                             sequence_text(with.received[subscriber]));
     }

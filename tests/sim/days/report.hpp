@@ -11,7 +11,7 @@ namespace durability::test::days {
 
 [[nodiscard]] std::string_view fault_name(Fault fault);
 
-// The steps with their times, then each finding with its subscriber's messages in both runs.
+// The steps with their times, then each subscriber's findings and its messages in both runs.
 // Empty without findings.
 [[nodiscard]] std::string report(const Plan& plan,
                                  const Trace& without,

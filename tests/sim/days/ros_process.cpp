@@ -3,7 +3,6 @@
 #include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
 #include "config/loader.hpp"
-#include "support/places.hpp"
 #include "wire/cdr.hpp"
 
 #include <catch2/catch.hpp>
@@ -62,16 +61,13 @@ RosMessage read_transforms(ByteReader& in) {
 
 }  // namespace
 
-const Config& packaged_config() {
-    static const Config packaged = [] {
-        config::Sources sources;
-        sources.file = source_path("config/durabilityd.yaml");
-        sources.conf_d = source_path("config/conf.d");
-        const auto loaded = config::load(sources);
-        REQUIRE(loaded.has_value());
-        return loaded->config;
-    }();
-    return packaged;
+Config load_config_directory(const std::string& directory) {
+    config::Sources sources;
+    sources.file = directory + "/durabilityd.yaml";
+    sources.conf_d = directory + "/conf.d";
+    const auto loaded = config::load(sources);
+    REQUIRE(loaded.has_value());
+    return loaded->config;
 }
 
 std::optional<RosMessage> ros_message(const AppReader& reader, const Delivered& sample) {

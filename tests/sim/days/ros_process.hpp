@@ -16,6 +16,7 @@
 
 #include "sim/world.hpp"
 
+#include "support/places.hpp"
 #include "support/ros_graph.hpp"
 
 #include <cstdint>
@@ -26,8 +27,13 @@
 
 namespace durability::test {
 
-// config/durabilityd.yaml and config/conf.d of the source tree.
-[[nodiscard]] const Config& packaged_config();
+// Loads durabilityd.yaml and conf.d of a directory.
+[[nodiscard]] Config load_config_directory(const std::string& directory);
+
+[[nodiscard]] inline const Config& packaged_config() {
+    static const Config packaged = load_config_directory(source_path("config"));
+    return packaged;
+}
 
 enum class RosRelease : std::uint8_t {
     humble,  // Gids of 24 octets
