@@ -67,7 +67,10 @@ struct Script {
     std::string faults() {
         plan.wait(10s);
         without.steps = with.steps = plan.steps;
-        return fmt::format("{}", fmt::join(fault_names(judge(plan, without, with)), " "));
+        std::string text;
+        for (const std::string_view name : fault_names(judge(plan, without, with)))
+            text += fmt::format("{}{}", text.empty() ? "" : " ", name);
+        return text;
     }
     // The faults if a new subscriber gets the message from the daemon.
     std::string serve_late(std::size_t message, Placement placement = {}, RosQos qos = {}) {

@@ -1,5 +1,7 @@
 #include "sim/days/generator.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <random>
 #include <utility>
@@ -106,7 +108,7 @@ class DayGenerator {
     void start_publisher() {
         // Few names, so that live nodes share one at times; launch files also make up names.
         std::string name = pick(std::array{"driver", "panel", "planner", "server"});
-        if (percent(25)) name += "_" + std::to_string(plan_.nodes.size());
+        if (percent(25)) name += fmt::format("_{}", plan_.nodes.size());
         const std::size_t node = start(name, placement());
         if (percent(50)) short_pause();
         for (std::size_t left = percent(15) ? 2 : 1; left > 0; --left) {
@@ -241,7 +243,7 @@ class DayGenerator {
     }
     Action ending() { return has_crashes_ && percent(70) ? Action::crash : Action::exit; }
     [[nodiscard]] std::string tool_name() const {
-        return "_ros2cli_" + std::to_string(4000 + plan_.nodes.size());
+        return fmt::format("_ros2cli_{}", 4000 + plan_.nodes.size());
     }
 
     std::size_t start(const std::string& name, const Placement& where) {

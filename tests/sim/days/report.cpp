@@ -126,8 +126,9 @@ std::string report(const Plan& plan,
                    const Trace& with,
                    const std::vector<Finding>& findings) {
     if (findings.empty()) return {};
-    std::string text = fmt::format("daemon on each host: {}; link delay {:.4f} s\n",
-                                   fmt::join(plan.has_daemon, ", "),
+    std::string text = fmt::format("daemon on host 0: {}, on host 1: {}; link delay {:.4f} s\n",
+                                   plan.has_daemon[0],
+                                   plan.has_daemon[1],
                                    in_seconds(plan.link_delay));
     for (const Step& step : with.steps)
         text += fmt::format("{:7.3f} {}\n", in_seconds(step.at), step_text(plan, step));

@@ -59,6 +59,15 @@ RosMessage read_transforms(ByteReader& in) {
     return message;
 }
 
+std::string separated_by(char separator, const std::vector<std::string>& items) {
+    std::string text;
+    for (const std::string& item : items) {
+        if (!text.empty()) text += separator;
+        text += item;
+    }
+    return text;
+}
+
 }  // namespace
 
 Config load_config_directory(const std::string& directory) {
@@ -80,7 +89,7 @@ std::optional<RosMessage> ros_message(const AppReader& reader, const Delivered& 
 
 std::string describe(const RosMessage& message) {
     if (message.frames.empty()) return std::to_string(message.value);
-    return fmt::format("{}({})", message.value, fmt::join(message.frames, ","));
+    return fmt::format("{}({})", message.value, separated_by(',', message.frames));
 }
 
 std::string heard_by(const AppReader& reader) {
@@ -89,7 +98,7 @@ std::string heard_by(const AppReader& reader) {
         if (const auto message = ros_message(reader, sample))
             messages.push_back(describe(*message));
     }
-    return fmt::format("{}", fmt::join(messages, " "));
+    return separated_by(' ', messages);
 }
 
 RosProcess::RosProcess(World& world, const RosNodeChoice& choice)
