@@ -3,6 +3,8 @@
 #   peer_cyclone   Debian's cyclonedds-dev
 #   peer_fastdds   Debian's libfastrtps-dev (Fast DDS 2) or libfastdds-dev (Fast DDS 3), and libfastcdr-dev
 #
+# ros_node_cyclone and ros_node_fastdds are scripted ROS 2 nodes on the same libraries: see ros_node/main.cpp.
+#
 # A project of its own as well: tests/interop/other_release.sh builds it on another release.
 if(NOT TARGET durability_warnings)
     cmake_minimum_required(VERSION 3.25)
@@ -22,7 +24,7 @@ else()
     set(fastdds_library fastrtps)
 endif()
 
-idlc_generate(TARGET peers_idl FILES peers.idl keys.idl ros.idl)
+idlc_generate(TARGET peers_idl FILES peers.idl keys.idl ros.idl opaque.idl)
 
 add_library(peer_common STATIC
     options.cpp
@@ -51,6 +53,15 @@ add_executable(peer_fastdds fastdds_keys.cpp fastdds_node.cpp fastdds_peer.cpp f
     fastdds_types.cpp ${fastdds_3_sources})
 target_link_libraries(peer_fastdds PRIVATE peer_common ${fastdds_library} fastcdr)
 
-foreach(target peer_common peer_cyclone peer_fastdds)
+add_library(ros_node_common OBJECT ros_node/main.cpp ros_node/messages.cpp)
+target_link_libraries(ros_node_common PUBLIC peer_common)
+
+add_executable(ros_node_cyclone ros_node/cyclone.cpp)
+target_link_libraries(ros_node_cyclone PRIVATE ros_node_common peers_cyclone_types)
+
+add_executable(ros_node_fastdds ros_node/fastdds.cpp fastdds_release.cpp ${fastdds_3_sources})
+target_link_libraries(ros_node_fastdds PRIVATE ros_node_common ${fastdds_library} fastcdr)
+
+foreach(target peer_common peer_cyclone peer_fastdds ros_node_common ros_node_cyclone ros_node_fastdds)
     target_link_libraries(${target} PRIVATE durability_warnings)
 endforeach()

@@ -1,0 +1,207 @@
+// A scripted stand-in for a ROS 2 node, with the names, QoS and graph messages of a real one.
+//
+//   ros_node_VENDOR NAME [iron] [lease=MS] [localhost_only | localhost_range | initial_peer]
+//
+// The node prints READY, then answers each command on stdin with "DONE RESULT":
+//
+//   advertise TOPIC QOS...   the writer's GUID
+//   subscribe TOPIC QOS...   the reader's GUID; each value is then printed as "GOT TOPIC VALUE"
+//   publish TOPIC VALUE...   one word or, on a tf_static topic, any number of CHILD_FRAME=X
+//   matched TOPIC            the publisher's number of subscriptions
+//   acknowledged TOPIC       1 when all of them have acknowledged everything, else 0
+//   alive TOPIC              the subscription's alive_count
+//   exit                     a clean shutdown, as at the end of stdin; not answered
+//
+// QOS: volatile, depth=N, lifespan=MS, deadline=MS, liveliness=MS, strength=N. The default is
+// latched with depth 1. The values of the topic ros_discovery_info are node names. A message in the
+// wrong layout has the value MALFORMED.
+#include "messages.hpp"
+#include "middleware.hpp"
+#include "options.hpp"
+#include "output.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <iostream>
+#include <iterator>
+#include <map>
+#include <sstream>
+#include <stdexcept>
+
+namespace peer::ros {
+namespace {
+
+using Words = std::vector<std::string>;
+
+constexpr const char* graph_topic = "ros_discovery_info";
+
+// Words of the form NAME or NAME=NUMBER.
+class Flags {
+  public:
+    explicit Flags(const Words& words) {
+        for (const std::string& word : words) {
+            const std::size_t equals = word.find('=');
+            values_[word.substr(0, equals)] =
+                equals == std::string::npos ? 1 : std::stoi(word.substr(equals + 1));
+        }
+    }
+    int take(const std::string& name, int otherwise = 0) {
+        const auto entry = values_.extract(name);
+        return entry ? entry.mapped() : otherwise;
+    }
+    void refuse_rest() const {
+        if (!values_.empty()) fail(exit_usage, "unknown option " + values_.begin()->first);
+    }
+
+  private:
+    std::map<std::string, int> values_;
+};
+
+bool has_transforms(const std::string& topic) {
+    return topic.ends_with("/tf_static");
+}
+
+std::string guid_text(const Gid& gid) {
+    return fmt::format("{:02x}:{:02x}",
+                       fmt::join(gid.begin(), gid.begin() + 12, ""),
+                       fmt::join(gid.begin() + 12, gid.end(), ""));
+}
+
+Words values_of(const std::string& topic, const Message& message, std::size_t gid_size) {
+    try {
+        if (topic == graph_topic) return decode_node_names(message, gid_size);
+        return has_transforms(topic) ? decode_transforms(message) : Words{decode_string(message)};
+    } catch (const std::out_of_range&) {
+        return {"MALFORMED"};
+    }
+}
+
+class Node {
+  public:
+    Node(std::string name, bool is_iron, const ParticipantSettings& settings)
+        : name_(std::move(name)),
+          is_iron_(is_iron),
+          middleware_(make_middleware(settings)),
+          graph_writer_(middleware_->advertise(endpoint(graph_topic, {}))),
+          graph_reader_(subscribe(graph_topic, {"depth=1000"})) {
+        announce();
+    }
+
+    std::string execute(const std::string& verb, const std::string& topic, const Words& words) {
+        if (verb == "advertise") {
+            publishers_[topic] = middleware_->advertise(endpoint(topic, words));
+            announce();
+            return guid_text(publishers_[topic]->gid());
+        }
+        if (verb == "subscribe") {
+            subscriptions_[topic] = subscribe(topic, words);
+            announce();
+            return guid_text(subscriptions_[topic]->gid());
+        }
+        if (verb == "publish") {
+            publishers_.at(topic)->publish(has_transforms(topic) ? encode_transforms(words)
+                                                                 : encode_string(words.at(0)));
+            return {};
+        }
+        if (verb == "matched") return std::to_string(publishers_.at(topic)->matched());
+        if (verb == "acknowledged") return publishers_.at(topic)->is_acknowledged() ? "1" : "0";
+        if (verb == "alive") return std::to_string(subscriptions_.at(topic)->alive_count());
+        fail(exit_usage, "unknown command " + verb);
+    }
+
+    // As in an RMW, an endpoint leaves the graph before it is deleted, and the node leaves last.
+    void shut_down() {
+        subscriptions_.clear();
+        while (!publishers_.empty()) {
+            const auto leaving = publishers_.extract(publishers_.begin());
+            announce();
+        }
+        graph_writer_->publish(encode_graph(middleware_->gid(), {}, gid_size()));
+    }
+
+  private:
+    [[nodiscard]] std::size_t gid_size() const { return is_iron_ ? 16 : 24; }
+
+    [[nodiscard]] EndpointSettings endpoint(const std::string& topic, const Words& qos) const {
+        EndpointSettings settings;
+        settings.topic = topic == graph_topic ? topic : "rt" + topic;
+        settings.type = "std_msgs::msg::dds_::String_";
+        if (has_transforms(topic)) settings.type = "tf2_msgs::msg::dds_::TFMessage_";
+        if (topic == graph_topic)
+            settings.type = "rmw_dds_common::msg::dds_::ParticipantEntitiesInfo_";
+        if (is_iron_) {
+            settings.user_data =
+                fmt::format("typehash=RIHS01_{:064x};", std::hash<std::string>{}(settings.type));
+        }
+        Flags flags(qos);
+        settings.latched = flags.take("volatile") == 0;
+        settings.depth = flags.take("depth", 1);
+        settings.lifespan_ms = flags.take("lifespan");
+        settings.deadline_ms = flags.take("deadline");
+        settings.liveliness_ms = flags.take("liveliness");
+        settings.strength = flags.take("strength");
+        flags.refuse_rest();
+        return settings;
+    }
+
+    std::unique_ptr<Subscription> subscribe(const std::string& topic, const Words& qos) {
+        const auto print = [topic, size = gid_size()](const Message& message) {
+            for (const std::string& value : values_of(topic, message, size))
+                emit(fmt::format("GOT {} {}", topic, value));
+        };
+        return middleware_->subscribe(endpoint(topic, qos), print);
+    }
+
+    void announce() {
+        NodeEntities node{name_, {}, {}};
+        for (const auto& [topic, subscription] : subscriptions_)
+            node.readers.push_back(subscription->gid());
+        for (const auto& [topic, publisher] : publishers_)
+            node.writers.push_back(publisher->gid());
+        graph_writer_->publish(encode_graph(middleware_->gid(), {node}, gid_size()));
+    }
+
+    std::string name_;
+    bool is_iron_;
+    std::unique_ptr<Middleware> middleware_;
+    std::unique_ptr<Publisher> graph_writer_;
+    std::unique_ptr<Subscription> graph_reader_;
+    std::map<std::string, std::unique_ptr<Publisher>> publishers_;
+    std::map<std::string, std::unique_ptr<Subscription>> subscriptions_;
+};
+
+void run_node(const std::string& name, Flags flags) {
+    ParticipantSettings settings;
+    settings.lease_ms = flags.take("lease");
+    if (flags.take("localhost_only") != 0) settings.discovery = Discovery::localhost_only;
+    if (flags.take("localhost_range") != 0) settings.discovery = Discovery::localhost_range;
+    if (flags.take("initial_peer") != 0) settings.discovery = Discovery::initial_peer;
+    const bool is_iron = flags.take("iron") != 0;
+    flags.refuse_rest();
+
+    Node node(name, is_iron, settings);
+    emit("READY");
+    for (std::string line; std::getline(std::cin, line) && line != "exit";) {
+        std::istringstream in(line);
+        std::string verb;
+        std::string topic;
+        in >> verb >> topic;
+        const Words words(std::istream_iterator<std::string>{in}, {});
+        emit("DONE " + node.execute(verb, topic, words));
+    }
+    node.shut_down();
+}
+
+}  // namespace
+}  // namespace peer::ros
+
+int main(int argc, char** argv) {
+    if (argc < 2) peer::fail(peer::exit_usage, "the node's name is missing");
+    try {
+        peer::ros::run_node(argv[1], peer::ros::Flags(peer::ros::Words(argv + 2, argv + argc)));
+    } catch (const std::exception& error) {
+        peer::fail(peer::exit_usage, error.what());
+    }
+}

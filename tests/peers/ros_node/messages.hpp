@@ -1,0 +1,28 @@
+// The ROS 2 messages of the scripted node. Decoders throw std::out_of_range on a wrong layout.
+#pragma once
+
+#include "middleware.hpp"
+
+namespace peer::ros {
+
+// std_msgs/String.
+Message encode_string(const std::string& text);
+std::string decode_string(const Message& message);
+
+// tf2_msgs/TFMessage. A transform from base_link is written as CHILD_FRAME=X.
+Message encode_transforms(const std::vector<std::string>& transforms);
+std::vector<std::string> decode_transforms(const Message& message);
+
+struct NodeEntities {
+    std::string name;
+    std::vector<Gid> readers;
+    std::vector<Gid> writers;
+};
+
+// rmw_dds_common/ParticipantEntitiesInfo. A Gid has 24 bytes up to Humble and 16 from Iron on.
+Message encode_graph(const Gid& participant,
+                     const std::vector<NodeEntities>& nodes,
+                     std::size_t gid_size);
+std::vector<std::string> decode_node_names(const Message& message, std::size_t gid_size);
+
+}  // namespace peer::ros
