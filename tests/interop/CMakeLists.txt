@@ -14,8 +14,10 @@ durabilityd_add_test(interop_test
 target_include_directories(interop_test PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 add_dependencies(interop_test durabilityd durabilityctl peer_cyclone peer_fastdds)
 
-# Some of them once more with the Cyclone DDS and Fast DDS of Debian 13. Without a daemon those two do not know all types
-# of each other.
+add_subdirectory(no_harm)
+
+# Some cases of interop_test once more with the Cyclone DDS and Fast DDS of Debian 13. Without a daemon those two do not know
+# all types of each other.
 foreach(part pairs keys lifecycle ros)
     add_test(NAME "interop_debian_13: ${part}"
         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/other_release.sh ${CMAKE_BINARY_DIR} trixie

@@ -34,6 +34,17 @@ const char* root_of_peers() {
     return std::getenv("DURABILITYD_PEERS_ROOT");  // NOLINT(concurrency-mt-unsafe)
 }
 
+// DURABILITYD_UNDER_TEST names a folder with the durabilityd, durabilityctl and config/ of another
+// build, to see a test fail with an earlier release.
+const char* other_build() {
+    return std::getenv("DURABILITYD_UNDER_TEST");  // NOLINT(concurrency-mt-unsafe)
+}
+
+std::string program_under_test(std::string_view name) {
+    if (other_build() == nullptr) return test::program_path(name);
+    return fmt::format("{}/{}", other_build(), name);
+}
+
 constexpr std::string_view shared_memory = "/dev/shm";
 
 std::filesystem::path shared_memory_of_peers() {
@@ -53,6 +64,12 @@ double number_after(const std::string& line, std::string_view key) {
 }
 
 }  // namespace
+
+std::filesystem::path packaged_rules() {
+    constexpr std::string_view file = "config/conf.d/zz-ros2.yaml";
+    if (other_build() == nullptr) return test::source_path(file);
+    return std::filesystem::path(other_build()) / file;
+}
 
 bool has_fastdds_3() {
     return root_of_peers() != nullptr;
@@ -130,7 +147,7 @@ std::filesystem::path World::state_directory() const {
 
 std::unique_ptr<Process> World::launch_daemon() const {
     Words words = daemon_prefix_;
-    const Words daemon{test::program_path("durabilityd"),
+    const Words daemon{program_under_test("durabilityd"),
                        "--config",
                        (directory() / "durabilityd.yaml").string(),
                        "--state-dir",
@@ -256,7 +273,7 @@ bool lost_a_match(const Words& lines) {
 
 std::string run_tool(const World& world, Words words) {
     words.insert(words.end(), {"--socket", (world.directory() / "run" / "control.sock").string()});
-    Process process({test::program_path("durabilityctl"), std::move(words), {}});
+    Process process({program_under_test("durabilityctl"), std::move(words), {}});
     if (!process.wait(patience)) return "durabilityctl does not end";
     return process.output();
 }
@@ -277,7 +294,7 @@ std::string run_tool_until(const World& world, const Words& words, const Words& 
 std::string ask_daemon(const World& world, Words words) {
     const std::string socket = (world.directory() / "run" / "control.sock").string();
     words.insert(words.end(), {"--json", "--socket", socket});
-    Process tool({test::program_path("durabilityctl"), std::move(words), {}});
+    Process tool({program_under_test("durabilityctl"), std::move(words), {}});
     return tool.wait(patience) ? tool.output() : std::string();
 }
 

@@ -39,6 +39,9 @@ inline constexpr std::array both_vendors{Vendor::cyclone, Vendor::fastdds};
 // The Fast DDS peers are of version 3: those of another release (other_release.sh).
 bool has_fastdds_3();
 
+// The rule file that is packaged with the daemon under test.
+std::filesystem::path packaged_rules();
+
 using test::patience;
 
 // A rule that has the latched topics of a test kept whole, also where their writers offer

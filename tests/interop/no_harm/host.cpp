@@ -1,0 +1,136 @@
+#include "host.hpp"
+
+#include "expect.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace durability::interop::no_harm {
+
+Host::Host(std::string name, int number)
+    : name_(std::move(name)),
+      number_(number),
+      namespaces_({"unshare", {"--uts", "--mount", "sh", "-c", "echo entered; read -r _"}, {}}),
+      world_(0, "", "") {
+    if (!namespaces_.wait_line("entered", patience))
+        throw std::runtime_error("unshare: " + namespaces_.output());
+    shell(
+        fmt::format("hostname {0}; echo {1:032x} > '{2}'; ip link set lo up;"
+                    "[ ! -e /etc/machine-id ] || mount --bind '{2}' /etc/machine-id",
+                    name_,
+                    number_,
+                    (world_.directory() / "machine-id").string()));
+    std::filesystem::create_directory(world_.directory() / "conf.d");
+    std::filesystem::copy(packaged_rules(), world_.directory() / "conf.d");
+    world_.start_daemon_with(entry());
+    world_.use_daemon_interfaces({});
+    world_.add_daemon_options({"--log-level", "trace"});
+}
+
+Words Host::entry() const {
+    Words words = network_.entry();
+    words.push_back(fmt::format("--uts=/proc/{}/ns/uts", namespaces_.pid()));
+    words.push_back(fmt::format("--mount=/proc/{}/ns/mnt", namespaces_.pid()));
+    return words;
+}
+
+std::unique_ptr<test::Process> Host::launch(const Words& command) const {
+    Words words = entry();
+    words.insert(words.end(), command.begin(), command.end());
+    return std::make_unique<test::Process>(
+        test::Launch{words.front(), {words.begin() + 1, words.end()}, {}});
+}
+
+void Host::shell(const std::string& script) const {
+    const auto process = launch({"sh", "-ec", "PATH=$PATH:/usr/sbin; " + script});
+    const auto ended = process->wait(patience);
+    if (!ended || ended->status != 0) throw std::runtime_error(script + ": " + process->output());
+}
+
+void Host::connect_to(const Host& other) const {
+    connect(network_, "eth0", other.network_, "eth0");
+    for (const Host* host : {this, &other}) {
+        host->shell(
+            fmt::format("ip address add 192.0.2.{}/24 dev eth0; ip link set eth0 up;"
+                        "ip route add default dev eth0",
+                        host->number_));
+    }
+    // Fast DDS ignores an interface until the kernel reports its carrier.
+    for (const Host* host : {this, &other}) {
+        await([&] { return host->network_.ip({"link"}).find("state UP") != std::string::npos; },
+              "the link comes up");
+    }
+}
+
+void Host::drop_incoming() const {
+    // The host's own multicast is looped back through eth0, and must pass.
+    shell(fmt::format(
+        "nft 'add table ip outage;"
+        "add chain ip outage input {{ type filter hook input priority 0; }};"
+        "add rule ip outage input iifname eth0 ip saddr != 192.0.2.{} ip protocol udp drop'",
+        number_));
+}
+
+void Host::accept_incoming() const {
+    shell("nft delete table ip outage");
+}
+
+void Host::start_daemon(std::string_view rules, std::string_view more) {
+    world_.configure(rules, more);
+    world_.start_daemon();
+}
+
+void Host::reboot() {
+    world_.stop_daemon();
+    std::filesystem::remove_all(world_.directory() / "run");
+    std::filesystem::create_directory(world_.directory() / "run");
+    world_.start_daemon();
+}
+
+void Host::await_output(const Words& command, const std::string& text) const {
+    await([&] { return run_tool(world_, command).find(text) != std::string::npos; },
+          fmt::format("`{}` on {} shows {}", fmt::join(command, " "), name_, text));
+}
+
+void Host::await_stored(const std::string& topic, const std::string& text) const {
+    const std::vector<std::uint8_t> bytes(text.begin(), text.end());
+    const std::string hex = fmt::format("00{:02x}00", fmt::join(bytes, ""));
+    await(
+        [&] {
+            return run_tool(world_, {"dump", topic}).find(hex) != std::string::npos;
+        },
+        fmt::format("the daemon on {} stores {} of {}", name_, text, topic));
+}
+
+void Host::await_live_writers(const std::string& topic, std::size_t count) const {
+    const auto is_reached = [&] {
+        const std::string text = ask_daemon(world_, {"writers", topic});
+        constexpr std::string_view key = "\"alive\":true";
+        std::size_t alive = 0;
+        for (auto at = text.find(key); at != std::string::npos; at = text.find(key, at + 1))
+            ++alive;
+        return alive <= count;
+    };
+    await(is_reached, fmt::format("at most {} live writers of {} on {}", count, topic, name_));
+}
+
+std::string Host::log() const {
+    if (!world_.has_daemon()) return {};
+    const Words lines = world_.daemon().lines();
+    const auto shown = std::min<std::ptrdiff_t>(std::ssize(lines), 60);
+    return fmt::format(
+        "\nThe daemon on {}:\n{}", name_, fmt::join(lines.end() - shown, lines.end(), "\n"));
+}
+
+std::string no_hosts() {
+    try {
+        Host("probe", 1).drop_incoming();
+        return no_networks();
+    } catch (const std::runtime_error& error) {
+        return error.what();
+    }
+}
+
+}  // namespace durability::interop::no_harm

@@ -1,0 +1,51 @@
+// A simulated machine with its own network stack, host name, machine id and daemon.
+#pragma once
+
+#include "interop/harness.hpp"
+#include "interop/networks.hpp"
+
+namespace durability::interop::no_harm {
+
+class Host {
+  public:
+    // `number` is the last byte of the host's address.
+    Host(std::string name, int number);
+
+    // Joins two hosts by a cable. As on a stock system, the loopbacks have no multicast.
+    void connect_to(const Host& other) const;
+    // Silently drops the UDP datagrams that arrive by the cable.
+    void drop_incoming() const;
+    void accept_incoming() const;
+
+    [[nodiscard]] std::unique_ptr<test::Process> launch(const Words& command) const;
+
+    // `rules` precede the packaged rules; `more` is other sections of the configuration.
+    void start_daemon(std::string_view rules = "", std::string_view more = "");
+    // Restarts the daemon with an empty runtime directory.
+    void reboot();
+    [[nodiscard]] World& world() { return world_; }
+
+    // Waits until the output of a durabilityctl command contains `text`.
+    void await_output(const Words& command, const std::string& text) const;
+    // Waits until the daemon stores a sample with this value or child frame.
+    void await_stored(const std::string& topic, const std::string& text) const;
+    // Waits until the daemon takes at most `count` writers of the topic for alive.
+    void await_live_writers(const std::string& topic, std::size_t count) const;
+    // The end of the daemon's log; empty without a daemon.
+    [[nodiscard]] std::string log() const;
+
+  private:
+    [[nodiscard]] Words entry() const;
+    void shell(const std::string& script) const;
+
+    std::string name_;
+    int number_;
+    Network network_;
+    test::Process namespaces_;  // holds the UTS and mount namespaces
+    World world_;
+};
+
+// Why hosts cannot be simulated on this machine; empty when they can.
+std::string no_hosts();
+
+}  // namespace durability::interop::no_harm

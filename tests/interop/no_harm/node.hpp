@@ -1,0 +1,48 @@
+// Drives a scripted ROS 2 node. tests/peers/ros_node/main.cpp lists the options and the QoS words.
+#pragma once
+
+#include "host.hpp"
+
+namespace durability::interop::no_harm {
+
+// The participant lease of a node, unless its options have another one.
+inline constexpr std::chrono::milliseconds node_lease{4000};
+
+class Node {
+  public:
+    Node(const Host& host, Vendor vendor, const std::string& node_name, const Words& options = {});
+
+    // Both return the endpoint's GUID.
+    std::string advertise(const std::string& topic, const std::string& qos = "");
+    std::string subscribe(const std::string& topic, const std::string& qos = "depth=10");
+    void publish(const std::string& topic, const std::string& value);
+    // Advertises and publishes; returns the writer's GUID.
+    std::string latch(const std::string& topic,
+                      const std::string& value,
+                      const std::string& qos = "");
+    // Publishes probes until `subscriber` has one. A volatile subscriber can miss a message for a
+    // moment after the match, but not after a probe. received() leaves probes out.
+    void reach(const Node& subscriber, const std::string& topic);
+
+    int matched(const std::string& topic);
+    int alive_count(const std::string& topic);
+    // Waits until at least `readers` are matched, and all have acknowledged everything.
+    void await_acknowledged(const std::string& topic, int readers = 1);
+
+    [[nodiscard]] Words received(const std::string& topic) const;
+    [[nodiscard]] bool has(const std::string& topic, const std::string& value) const;
+    void await_value(const std::string& topic, const std::string& value) const;
+    void expect_received(const std::string& topic, const Words& values) const;
+    void expect_in_any_order(const std::string& topic, const Words& values) const;
+
+    void end(Fate fate) { meet(*process_, fate); }
+    void signal(int number) { process_->kill(number); }
+
+  private:
+    std::string ask(const std::string& command);
+
+    std::string label_;
+    std::unique_ptr<test::Process> process_;
+};
+
+}  // namespace durability::interop::no_harm
