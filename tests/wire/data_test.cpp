@@ -107,7 +107,7 @@ TEST_CASE("a DATA without D and K flag has no payload, whatever follows") {
 }
 
 TEST_CASE("a DATA with both D and K flag is refused") {
-    CHECK(data_error(0x0d, std::string(fixed) + "00010000") == DecodeError::bad_flags);
+    CHECK(data_error(0x0d, fixed + std::string("00010000")) == DecodeError::bad_flags);
 }
 
 TEST_CASE("a DATA whose number cannot be is refused") {
