@@ -154,6 +154,7 @@ Status App::start() {
         sink_.write(event);
         if (followers_) followers_->notify();
     };
+    hooks.on_trace = [](std::string_view line) { log(LogLevel::trace, line); };
     hooks.on_status = [this](std::string_view line) {
         notify_status(line);
         if (supervision_) supervision_->note_progress();

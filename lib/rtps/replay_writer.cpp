@@ -162,7 +162,11 @@ void ReplayWriter::begin(const Guid& reader, MonoTime now, bool singly) {
 
 void ReplayWriter::go_on(const Guid& reader) {
     const auto [process, target] = find(reader);
-    if (target != nullptr && !target->begun()) target->go_on(process->numbers.last());
+    if (target == nullptr || target->begun()) return;
+    // An empty HEARTBEAT would end the history of a sibling reader that is not discovered yet.
+    if (target->traits().shares_position && process->numbers.last() == SequenceNumber{0})
+        process->numbers.skip();
+    target->go_on(process->numbers.last());
 }
 
 void ReplayWriter::expect_single_reader(const GuidPrefix& process) {

@@ -342,6 +342,14 @@ void DomainRuntime::sweep() {
 void DomainRuntime::stop(bool goodbye) {
     if (stopped_ || !store_) return;
     const bool announced = service_->announced();
+    if (announced) {
+        // On this host a closed port is reported as soon as the probe is sent.
+        service_->probe_covered(system_now());
+        transmit();
+        const service::Side side = service::Side::ingest;
+        read_errors(*sockets_.sides[side].user, {&side, 1});
+        read_errors(*sockets_.sides[side].metatraffic, {&side, 1});
+    }
     service_->end(system_now());
     submit_last_commands();
     if (announced) {

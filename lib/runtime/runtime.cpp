@@ -32,7 +32,9 @@ constexpr std::size_t comfortable_receive_buffer = 1024UL * 1024UL;
 
 struct Runtime::Impl {
     Impl(Config configuration, RuntimeHooks given)
-        : config(std::move(configuration)), hooks(std::move(given)) {}
+        : config(std::move(configuration)), hooks(std::move(given)) {
+        events.on_trace = hooks.on_trace;
+    }
     ~Impl() { door->close(); }
 
     void report(Event event) { events.report_always(std::move(event), system_now()); }

@@ -45,6 +45,8 @@ struct RuntimeHooks {
     std::function<void()> on_activity;
     // The service cannot go on; it is to be stopped. Only after start().
     std::function<void(const Error&)> on_failure;
+    // One line for each state change of a delivery, with log.level trace.
+    std::function<void(std::string_view)> on_trace;
 };
 
 class Runtime {

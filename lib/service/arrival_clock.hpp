@@ -18,7 +18,7 @@ class ArrivalClock {
     [[nodiscard]] Arrival at(MonoTime time) const;
 
   private:
-    static constexpr Duration precision = std::chrono::seconds{1};
+    static constexpr Duration precision = std::chrono::milliseconds{10};
     static constexpr std::size_t most_notes = 512;
     struct Note {
         MonoTime time{};

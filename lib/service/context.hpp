@@ -2,6 +2,7 @@
 #pragma once
 
 #include "durability/config.hpp"
+#include "service/core/timing.hpp"
 #include "service/entity_ids.hpp"
 #include "service/event_log.hpp"
 #include "service/limit_book.hpp"
@@ -32,6 +33,7 @@ struct Context {
         limits.note(event);
         events.report(std::move(event), subject, now);
     }
+    [[nodiscard]] Timing timing() const { return Timing(config.replay.handover_window); }
     [[nodiscard]] std::uint64_t next_ticket() { return ++last_ticket; }
     // The id of an endpoint of ours; a new one is stored before peers hear of it.
     [[nodiscard]] EntityId claim(Side side, const std::string& description, EntityKind kind) {

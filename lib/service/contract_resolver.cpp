@@ -62,6 +62,11 @@ ServeReason explain_internal(std::string_view topic, const TopicRule* rule) {
     return reason;
 }
 
+ServeReason left_alone(std::string_view publisher) {
+    return {fmt::format("crash cover does not record {}", publisher),
+            "to keep the topic all the same, use 'durabilityctl keep'"};
+}
+
 }  // namespace
 
 const TopicRule* find_rule(std::span<const TopicRule> rules,
@@ -113,6 +118,19 @@ ServeReason explain(ServeVerdict verdict,
             return explain_internal(topic, rule);
         case ServeVerdict::no_room:
             return {"limits.served_groups is reached", "raise the limit, or serve fewer topics"};
+        case ServeVerdict::silence_is_signal:
+            return left_alone("a publisher with a liveliness lease or a deadline");
+        case ServeVerdict::best_effort:
+            return left_alone("a best-effort publisher");
+        case ServeVerdict::command_line_tool:
+            return left_alone("a command-line tool");
+        case ServeVerdict::unnamed_node:
+            return left_alone("a ROS 2 process that has not named its node yet");
+        case ServeVerdict::other_host:
+            return left_alone("a publisher on another host");
+        case ServeVerdict::confined_elsewhere:
+            return {"the writer is confined to another host",
+                    "run a daemon on that host, or name the host in network.peers"};
     }
     return {};
 }
@@ -155,6 +173,7 @@ std::vector<RuleForTopic> rules_for(const Config& config, const std::string& top
         found.is_exact = is_exact;
         if (judge(&rule, topic, latched) == ServeVerdict::serve)
             found.storage = resolve_storage(&rule, latched);
+        found.crash_cover = rule.after == ServeAfter::crash;
         found.is_partial = rule.type != "*" || rule.partition != "*";
         found.options = config::other_options(config, rule, topic);
         if (!found.is_partial) break;
@@ -192,7 +211,8 @@ StorageKind resolve_storage(const TopicRule* rule, DurabilityKind offered) {
 }
 
 StorageKind storage_of_stored(const TopicRule* rule, const GroupMeta& stored) {
-    const bool is_named = rule != nullptr && rule->topic == stored.key.topic;
+    const bool is_named =
+        rule != nullptr && rule->topic == stored.key.topic && rule->after == ServeAfter::any_end;
     if (stored.storage == StorageKind::disk && !is_named) return StorageKind::disk;
     return resolve_storage(rule, stored.key.durability);
 }

@@ -31,6 +31,14 @@ enum class ServeVerdict : std::uint8_t {
     denied,           // a rule says `never`
     internal_topic,   // of the middleware or of ROS 2 itself, and no rule names it
     no_room,          // to be served, but limits.served_groups is reached; judge() never says this
+    // Crash cover leaves these writers alone (core/crash_cover.hpp):
+    silence_is_signal,  // finite liveliness lease or deadline
+    best_effort,
+    command_line_tool,
+    unnamed_node,  // not known yet to be a node or a tool
+    other_host,
+    // Under any rule:
+    confined_elsewhere,
 };
 
 // Whether a writer that offers `offered` under this topic and rule (nullptr: none) is served.

@@ -1,5 +1,6 @@
 // What is reported of messages and announcements that could not be used, or not wholly.
 #include "service/domain_service.hpp"
+#include "service/replay/replay.hpp"
 #include "wire/parameter_id.hpp"
 #include "wire/qos_parameters.hpp"
 
@@ -37,9 +38,11 @@ void DomainService::on_common_event(const participant::ParticipantEvent& event,
     if (const auto* types = std::get_if<discovery::TypesReceived>(&event)) {
         types_->on_received(*types, now);
         announce_settled(now);
+        replay_->wake_waiting();
     } else if (const auto* missing = std::get_if<discovery::TypesUnavailable>(&event)) {
         types_->on_unavailable(*missing, now);
         announce_settled(now);
+        replay_->wake_waiting();
     } else if (const auto* datagram = std::get_if<participant::MalformedDatagram>(&event)) {
         context_.report(make_event(EventKind::MalformedMessage,
                                    {{"domain", std::to_string(options_.domain)},

@@ -8,6 +8,8 @@
 #include "model/ros_names.hpp"
 #include "service/contract_resolver.hpp"
 #include "service/domain_service.hpp"
+#include "service/ingest/ingest.hpp"
+#include "service/replay/replay.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -171,7 +173,7 @@ void DomainService::explain_groups(const store::StoreStatus& store,
 void DomainService::explain_writers(const std::vector<ServedGroup*>& groups,
                                     Now now,
                                     TopicExplanation& result) const {
-    const auto& unserved = ingest_->unserved();
+    const auto& unserved = ingest_->admission().refused();
     for (const auto& [guid, data] : participants_[Side::ingest]->sedp().writers()) {
         if (data.topic != result.topic) continue;
         WriterExplanation& writer = result.writers.emplace_back();
@@ -186,7 +188,7 @@ void DomainService::explain_writers(const std::vector<ServedGroup*>& groups,
             groups, [&, id = guid](const ServedGroup* one) { return one->writers.contains(id); });
         if (group != groups.end()) {
             writer.group = static_cast<std::size_t>(group - groups.begin());
-            const std::string& limit = (*group)->writers.at(guid).no_room;
+            const std::string_view limit = ingest_->gate().exhausted_limit(guid);
             if (limit.empty()) continue;
             writer.reason = fmt::format("{} leaves no room for what it sends", limit);
             writer.cure = "raise the limit, or purge what is not needed";
@@ -194,7 +196,7 @@ void DomainService::explain_writers(const std::vector<ServedGroup*>& groups,
         }
         const auto refused = unserved.find(guid);
         if (refused == unserved.end()) continue;
-        const auto& [copy, verdict, rule] = refused->second;
+        const auto& [copy, verdict, rule, location] = refused->second;
         const ServeReason reason = service::explain(verdict, rule, data.topic, data.qos.durability);
         writer.reason = reason.text;
         writer.cure = reason.cure;
@@ -204,7 +206,7 @@ void DomainService::explain_writers(const std::vector<ServedGroup*>& groups,
 void DomainService::explain_readers(const std::vector<ServedGroup*>& groups,
                                     Now now,
                                     TopicExplanation& result) const {
-    const std::vector<Replay::LateReaderView> late = replay_->readers(now);
+    const std::vector<LateReaderView> late = replay_->readers(now);
     std::vector<const EndpointData*> writers;
     for (const auto& [guid, data] : participants_[Side::ingest]->sedp().writers()) {
         if (data.topic == result.topic) writers.push_back(&data);
@@ -232,7 +234,7 @@ void DomainService::explain_readers(const std::vector<ServedGroup*>& groups,
             } else if (groups[i]->state == ServedGroup::State::open) {
                 const auto mismatch = discovery::explain_mismatch(groups[i]->replay, data);
                 const bool fits = mismatch.reason == discovery::MismatchReason::none;
-                if (fits && replay_->is_refused(guid)) {
+                if (fits && replay_->deliveries().refused().contains(guid)) {
                     reader.reason = "limits.matches is reached";
                     reader.cure = "raise the limit, or serve fewer topics";
                 }

@@ -3,6 +3,8 @@
 #include "base/invariant.hpp"
 #include "service/domain_service.hpp"
 #include "service/endpoint_names.hpp"
+#include "service/ingest/ingest.hpp"
+#include "service/replay/replay.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -43,9 +45,9 @@ void DomainService::retract_unowned(Now now) {
         return ids;
     };
     for (const auto& [name, id] : unowned(Side::ingest))
-        ingest_->retract_reader(name, id);
+        ingest_->readers().retract(name, id);
     for (const auto& [name, id] : unowned(Side::replay))
-        replay_->retract_writer(name, id, now);
+        replay_->writers().retract(name, id, now.mono);
     costly_invariant(
         [this] {
             return std::ranges::all_of(groups_.all(), [this](const auto& entry) {
@@ -75,7 +77,8 @@ void DomainService::retract_for(const discovery::EndpointData& unserved) {
     for (const std::string& name : endpoint_names(Side::ingest, group_key(unserved))) {
         const auto& known = entities_.all(Side::ingest);
         const auto id = known.find(name);
-        if (id != known.end() && !owned.contains(name)) ingest_->retract_reader(name, id->second);
+        if (id != known.end() && !owned.contains(name))
+            ingest_->readers().retract(name, id->second);
     }
 }
 
@@ -87,7 +90,7 @@ bool DomainService::is_needed(const ServedGroup& group) const {
 void DomainService::let_go(const store::EmptyGroups& empty, Now now) {
     // Writers that lived when the daemon went may still be met; the next sweep says it again.
     if (absent_due_ != MonoTime::max()) return;
-    const bool was_full = ingest_->is_full();
+    const bool was_full = ingest_->opener().is_full();
     bool is_any_gone = false;
     for (const GroupKey& key : empty.keys) {
         ServedGroup* const group = groups_.find(key);

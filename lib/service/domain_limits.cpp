@@ -2,6 +2,8 @@
 // bounds one thing and not all together has no use.
 #include "config/schema.hpp"
 #include "service/domain_service.hpp"
+#include "service/ingest/ingest.hpp"
+#include "service/replay/replay.hpp"
 
 #include <algorithm>
 #include <array>
@@ -31,15 +33,16 @@ std::size_t place_of(std::string_view limit, const std::array<LimitUse, size>& u
 LimitUses DomainService::limit_uses() const {
     const participant::Participant& ingest = *participants_[Side::ingest];
     const rtps::ReceiveMemory& memory = ingest.receive_memory();
-    const auto taken = memory.fragments.bytes() + memory.held.used + ingest_->sets().bytes();
+    const auto taken =
+        memory.fragments.bytes() + memory.held.used + ingest_->recorder().sets().bytes();
     return {{{"limits.remote_participants", ingest.spdp().participants().size()},
              {"limits.remote_writers", ingest.sedp().writers().size()},
              {"limits.remote_readers", participants_[Side::replay]->sedp().readers().size()},
              {"limits.served_groups", groups_.size()},
-             {"limits.matches", replay_->matches()},
+             {"limits.matches", replay_->deliveries().matches()},
              {"limits.buffers", taken},
-             {"limits.coherent_sets", ingest_->sets().in_progress()},
-             {"limits.lost_processes", replay_->lost_processes()},
+             {"limits.coherent_sets", ingest_->recorder().sets().in_progress()},
+             {"limits.lost_processes", replay_->progress().lost_processes()},
              {"limits.type_lookups", ingest.type_lookup().pending()}}};
 }
 

@@ -1,8 +1,11 @@
 // What becomes of a domain's topics when the configuration is reloaded (semantics.md, section 3):
 // the same as a restart would make of them, at once.
 #include "service/contract_resolver.hpp"
+#include "service/core/crash_cover.hpp"
 #include "service/domain_service.hpp"
+#include "service/ingest/ingest.hpp"
 #include "service/key_finders.hpp"
+#include "service/replay/replay.hpp"
 
 #include <algorithm>
 #include <set>
@@ -36,12 +39,13 @@ std::vector<TopicEffect> DomainService::reload(Config next, Now now) {
         known.insert(key);
         groups.push_back(group.get());
     }
+    std::vector<ServedGroup*> cover_changed;
     bool is_any_withdrawn = false;
     std::vector<discovery::EndpointData> not_served;
     for (ServedGroup* group : groups) {
         const GroupKey key = group->meta.key;
         const TopicRule* rule = rule_of(config, key);
-        const ServeVerdict verdict = judge(rule, key.topic, key.durability);
+        const ServeVerdict verdict = judge_qos(rule, key, group->meta.qos);
         if (verdict != ServeVerdict::serve) {
             is_any_withdrawn = true;
             auto writers = withdraw(*group, rule, verdict, now);
@@ -54,6 +58,8 @@ std::vector<TopicEffect> DomainService::reload(Config next, Now now) {
         if (storage == resolve_storage(group->rule, key.durability))
             storage = storage_of_stored(rule, group->meta);
         const bool moves = std::exchange(group->meta.storage, storage) != storage;
+        if (is_crash_cover(*group) != is_crash_cover(rule, key.durability))
+            cover_changed.push_back(group);
         group->rule = rule;
         if (moves) {
             note(key,
@@ -65,9 +71,13 @@ std::vector<TopicEffect> DomainService::reload(Config next, Now now) {
     open_dormant(now);
     if (is_any_withdrawn) retract_unowned(now);
     for (const discovery::EndpointData& writer : not_served)
-        ingest_->discard(writer);
+        ingest_->readers().attach_echoes(writer);
     serve_all(now);
+    for (ServedGroup* group : cover_changed) {
+        if (group->types.settled) replay_->announce(*group, now);
+    }
     replay_->retry_refused(now);
+    replay_->wake_waiting();
     for (const auto& [key, group] : groups_.all()) {
         if (!known.contains(key)) note(key, TopicEffect::Kind::served);
     }
@@ -81,10 +91,7 @@ std::vector<TopicEffect> DomainService::reload(Config next, Now now) {
 
 void DomainService::serve_all(Now now) {
     open_dormant(now);
-    for (const discovery::EndpointData& writer : ingest_->follow_rules(now)) {
-        note_type_of(writer, now);
-        replay_->on_writer_found(writer, now);
-    }
+    on_writers_admitted(ingest_->follow_rules(now), now);
     open_exact_rules(now);
 }
 
@@ -105,9 +112,10 @@ bool DomainService::follow_rule(ServedGroup& group, bool moves) {
     // One that the store is still asked for may not be this one.
     const bool is_same = group.ticket == 0 && wanted.contract == group.meta.contract &&
                          wanted.source == group.meta.contract_source;
-    if (is_same && !moves) return false;
     const bool differs = wanted.contract != group.meta.contract;
-    ingest_->change_contract(group, wanted);
+    if (!is_same || moves) ingest_->opener().change_contract(group, wanted);
+    for (const auto& [guid, writer] : group.writers)
+        ingest_->writers().update_qos(group, writer, wanted.contract);
     return differs;
 }
 
@@ -131,7 +139,7 @@ std::vector<discovery::EndpointData> DomainService::withdraw(ServedGroup& group,
 void DomainService::open_dormant(Now now) {
     for (auto at = dormant_.begin(); at != dormant_.end();) {
         const auto one = at++;
-        if (!is_served(one->first)) continue;
+        if (!is_served(one->second)) continue;
         open_stored(one->second, now);
         // Else there was no room for it.
         if (groups_.find(one->first) == nullptr) continue;

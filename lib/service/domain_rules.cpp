@@ -3,7 +3,10 @@
 #include "types/topic_keys.hpp"
 
 #include "service/contract_resolver.hpp"
+#include "service/core/crash_cover.hpp"
 #include "service/domain_service.hpp"
+#include "service/ingest/ingest.hpp"
+#include "service/replay/replay.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -30,9 +33,10 @@ GroupKey key_of(const TopicRule& rule) {
 
 }  // namespace
 
-bool DomainService::is_served(const GroupKey& key) const {
+bool DomainService::is_served(const GroupMeta& meta) const {
+    const GroupKey& key = meta.key;
     const TopicRule* rule = find_rule(options_.config.topics, key.topic, key.type, key.partitions);
-    return judge(rule, key.topic, key.durability) == ServeVerdict::serve;
+    return judge_qos(rule, key, meta.qos) == ServeVerdict::serve;
 }
 
 // A rule changed in the configuration wins over the stored contract (semantics.md, section 3).
@@ -44,7 +48,7 @@ void DomainService::open_stored(GroupMeta meta, Now now) {
     meta.contract = contract.contract;
     meta.contract_source = contract.source;
     meta.storage = storage_of_stored(rule, meta);
-    ingest_->open(std::move(meta), ServedGroup::Origin::store, now);
+    ingest_->opener().open(std::move(meta), ServedGroup::Origin::store, now);
 }
 
 void DomainService::open_exact_rules(Now now) {
@@ -59,7 +63,7 @@ void DomainService::open_exact_rules(Now now) {
         meta.contract = contract.contract;
         meta.contract_source = contract.source;
         meta.storage = resolve_storage(&rule, meta.key.durability);
-        ingest_->open(std::move(meta), ServedGroup::Origin::rule, now);
+        ingest_->opener().open(std::move(meta), ServedGroup::Origin::rule, now);
     }
 }
 
@@ -86,6 +90,7 @@ void DomainService::give_type(ServedGroup& group) {
     if (types::described_type(group.meta)) return;
     const auto given = std::ranges::find(topic->second, group.meta.key.type, &TypeGiven::type);
     if (given != topic->second.end()) types_->describe(group, given->information, given->objects);
+    replay_->wake_waiting();
 }
 
 std::vector<DomainService::LeftOut> DomainService::stored_and_left_out(
@@ -103,7 +108,7 @@ std::vector<DomainService::LeftOut> DomainService::stored_and_left_out(
 std::vector<DomainService::LeftOut> DomainService::written_and_left_out(
     const std::string& topic) const {
     std::vector<LeftOut> result;
-    for (const auto& [guid, writer] : ingest_->unserved()) {
+    for (const auto& [guid, writer] : ingest_->admission().refused()) {
         if (writer.data.topic == topic)
             result.push_back(
                 {writer.data.type, writer.data.is_keyed(), writer.data.qos.durability, {}});

@@ -3,6 +3,8 @@
 #include "base/invariant.hpp"
 #include "model/rtps_time.hpp"
 #include "service/contract_resolver.hpp"
+#include "service/ingest/ingest.hpp"
+#include "service/replay/replay.hpp"
 
 #include <fmt/format.h>
 
@@ -121,12 +123,15 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
     types_ = std::make_unique<GroupTypes>(context_, ingest, replay);
     secured_ = std::make_unique<SecuredPeers>(context_, ingest);
     graph_ = std::make_unique<RosGraph>(context_, ingest, replay);
-    succession_ = std::make_unique<Succession>(context_, *graph_);
-    ingest_ = std::make_unique<Ingest>(context_, ingest, *graph_, *succession_);
+    publishers_ = std::make_unique<PublisherTable>(context_, options_.is_first_of_boot);
+    ingest_ = std::make_unique<Ingest>(context_, ingest, *graph_, *publishers_);
     services_ = std::make_unique<PeerServices>(
         context_, replay, announcement(options_, Side::replay, reserved_[Side::replay]));
-    replay_ = std::make_unique<Replay>(context_, replay, ingest, *services_, rate);
+    replay_ = std::make_unique<Replay>(
+        context_, replay, WriterView(ingest), *publishers_, *services_, rate);
 }
+
+DomainService::~DomainService() = default;
 
 // --- start ---
 
@@ -136,10 +141,6 @@ void DomainService::start(Now now) {
     const bool has_run_before = !options_.records.empty() || !options_.groups.empty();
     if (has_run_before) absent_due_ = after(now.mono, options_.config.network_lease);
     restore_records(options_.records, now);
-    if (options_.is_first_of_boot) {
-        first_start_ = now.mono;
-        context_.save(store::RecordKind::identity, first_start_key(), encode(first_start_));
-    }
     for (store::OpenedGroup& stored : options_.groups)
         dormant_.emplace(stored.meta.key, std::move(stored.meta));
     open_dormant(now);
@@ -174,10 +175,10 @@ void DomainService::restore_records(const std::vector<store::Record>& records, N
                 if (new_replay) {
                     context_.erase(record.kind, record.key);
                 } else {
-                    replay_->restore(std::move(*numbers));
+                    replay_->progress().restore(std::move(*numbers));
                 }
             } else if (auto covered = decode_covered(record.key, record.value)) {
-                replay_->restore(*std::move(covered), now);
+                replay_->progress().restore(*std::move(covered), now.mono);
             }
         } else if (record.kind == store::RecordKind::identity && record.key.size() > 2 &&
                    record.key[0] == 'e') {
@@ -186,10 +187,7 @@ void DomainService::restore_records(const std::vector<store::Record>& records, N
             entities_.restore(static_cast<Side>(record.key[1]),
                               std::string(record.key.begin() + 2, record.key.end()),
                               *id);
-        } else if (record.kind == store::RecordKind::identity && record.key == first_start_key()) {
-            first_start_ = decode_time(record.value).value_or(first_start_);
-        } else if (ingest_->restore_relayed(record.kind, record.key) ||
-                   succession_->restore(record.kind, record.key, record.value) ||
+        } else if (ingest_->restore(record) || publishers_->restore(record) ||
                    services_->restore(record.kind, record.key)) {
             continue;
         } else if (record.kind == store::RecordKind::peer) {
@@ -207,7 +205,7 @@ void DomainService::announce(Now now) {
     // are taken back from their retirement.
     if (absent_due_ != MonoTime::max())
         absent_due_ = after(now.mono, options_.config.network_lease);
-    replay_->expect_returning_until(after(now.mono, options_.config.replay.handover_window));
+    replay_->facts().start(now.mono);
     // Where they reached participants that are gone says nothing of these.
     if (options_.sides[Side::ingest].is_new) {
         for (RememberedPeer& peer : peers_)
@@ -215,7 +213,7 @@ void DomainService::announce(Now now) {
     }
     for (const auto& participant : participants_) {
         for (const RememberedPeer& peer : peers_)
-            participant->restore_peer(peer.data, now.mono, peer.reaches_us_at);
+            participant->restore_peer(peer.data, now.mono, peer.reaches_us_at, peer.sighting);
     }
     peers_.clear();
     services_->start(now);
@@ -242,8 +240,67 @@ void DomainService::receive(
 
 void DomainService::take_samples(Now now) {
     ingest_->take_samples(now);
-    for (const Ingest::LiveSample& live : ingest_->take_live())
+    for (const LiveSample& live : ingest_->recorder().take_live())
         replay_->on_live(live, now);
+}
+
+void DomainService::on_writers_admitted(const std::vector<discovery::EndpointData>& writers,
+                                        Now now) {
+    for (const discovery::EndpointData& writer : writers) {
+        note_type_of(writer, now);
+        replay_->on_writer_found(writer.guid, now);
+    }
+}
+
+void DomainService::on_writer_lost(const discovery::WriterLost& lost, Now now) {
+    using discovery::LossReason;
+    const bool has_exited =
+        lost.reason == LossReason::disposed || lost.reason == LossReason::participant_disposed;
+    const bool has_expired =
+        lost.reason == LossReason::lease_expired && lost.guid.prefix == lost_source_.prefix;
+    const auto ended =
+        ingest_->on_writer_lost(lost.guid,
+                                has_exited ? Publisher::End::exit : Publisher::End::crash,
+                                has_expired ? lost_source_.heard : now.mono,
+                                now);
+    if (ended) replay_->on_writer_ended(*ended, now);
+}
+
+void DomainService::settle_publishers(Now now) {
+    for (const Guid& endpoint : graph_->take_news())
+        ingest_->writers().on_described(endpoint);
+    // While the store takes no more, a successor's samples have not been submitted.
+    if (context_.store_blocked) return;
+    const PublisherTable::Changes changes = publishers_->settle();
+    for (const Guid& writer : changes.probes)
+        participants_[Side::ingest]->probe_writer(writer, now.mono);
+    for (const std::string& topic : changes.topics)
+        replay_->on_publishers_changed(topic);
+}
+
+// Under EXCLUSIVE ownership a weaker writer's samples wait for the stored owner to return. They
+// must be in the store when late readers stop waiting for that owner.
+void DomainService::retire_absent_owners(Now now) {
+    owners_due_ = MonoTime::max();
+    for (const auto& [key, group] : groups_.all()) {
+        if (key.ownership != OwnershipKind::exclusive) continue;
+        const MonoTime until = replay_->facts().returning_until(*group);
+        if (now.mono >= until) {
+            ingest_->writers().retire_absent(*group, now);
+        } else {
+            owners_due_ = std::min(owners_due_, until);
+        }
+    }
+}
+
+void DomainService::send_probes(Now now) {
+    std::set<Guid> probed;
+    for (const ProbeWriter& probe : replay_->take_probes()) {
+        if (probed.insert(probe.writer).second)
+            participants_[Side::ingest]->probe_writer(probe.writer, now.mono);
+        if (probe.delays_acknowledgements)
+            ingest_->gate().delay_for_late_reader(probe.writer, now.mono);
+    }
 }
 
 void DomainService::announce_settled(Now now) {
@@ -268,12 +325,12 @@ void DomainService::complete(store::Completion completion, Now now) {
     // Of what the store still has to say only events concern more than these participants.
     if (ended_ && !std::holds_alternative<store::StoreEvent>(completion)) return;
     if (auto* committed = std::get_if<store::Committed>(&completion)) {
-        replay_->note_arrivals(committed->last_arrival, now);
+        replay_->on_committed(*committed, now);
         ingest_->on_committed(*committed, now);
     } else if (const auto* resumed = std::get_if<store::WriterResumed>(&completion)) {
         // Late readers may wait for its answer.
-        if (const auto* writer = ingest_->on_writer_resumed(*resumed, now))
-            replay_->on_writer_found(*writer, now);
+        if (const auto* writer = ingest_->writers().on_resumed(*resumed, now))
+            replay_->on_writer_found(writer->guid, now);
     } else if (auto* listed = std::get_if<store::SamplesListed>(&completion)) {
         replay_->on_listed(*listed, now);
     } else if (auto* read = std::get_if<store::SamplesRead>(&completion)) {
@@ -281,21 +338,18 @@ void DomainService::complete(store::Completion completion, Now now) {
     } else if (auto* saved = std::get_if<store::RecordSaved>(&completion)) {
         replay_->on_record_saved(*saved, now);
     } else if (auto* opened = std::get_if<store::GroupOpened>(&completion)) {
-        if (opened->result) replay_->note_arrivals(opened->last_arrival, now);
+        if (opened->result) replay_->progress().note_arrivals(opened->last_arrival, now.mono);
         if (ServedGroup* group = ingest_->on_group_opened(*opened, now)) {
             // Participants that take the place of others go on with what those served.
             const bool goes_on = group->origin == ServedGroup::Origin::store && !serving_ &&
                                  options_.last_ticket != 0;
-            if (!goes_on) ingest_->report_served(*group, now);
+            if (!goes_on) ingest_->opener().report_served(*group, now);
             give_type(*group);
-            succession_->look_at(*group);
-            const bool is_old = group->origin == ServedGroup::Origin::store &&
-                                group->meta.storage == StorageKind::disk;
-            if (is_old) group->hold_until = after(first_start_, hold_of(group->rule));
             dormant_.erase(group->meta.key);
             // Its writers that lived when it was last served, and are not met by then, have ended.
             if (!opened->result->writers.empty())
                 absent_due_ = after(now.mono, options_.config.network_lease);
+            if (group->meta.key.ownership == OwnershipKind::exclusive) owners_due_ = now.mono;
             replay_->open(*group, now);
             types_->on_group_opened(*group, now);
         }
@@ -303,7 +357,7 @@ void DomainService::complete(store::Completion completion, Now now) {
     } else if (auto* empty = std::get_if<store::EmptyGroups>(&completion)) {
         let_go(*empty, now);
     } else if (const auto* forgotten = std::get_if<store::WriterForgotten>(&completion)) {
-        ingest_->on_writer_forgotten(*forgotten);
+        ingest_->writers().on_forgotten(*forgotten);
     } else if (auto* kept = std::get_if<store::GroupKept>(&completion)) {
         take_back(*kept, now);
     } else if (auto* backlog = std::get_if<store::GroupBacklog>(&completion)) {
@@ -336,32 +390,33 @@ void DomainService::on_ingest_event(const participant::ParticipantEvent& event, 
         report_ignored_policies(found->data, now);
         graph_->on_writer_found(found->data, now);
         ingest_->on_writer_found(found->data, now);
-        if (ingest_->unserved().contains(found->data.guid)) retract_for(found->data);
+        if (ingest_->admission().refused().contains(found->data.guid)) retract_for(found->data);
         note_type_of(found->data, now);
-        replay_->on_writer_found(found->data, now);
+        replay_->on_writer_found(found->data.guid, now);
     } else if (const auto* changed = std::get_if<discovery::WriterChanged>(&event)) {
         report_ignored_policies(changed->data, now);
         ingest_->on_writer_changed(changed->data, now);
         note_type_of(changed->data, now);
     } else if (const auto* lost = std::get_if<discovery::WriterLost>(&event)) {
-        const auto known = ingest_->on_writer_lost(lost->guid, now);
-        replay_->on_writer_lost(lost->guid, now);
-        // Of a process that was lost it is known when it was last heard.
-        const bool was_lost = lost->reason == discovery::LossReason::lease_expired &&
-                              lost->guid.prefix == lost_source_.prefix;
-        if (known) replay_->note_short_stay(*known, was_lost ? lost_source_.heard : now.mono);
+        on_writer_lost(*lost, now);
     } else if (const auto* reader = std::get_if<discovery::ReaderFound>(&event)) {
         graph_->on_reader_found(reader->data, now);
     } else if (const auto* answered = std::get_if<participant::WriterAnswered>(&event)) {
-        replay_->on_writer_answered(answered->writer, answered->held);
+        ingest_->writers().on_answered(answered->writer);
+        replay_->on_writer_answered(answered->writer, answered->held, now);
     } else if (const auto* silent = std::get_if<participant::WriterSilent>(&event)) {
-        replay_->on_writer_lost(silent->writer, now);
+        if (const auto ended = ingest_->writers().on_port_closed(silent->writer))
+            replay_->on_writer_ended(*ended, now);
     } else if (const auto* restarted = std::get_if<participant::NumberingRestarted>(&event)) {
-        ingest_->on_numbering_restarted(restarted->writer, now);
+        take_samples(now);
+        ingest_->writers().on_numbering_restarted(restarted->writer, now);
     } else if (const auto* peer = std::get_if<discovery::ParticipantFound>(&event)) {
         secured_->on_participant_found(peer->data, now);
+    } else if (const auto* moved = std::get_if<discovery::ParticipantChanged>(&event)) {
+        ingest_->on_participant_changed(moved->data.guid.prefix, now);
     } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
         lost_source_ = *gone;
+        replay_->wake_waiting();
         graph_->on_participant_lost(gone->prefix);
         secured_->on_participant_lost(gone->prefix);
     }
@@ -374,36 +429,24 @@ void DomainService::on_replay_event(const participant::ParticipantEvent& event, 
                 group->state == ServedGroup::State::open &&
                 !is_service(
                     *participants_[Side::replay], found->data.guid.prefix, ServiceRole::ingest);
-            if (is_open && replay_->matches(*group, found->data))
+            if (is_open && replay_->facts().matches(*group, found->data))
                 types_->on_reader_found(*group, found->data, now);
         }
-        replay_->on_reader_found(found->data, now);
-    } else if (const auto* changed = std::get_if<discovery::ReaderChanged>(&event)) {
-        replay_->on_reader_changed(changed->data, now);
-    } else if (const auto* lost = std::get_if<discovery::ReaderLost>(&event)) {
-        replay_->on_reader_lost(lost->guid, lost->reason);
     } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
         services_->on_participant_lost(gone->prefix, gone->reason, now);
-        replay_->on_participant_lost(*gone, now);
     } else if (const auto* peer = std::get_if<discovery::ParticipantFound>(&event)) {
-        replay_->on_participant_found(peer->data);
         services_->on_participant(peer->data, now);
     } else if (const auto* moved = std::get_if<discovery::ParticipantChanged>(&event)) {
         services_->on_participant(moved->data, now);
-        replay_->on_participant_changed(moved->data, now);
     } else if (std::holds_alternative<discovery::ParticipantReachesUs>(event)) {
         services_->on_acquaintance(now);
     } else if (const auto* writer = std::get_if<discovery::WriterFound>(&event)) {
         services_->on_writer_found(writer->data);
     } else if (const auto* ended = std::get_if<discovery::WriterLost>(&event)) {
         services_->on_writer_lost(ended->guid);
-    } else if (const auto* known = std::get_if<discovery::LocalAcknowledged>(&event)) {
-        replay_->on_announcement_acknowledged(known->peer, known->local);
-    } else if (const auto* spoke = std::get_if<participant::ReaderSpoke>(&event)) {
-        replay_->on_reader_spoke(spoke->replay_writer, spoke->reader);
-    } else if (const auto* delivered = std::get_if<participant::HistoryDelivered>(&event)) {
-        replay_->on_delivered(delivered->replay_writer, delivered->reader);
     }
+    replay_->on_event(event, now);
+    send_probes(now);
 }
 
 void DomainService::turn(Now now) {
@@ -421,32 +464,37 @@ void DomainService::turn(Now now) {
         drain_events(side, now);
     }
     take_samples(now);
-    for (const auto& [group, writer] : ingest_->take_keyless())
+    on_writers_admitted(ingest_->admit_waiting(now), now);
+    for (const auto& [group, writer] : ingest_->recorder().take_keyless())
         types_->on_keyless_sample(*group, writer, now);
     ingest_->flush(now);
-    for (const Ingest::ReplayedSource& replayed : ingest_->take_replayed_sources(now))
-        replay_->on_replayed(replayed);
-    for (const Guid& endpoint : graph_->take_news()) {
-        if (const ServedGroup* group = groups_.of_writer(endpoint)) succession_->look_at(*group);
+    for (const CopiedSource& copied : ingest_->recorder().take_copied()) {
+        if (const ServedGroup* group = groups_.find(copied.group))
+            ingest_->writers().retire(*group, copied.source, now);
+        replay_->on_copied(copied);
     }
-    // While the store takes no more, what succeeds has not been handed over.
-    if (!context_.store_blocked) succession_->settle(now);
-    if (ingest_->tick(now)) serve_all(now);
+    if (ingest_->opener().tick(now)) serve_all(now);
     graph_->tick(now);
+    if (now.mono >= types_->next_deadline()) replay_->wake_waiting();
     types_->tick(now);
     announce_settled(now);
-    ingest_->acknowledge_withheld(now);
+    ingest_->send_delayed_acknowledgements(now);
+    if (announced_ && now.mono >= owners_due_) retire_absent_owners(now);
     if (now.mono >= absent_due_) {
         absent_due_ = MonoTime::max();
-        ingest_->retire_absent(now);
+        for (const auto& [key, group] : groups_.all())
+            ingest_->writers().retire_absent(*group, now);
         // What is stored and not served may be served again, and then it counts who wrote it.
-        if (dormant_.empty() && !is_starting()) ingest_->forget_unknown_writers();
+        if (dormant_.empty() && !is_starting()) ingest_->writers().forget_unknown();
         retract_unowned(now);
     }
-    services_->tick(now);
+    settle_publishers(now);
+    if (services_->tick(now)) replay_->wake_waiting();
     secured_->tick(now);
     replay_->tick(now);
-    replay_->request_payloads(now);
+    send_probes(now);
+    drain_events(Side::ingest, now);
+    drain_events(Side::replay, now);
     reserve_numbers();
     note_limits(now);
     costly_invariant(
@@ -459,16 +507,31 @@ void DomainService::turn(Now now) {
         "the store has been asked for each group that is being opened, and has not answered");
 }
 
+void DomainService::check_invariants() const {
+    ingest_->gate().check_invariants();
+    replay_->deliveries().check_invariants();
+}
+
 // --- output ---
+
+std::uint64_t DomainService::activity() const {
+    return ingest_->activity() + store_events_;
+}
+
+std::uint64_t DomainService::samples_taken() const {
+    return ingest_->recorder().samples_taken();
+}
 
 MonoTime DomainService::next_deadline() const {
     if (!announced_) return announce_due_;
+    if (publishers_->is_unsettled() && !context_.store_blocked) return MonoTime::min();
     MonoTime due = std::min({ingest_->next_deadline(),
                              graph_->next_deadline(),
                              replay_->next_deadline(),
                              types_->next_deadline(),
                              services_->next_deadline(),
                              secured_->next_deadline(),
+                             owners_due_,
                              absent_due_});
     for (const auto& participant : participants_)
         due = std::min(due, participant->next_deadline());

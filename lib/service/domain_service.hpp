@@ -14,11 +14,12 @@
 #include "participant/participant.hpp"
 #include "service/access_gate.hpp"
 #include "service/context.hpp"
+#include "service/contract_resolver.hpp"
 #include "service/group_types.hpp"
 #include "service/identity.hpp"
-#include "service/ingest.hpp"
 #include "service/peer_services.hpp"
-#include "service/replay.hpp"
+#include "service/rate_limit.hpp"
+#include "service/ros_graph.hpp"
 #include "service/secured_peers.hpp"
 #include "store/store.hpp"
 
@@ -30,6 +31,11 @@
 #include <vector>
 
 namespace durability::service {
+
+class Ingest;
+class PublisherTable;
+class Replay;
+struct LateReaderView;
 
 // A type's description, as the topic's metadata holds one.
 struct TypeGiven {
@@ -72,7 +78,7 @@ class DomainService {
     DomainService(DomainOptions options, EventLog& events, RateLimit& rate);
     DomainService(const DomainService&) = delete;
     DomainService& operator=(const DomainService&) = delete;
-    ~DomainService() = default;
+    ~DomainService();
 
     // Begins: first the stored groups are opened; when the store has answered, both participants
     // are announced, with all endpoints that return, and those that do not are disposed. When the
@@ -99,6 +105,9 @@ class DomainService {
     [[nodiscard]] participant::Participant& participant_of(Side side) {
         return *participants_[side];
     }
+    // Before end(): probes the publishers under crash cover. The next run cannot tell a crash that
+    // this one has not noticed from a clean exit.
+    void probe_covered(Now now);
     // The end of both participants: what was received is handed over, and how far late readers have
     // come is recorded. Commands and a good-bye can still be taken out; nothing else happens.
     void end(Now now);
@@ -129,8 +138,9 @@ class DomainService {
     void set_store_blocked(bool blocked) { context_.store_blocked = blocked; }
 
     // Differs from the last time when anything was stored, or came, or went.
-    [[nodiscard]] std::uint64_t activity() const { return ingest_->activity() + store_events_; }
-    [[nodiscard]] std::uint64_t samples_taken() const { return ingest_->samples_taken(); }
+    [[nodiscard]] std::uint64_t activity() const;
+    [[nodiscard]] std::uint64_t samples_taken() const;
+    void check_invariants() const;
 
     // --- for programs that serve topics by themselves (domain_rules.cpp)
     // What the type of a topic is, by that name of the type: for groups that know it from nobody
@@ -169,7 +179,7 @@ class DomainService {
   private:
     void restore_records(const std::vector<store::Record>& records, Now now);
     void open_stored(GroupMeta meta, Now now);
-    [[nodiscard]] bool is_served(const GroupKey& key) const;
+    [[nodiscard]] bool is_served(const GroupMeta& meta) const;
     // By a rule that is about nothing else.
     [[nodiscard]] bool is_named(const GroupKey& key) const;
     // domain_reload.cpp
@@ -211,6 +221,11 @@ class DomainService {
     void forget_peer(const GuidPrefix& prefix);
     void reserve_numbers();
     void take_samples(Now now);
+    void on_writer_lost(const discovery::WriterLost& lost, Now now);
+    void on_writers_admitted(const std::vector<discovery::EndpointData>& writers, Now now);
+    void settle_publishers(Now now);
+    void retire_absent_owners(Now now);
+    void send_probes(Now now);
     void announce_settled(Now now);
     void note_type_of(const discovery::EndpointData& writer, Now now);
     // domain_status.cpp
@@ -260,7 +275,7 @@ class DomainService {
     AccessGate gate_;
     PerSide<std::unique_ptr<participant::Participant>> participants_;
     std::unique_ptr<RosGraph> graph_;
-    std::unique_ptr<Succession> succession_;
+    std::unique_ptr<PublisherTable> publishers_;
     std::unique_ptr<GroupTypes> types_;
     std::unique_ptr<Ingest> ingest_;
     std::unique_ptr<PeerServices> services_;
@@ -272,10 +287,9 @@ class DomainService {
     std::optional<Locator> twin_;
     std::uint64_t refused_by_buffers_{0};     // reported so far
     discovery::ParticipantLost lost_source_;  // the last one; its writers follow it
-    // When the daemon first served the domain since the machine was started.
-    MonoTime first_start_{MonoTime::min()};
     // When writers that did not come back after a restart count as ended.
     MonoTime absent_due_{MonoTime::max()};
+    MonoTime owners_due_{MonoTime::max()};  // the same under EXCLUSIVE ownership
     std::uint64_t store_events_{0};
     MonoTime announce_due_{MonoTime::max()};
     bool started_{false};
@@ -287,6 +301,6 @@ class DomainService {
 // What tells the instances of a group apart, for people.
 [[nodiscard]] std::string key_source(const ServedGroup& group);
 // A late reader as `readers` and `explain` show it.
-[[nodiscard]] ReaderStatus reader_status(const Replay::LateReaderView& view);
+[[nodiscard]] ReaderStatus reader_status(const LateReaderView& view);
 
 }  // namespace durability::service

@@ -1,6 +1,9 @@
 // What durabilityctl shows of a domain.
 #include "discovery/peer_facts.hpp"
+#include "service/core/crash_cover.hpp"
 #include "service/domain_service.hpp"
+#include "service/ingest/ingest.hpp"
+#include "service/replay/replay.hpp"
 
 #include <fmt/format.h>
 
@@ -27,7 +30,7 @@ std::string_view cure_of(Wait wait) {
 
 }  // namespace
 
-ReaderStatus reader_status(const Replay::LateReaderView& view) {
+ReaderStatus reader_status(const LateReaderView& view) {
     const LateReader& late = *view.late;
     ReaderStatus reader;
     reader.topic = late.data.topic;
@@ -47,6 +50,8 @@ ReaderStatus reader_status(const Replay::LateReaderView& view) {
             reader.not_owed.push_back({std::string(name(verdict)), count});
         }
     }
+    reader.resent = late.resent;
+    if (late.resent > 0) reader.resend_reason = late.resend_reason;
     reader.state = state_of(late);
     reader.reason = late.reason.empty() ? std::string(name(view.wait)) : late.reason;
     reader.cure = view.wait == Wait::nothing ? late.cure : std::string(cure_of(view.wait));
@@ -80,8 +85,9 @@ const store::GroupStatus* find(const store::StoreStatus& store, const GroupKey& 
 
 // What the store found counts after what keeps samples out, and before what is as it should be.
 void DomainService::judge_state(const ServedGroup& group, TopicStatus& topic) const {
-    const auto waiting = std::ranges::find_if(
-        group.writers, [](const auto& entry) { return !entry.second.no_room.empty(); });
+    const auto waiting = std::ranges::find_if(group.writers, [this](const auto& entry) {
+        return !ingest_->gate().exhausted_limit(entry.first).empty();
+    });
     if (!group.problem.empty()) {
         return put_state(topic,
                          TopicState::failed,
@@ -89,7 +95,7 @@ void DomainService::judge_state(const ServedGroup& group, TopicStatus& topic) co
                          "remove the cause; the daemon tries again every 2 s");
     }
     if (waiting != group.writers.end()) {
-        const std::string& limit = waiting->second.no_room;
+        const std::string limit(ingest_->gate().exhausted_limit(waiting->first));
         return put_state(topic,
                          TopicState::full,
                          limit + " is reached: what its publisher sends has no room",
@@ -104,10 +110,13 @@ void DomainService::judge_state(const ServedGroup& group, TopicStatus& topic) co
     if (topic.state != TopicState::ok) return;
     if (group.state != ServedGroup::State::open)
         return put_state(topic, TopicState::opening, "the store has not opened it yet");
-    if (const std::string owner = services_->owner_of(topic.topic); !owner.empty())
+    if (const std::string owner = services_->owner_of(topic.topic);
+        !owner.empty() && !topic.crash_cover)
         return put_state(topic, TopicState::left, "late readers are served by " + owner);
-    if (topic.publishers == 0 && topic.retained_samples > 0 && group.returning.empty())
-        put_state(topic, TopicState::gone, "");
+    if (topic.publishers > 0 || topic.retained_samples == 0 || !group.returning.empty()) return;
+    const std::string_view reason = topic.crash_cover ? publishers_->why_all_withheld(group) : "";
+    topic.withheld = !reason.empty();
+    put_state(topic, TopicState::gone, std::string(reason));
 }
 
 TopicStatus DomainService::status_of(const ServedGroup& group,
@@ -124,6 +133,8 @@ TopicStatus DomainService::status_of(const ServedGroup& group,
     TopicStatus topic = store::topic_status(stored != nullptr ? *stored : nothing);
     topic.rule = origin_of(group.rule);
     topic.replayed = group.replayed;
+    topic.resent = group.resent;
+    topic.crash_cover = is_crash_cover(group);
     topic.publishers = group.writers.size();
     if (topic.publishers == 0 && group.unpublished_since)
         topic.unpublished = now.mono - *group.unpublished_since;
@@ -135,7 +146,7 @@ TopicStatus DomainService::status_of(const store::GroupStatus& stored) const {
     TopicStatus topic = store::topic_status(stored);
     const GroupKey& key = stored.meta.key;
     const TopicRule* rule = find_rule(options_.config.topics, key.topic, key.type, key.partitions);
-    const ServeVerdict verdict = judge(rule, key.topic, key.durability);
+    const ServeVerdict verdict = judge_qos(rule, key, stored.meta.qos);
     const bool lacks_room = verdict == ServeVerdict::serve;
     const ServeReason reason = service::explain(
         lacks_room ? ServeVerdict::no_room : verdict, rule, key.topic, key.durability);
@@ -149,7 +160,8 @@ TopicStatus DomainService::status_of(const store::GroupStatus& stored) const {
 
 EndpointOwner DomainService::owner_of(Side side, const Guid& endpoint, Now now) const {
     EndpointOwner owner;
-    owner.node = succession_->node_of(endpoint);
+    owner.node = publishers_->of(endpoint).node;
+    if (owner.node.empty()) owner.node = graph_->node_of(endpoint);
     const discovery::RemoteParticipant* remote = participants_[side]->spdp().find(endpoint.prefix);
     if (remote == nullptr) return owner;
     owner.program = program_of(remote->data);
@@ -164,8 +176,8 @@ EndpointOwner DomainService::owner_of(Side side, const Guid& endpoint, Now now) 
 std::vector<TopicStatus> DomainService::not_kept() const {
     constexpr std::size_t most = 200;
     std::map<std::string, TopicStatus> topics;
-    for (const auto& [guid, unserved] : ingest_->unserved()) {
-        const auto& [data, verdict, rule] = unserved;
+    for (const auto& [guid, unserved] : ingest_->admission().refused()) {
+        const auto& [data, verdict, rule, location] = unserved;
         if (verdict == ServeVerdict::volatile_writer || verdict == ServeVerdict::internal_topic ||
             data.qos.durability == DurabilityKind::volatile_ ||
             is_service(*participants_[Side::ingest], guid.prefix, ServiceRole::replay))
@@ -253,7 +265,7 @@ DomainStatus DomainService::status(const store::StoreStatus& store, Now now) con
     }
     result.not_kept = not_kept();
     result.limits = limits(store);
-    for (const Replay::LateReaderView& late : late_readers) {
+    for (const LateReaderView& late : late_readers) {
         result.readers.push_back(reader_status(late));
         result.readers.back().owner = owner_of(Side::replay, late.reader, now);
     }
@@ -265,7 +277,7 @@ WriterStatus DomainService::status_of(const store::GroupStatus& stored,
                                       const ServedGroup* group,
                                       Now now) const {
     WriterStatus writer = store::writer_status(stored, known);
-    writer.owner.node = succession_->node_of(known.source_writer);
+    writer.owner.node = publishers_->of(known.source_writer).node;
     if (group == nullptr) return writer;
     for (const auto& [guid, source] : group->writers) {
         if (source.source != known.source_writer) continue;

@@ -1,11 +1,22 @@
 // What outlives a domain's participants: what others need to take their place, and what is known of
 // peers.
+#include "service/core/crash_cover.hpp"
 #include "service/domain_service.hpp"
+#include "service/replay/replay.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace durability::service {
+
+void DomainService::probe_covered(Now now) {
+    for (const auto& [key, group] : groups_.all()) {
+        for (const auto& [guid, writer] : group->writers) {
+            if (is_crash_cover(*group) && writer.location.is_local)
+                participants_[Side::ingest]->probe_writer(guid, now.mono);
+        }
+    }
+}
 
 void DomainService::end(Now now) {
     if (ended_) return;
@@ -13,7 +24,7 @@ void DomainService::end(Now now) {
         // The last samples are handed over however much the store has to do.
         context_.store_blocked = false;
         turn(now);
-        replay_->record_progress();
+        replay_->save_progress();
     }
     ended_ = true;
     announced_ = serving_ = false;
@@ -70,7 +81,7 @@ void DomainService::remember_peer(Side side, const GuidPrefix& prefix) {
     if (remote == nullptr || remote->metatraffic->is_stranger) return;
     context_.save(store::RecordKind::peer,
                   peer_key(prefix),
-                  encode(RememberedPeer{remote->data, remote->reaches_us_at}));
+                  encode(RememberedPeer{remote->data, remote->reaches_us_at, remote->sighting}));
 }
 
 void DomainService::forget_peer(const GuidPrefix& prefix) {

@@ -33,6 +33,7 @@ std::string writer_name(const GroupKey& key) {
                                    fmt::join(key.partitions, "\x1e"));
     if (!key.type_hash.empty()) text += "\x1f" + to_hex(key.type_hash);
     if (key.stays_on_host) text += "\x1fhost";
+    if (!key.offer.empty()) text += "\x1fqos" + to_hex(key.offer);
     return text;
 }
 

@@ -37,6 +37,9 @@ class EventLog {
     void tick(Now now);
     [[nodiscard]] MonoTime next_deadline() const;
 
+    // Takes the lines of log.level trace; may be empty.
+    std::function<void(std::string_view)> on_trace;
+
     // Events to print, oldest first.
     [[nodiscard]] std::optional<Event> next_event();
     [[nodiscard]] std::vector<Event> latest() const { return {ring_.begin(), ring_.end()}; }

@@ -19,7 +19,6 @@ constexpr std::uint8_t flag_begun = 1;
 constexpr std::uint8_t flag_prefix = 2;  // its own follows: it is of another participant
 constexpr std::uint8_t key_addresses = 'a';
 constexpr std::uint8_t key_machine = 'h';
-constexpr std::uint8_t key_first_start = 'b';
 constexpr std::uint8_t key_relayed = 'r';
 constexpr std::uint8_t key_author = 'n';
 // No machine has more; a record that claims so is not ours.
@@ -114,9 +113,6 @@ Buffer addresses_key() {
 }
 Buffer machine_key() {
     return {key_machine};
-}
-Buffer first_start_key() {
-    return {key_first_start};
 }
 Buffer counter_key(Side side) {
     return {key_counter, static_cast<std::uint8_t>(side)};
@@ -228,17 +224,6 @@ Buffer encode(const Reserved& reserved) {
     out.i64(reserved.spdp_number.value);
     out.i32(reserved.count);
     return bytes;
-}
-
-Buffer encode(MonoTime time) {
-    Buffer bytes;
-    ByteWriter(bytes).i64(time.time_since_epoch().count());
-    return bytes;
-}
-std::optional<MonoTime> decode_time(ByteView bytes) {
-    ByteReader in(bytes);
-    const MonoTime time{Duration{in.i64()}};
-    return finished(in, time);
 }
 
 std::optional<Reserved> decode_reserved(ByteView bytes) {

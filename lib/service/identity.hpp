@@ -79,8 +79,6 @@ struct ProcessCovered {
 [[nodiscard]] Buffer addresses_key();
 // The machine that the identity belongs to: a copy of the store on another one must not use it.
 [[nodiscard]] Buffer machine_key();
-// When the daemon first served the domain since the machine was started.
-[[nodiscard]] Buffer first_start_key();
 // Names an endpoint of ours across runs; `description` is what makes it that endpoint.
 [[nodiscard]] Buffer entity_key(Side side, std::string_view description);
 [[nodiscard]] Buffer covered_key(EntityId replay_writer, const GuidPrefix& process);
@@ -119,7 +117,6 @@ struct PeerRoute {
 
 [[nodiscard]] Buffer encode(const ParticipantIdentity& identity);
 [[nodiscard]] Buffer encode(const Reserved& reserved);
-[[nodiscard]] Buffer encode(MonoTime time);
 [[nodiscard]] Buffer encode(const GuidPrefix& process, const std::map<Guid, Covered>& readers);
 [[nodiscard]] Buffer encode(EntityId id);
 // IPv4 addresses in host byte order.
@@ -130,7 +127,6 @@ struct PeerRoute {
 // Nothing when the bytes are not what encode() makes.
 [[nodiscard]] std::optional<ParticipantIdentity> decode_identity(ByteView bytes);
 [[nodiscard]] std::optional<Reserved> decode_reserved(ByteView bytes);
-[[nodiscard]] std::optional<MonoTime> decode_time(ByteView bytes);
 [[nodiscard]] std::optional<EntityId> decode_entity(ByteView bytes);
 [[nodiscard]] std::optional<std::vector<std::uint32_t>> decode_addresses(ByteView bytes);
 // From both parts of the record: the key names writer and process.

@@ -1,6 +1,7 @@
 #include "service/peer_services.hpp"
 
 #include "discovery/matching.hpp"
+#include "service/core/crash_cover.hpp"
 
 #include <fmt/format.h>
 
@@ -10,16 +11,9 @@
 namespace durability::service {
 namespace {
 
-// How long after the start a daemon that is there may take to be met: it answers our first
-// announcement at once. One that is remembered is waited for longer. And how long after that its
-// writers may take to become known. Readers wait meanwhile, so it is short.
-constexpr Duration meeting_time = std::chrono::milliseconds{30};
-constexpr Duration reunion_time = std::chrono::milliseconds{500};
-constexpr Duration endpoints_time = std::chrono::seconds{1};
 // Participants that come together are announced to other daemons together. Those have heard of them
-// long before the second time is over.
+// long before Timing::peer_announcement is over.
 constexpr Duration acquaintances_delay = std::chrono::milliseconds{200};
-constexpr Duration acquaintances_time = std::chrono::seconds{1};
 
 }  // namespace
 
@@ -77,6 +71,7 @@ bool PeerServices::restore(store::RecordKind kind, ByteView key) {
 }
 
 void PeerServices::start(Now now) {
+    has_changed_ = true;
     started_ = now.mono;
     for (const auto& [prefix, remote] : replay_.spdp().participants())
         on_participant(remote.data, now);
@@ -152,6 +147,7 @@ void PeerServices::note(const GuidPrefix& prefix,
                         Peer& peer,
                         const ServiceAnnouncement& said,
                         Now now) {
+    has_changed_ = true;
     const bool was_confirmed = peer.confirmed;
     const bool is_acquainted = now.mono >= acquainted_at();
     listen(prefix, peer, now);
@@ -161,8 +157,8 @@ void PeerServices::note(const GuidPrefix& prefix,
         peer.outranks_since.reset();
     }
     // What one says that was met lately, or has started anew, it has said from the start.
-    const bool is_new =
-        !was_confirmed || now.mono < after(peer.since, std::max(window(), reunion_time));
+    const bool is_new = !was_confirmed ||
+                        now.mono < after(peer.since, std::max(window(), Timing::peer_rediscovery));
     const MonoTime seen = is_new ? MonoTime::min() : now.mono;
     std::erase_if(peer.yields_seen, [&](const auto& entry) {
         return std::ranges::find(said.yields_to, entry.first) == said.yields_to.end();
@@ -172,6 +168,7 @@ void PeerServices::note(const GuidPrefix& prefix,
     const bool first_heard = !was_confirmed && peer.confirmed;
     const bool is_news = first_heard || peer.said.priority != said.priority;
     peer.said = said;
+    peer.is_local = replay_.spdp().location_of(prefix).is_local;
     // Nothing is decided yet: what was there before us goes first, from the start.
     if (first_heard && !is_acquainted && !peer.yielded_since && outranks_us(prefix, peer))
         yield(prefix, peer, MonoTime::min());
@@ -183,7 +180,7 @@ void PeerServices::note(const GuidPrefix& prefix,
 void PeerServices::listen(const GuidPrefix& prefix, Peer& peer, Now now) {
     const discovery::RemoteParticipant* remote = replay_.spdp().find(prefix);
     if (remote == nullptr) return;
-    peer.heard = remote->announced;
+    if (std::exchange(peer.heard, remote->announced) != remote->announced) has_changed_ = true;
     if (!peer.confirmed && remote->confirmed) {
         peer.confirmed = true;
         peer.confirmed_at = now.mono;
@@ -198,6 +195,7 @@ void PeerServices::on_participant_lost(const GuidPrefix& prefix,
     const auto known = peers_.find(prefix);
     if (known == peers_.end() || !known->second.alive) return;
     Peer& peer = known->second;
+    has_changed_ = true;
     peer.alive = false;
     peer.missed = reason == discovery::LossReason::lease_expired;
     // Up to its good-bye it was there.
@@ -212,12 +210,15 @@ void PeerServices::on_participant_lost(const GuidPrefix& prefix,
 
 void PeerServices::on_writer_found(const discovery::EndpointData& writer) {
     const auto known = peers_.find(writer.guid.prefix);
-    if (known != peers_.end()) known->second.writers[writer.topic].insert(writer.guid);
+    if (known == peers_.end()) return;
+    has_changed_ = true;
+    known->second.writers[writer.topic].insert(writer.guid);
 }
 
 void PeerServices::on_writer_lost(const Guid& writer) {
     const auto known = peers_.find(writer.prefix);
     if (known == peers_.end()) return;
+    has_changed_ = true;
     for (auto& [topic, writers] : known->second.writers)
         writers.erase(writer);
     std::erase_if(known->second.writers, [](const auto& entry) { return entry.second.empty(); });
@@ -240,7 +241,8 @@ void PeerServices::yield(const GuidPrefix& prefix, Peer& peer, MonoTime since) {
 // whom we knew before stays ours.
 void PeerServices::yield_again(const GuidPrefix& prefix, Peer& peer, Now now) {
     for (const auto& [participant, remote] : replay_.spdp().participants()) {
-        if (remote.knows_us && after(remote.found, reunion_time) < now.mono) take(participant);
+        if (remote.knows_us && after(remote.found, Timing::peer_rediscovery) < now.mono)
+            take(participant);
     }
     yield(prefix, peer, MonoTime::min());
 }
@@ -263,7 +265,7 @@ MonoTime PeerServices::yield_at(const GuidPrefix& prefix, const Peer& peer) cons
     return after(after(*peer.outranks_since, window()), window());
 }
 
-void PeerServices::tick(Now now) {
+bool PeerServices::tick(Now now) {
     for (auto& [prefix, peer] : peers_) {
         if (!peer.alive) continue;
         listen(prefix, peer, now);
@@ -275,10 +277,12 @@ void PeerServices::tick(Now now) {
         if (now.mono >= yield_at(prefix, peer)) yield(prefix, peer, now.mono);
     }
     const bool is_due = announcement_due_ || now.mono >= acquaintances_due_;
-    if (!is_due || started_ == MonoTime::max()) return;
+    const bool has_changed = std::exchange(has_changed_, false) || announcement_due_;
+    if (!is_due || started_ == MonoTime::max()) return has_changed;
     announcement_due_ = false;
     acquaintances_due_ = MonoTime::max();
     replay_.set_properties(properties(), now.mono);
+    return has_changed;
 }
 
 MonoTime PeerServices::next_deadline() const {
@@ -295,7 +299,9 @@ MonoTime PeerServices::acquainted_at() const {
     // Those that were there before are waited for a little longer.
     const bool misses_any = std::ranges::any_of(
         peers_, [](const auto& entry) { return entry.second.alive && !entry.second.confirmed; });
-    return after(started_, misses_any ? std::max(window(), reunion_time) : meeting_time);
+    return after(
+        started_,
+        misses_any ? std::max(window(), Timing::peer_rediscovery) : Timing::peer_discovery);
 }
 
 bool PeerServices::matches(const Peer& peer, const discovery::EndpointData& reader) const {
@@ -314,6 +320,9 @@ Precedence PeerServices::judge(const ServedGroup& group,
                                MonoTime appeared,
                                const GuidPrefix& left_to,
                                MonoTime now) const {
+    // No daemon on another host has these samples, or may send any to this reader.
+    const bool is_local_matter = is_crash_cover(group) || group.meta.key.stays_on_host ||
+                                 replay_.spdp().location_of(reader.guid.prefix).is_confined;
     PrecedenceQuestion question;
     question.own = own_rank();
     question.appeared = appeared;
@@ -322,11 +331,13 @@ Precedence PeerServices::judge(const ServedGroup& group,
     question.window = window();
     question.acquainted_at = acquainted_at();
     // A daemon that we miss may be back, and have served the reader.
-    if (is_any_missing())
-        question.acquainted_at = std::max(question.acquainted_at, after(appeared, reunion_time));
+    if (is_any_missing() && !is_local_matter)
+        question.acquainted_at =
+            std::max(question.acquainted_at, after(appeared, Timing::peer_rediscovery));
     std::vector<PeerClaim> claims;
     claims.reserve(peers_.size());
     for (const auto& [prefix, peer] : peers_) {
+        if (is_local_matter && !peer.is_local) continue;
         PeerClaim& claim = claims.emplace_back();
         claim.rank = {peer.said.priority, prefix};
         claim.alive = peer.alive;
@@ -334,12 +345,12 @@ Precedence PeerServices::judge(const ServedGroup& group,
         claim.heard = peer.heard;
         claim.matches = matches(peer, reader);
         claim.knows = !peer.said.knows || peer.said.knows->contains(reader.guid.prefix);
-        claim.decided_by =
-            after(std::max(appeared, peer.turn_since), std::max(window(), acquaintances_time));
+        claim.decided_by = after(std::max(appeared, peer.turn_since),
+                                 std::max(window(), Timing::peer_announcement));
         claim.takes = peer.said.takes.contains(reader.guid.prefix);
         // Of a topic that is new here, its writer may be on the way.
-        claim.settled_at =
-            std::max(after(peer.confirmed_at, endpoints_time), after(group.opened, window()));
+        claim.settled_at = std::max(after(peer.confirmed_at, Timing::peer_announcement),
+                                    after(group.opened, window()));
         claim.yielded_since = peer.yielded_since;
         for (const auto& [to, seen] : peer.yields_seen)
             claim.yields_to.push_back({to, seen});

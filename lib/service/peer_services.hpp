@@ -49,8 +49,9 @@ class PeerServices {
         own_.priority = priority;
     }
 
-    // Looks who was heard, and yields where it is time; announces it.
-    void tick(Now now);
+    // Looks who was heard, and yields where it is time; announces it. True: judge() may answer
+    // otherwise than before the last call.
+    [[nodiscard]] bool tick(Now now);
     [[nodiscard]] MonoTime next_deadline() const;
 
     // Whether this daemon serves a reader that `group` matches. `appeared`: when it did so first;
@@ -76,7 +77,8 @@ class PeerServices {
     struct Peer {
         ServiceAnnouncement said;
         bool alive{true};
-        bool missed{false};  // lost without a good-bye, and perhaps back
+        bool is_local{false};  // on this host
+        bool missed{false};    // lost without a good-bye, and perhaps back
         bool confirmed{false};
         MonoTime heard{MonoTime::min()};  // to announce itself, last
         MonoTime confirmed_at{MonoTime::max()};
@@ -90,7 +92,7 @@ class PeerServices {
     [[nodiscard]] ServiceRank own_rank() const;
     // Of the replay participant, with whom it yields to.
     [[nodiscard]] discovery::Properties properties() const;
-    [[nodiscard]] Duration window() const { return context_.config.replay.handover_window; }
+    [[nodiscard]] Duration window() const { return context_.timing().peer_decision; }
     [[nodiscard]] bool outranks_us(const GuidPrefix& prefix, const Peer& peer) const;
     // One was lost without a good-bye, and is not back.
     [[nodiscard]] bool is_any_missing() const;
@@ -118,6 +120,7 @@ class PeerServices {
     MonoTime acquaintances_due_{MonoTime::max()};
     MonoTime started_{MonoTime::max()};
     bool announcement_due_{false};
+    bool has_changed_{false};
 };
 
 }  // namespace durability::service

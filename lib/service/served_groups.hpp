@@ -7,6 +7,7 @@
 #include "types/type_library.hpp"
 
 #include "discovery/endpoint_data.hpp"
+#include "discovery/location.hpp"
 #include "durability/config.hpp"
 #include "model/group.hpp"
 #include "service/coherent_sets.hpp"
@@ -24,16 +25,6 @@
 
 namespace durability::service {
 
-// A new writer is not acknowledged sooner, counted from when the daemon met it: one that waits for
-// that meets most of its readers. Longer would be felt by who starts it.
-inline constexpr Duration earliest_acknowledgement = std::chrono::milliseconds{300};
-
-// Some writers send late readers what is not acknowledged yet, and nothing else. Their
-// acknowledgements wait for so long when a late reader has come. In most cases the two have met by
-// then; a writer that may send no more until it is acknowledged waits for 100 ms before it gives
-// up.
-inline constexpr Duration pause_for_late_reader = std::chrono::milliseconds{80};
-
 // A discovered writer of a served group.
 struct SourceWriter {
     discovery::EndpointData data;
@@ -42,18 +33,14 @@ struct SourceWriter {
     Guid source;
     // MonoTime::min(): it was there before the daemon was started.
     MonoTime appeared{};
-    bool is_remote{false};   // on another host
+    discovery::Location location;
     EntityId ingest_reader;  // unknown until the store has said where the writer goes on
-    MonoTime late_reader_until{MonoTime::min()};  // see pause_for_late_reader
     bool conflict_reported{false};
     bool has_written{false};           // in this run
-    std::set<std::string> frames;      // that its last message placed; see placed_frames()
     bool is_keyless{false};            // it sent samples of which only the type says the instance
     SequenceNumber last_unregister{};  // the greatest number of such an operation
     RelayedSamples relayed;            // in this run
     WriterSets sets;
-    // The limit over all topics that leaves no room for what it sends; empty: there is room.
-    std::string no_room;
     std::uint64_t lost_in_sets{0};  // samples of sets that were not whole
 };
 
@@ -97,7 +84,7 @@ struct ServedGroup {
     enum class State : std::uint8_t {
         opening,
         open,
-        failed,  // to be opened, and tried again (Ingest::tick())
+        failed,  // to be opened, and tried again (GroupOpener::tick())
     };
     // Who asked for it to be served.
     enum class Origin : std::uint8_t {
@@ -125,14 +112,12 @@ struct ServedGroup {
     std::set<Guid> authors;
     // When its last publisher went; nothing while one is there, or when it went before this run.
     std::optional<MonoTime> unpublished_since;
-    // What an earlier boot left is held back until then; a publisher that writes ends it.
-    MonoTime hold_until{MonoTime::min()};
     GroupType types;
     // A reader of the topic is being served that must hear of what living writers write meanwhile.
     bool is_minded{false};
-    bool backlog_full{false};   // the store takes no more of it for now
     bool lacks_newest{false};   // that was larger than limits.sample_size
     std::uint64_t replayed{0};  // samples handed to late readers in this run
+    std::uint64_t resent{0};    // of these, samples that their reader may have had already
 
     // A writer of that source GUID is discovered and within its lease.
     [[nodiscard]] bool has_writer_of(const Guid& source) const;

@@ -106,7 +106,10 @@ TEST_CASE("a machine that may not take part is not served, until a reload lets i
                 5) == "");
     // Beside the daemon, at an address that is not in the list.
     world.start_peers_with(home.entry());
-    CHECK(flaws(*late_reader(world, vendor, "latched_friend", {"--address", "10.9.2.1"}), 5) == "");
+    auto beside = publish(world, vendor, "latched_home", {"--address", "10.9.2.1"});
+    CHECK(not_acknowledged(*beside) == "");
+    meet(*beside, Fate::killed);
+    CHECK(flaws(*late_reader(world, vendor, "latched_home", {"--address", "10.9.2.1"}), 5) == "");
     // It was there all the time.
     CHECK(run_tool(world, {"topics"}).find("latched_foe") == std::string::npos);
 

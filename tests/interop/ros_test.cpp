@@ -152,7 +152,7 @@ TEST_CASE("a topic that somebody asked to keep survives a reboot, and the others
     CHECK(run_tool(world, {"keep", "map"}) ==
           "/map will be kept as soon as a node publishes it as latched (transient local)\n");
     CHECK_THAT(run_tool(world, {"forget", "/map"}),
-               Contains("/map survives its node, until the machine is started again: the rule at"));
+               Contains("/map survives only a crash of its node: the rule at"));
     meet(*node(world, Vendor::cyclone, map, 7), Fate::killed);
     meet(*node(world, Vendor::fastdds, description, 8), Fate::killed);
     CHECK(run_tool(world, {"keep", "/map"}) ==

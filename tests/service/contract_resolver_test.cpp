@@ -266,6 +266,9 @@ TEST_CASE("what is on disk goes to memory only by a rule with its exact name") {
     named.storage = StorageChoice::memory;
     CHECK(storage_of_stored(&all, map) == StorageKind::disk);
     CHECK(storage_of_stored(&named, map) == StorageKind::memory);
+    TopicRule cover = named;
+    cover.after = ServeAfter::crash;
+    CHECK(storage_of_stored(&cover, map) == StorageKind::disk);
     map.key.durability = DurabilityKind::transient;
     CHECK(storage_of_stored(nullptr, map) == StorageKind::disk);
     map.storage = StorageKind::memory;

@@ -1,6 +1,6 @@
 // The rules for late readers, a row for each: when a history is decided on, and the verdict on each
 // stored sample.
-#include "service/delivery_rule.hpp"
+#include "service/replay/delivery_rule.hpp"
 
 #include "model/rtps_time.hpp"
 
@@ -49,6 +49,10 @@ struct Stored : store::ListedSample {
         source_timestamp = invalid_timestamp;
         return *this;
     }
+    Stored expired() && {
+        is_expired = true;
+        return *this;
+    }
     Stored disposes() && {
         lifecycle = Lifecycle::dispose;
         return *this;
@@ -65,12 +69,9 @@ struct Stored : store::ListedSample {
     }
 };
 
-// A reader, and what is known of living writers. It is second 1000.
+// A reader, and what is known of living writers.
 struct Reader : Claim {
-    explicit Reader(std::vector<ArrivalRange> ranges) {
-        missing = std::move(ranges);
-        now = to_wall_time(Timestamp{1'000, 0});
-    }
+    explicit Reader(std::vector<ArrivalRange> ranges) { missing = std::move(ranges); }
     Reader writer_sends(std::uint8_t which, std::int64_t first, std::int64_t last) && {
         living[writer(which)].history = numbers(first, last);
         return *this;
@@ -85,8 +86,8 @@ struct Reader : Claim {
             share.operations_understood = false;
         return *this;
     }
-    Reader lifespan_of(std::int32_t seconds) && {
-        lifespan = QosDuration{seconds, 0};
+    Reader with(std::uint8_t which, SourceStanding source) && {
+        sources[writer(which)] = source;
         return *this;
     }
     // KEEP_LAST 1, ordered by reception; a living writer gave it a value of that second.
@@ -176,7 +177,7 @@ TEST_CASE("each stored sample is owed to a late reader, or there is one reason w
          {4, 1, 5},
          Reader({{6, 10}}).writer_sends(1, 1, 9),
          Verdict::covered},
-        {"had, and expired", {4, 1, 5}, Reader({{6, 10}}).lifespan_of(60), Verdict::covered},
+        {"had, and expired", Stored(4, 1, 5).expired(), Reader({{6, 10}}), Verdict::covered},
         {"live, from a writer that ended too early",
          {12, 1, 5},
          new_reader().missed_end_of(1, 11),
@@ -191,22 +192,21 @@ TEST_CASE("each stored sample is owed to a late reader, or there is one reason w
          Verdict::covered},
 
         // LIFESPAN.
-        {"its time ended now",
-         Stored(5, 1, 5).at(940),
-         new_reader().lifespan_of(60),
-         Verdict::expired},
-        {"its time ends in a second",
-         Stored(5, 1, 5).at(941),
-         new_reader().lifespan_of(60),
-         Verdict::owed},
-        {"without a time it does not expire",
-         Stored(5, 1, 5).timeless(),
-         new_reader().lifespan_of(60),
-         Verdict::owed},
+        {"its time is over", Stored(5, 1, 5).expired(), new_reader(), Verdict::expired},
         {"expired, and its writer lives",
-         {5, 1, 5},
-         new_reader().lifespan_of(60).writer_sends(1, 1, 9),
+         Stored(5, 1, 5).expired(),
+         new_reader().writer_sends(1, 1, 9),
          Verdict::expired},
+
+        // Whose samples the reader may get.
+        {"the writer is out of the reader's reach",
+         {5, 1, 5},
+         new_reader().with(1, {.is_foreign = true}),
+         Verdict::foreign},
+        {"crash cover withholds the writer",
+         {5, 1, 5},
+         new_reader().with(1, {.is_withheld = true}),
+         Verdict::withheld},
 
         // What its living writer sends.
         {"the writer has it",
@@ -315,11 +315,54 @@ TEST_CASE("a history is looked through first where later samples count") {
 
     // Of several that the living writer gives, the newest counts; what the daemon gives does not.
     Reader reader = new_reader().writer_sends(2, 1, 2);
+    reader.latest_arrival_wins = true;
     const std::vector<store::ListedSample> given{Stored(4, 2, 1).at(150), Stored(6, 2, 2).at(120)};
     note_newer(given, reader);
     note_newer(std::vector<store::ListedSample>{Stored(7, 2, 3).at(900)}, reader);
     CHECK(judge(Stored(5, 1, 5).at(140), reader) == Verdict::superseded);
     CHECK(judge(Stored(5, 1, 5).at(160), reader) == Verdict::owed);
+}
+
+TEST_CASE("a newer value has the last word") {
+    struct Row {
+        const char* what;
+        Stored other;  // beside the sample of the ended writer 1, arrival 5, second 100
+        SourceStanding writer;
+        bool is_crash_cover;
+        Verdict verdict;
+    };
+    const SourceStanding live{.is_live = true};
+    const Row rows[] = {
+        {"a live writer's newer value", Stored(6, 2, 1).at(200), live, false, Verdict::superseded},
+        {"with a clock that is behind", Stored(6, 2, 1).at(1), live, false, Verdict::superseded},
+        {"received earlier", Stored(4, 2, 1).at(200), live, false, Verdict::superseded},
+        {"an older value", Stored(4, 2, 1).at(50), live, false, Verdict::owed},
+        {"an older value, crash cover", Stored(4, 2, 1).at(50), live, true, Verdict::superseded},
+        {"of another instance", Stored(6, 2, 1).of_instance(7), live, false, Verdict::owed},
+        {"expired", Stored(6, 2, 1).expired(), live, false, Verdict::owed},
+        {"out of reach", {6, 2, 1}, {.is_live = true, .is_foreign = true}, false, Verdict::owed},
+        {"an ended writer's, replayed behind", {6, 2, 1}, {}, false, Verdict::owed},
+        {"an ended writer's, which the reader has", {11, 2, 1}, {}, false, Verdict::superseded},
+        {"an ended writer's, withheld",
+         {6, 2, 1},
+         {.is_withheld = true},
+         true,
+         Verdict::superseded},
+        {"a newer copy, replayed in front",
+         Stored(4, 2, 1).at(200),
+         {.is_copy = true},
+         false,
+         Verdict::superseded},
+        {"the same writer's", {11, 1, 6}, {}, false, Verdict::owed},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.what);
+        Reader reader = new_reader().with(1, {}).with(2, row.writer);
+        reader.newest_wins = true;
+        reader.is_crash_cover = row.is_crash_cover;
+        note_newer(std::vector<store::ListedSample>{row.other}, reader);
+        CHECK(name(judge(Stored(5, 1, 5), reader)) == name(row.verdict));
+    }
 }
 
 TEST_CASE("what a living router sends in the name of a writer is the router's share") {

@@ -1,5 +1,5 @@
 // What a received sample means for the store.
-#include "service/ingest.hpp"
+#include "service/ingest/sample_verdict.hpp"
 #include "wire/inline_qos.hpp"
 
 #include <catch2/catch.hpp>

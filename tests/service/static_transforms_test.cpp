@@ -17,6 +17,13 @@ TEST_CASE("a message of /tf_static tells which frames it places") {
     CHECK(placed_frames(test::transform_message({})).empty());
 }
 
+TEST_CASE("a message without some frames is the message of the others") {
+    const Buffer whole = test::transform_message({"camera", "imu_link", "x"});
+    CHECK(without_frames(whole, {"camera"}) == test::transform_message({"imu_link", "x"}));
+    CHECK(without_frames(whole, {"imu_link"}) == test::transform_message({"camera", "x"}));
+    CHECK(without_frames(whole, {"laser"}) == whole);
+}
+
 TEST_CASE("what is no message of /tf_static places nothing") {
     const Buffer whole = test::transform_message({"camera", "imu"});
     for (std::size_t size = 0; size < whole.size(); ++size)

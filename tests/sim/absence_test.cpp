@@ -225,7 +225,7 @@ TEST_CASE("a reader that has lost the daemon gets what comes later, and nothing 
 
 // As `ros2 topic pub --once`: it writes when the first reader is there, which is the daemon, and
 // goes.
-TEST_CASE("a publisher that is gone before readers have met it reaches them all the same") {
+TEST_CASE("a publisher that is gone before readers have met it reaches the durable ones") {
     const EndpointChoice volatile_reader{.durability = DurabilityKind::volatile_};
     for (const VendorId vendor : both_vendors) {
         for (const Ending ending : {Ending::farewell, Ending::killed}) {
@@ -240,22 +240,38 @@ TEST_CASE("a publisher that is gone before readers have met it reaches them all 
             world.end_application(early, Ending::farewell);
             Application& robot = world.start_application(vendor);
             const AppReader& asks = world.create_reader(robot, {});
-            const AppReader& asks_for_nothing = world.create_reader(robot, volatile_reader);
+            Application& motor = world.start_application(asks.data.vendor);
+            const AppReader& asks_for_nothing = world.create_reader(motor, volatile_reader);
             world.run(5s);
             REQUIRE(asks.numbers_of(old.guid()) == numbers(1, 5));
 
             const Guid writer = publish_unmet(world, robot, vendor, ending);
             world.run(30s);
             CHECK(asks.numbers_of(writer) == numbers(1, 3));
-            CHECK(asks_for_nothing.numbers_of(writer) == numbers(1, 3));
             CHECK(asks.count() == 8);
-            CHECK(asks_for_nothing.count() == 3);
+            CHECK(std::ranges::none_of(asks_for_nothing.received, &Delivered::replayed));
         }
     }
 }
 
+// The readers of a Cyclone DDS process share a position, so there the durable one misses the
+// resend.
+TEST_CASE("a resend does not reach a VOLATILE reader in the process of a durable one") {
+    const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
+    World world;
+    world.start_daemon();
+    Application& robot = world.start_application(vendor);
+    const AppReader& durable = world.create_reader(robot, {});
+    const AppReader& other = world.create_reader(robot, {.durability = DurabilityKind::volatile_});
+    world.run(5s);
+    publish_unmet(world, robot, vendor, Ending::killed);
+    world.run(30s);
+    CHECK(other.count() == 0);
+    CHECK(durable.count() == (vendor == vendor::eclipse ? 0U : 3U));
+}
+
 // It is the first publisher of its topic, and subscribers have waited for it.
-TEST_CASE("a first publisher that is gone at once reaches everybody who waited for it") {
+TEST_CASE("a first publisher that is gone at once reaches the durable readers that waited for it") {
     const EndpointChoice volatile_reader{.durability = DurabilityKind::volatile_};
     for (const VendorId readers : both_vendors) {
         for (const VendorId writers : both_vendors) {
@@ -264,7 +280,8 @@ TEST_CASE("a first publisher that is gone at once reaches everybody who waited f
             world.start_daemon();
             Application& robot = world.start_application(readers);
             const AppReader& asks = world.create_reader(robot, {});
-            const AppReader& asks_for_nothing = world.create_reader(robot, volatile_reader);
+            Application& motor = world.start_application(asks.data.vendor);
+            const AppReader& asks_for_nothing = world.create_reader(motor, volatile_reader);
             world.run(5s);
             Application& talker = world.start_application(writers);
             world.part(talker, robot);
@@ -275,7 +292,7 @@ TEST_CASE("a first publisher that is gone at once reaches everybody who waited f
             world.end_application(talker, Ending::farewell);
             world.run(30s);
             CHECK(asks.numbers_of(writer.guid()) == numbers(1, 3));
-            CHECK(asks_for_nothing.numbers_of(writer.guid()) == numbers(1, 3));
+            CHECK(std::ranges::none_of(asks_for_nothing.received, &Delivered::replayed));
         }
     }
 }

@@ -2,7 +2,7 @@
 // started again. What a late reader ends with is what the newest life of a node said.
 #include "sim/world.hpp"
 
-#include "service/identity.hpp"
+#include "service/core/publisher.hpp"
 #include "service/ros_graph.hpp"
 #include "support/ros_graph.hpp"
 
@@ -41,7 +41,7 @@ struct Node {
 };
 // A node of this name that writes `samples` samples; with none it is only there.
 Node start_node(World& world, VendorId vendor, const std::string& name, int samples) {
-    Application& process = world.start_application(vendor);
+    Application& process = world.start_application(vendor, Placement{});
     ModelWriter& info = world.create_writer(process, graph);
     ModelWriter& writer = world.create_writer(process, latched);
     world.say(
@@ -56,7 +56,7 @@ Node start_node(World& world, VendorId vendor, const std::string& name, int samp
 
 // What a late reader has in the end, by writer.
 std::size_t late_count(World& world, VendorId vendor) {
-    Application& process = world.start_application(vendor);
+    Application& process = world.start_application(vendor, Placement{});
     const AppReader& reader = world.create_reader(process, latched);
     world.run(20s);
     const std::size_t count = reader.count();
@@ -77,6 +77,7 @@ TEST_CASE("a node that is started again replaces what its earlier life left, onc
     const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
     CAPTURE(vendor.value);
     World world;
+    world.use_hosts(1);
     world.config.topics = {rule(StorageChoice::memory)};
     world.start_daemon();
     const Node lidar = start_node(world, vendor, "lidar", 1);
@@ -107,6 +108,7 @@ TEST_CASE("a node that is started again replaces what its earlier life left, onc
 TEST_CASE("`ros2 topic pub` replaces what its last call left, whatever its process is called") {
     const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
     World world;
+    world.use_hosts(1);
     world.config.topics = {rule(StorageChoice::memory)};
     world.start_daemon();
     for (const char* const name : {"_ros2cli_4711", "_ros2cli_4718", "_ros2cli_815"}) {
@@ -122,6 +124,7 @@ TEST_CASE("`ros2 topic pub` replaces what its last call left, whatever its proce
 TEST_CASE("whose message it was is forgotten with the message") {
     const bool expires = GENERATE(true, false);
     World world;
+    world.use_hosts(1);
     world.config.topics = {rule(StorageChoice::memory)};
     if (expires) world.config.topics[0].contract.cleanup_delay = 5s;
     world.start_daemon();
@@ -129,7 +132,7 @@ TEST_CASE("whose message it was is forgotten with the message") {
         const store::Inventory stored = world.daemon().inventory();
         return std::ranges::count_if(stored.records, [](const store::Record& record) {
             return record.kind == store::RecordKind::identity &&
-                   service::author_of_key(record.key).has_value();
+                   service::publisher_of_key(record.key).has_value();
         });
     };
     const Node lidar = start_node(world, vendor::eclipse, "lidar", 1);
@@ -149,6 +152,7 @@ TEST_CASE("whose message it was is forgotten with the message") {
 TEST_CASE("a node that is back before its end was noticed replaces what it left") {
     const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
     World world;
+    world.use_hosts(1);
     world.config.topics = {rule(StorageChoice::memory)};
     world.start_daemon();
     const Node yesterday = start_node(world, vendor, "state_publisher", 1);
@@ -156,7 +160,8 @@ TEST_CASE("a node that is back before its end was noticed replaces what it left"
     const Node today = start_node(world, vendor, "state_publisher", 1);
     world.run(100ms);
     CHECK(kept(world) == 1);
-    const AppReader& reader = world.create_reader(world.start_application(vendor), latched);
+    const AppReader& reader =
+        world.create_reader(world.start_application(vendor, Placement{}), latched);
     world.run(5s);
     CHECK(reader.numbers_of(yesterday.writer->guid()).empty());
     CHECK(reader.numbers_of(today.writer->guid()) == "1");
@@ -165,6 +170,7 @@ TEST_CASE("a node that is back before its end was noticed replaces what it left"
 TEST_CASE("a publisher goes on after a node has spoken of itself") {
     const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
     World world;
+    world.use_hosts(1);
     world.config.topics = {rule(StorageChoice::memory)};
     world.start_daemon();
     const Node slam = start_node(world, vendor, "slam", 1);
@@ -178,6 +184,7 @@ TEST_CASE(
     "a node that ends before the crash of its earlier life was noticed leaves its last word") {
     const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
     World world;
+    world.use_hosts(1);
     world.config.topics = {rule(StorageChoice::memory)};
     world.start_daemon();
     const Node first = start_node(world, vendor, "map_server", 1);
@@ -193,9 +200,10 @@ TEST_CASE(
 TEST_CASE("a lifecycle node that makes its publisher anew replaces its message") {
     const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
     World world;
+    world.use_hosts(1);
     world.config.topics = {rule(StorageChoice::memory)};
     world.start_daemon();
-    Application& process = world.start_application(vendor);
+    Application& process = world.start_application(vendor, Placement{});
     ModelWriter& info = world.create_writer(process, graph);
     const auto say = [&](const std::vector<Guid>& writers) {
         world.say(
@@ -221,9 +229,9 @@ TEST_CASE("a board with micro-ROS that is reset replaces what its earlier life l
     World world;
     world.config.topics = {rule(StorageChoice::disk)};
     world.start_daemon();
-    Application& agent = world.start_application(vendor::eprosima);
+    Application& agent = world.start_local_application(vendor::eprosima);
     for (int life = 0; life < 3; ++life) {
-        Application& client = world.start_application(vendor::eprosima);
+        Application& client = world.start_local_application(vendor::eprosima);
         ModelWriter& info = world.create_writer(agent, graph);
         ModelWriter& writer = world.create_writer(client, latched);
         world.say(
@@ -237,19 +245,23 @@ TEST_CASE("a board with micro-ROS that is reset replaces what its earlier life l
         world.say(agent, info, participant_info(client.prefix(), {}));
         world.run(1s);
     }
-    CHECK(late_count(world, vendor::eprosima) == 1);
+    const AppReader& late =
+        world.create_reader(world.start_local_application(vendor::eprosima), latched);
+    world.run(20s);
+    CHECK(late.count() == 1);
 }
 
 // `ros2 run tf2_ros static_transform_publisher` has a new name at each start.
 TEST_CASE("a transform that another node says again takes the place of the old one") {
     const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
     World world;
+    world.use_hosts(1);
     world.config.topics = {rule(StorageChoice::disk)};
     world.start_daemon();
     EndpointChoice transforms = latched;
     transforms.topic = "rt/tf_static";
     const auto publish = [&](const std::string& node, const std::vector<std::string>& frames) {
-        Application& process = world.start_application(vendor);
+        Application& process = world.start_application(vendor, Placement{});
         ModelWriter& info = world.create_writer(process, graph);
         ModelWriter& writer = world.create_writer(process, transforms);
         world.say(
@@ -288,9 +300,10 @@ TEST_CASE("a transform that another node says again takes the place of the old o
 
 TEST_CASE("two nodes of one process, and two writers of one node, replace nothing of each other") {
     World world;
+    world.use_hosts(1);
     world.config.topics = {rule(StorageChoice::memory)};
     world.start_daemon();
-    Application& process = world.start_application(vendor::eclipse);
+    Application& process = world.start_application(vendor::eclipse, Placement{});
     ModelWriter& info = world.create_writer(process, graph);
     std::vector<ModelWriter*> writers;
     for (int i = 0; i < 3; ++i)
@@ -314,6 +327,7 @@ TEST_CASE("after a start of the machine a publisher that is there speaks first")
     const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
     CAPTURE(vendor.value);
     World world;
+    world.use_hosts(1);
     world.config.topics = {rule(StorageChoice::disk)};
     world.start_daemon();
     const Node yesterday = start_node(world, vendor, "state_publisher", 1);
@@ -322,7 +336,7 @@ TEST_CASE("after a start of the machine a publisher that is there speaks first")
     world.run(60s);
 
     world.start_daemon();
-    Application& control = world.start_application(vendor);
+    Application& control = world.start_application(vendor, Placement{});
     const AppReader& reader = world.create_reader(control, latched);
     // It is the start of the machine that counts: the daemon may begin anew soon after.
     const std::string_view again = GENERATE("", "killed", "replaced");
@@ -351,10 +365,11 @@ TEST_CASE("after a start of the machine a publisher that is there speaks first")
 TEST_CASE("ROS 2 sees the daemon as a node with its endpoints") {
     const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
     World world;
+    world.use_hosts(1);
     world.config.topics = {rule(StorageChoice::memory)};
     world.config.compatibility.ros_node = GENERATE(true, false);
     world.start_daemon();
-    Application& tool = world.start_application(vendor);
+    Application& tool = *start_node(world, vendor, "tool", 0).process;
     const AppReader& listener = world.create_reader(tool, graph);
     const Node lidar = start_node(world, vendor, "lidar", 1);
     world.run(2s);
@@ -380,9 +395,10 @@ TEST_CASE("ROS 2 sees the daemon as a node with its endpoints") {
     world.end_daemon(Ending::killed);
     world.start_daemon();
     world.run(5s);
-    const AppReader& late = world.create_reader(world.start_application(vendor), graph);
+    const AppReader& late =
+        world.create_reader(*start_node(world, vendor, "late", 0).process, graph);
     world.run(5s);
-    CHECK(late.count() == 3);
+    CHECK(late.count() == 4);  // two nodes, and the two participants of the daemon
 }
 
 TEST_CASE("what nodes write that keep to their host is for this host") {

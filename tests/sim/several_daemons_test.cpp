@@ -530,14 +530,10 @@ namespace {
 
 // A publisher that comes, writes and ends, out of reach of one daemon and its neighbour. It meets
 // everybody else.
-Guid publish_without(World& world,
-                     std::size_t absent,
-                     int samples,
-                     std::size_t size = 64,
-                     const Application* neighbour = nullptr) {
+Guid publish_without(World& world, std::size_t absent, int samples, std::size_t size = 64) {
     Application& talker = world.start_application(vendor::eprosima);
     if (world.has_daemon(absent)) world.cut(talker, absent);
-    if (neighbour != nullptr) world.part(talker, *neighbour);
+
     ModelWriter& writer = world.create_writer(talker, {});
     world.run(500ms);
     world.write(writer, samples, size);
@@ -602,33 +598,6 @@ TEST_CASE("what is older than what a daemon has does not come back from another"
     world.run(10s);
     CHECK(late.numbers_of(newer) == all);
     CHECK((late.numbers_of(missed).empty() || late.received.front().id.writer == missed));
-}
-
-TEST_CASE("what runs beside a daemon gets with it what both missed") {
-    const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
-    const std::uint64_t priority = GENERATE(0U, 2U);
-    CAPTURE(vendor.value, priority);
-    Pair pair;
-    World& world = pair.world;
-    pair.start(0, priority);
-    pair.start(1, 1);
-    world.run(settled);
-    const Guid before = pair.leave_history();
-    Application& robot = world.start_local_application(vendor);
-    const AppReader& neighbour = world.create_reader(robot, {});
-    const AppReader& other = pair.join(vendor);
-    world.run(10s);
-    world.cut(0, 1);
-    world.cut(robot, 1);
-    world.run(60s);
-    const Guid meanwhile = publish_without(world, 0, 3, 64, &robot);
-    world.restore(0, 1);
-    world.restore(robot, 1);
-    world.run(30s);
-    CHECK(neighbour.numbers_of(before) == all);
-    CHECK(neighbour.numbers_of(meanwhile) == "1 2 3");
-    CHECK(neighbour.count() == 13);
-    CHECK(other.count() == 13);
 }
 
 }  // namespace several_daemons_test

@@ -4,8 +4,10 @@
 #include "support/sim_network.hpp"
 
 #include <catch2/catch.hpp>
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 
 namespace durability::test {
 
@@ -42,6 +44,14 @@ SimDaemon::SimDaemon(FaultyFileSystem& files,
 }
 
 void SimDaemon::begin_service(service::DomainOptions options, store::Inventory inventory, Now now) {
+    if (std::getenv("DURABILITYD_SIM_TRACE") != nullptr) {
+        options.config.log.level = LogLevel::trace;
+        events_.on_trace = [this](std::string_view line) {
+            fmt::print(
+                "{} ms {}\n", now_.mono.time_since_epoch() / std::chrono::milliseconds{1}, line);
+        };
+        events_.on_trace("the service starts");
+    }
     options.groups = std::move(inventory.groups);
     options.records = std::move(inventory.records);
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {

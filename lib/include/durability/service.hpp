@@ -139,12 +139,12 @@ class DurabilityService {
 
     // Serves a topic that the store knows from an earlier run and that no rule serves: with its
     // stored type, QoS and contract, before any writer is there. Fine when it is served already.
-    // Error: not_found (nothing of that name is stored).
+    // Error: not_found (nothing of that name is stored). Replaces crash cover for the topic.
     Status serve_if_stored(const std::string& topic);
 
     // Serves a topic as its writers that are there announce it: their types, their durability down
     // to TRANSIENT_LOCAL, their contract. Fine when it is served already. Errors: not_found (nobody
-    // writes it), invalid_argument (its writers offer VOLATILE only).
+    // writes it), invalid_argument (its writers offer VOLATILE only). Replaces crash cover too.
     Status serve_discovered(const std::string& topic);
 
     // Whether topics are served that nothing names, see ServiceOptions::auto_discovery. Enabled,

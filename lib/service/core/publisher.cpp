@@ -1,0 +1,122 @@
+#include "service/core/publisher.hpp"
+
+#include "base/byte_reader.hpp"
+#include "base/byte_writer.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace durability::service {
+namespace {
+
+constexpr std::uint8_t key_publisher = 'P';
+
+template <class Octets>
+void put_counted(ByteWriter& out, const Octets& octets) {
+    out.u32(static_cast<std::uint32_t>(octets.size()));
+    for (const auto octet : octets)
+        out.u8(static_cast<std::uint8_t>(octet));
+}
+
+template <class Octets>
+Octets get_counted(ByteReader& in) {
+    const ByteView octets = in.take(in.u32());
+    return {octets.begin(), octets.end()};
+}
+
+}  // namespace
+
+bool WriteOrder::is_newer_than(const WriteOrder& other) const {
+    const bool by_clock =
+        received == 0 || other.received == 0 || (has_local_clock && other.has_local_clock);
+    if (by_clock && written.valid() && other.written.valid() && written != other.written)
+        return other.written < written;
+    return other.received < received;
+}
+
+bool WriteOrder::may_be_newer_than(const WriteOrder& other) const {
+    return is_newer_than(other) ||
+           (written.valid() && other.written.valid() && other.written < written);
+}
+
+std::optional<WriteOrder> Publisher::order_of(const std::string& frame) const {
+    const auto found = frames.find(frame);
+    if (found == frames.end()) return std::nullopt;
+    return WriteOrder{found->second.received, found->second.written, has_local_clock()};
+}
+
+Buffer publisher_key(const Guid& source) {
+    Buffer key;
+    ByteWriter out(key);
+    out.u8(key_publisher);
+    out.bytes(to_octets(source));
+    return key;
+}
+
+std::optional<Guid> publisher_of_key(ByteView key) {
+    ByteReader in(key, std::endian::little);
+    if (in.u8() != key_publisher || in.remaining() != 16) return std::nullopt;
+    return guid_from_octets(in.octets<16>());
+}
+
+Buffer encode(const Publisher& publisher) {
+    Buffer value;
+    ByteWriter out(value);
+    out.u8(static_cast<std::uint8_t>(publisher.origin));
+    out.u8(static_cast<std::uint8_t>(publisher.end));
+    out.u8(publisher.is_of_earlier_boot ? 1 : 0);
+    out.u8(static_cast<std::uint8_t>(publisher.outdated_for));
+    out.i64(publisher.held_since.time_since_epoch().count());
+    put_counted(out, discovery::encode(publisher.location));
+    put_counted(out, publisher.node);
+    put_counted(out, publisher.program);
+    out.u32(static_cast<std::uint32_t>(publisher.frames.size()));
+    for (const auto& [frame, order] : publisher.frames) {
+        put_counted(out, frame);
+        out.u64(order.received);
+        out.i32(order.written.seconds);
+        out.u32(order.written.fraction);
+    }
+    return value;
+}
+
+std::optional<Publisher> decode_publisher(ByteView value) {
+    ByteReader in(value, std::endian::little);
+    Publisher publisher;
+    publisher.origin = static_cast<Publisher::Origin>(in.u8());
+    publisher.end = static_cast<Publisher::End>(in.u8());
+    publisher.is_of_earlier_boot = in.u8() != 0;
+    publisher.outdated_for = static_cast<Publisher::Readers>(in.u8());
+    publisher.held_since = MonoTime{Duration{in.i64()}};
+    auto location = discovery::decode_location(get_counted<Buffer>(in));
+    publisher.node = get_counted<std::string>(in);
+    publisher.program = get_counted<std::string>(in);
+    for (std::uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
+        WriteOrder& order = publisher.frames[get_counted<std::string>(in)];
+        order.received = in.u64();
+        order.written.seconds = in.i32();
+        order.written.fraction = in.u32();
+    }
+    if (!in.ok() || !location || publisher.origin > Publisher::Origin::old_store ||
+        publisher.end > Publisher::End::crash || publisher.outdated_for > Publisher::Readers::all)
+        return std::nullopt;
+    publisher.location = std::move(*location);
+    return publisher;
+}
+
+// A GUID prefix, the node's name, then each frame behind a zero.
+std::optional<Publisher> decode_author(ByteView value) {
+    constexpr std::size_t prefix_size = 12;
+    if (value.size() <= prefix_size) return std::nullopt;
+    Publisher publisher;
+    auto at = std::find(value.begin() + prefix_size, value.end(), 0);
+    publisher.node.assign(value.begin() + prefix_size, at);
+    while (at != value.end()) {
+        const auto end = std::find(at + 1, value.end(), 0);
+        publisher.frames.try_emplace(std::string(at + 1, end));
+        at = end;
+    }
+    return publisher;
+}
+
+}  // namespace durability::service

@@ -1,0 +1,81 @@
+// What the daemon remembers about the writer of stored samples, and its record in the store
+// (store/LOG-FORMAT.md). Plain values.
+#pragma once
+
+#include "base/bytes.hpp"
+#include "base/time.hpp"
+#include "discovery/location.hpp"
+#include "model/guid.hpp"
+#include "model/rtps_time.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+namespace durability::service {
+
+// When a value was written.
+struct WriteOrder {
+    // Grows with the order of reception. 0: the value is a copy, and its reception says nothing.
+    std::uint64_t received{0};
+    Timestamp written{invalid_timestamp};
+    bool has_local_clock{false};  // written on this host, since its last boot
+
+    // By source timestamp if one clock gave both, or if one value is a copy. Otherwise by
+    // reception, because the clocks of two hosts or two boots disagree.
+    [[nodiscard]] bool is_newer_than(const WriteOrder& other) const;
+    // The same, or newer by source timestamp.
+    [[nodiscard]] bool may_be_newer_than(const WriteOrder& other) const;
+    friend bool operator==(const WriteOrder&, const WriteOrder&) = default;
+};
+
+struct Publisher {
+    // The numbers of these enumerations are stored.
+    enum class End : std::uint8_t {
+        none = 0,
+        unknown = 1,  // the daemon did not see the end
+        exit = 2,
+        crash = 3,  // on another host, also a lost link
+    };
+    enum class Origin : std::uint8_t {
+        discovered = 0,
+        copied = 1,     // `location` is that of the router or daemon that sent the samples
+        old_store = 2,  // `location` is not known
+    };
+    enum class Readers : std::uint8_t {
+        none = 0,
+        unconfined = 1,
+        all = 2
+    };
+    Origin origin{Origin::old_store};
+    End end{End::unknown};
+    discovery::Location location{};
+    std::string node{};     // of ROS 2; empty: not known
+    std::string program{};  // the name of the process; empty: not known
+    bool is_of_earlier_boot{false};
+    // The readers that may have had a newer value from a writer that the daemon did not record.
+    Readers outdated_for{Readers::none};
+    // When the first reader began to wait for the rule's `hold`. max(): no reader has yet. min():
+    // a new sample has ended the hold.
+    MonoTime held_since{MonoTime::max()};
+    std::map<std::string, WriteOrder> frames{};  // the child frames, on a tf_static topic
+
+    [[nodiscard]] bool is_live() const { return end == End::none; }
+    [[nodiscard]] bool has_local_clock() const {
+        return origin == Origin::discovered && location.is_local && !is_of_earlier_boot;
+    }
+    // Nothing: the publisher has not published the frame.
+    [[nodiscard]] std::optional<WriteOrder> order_of(const std::string& frame) const;
+    friend bool operator==(const Publisher&, const Publisher&) = default;
+};
+
+[[nodiscard]] Buffer publisher_key(const Guid& source);
+[[nodiscard]] Buffer encode(const Publisher& publisher);
+// These return nothing for bytes of another kind.
+[[nodiscard]] std::optional<Guid> publisher_of_key(ByteView key);
+[[nodiscard]] std::optional<Publisher> decode_publisher(ByteView value);
+// Reads the record that store format 2 has under author_key().
+[[nodiscard]] std::optional<Publisher> decode_author(ByteView value);
+
+}  // namespace durability::service

@@ -1,0 +1,29 @@
+// Which publisher takes the place of another under contract scope `node`: rule H6 of
+// durabilityd-guarantees(7). Pure.
+#pragma once
+
+#include "service/core/publisher.hpp"
+
+#include <optional>
+#include <span>
+
+namespace durability::service {
+
+// A publisher, and its times in this run of the daemon. min(): before this run.
+struct PublisherLife {
+    Publisher publisher;
+    MonoTime appeared{MonoTime::min()};
+    MonoTime ended{MonoTime::min()};  // when an ended publisher was last heard
+    std::optional<MonoTime> first_write{};
+};
+
+// Whether both are the same node, or else the same program, on the same host.
+[[nodiscard]] bool has_same_identity(const Publisher& earlier, const Publisher& later);
+
+// Whether the samples of `earlier` give way to those of `others`. `has_one_value`: the topic is
+// KEEP_LAST and has neither keys nor frames, so any new sample outdates the old ones.
+[[nodiscard]] bool is_succeeded(const PublisherLife& earlier,
+                                std::span<const PublisherLife* const> others,
+                                bool has_one_value);
+
+}  // namespace durability::service

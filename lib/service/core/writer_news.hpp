@@ -1,0 +1,36 @@
+// The values by which ingest tells replay about writers and their samples.
+#pragma once
+
+#include "base/time.hpp"
+#include "service/served_groups.hpp"
+
+#include <cstdint>
+
+namespace durability::service {
+
+// A sample that a live writer has just delivered.
+struct LiveSample {
+    const ServedGroup* group{nullptr};
+    Guid source;
+    std::uint64_t instance{0};  // see instance_number()
+    Timestamp source_timestamp{};
+};
+
+// Another daemon has sent samples of the writer `source`, from the time `since` on.
+struct CopiedSource {
+    GroupHandle group{0};
+    Guid source;
+    GuidPrefix daemon;  // its replay participant
+    MonoTime since{};
+};
+
+// A recorded writer said goodbye, closed its port, or let its lease expire.
+struct EndedWriter {
+    const ServedGroup* group{nullptr};
+    Guid writer;
+    Guid source;
+    MonoTime last_heard{};
+    bool has_exited{false};  // cleanly
+};
+
+}  // namespace durability::service

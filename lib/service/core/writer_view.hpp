@@ -1,0 +1,32 @@
+// The little that replay may read of the ingest participant.
+#pragma once
+
+#include "participant/participant.hpp"
+#include "service/served_groups.hpp"
+
+#include <optional>
+
+namespace durability::service {
+
+class WriterView {
+  public:
+    explicit WriterView(const participant::Participant& ingest) : ingest_(ingest) {}
+
+    // Nothing: the writer is not matched.
+    [[nodiscard]] std::optional<rtps::WriterStatus> status(const Guid& writer) const {
+        return ingest_.writer_status(writer);
+    }
+    // Whether the writer is on another host and has not said yet whether it has samples.
+    [[nodiscard]] bool is_unheard(const SourceWriter& writer) const {
+        const auto known = status(writer.data.guid);
+        return !writer.location.is_local && !writer.has_written &&
+               !(known && known->heartbeat_seen);
+    }
+    [[nodiscard]] const discovery::Spdp& participants() const { return ingest_.spdp(); }
+    [[nodiscard]] const discovery::Sedp& endpoints() const { return ingest_.sedp(); }
+
+  private:
+    const participant::Participant& ingest_;
+};
+
+}  // namespace durability::service

@@ -1,0 +1,79 @@
+#include "service/ingest/ack_gate.hpp"
+
+#include "base/invariant.hpp"
+#include "service/core/timing.hpp"
+
+#include <algorithm>
+
+namespace durability::service {
+
+void AckGate::add_writer(const Guid& writer, MonoTime appeared) {
+    writers_[writer].new_until = after(appeared, Timing::first_acknowledgement);
+    delayed_.erase(writer);
+}
+
+void AckGate::remove_writer(const Guid& writer) {
+    writers_.erase(writer);
+    delayed_.erase(writer);
+}
+
+void AckGate::delay_for_late_reader(const Guid& writer, MonoTime now) {
+    const auto known = writers_.find(writer);
+    if (known != writers_.end() && now >= known->second.late_reader_until)
+        known->second.late_reader_until = after(now, Timing::late_reader_acknowledgement);
+}
+
+MonoTime AckGate::opens_at(const Guid& writer) const {
+    const auto known = writers_.find(writer);
+    if (known == writers_.end()) return MonoTime::min();
+    if (awaits_type_(writer)) return MonoTime::max();
+    return std::max(known->second.new_until, known->second.late_reader_until);
+}
+
+bool AckGate::may_acknowledge(const Guid& writer, SequenceNumber through, MonoTime now) {
+    if (now >= opens_at(writer)) return true;
+    delayed_[writer] = through;
+    return false;
+}
+
+std::vector<std::pair<Guid, SequenceNumber>> AckGate::release(MonoTime now) {
+    std::vector<std::pair<Guid, SequenceNumber>> released;
+    std::erase_if(delayed_, [&](const auto& entry) {
+        if (now < opens_at(entry.first)) return false;
+        released.emplace_back(entry);
+        return true;
+    });
+    return released;
+}
+
+MonoTime AckGate::next_deadline() const {
+    MonoTime due = MonoTime::max();
+    for (const auto& [writer, through] : delayed_)
+        due = std::min(due, opens_at(writer));
+    return due;
+}
+
+bool AckGate::set_exhausted_limit(const Guid& writer, std::string_view limit) {
+    const auto known = writers_.find(writer);
+    return known != writers_.end() && std::exchange(known->second.exhausted_limit, limit) != limit;
+}
+
+bool AckGate::set_backlog_full(GroupHandle group, bool is_full) {
+    return is_full ? full_backlogs_.insert(group).second : full_backlogs_.erase(group) != 0;
+}
+
+std::string_view AckGate::exhausted_limit(const Guid& writer) const {
+    const auto known = writers_.find(writer);
+    return known == writers_.end() ? std::string_view{} : known->second.exhausted_limit;
+}
+
+bool AckGate::is_paused(GroupHandle group, const Guid& writer) const {
+    return full_backlogs_.contains(group) || !exhausted_limit(writer).empty();
+}
+
+void AckGate::check_invariants() const {
+    for (const auto& [writer, through] : delayed_)
+        invariant(writers_.contains(writer), "only a known writer has a delayed acknowledgement");
+}
+
+}  // namespace durability::service

@@ -1,0 +1,65 @@
+// Every reason to delay the acknowledgement of a durable sample, or to pause a writer. A paused
+// writer's samples are not received, so a reliable writer keeps them. Pure.
+#pragma once
+
+#include "base/time.hpp"
+#include "model/group.hpp"
+#include "model/guid.hpp"
+#include "model/sequence_number.hpp"
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace durability::service {
+
+class AckGate {
+  public:
+    // `awaits_type`: whether the writer may be the only one that can describe its samples' keys.
+    explicit AckGate(std::function<bool(const Guid&)> awaits_type)
+        : awaits_type_(std::move(awaits_type)) {}
+
+    // Also when the writer restarts its numbers: a delayed acknowledgement is dropped.
+    void add_writer(const Guid& writer, MonoTime appeared);
+    void remove_writer(const Guid& writer);
+
+    // --- delays: a writer may exit, or forget a sample, once it is acknowledged
+
+    // A delay that is running is not extended, so a stream of late readers blocks no writer.
+    void delay_for_late_reader(const Guid& writer, MonoTime now);
+    // The writer's samples are durable up to `through`. False: release() returns them later.
+    [[nodiscard]] bool may_acknowledge(const Guid& writer, SequenceNumber through, MonoTime now);
+    [[nodiscard]] std::vector<std::pair<Guid, SequenceNumber>> release(MonoTime now);
+    [[nodiscard]] MonoTime next_deadline() const;
+
+    // --- backpressure; each setter returns whether the state changed
+
+    // `limit` is the option that leaves no free space for the writer. Empty: there is space.
+    bool set_exhausted_limit(const Guid& writer, std::string_view limit);
+    bool set_backlog_full(GroupHandle group, bool is_full);
+    bool set_queue_full(bool is_full) { return std::exchange(is_queue_full_, is_full) != is_full; }
+    [[nodiscard]] std::string_view exhausted_limit(const Guid& writer) const;
+    [[nodiscard]] bool is_paused(GroupHandle group, const Guid& writer) const;
+
+    void check_invariants() const;
+
+  private:
+    struct Writer {
+        MonoTime new_until{MonoTime::min()};
+        MonoTime late_reader_until{MonoTime::min()};
+        std::string exhausted_limit;
+    };
+    [[nodiscard]] MonoTime opens_at(const Guid& writer) const;
+
+    std::function<bool(const Guid&)> awaits_type_;
+    std::map<Guid, Writer> writers_;
+    std::map<Guid, SequenceNumber> delayed_;
+    std::set<GroupHandle> full_backlogs_;
+    bool is_queue_full_{false};
+};
+
+}  // namespace durability::service

@@ -1,0 +1,122 @@
+#include "service/ingest/admission.hpp"
+
+#include "types/type_information.hpp"
+
+#include "base/byte_writer.hpp"
+#include "service/core/crash_cover.hpp"
+
+#include <utility>
+
+namespace durability::service {
+namespace {
+
+// Empty: the writer does not describe its type.
+Buffer type_hash_of(const EndpointQos& qos) {
+    const auto information = types::decode_type_information(qos.type_information);
+    if (!information || !information->minimal) return {};
+    return {information->minimal->hash.begin(), information->minimal->hash.end()};
+}
+
+// See GroupKey::offer.
+Buffer offer_of(const EndpointQos& qos) {
+    Buffer offer;
+    ByteWriter out(offer);
+    for (const QosDuration& time :
+         {qos.deadline, qos.liveliness.lease_duration, qos.latency_budget}) {
+        // Vendors round fractions of a second differently.
+        out.i64(time.infinite()
+                    ? -1
+                    : std::chrono::round<std::chrono::microseconds>(to_duration(time)).count());
+    }
+    out.u8(static_cast<std::uint8_t>(qos.liveliness.kind));
+    out.u8(static_cast<std::uint8_t>(qos.destination_order));
+    return offer;
+}
+
+}  // namespace
+
+// A reader may match one writer of a topic and not another. So a writer whose type description or
+// offered QoS differs from the first writer's gets a group, and a replay writer, of its own.
+GroupKey Admission::key_for(const discovery::EndpointData& writer) const {
+    GroupKey key = group_key(writer);
+    const auto is_member = [&] {
+        const ServedGroup* group = context_.groups.find(key);
+        return group != nullptr && group->knows(writer);
+    };
+    const auto split_by = [&](Buffer GroupKey::*member, Buffer (*value_of)(const EndpointQos&)) {
+        GroupKey apart = key;
+        apart.*member = value_of(writer.qos);
+        const ServedGroup* first = context_.groups.find(key);
+        const Buffer known = first == nullptr ? Buffer{} : value_of(first->meta.qos);
+        const bool is_apart = first == nullptr ? context_.groups.find(apart) != nullptr
+                                               : !known.empty() && known != apart.*member;
+        if (is_apart) key = std::move(apart);
+    };
+    // A recorded writer stays in its group, or its samples would be stored twice.
+    const discovery::RemoteParticipant* owner = spdp_.find(writer.guid.prefix);
+    key.stays_on_host = owner != nullptr && owner->keeps_to_host && !is_member();
+    split_by(&GroupKey::type_hash, type_hash_of);
+    if (const ServedGroup* own = context_.groups.of_writer(writer.guid)) {
+        key.offer = own->meta.key.offer;
+    } else if (!is_member()) {
+        split_by(&GroupKey::offer, offer_of);
+    }
+    return key;
+}
+
+Admission::Candidate Admission::judge(const discovery::EndpointData& writer) const {
+    const GroupKey key = group_key(writer);
+    const TopicRule* rule = find_rule(context_.config.topics, key.topic, key.type, key.partitions);
+    Candidate result{
+        writer, judge_qos(rule, key, writer.qos), rule, spdp_.location_of(writer.guid.prefix)};
+    if (result.verdict == ServeVerdict::serve && result.location.is_confined &&
+        !result.location.is_local)
+        result.verdict = ServeVerdict::confined_elsewhere;
+    if (result.verdict != ServeVerdict::serve || !is_crash_cover(rule, key.durability))
+        return result;
+    const RosGraph::Kind kind = graph_.kind_of(writer.guid.prefix);
+    if (kind == RosGraph::Kind::tool) {
+        result.verdict = ServeVerdict::command_line_tool;
+    } else if (kind == RosGraph::Kind::pending) {
+        result.verdict = ServeVerdict::unnamed_node;
+    } else if (!result.location.is_local && context_.groups.of_topic(key.topic).empty()) {
+        // Beside a local publisher a remote one is recorded, because its values outdate ours.
+        result.verdict = ServeVerdict::other_host;
+    }
+    return result;
+}
+
+void Admission::refuse(const Candidate& writer) {
+    refused_.insert_or_assign(writer.data.guid, writer);
+    if (writer.verdict == ServeVerdict::unnamed_node ||
+        writer.verdict == ServeVerdict::other_host ||
+        writer.verdict == ServeVerdict::confined_elsewhere)
+        provisional_.insert(writer.data.guid);
+}
+
+std::optional<Admission::Candidate> Admission::forget(const Guid& writer) {
+    provisional_.erase(writer);
+    auto refused = refused_.extract(writer);
+    if (!refused) return std::nullopt;
+    return std::move(refused.mapped());
+}
+
+std::vector<discovery::EndpointData> Admission::review_all() {
+    for (const auto& [guid, writer] : refused_)
+        provisional_.insert(guid);
+    invalidate();
+    return review_provisional();
+}
+
+std::vector<discovery::EndpointData> Admission::review_provisional() {
+    std::vector<discovery::EndpointData> admitted;
+    if (!std::exchange(is_stale_, false)) return admitted;
+    for (const Guid& guid : std::exchange(provisional_, {})) {
+        const Candidate writer = judge(refused_.at(guid).data);
+        refuse(writer);
+        if (writer.verdict == ServeVerdict::serve) admitted.push_back(writer.data);
+    }
+    return admitted;
+}
+
+}  // namespace durability::service

@@ -1,0 +1,50 @@
+// Decides which discovered writers are recorded, and in which group. Remembers the others with
+// the reason. No I/O.
+#pragma once
+
+#include "discovery/spdp.hpp"
+#include "service/context.hpp"
+#include "service/contract_resolver.hpp"
+#include "service/ros_graph.hpp"
+
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
+
+namespace durability::service {
+
+class Admission {
+  public:
+    struct Candidate {
+        discovery::EndpointData data;
+        ServeVerdict verdict{ServeVerdict::no_room};
+        const TopicRule* rule{nullptr};  // lives as long as the configuration in force
+        discovery::Location location;
+    };
+
+    Admission(Context& context, const discovery::Spdp& spdp, const RosGraph& graph)
+        : context_(context), spdp_(spdp), graph_(graph) {}
+
+    [[nodiscard]] GroupKey key_for(const discovery::EndpointData& writer) const;
+    [[nodiscard]] Candidate judge(const discovery::EndpointData& writer) const;
+    void refuse(const Candidate& writer);
+    // Nothing: the writer was not refused.
+    std::optional<Candidate> forget(const Guid& writer);
+    // The writers that crash cover refused may be judged otherwise now.
+    void invalidate() { is_stale_ = true; }
+    // Both return the refused writers that are to be recorded now.
+    [[nodiscard]] std::vector<discovery::EndpointData> review_all();
+    [[nodiscard]] std::vector<discovery::EndpointData> review_provisional();
+    [[nodiscard]] const std::map<Guid, Candidate>& refused() const { return refused_; }
+
+  private:
+    Context& context_;
+    const discovery::Spdp& spdp_;
+    const RosGraph& graph_;
+    std::map<Guid, Candidate> refused_;
+    std::set<Guid> provisional_;  // of these, the verdict can change without a reload
+    bool is_stale_{false};
+};
+
+}  // namespace durability::service

@@ -1,0 +1,209 @@
+#include "service/ingest/group_opener.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace durability::service {
+namespace {
+
+constexpr Duration retry_interval = std::chrono::seconds{2};
+
+std::string describe(const Contract& contract) {
+    const auto limit = [](std::uint64_t value) {
+        return value == unlimited ? std::string("unlimited") : fmt::format("{}", value);
+    };
+    std::string text =
+        fmt::format("{} depth {} max_samples {} max_instances {} max_samples_per_instance {}",
+                    name(contract.history),
+                    contract.depth,
+                    limit(contract.max_samples),
+                    limit(contract.max_instances),
+                    limit(contract.max_samples_per_instance));
+    if (contract.max_bytes != unlimited) text += fmt::format(" max_bytes {}", contract.max_bytes);
+    if (contract.max_age != infinite_duration)
+        text += fmt::format(" max_age {}s", contract.max_age / std::chrono::seconds{1});
+    return text;
+}
+
+}  // namespace
+
+void GroupOpener::open(GroupMeta meta, ServedGroup::Origin origin, Now now) {
+    if (context_.groups.find(meta.key) != nullptr) return;
+    if (is_full()) {
+        context_.report(
+            make_event(EventKind::ResourceLimit,
+                       {{"limit", "limits.served_groups"},
+                        {"topic", meta.key.topic},
+                        {"value", std::to_string(context_.config.limits.served_groups)}}),
+            "served_groups",
+            now);
+        return;
+    }
+    ServedGroup& group = context_.groups.add(std::move(meta));
+    group.origin = origin;
+    group.rule = find_rule(context_.config.topics,
+                           group.meta.key.topic,
+                           group.meta.key.type,
+                           group.meta.key.partitions);
+    ask_store(group, group.meta);
+}
+
+ServedGroup* GroupOpener::open_for(const discovery::EndpointData& writer,
+                                   const GroupKey& key,
+                                   const TopicRule* rule,
+                                   Now now) {
+    if (ServedGroup* group = context_.groups.find(key)) return group;
+    report_mismatch(key, writer.guid, now);
+    const ResolvedContract contract =
+        resolve(rule, writer.qos.durability_service, context_.config.default_contract);
+    GroupMeta meta;
+    meta.qos = writer.qos;
+    meta.contract = contract.contract;
+    meta.contract_source = contract.source;
+    meta.storage = resolve_storage(rule, writer.qos.durability);
+    meta.key = key;
+    open(std::move(meta), ServedGroup::Origin::writer, now);
+    return context_.groups.find(key);
+}
+
+void GroupOpener::change_contract(ServedGroup& group, const ResolvedContract& contract) {
+    GroupMeta meta = group.meta;
+    meta.contract = contract.contract;
+    meta.contract_source = contract.source;
+    // An open group goes by the old one until the store has answered.
+    if (group.state != ServedGroup::State::open) group.meta = meta;
+    ask_store(group, std::move(meta));
+}
+
+void GroupOpener::ask_store(ServedGroup& group, GroupMeta meta) {
+    if (group.state == ServedGroup::State::failed) group.state = ServedGroup::State::opening;
+    readers_.reserve(group);
+    group.ticket = context_.next_ticket();
+    asked_.emplace(group.ticket, group.meta.key);
+    context_.commands.emplace_back(store::OpenGroup{group.ticket, std::move(meta)});
+}
+
+ServedGroup* GroupOpener::on_group_opened(const store::GroupOpened& opened, Now now) {
+    const auto asked = asked_.extract(opened.ticket);
+    if (!asked) return nullptr;
+    ServedGroup* const found = context_.groups.find(asked.mapped());
+    // The group was withdrawn meanwhile, or the store was asked once more: the last answer counts.
+    if (found == nullptr || found->ticket != opened.ticket) return nullptr;
+    ServedGroup& group = *found;
+    group.ticket = 0;
+    if (!opened.result) {
+        on_refused(group, opened.result.error(), now);
+        return nullptr;
+    }
+    group.problem.clear();
+    if (group.state == ServedGroup::State::open) {
+        group.meta.contract = opened.result->meta.contract;
+        group.meta.contract_source = opened.result->meta.contract_source;
+        return nullptr;
+    }
+    group.meta = opened.result->meta;
+    for (const store::KnownWriter& writer : opened.result->writers) {
+        group.authors.insert(writer.source_writer);
+        if (!writer.retired && !group.has_writer_of(writer.source_writer))
+            group.returning.insert(writer.source_writer);
+    }
+    context_.groups.set_open(group, opened.result->handle);
+    if (group.origin == ServedGroup::Origin::store) {
+        // The readers must exist for writers that never noticed our absence.
+        readers_.reader_for(group, ReliabilityKind::reliable);
+    }
+    return &group;
+}
+
+void GroupOpener::on_refused(ServedGroup& group, const Error& error, Now now) {
+    const std::string before = std::exchange(group.problem, error.text());
+    if (group.state != ServedGroup::State::open) {
+        group.state = ServedGroup::State::failed;
+        if (retry_due_ == MonoTime::max()) retry_due_ = after(now.mono, retry_interval);
+    }
+    // Said once, however often it is tried.
+    if (group.problem == before) return;
+    context_.events.report_always(make_event(EventKind::AutoServeFailed,
+                                             {{"domain", std::to_string(context_.domain)},
+                                              {"topic", group.meta.key.topic},
+                                              {"type", group.meta.key.type},
+                                              {"reason", group.problem}}),
+                                  now);
+}
+
+bool GroupOpener::tick(Now now) {
+    if (now.mono < retry_due_) return false;
+    retry_due_ = MonoTime::max();
+    std::vector<ServedGroup*> not_needed;
+    for (const auto& [key, group] : context_.groups.all()) {
+        if (group->state != ServedGroup::State::failed) continue;
+        if (group->origin == ServedGroup::Origin::writer && group->writers.empty()) {
+            not_needed.push_back(group.get());
+        } else {
+            ask_store(*group, group->meta);
+        }
+    }
+    const bool was_full = is_full();
+    for (ServedGroup* group : not_needed) {
+        context_.commands.emplace_back(store::RemoveGroup{group->meta.key});
+        context_.groups.remove(*group);
+    }
+    return was_full && !is_full();
+}
+
+void GroupOpener::report_served(const ServedGroup& group, Now now) {
+    const bool is_stored = group.origin == ServedGroup::Origin::store;
+    context_.events.report_always(
+        make_event(is_stored ? EventKind::ServedFromStoredMeta : EventKind::ServedFromDiscovery,
+                   {{"domain", std::to_string(context_.domain)},
+                    {"topic", group.meta.key.topic},
+                    {"type", group.meta.key.type},
+                    {"durability", std::string(name(group.meta.key.durability))},
+                    {"storage", std::string(name(group.meta.storage))},
+                    {"contract", describe(group.meta.contract)},
+                    {"source", std::string(name(group.meta.contract_source))}}),
+        now);
+}
+
+void GroupOpener::report_conflict(const ServedGroup& group, SourceWriter& writer, Now now) {
+    const auto& announced = writer.data.qos.durability_service;
+    if (!announced || announced->is_default() || writer.conflict_reported) return;
+    // With a rule in force nobody's announcement counts, so none conflicts.
+    if (group.meta.contract_source == ContractSource::rule) return;
+    const Contract theirs = resolve(nullptr, announced, context_.config.default_contract).contract;
+    Contract in_force = group.meta.contract;
+    if (writer.data.qos.durability == DurabilityKind::transient_local) {
+        in_force.history = theirs.history;
+        in_force.depth = theirs.depth;
+    }
+    if (theirs == in_force) return;
+    writer.conflict_reported = true;
+    context_.report(make_event(EventKind::ConflictingDurabilityService,
+                               {{"topic", group.meta.key.topic},
+                                {"writer", to_string(writer.data.guid)},
+                                {"announced", describe(theirs)},
+                                {"in_force", describe(in_force)}}),
+                    to_string(writer.data.guid),
+                    now);
+}
+
+void GroupOpener::report_mismatch(const GroupKey& key, const Guid& writer, Now now) {
+    for (const ServedGroup* other : context_.groups.of_topic(key.topic)) {
+        const GroupKey& known = other->meta.key;
+        if (known.type == key.type && known.keyed == key.keyed && key.type_hash.empty()) continue;
+        context_.report(make_event(EventKind::TopicMetaMismatch,
+                                   {{"topic", key.topic},
+                                    {"writer", to_string(writer)},
+                                    {"type", key.type},
+                                    {"keyed", key.keyed ? "yes" : "no"},
+                                    {"known_type", known.type},
+                                    {"known_keyed", known.keyed ? "yes" : "no"},
+                                    {"description", key.type_hash.empty() ? "" : "another"}}),
+                        key.topic,
+                        now);
+        return;
+    }
+}
+
+}  // namespace durability::service

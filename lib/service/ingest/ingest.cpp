@@ -1,0 +1,243 @@
+#include "service/ingest/ingest.hpp"
+
+#include "service/core/crash_cover.hpp"
+#include "service/peer_services.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace durability::service {
+
+Ingest::Ingest(Context& context,
+               participant::Participant& participant,
+               RosGraph& graph,
+               PublisherTable& publishers)
+    : context_(context),
+      participant_(participant),
+      publishers_(publishers),
+      relayed_(context),
+      gate_([&context](const Guid& writer) {
+          const ServedGroup* group = context.groups.of_writer(writer);
+          return group != nullptr && group->types.holds_up_keyless_writers() &&
+                 group->writers.at(writer).is_keyless;
+      }),
+      admission_(context, participant.spdp(), graph),
+      readers_(context, participant),
+      opener_(context, readers_),
+      recorder_(context, participant, publishers, relayed_),
+      writers_(context, participant, {graph, publishers, relayed_, readers_, recorder_, gate_}) {}
+
+// --- writers
+
+void Ingest::on_writer_found(const discovery::EndpointData& writer, Now now) {
+    if (is_service(participant_, writer.guid.prefix, ServiceRole::replay))
+        return read_daemon(writer, now);
+    Admission::Candidate candidate = admission_.judge(writer);
+    ServedGroup* group = nullptr;
+    if (candidate.verdict == ServeVerdict::serve) {
+        ++changes_;
+        group = opener_.open_for(writer, admission_.key_for(writer), candidate.rule, now);
+        if (group == nullptr) candidate.verdict = ServeVerdict::no_room;
+    }
+    if (group == nullptr) {
+        admission_.refuse(candidate);
+        // A writer that waits for its node's name is recorded soon, and must not be acknowledged.
+        if (candidate.verdict != ServeVerdict::unnamed_node) readers_.attach_echoes(writer);
+        return;
+    }
+    admission_.forget(writer.guid);
+    SourceWriter& source = writers_.add(*group, writer, now);
+    if (group->state != ServedGroup::State::open) return;
+    opener_.report_conflict(*group, source, now);
+    writers_.attach(*group, source, now);
+}
+
+void Ingest::on_writer_changed(const discovery::EndpointData& writer, Now now) {
+    ServedGroup* group = context_.groups.of_writer(writer.guid);
+    if (group != nullptr && group->meta.key == admission_.key_for(writer)) {
+        SourceWriter& source = group->writers.at(writer.guid);
+        source.data = writer;
+        return writers_.update_qos(*group, source, group->meta.contract);
+    }
+    writers_.remove(writer.guid, Publisher::End::unknown, now.mono, now);
+    on_writer_found(writer, now);
+}
+
+void Ingest::on_participant_changed(const GuidPrefix& participant, Now now) {
+    admission_.invalidate();
+    const discovery::Location location = participant_.spdp().location_of(participant);
+    const auto& writers = participant_.sedp().writers();
+    for (auto at = writers.lower_bound({participant, {}});
+         at != writers.end() && at->first.prefix == participant;
+         ++at) {
+        ServedGroup* const group = context_.groups.of_writer(at->first);
+        if (group == nullptr ||
+            std::exchange(group->writers.at(at->first).location, location) == location)
+            continue;
+        writers_.on_described(at->first);
+        on_writer_changed(at->second, now);
+    }
+}
+
+std::optional<EndedWriter> Ingest::on_writer_lost(const Guid& writer,
+                                                  Publisher::End end,
+                                                  MonoTime last_heard,
+                                                  Now now) {
+    take_samples(now);
+    const auto refused = admission_.forget(writer);
+    if (refused && refused->data.qos.durability != DurabilityKind::volatile_)
+        publishers_.on_unrecorded_writer(refused->data.topic, refused->location);
+    const auto ended = writers_.remove(writer, end, last_heard, now);
+    if (ended) ++changes_;
+    return ended;
+}
+
+std::vector<discovery::EndpointData> Ingest::follow_rules(Now now) {
+    readers_.refresh_audiences();
+    for (const auto& [key, group] : context_.groups.all())
+        read_daemons(key.topic, now);
+    return admit(admission_.review_all(), now);
+}
+
+std::vector<discovery::EndpointData> Ingest::admit_waiting(Now now) {
+    return admit(admission_.review_provisional(), now);
+}
+
+std::vector<discovery::EndpointData> Ingest::admit(std::vector<discovery::EndpointData> writers,
+                                                   Now now) {
+    for (const discovery::EndpointData& writer : writers)
+        on_writer_found(writer, now);
+    std::erase_if(writers,
+                  [this](const auto& one) { return admission_.refused().contains(one.guid); });
+    return writers;
+}
+
+// Other daemons send what they recorded while this one was away. Crash cover has no use for that.
+void Ingest::read_daemon(const discovery::EndpointData& replay_writer, Now now) {
+    const ServedGroup* const group = context_.groups.find(admission_.key_for(replay_writer));
+    if (group == nullptr || group->state != ServedGroup::State::open || is_crash_cover(*group))
+        return readers_.attach_echoes(replay_writer);
+    writers_.add_daemon_writer(*group, replay_writer, now);
+}
+
+void Ingest::read_daemons(const std::string& topic, Now now) {
+    for (const Guid& guid : participant_.sedp().of_topic(topic)) {
+        const discovery::EndpointData* writer = participant_.sedp().find_writer(guid);
+        if (writer != nullptr && is_service(participant_, guid.prefix, ServiceRole::replay))
+            read_daemon(*writer, now);
+    }
+}
+
+// --- groups
+
+ServedGroup* Ingest::on_group_opened(const store::GroupOpened& opened, Now now) {
+    ++changes_;
+    ServedGroup* const group = opener_.on_group_opened(opened, now);
+    if (group == nullptr) return nullptr;
+    publishers_.on_group_opened(*group);
+    for (auto& [guid, writer] : group->writers) {
+        opener_.report_conflict(*group, writer, now);
+        writers_.attach(*group, writer, now);
+    }
+    read_daemons(group->meta.key.topic, now);
+    admission_.invalidate();
+    return group;
+}
+
+std::vector<discovery::EndpointData> Ingest::withdraw(ServedGroup& group,
+                                                      const TopicRule* rule,
+                                                      ServeVerdict verdict,
+                                                      Now now) {
+    take_samples(now);
+    ++changes_;
+    std::vector<discovery::EndpointData> writers;
+    for (const auto& [guid, source] : group.writers) {
+        writers.push_back(source.data);
+        admission_.refuse({source.data, verdict, rule, source.location});
+    }
+    writers_.withdraw(group, now);
+    return writers;
+}
+
+// --- samples, acknowledgements and backpressure
+
+void Ingest::take_samples(Now now) {
+    if (writers_.take_samples(now)) admission_.invalidate();
+}
+
+void Ingest::flush(Now now) {
+    recorder_.open_windows(now);
+    if (!context_.store_blocked) {
+        recorder_.submit();
+        if (gate_.set_queue_full(false)) participant_.pause_ingest(false);
+        return;
+    }
+    if (recorder_.batch_bytes() < context_.config.limits.uncommitted_bytes ||
+        !gate_.set_queue_full(true))
+        return;
+    participant_.pause_ingest(true);
+    context_.report(make_event(EventKind::IngestStalled,
+                               {{"domain", std::to_string(context_.domain)},
+                                {"waiting_bytes", std::to_string(recorder_.batch_bytes())},
+                                {"limit", "limits.uncommitted_bytes"}}),
+                    "ingest",
+                    now);
+}
+
+void Ingest::on_committed(const store::Committed& committed, Now now) {
+    for (const store::Committed::Mark& mark : committed.marks) {
+        if (gate_.may_acknowledge(mark.transport_writer, mark.through, now.mono))
+            participant_.committed(mark.transport_writer, mark.through, now.mono);
+    }
+}
+
+void Ingest::send_delayed_acknowledgements(Now now) {
+    for (const auto& [writer, through] : gate_.release(now.mono))
+        participant_.committed(writer, through, now.mono);
+}
+
+void Ingest::on_backlog(const store::GroupBacklog& backlog, Now now) {
+    ServedGroup* group = context_.groups.find(backlog.group);
+    if (group == nullptr || !gate_.set_backlog_full(backlog.group, backlog.full)) return;
+    for (const auto& [guid, writer] : group->writers)
+        participant_.pause_writer(guid, gate_.is_paused(backlog.group, guid));
+    if (!backlog.full) return;
+    context_.report(make_event(EventKind::IngestStalled,
+                               {{"domain", std::to_string(context_.domain)},
+                                {"topic", group->meta.key.topic},
+                                {"limit", "limits.uncommitted_bytes"}}),
+                    group->meta.key.topic,
+                    now);
+}
+
+void Ingest::on_room(const store::WriterRoom& room, Now now) {
+    ServedGroup* group = context_.groups.find(room.group);
+    if (group == nullptr || !group->writers.contains(room.writer)) {
+        // The writer has left, so the store need not wait for it.
+        if (!room.is_there) recorder_.begin_again(room.group, room.writer);
+        return;
+    }
+    if (room.is_there) {
+        if (!gate_.set_exhausted_limit(room.writer, {})) return;
+        recorder_.begin_again(room.group, room.writer);
+        participant_.receive_again(room.writer, {}, now.mono);
+    } else {
+        gate_.set_exhausted_limit(room.writer, room.limit);
+        participant_.receive_again(room.writer, previous(room.from), now.mono);
+        context_.report(make_event(EventKind::IngestStalled,
+                                   {{"domain", std::to_string(context_.domain)},
+                                    {"topic", group->meta.key.topic},
+                                    {"writer", to_string(room.writer)},
+                                    {"limit", std::string(room.limit)}}),
+                        group->meta.key.topic,
+                        now);
+    }
+    recorder_.rewind_set(group->writers.at(room.writer));
+    participant_.pause_writer(room.writer, gate_.is_paused(room.group, room.writer));
+}
+
+MonoTime Ingest::next_deadline() const {
+    return std::min(opener_.next_deadline(), gate_.next_deadline());
+}
+
+}  // namespace durability::service

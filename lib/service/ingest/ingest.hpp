@@ -1,0 +1,86 @@
+// The recording side of a domain. Owns its parts, and routes the events that concern more than one
+// of them. No I/O; belongs to the loop.
+#pragma once
+
+#include "service/ingest/admission.hpp"
+#include "service/ingest/group_opener.hpp"
+#include "service/ingest/writer_table.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+namespace durability::service {
+
+class Ingest {
+  public:
+    Ingest(Context& context,
+           participant::Participant& participant,
+           RosGraph& graph,
+           PublisherTable& publishers);
+
+    // False: the record is of another kind.
+    bool restore(const store::Record& record) { return relayed_.restore(record); }
+
+    void on_writer_found(const discovery::EndpointData& writer, Now now);
+    void on_writer_changed(const discovery::EndpointData& writer, Now now);
+    // The participant's location may have changed.
+    void on_participant_changed(const GuidPrefix& participant, Now now);
+    // Nothing: the writer was not recorded.
+    std::optional<EndedWriter> on_writer_lost(const Guid& writer,
+                                              Publisher::End end,
+                                              MonoTime last_heard,
+                                              Now now);
+    // Both judge refused writers again, and return those that are recorded now: all of them after
+    // the rules have changed, or those that waited for a node name or a local publisher.
+    std::vector<discovery::EndpointData> follow_rules(Now now);
+    std::vector<discovery::EndpointData> admit_waiting(Now now);
+
+    // See GroupOpener::on_group_opened().
+    ServedGroup* on_group_opened(const store::GroupOpened& opened, Now now);
+    // Stops recording the group. Returns its writers, which need ReaderTable::attach_echoes() once
+    // the unused readers are retracted.
+    [[nodiscard]] std::vector<discovery::EndpointData> withdraw(ServedGroup& group,
+                                                                const TopicRule* rule,
+                                                                ServeVerdict verdict,
+                                                                Now now);
+
+    // Takes the participant's samples, before the datagram that holds their payloads is reused.
+    void take_samples(Now now);
+    // Submits the batch unless the store's queue is full. Once per turn of the loop.
+    void flush(Now now);
+    void on_committed(const store::Committed& committed, Now now);
+    void send_delayed_acknowledgements(Now now);
+    void on_backlog(const store::GroupBacklog& backlog, Now now);
+    void on_room(const store::WriterRoom& room, Now now);
+    [[nodiscard]] MonoTime next_deadline() const;
+    // Grows with each sample, and with each writer and group that comes or goes.
+    [[nodiscard]] std::uint64_t activity() const { return recorder_.samples_taken() + changes_; }
+
+    [[nodiscard]] const Admission& admission() const { return admission_; }
+    [[nodiscard]] AckGate& gate() { return gate_; }
+    [[nodiscard]] GroupOpener& opener() { return opener_; }
+    [[nodiscard]] ReaderTable& readers() { return readers_; }
+    [[nodiscard]] Recorder& recorder() { return recorder_; }
+    [[nodiscard]] WriterTable& writers() { return writers_; }
+
+  private:
+    std::vector<discovery::EndpointData> admit(std::vector<discovery::EndpointData> writers,
+                                               Now now);
+    void read_daemon(const discovery::EndpointData& replay_writer, Now now);
+    void read_daemons(const std::string& topic, Now now);
+
+    Context& context_;
+    participant::Participant& participant_;
+    PublisherTable& publishers_;
+    RelayedSources relayed_;
+    AckGate gate_;
+    Admission admission_;
+    ReaderTable readers_;
+    GroupOpener opener_;
+    Recorder recorder_;
+    WriterTable writers_;
+    std::uint64_t changes_{0};
+};
+
+}  // namespace durability::service

@@ -1,0 +1,132 @@
+#include "service/ingest/reader_table.hpp"
+
+#include "discovery/matching.hpp"
+#include "model/ros_names.hpp"
+#include "service/core/crash_cover.hpp"
+#include "service/endpoint_names.hpp"
+#include "service/peer_services.hpp"
+
+#include <algorithm>
+#include <array>
+#include <tuple>
+#include <utility>
+
+namespace durability::service {
+namespace {
+
+EntityKind reader_kind(bool keyed) {
+    return keyed ? EntityKind::reader_with_key : EntityKind::reader_no_key;
+}
+
+}  // namespace
+
+// Groups share a reader, which requests the weakest durability that the rule serves. DURABILITY is
+// immutable, so after a rule has become wider, the weaker groups get a reader of their own.
+ReaderTable::ReaderName ReaderTable::name_reader(const ServedGroup& group,
+                                                 ReliabilityKind reliability) const {
+    const DurabilityKind offered = group.meta.key.durability;
+    const std::string shared = reader_name(group.meta.key, reliability);
+    const std::string apart = reader_name_apart(shared, offered);
+    if (const auto known = readers_.find(shared); known != readers_.end()) {
+        const DurabilityKind requests = known->second.qos.durability;
+        return requests <= offered ? ReaderName{shared, requests} : ReaderName{apart, offered};
+    }
+    if (context_.entities.knows(Side::ingest, apart)) return {apart, offered};
+    DurabilityKind requests = weakest_served(group.rule);
+    constexpr std::array steps{
+        std::pair{DurabilityKind::transient_local, DurabilityKind::transient},
+        std::pair{DurabilityKind::transient, DurabilityKind::persistent}};
+    for (const auto& [weaker, stronger] : steps) {
+        if (context_.entities.knows(Side::ingest, reader_name_apart(shared, weaker)))
+            requests = std::max(requests, stronger);
+    }
+    return {shared, requests};
+}
+
+void ReaderTable::reserve(const ServedGroup& group) {
+    std::ignore = context_.claim(Side::ingest,
+                                 name_reader(group, ReliabilityKind::reliable).description,
+                                 reader_kind(group.meta.key.keyed));
+}
+
+EntityId ReaderTable::reader_for(const ServedGroup& group, ReliabilityKind reliability) {
+    const GroupKey& key = group.meta.key;
+    const auto [description, requests] = name_reader(group, reliability);
+    if (const auto known = readers_.find(description); known != readers_.end()) {
+        participant_.refresh_audience(known->second.guid.entity);
+        return known->second.guid.entity;
+    }
+
+    const EntityId id = context_.claim(Side::ingest, description, reader_kind(key.keyed));
+    discovery::EndpointData data;
+    data.guid = {participant_.spdp().own().guid.prefix, id};
+    data.participant = participant_.spdp().own().guid;
+    data.vendor = vendor::own;
+    data.topic = key.topic;
+    data.type = key.type;
+    data.qos.durability = requests;
+    data.qos.reliability = reliability;
+    data.qos.history = History{HistoryKind::keep_all, 1};
+    data.qos.partitions = key.partitions;
+    data.qos.ownership = key.ownership;
+    // A writer may hint at any delay: a reader that asks for none matches only those that do not.
+    data.qos.latency_budget = infinite_qos_duration;
+    data.qos.representations = {representation_xcdr1, representation_xcdr2};
+    if (ros_topic_of_dds(key.topic)) data.qos.user_data = own_user_data(group.meta);
+    participant_.add_reader(data, [this, topic = key.topic](const GuidPrefix& peer) {
+        return is_announced_to(topic, peer);
+    });
+    readers_.emplace(description, data);
+    attach_known_writers(data);
+    return id;
+}
+
+// A writer matches every reader that its participant knows of, and a tool that waits for one
+// subscriber would publish at once. So crash cover shows its reader only to recorded publishers.
+bool ReaderTable::is_announced_to(const std::string& topic, const GuidPrefix& peer) const {
+    return std::ranges::any_of(context_.groups.of_topic(topic), [&](const ServedGroup* group) {
+        const auto writer = group->writers.lower_bound({peer, {}});
+        return !is_crash_cover(*group) ||
+               (writer != group->writers.end() && writer->first.prefix == peer);
+    });
+}
+
+void ReaderTable::refresh_audiences() {
+    for (const auto& [name, reader] : readers_)
+        participant_.refresh_audience(reader.guid.entity);
+}
+
+void ReaderTable::attach_known_writers(const discovery::EndpointData& reader) {
+    for (const Guid& guid : participant_.sedp().of_topic(reader.topic)) {
+        const discovery::EndpointData* writer = participant_.sedp().find_writer(guid);
+        if (writer == nullptr ||
+            discovery::match(*writer, reader) != discovery::MismatchReason::none)
+            continue;
+        // An echo would acknowledge the samples of a writer that is about to be recorded.
+        const bool is_recorded = context_.groups.of_writer(guid) != nullptr ||
+                                 is_service(participant_, guid.prefix, ServiceRole::replay);
+        if (!is_recorded || participant_.writer_status(guid))
+            participant_.match_echo(reader.guid.entity, *writer);
+    }
+}
+
+void ReaderTable::attach_echoes(const discovery::EndpointData& writer, EntityId recording) {
+    // The name of a reader begins with its topic.
+    for (auto at = readers_.lower_bound(writer.topic);
+         at != readers_.end() && at->first.starts_with(writer.topic);
+         ++at) {
+        const discovery::EndpointData& reader = at->second;
+        if (reader.guid.entity == recording) continue;
+        if (discovery::match(writer, reader) != discovery::MismatchReason::none) continue;
+        participant_.match_echo(reader.guid.entity, writer);
+    }
+}
+
+void ReaderTable::retract(const std::string& name, EntityId id) {
+    participant_.retract(id);
+    readers_.erase(name);
+    context_.entities.retire(Side::ingest, name);
+    context_.erase(store::RecordKind::identity, entity_key(Side::ingest, name));
+}
+
+}  // namespace durability::service

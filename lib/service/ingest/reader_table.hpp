@@ -1,0 +1,44 @@
+// The readers of the ingest participant: their names, their QoS, and to whom they are announced.
+// No I/O.
+#pragma once
+
+#include "participant/participant.hpp"
+#include "service/context.hpp"
+
+#include <map>
+#include <string>
+
+namespace durability::service {
+
+class ReaderTable {
+  public:
+    ReaderTable(Context& context, participant::Participant& participant)
+        : context_(context), participant_(participant) {}
+
+    // Stores the entity id of the group's reliable reader, before any peer hears of it.
+    void reserve(const ServedGroup& group);
+    // Creates and announces the reader when it is first needed.
+    EntityId reader_for(const ServedGroup& group, ReliabilityKind reliability);
+    // A writer waits for every reader that it matches. The readers other than `recording` receive
+    // nothing, and acknowledge what that one does; everything, when it is entity::unknown.
+    void attach_echoes(const discovery::EndpointData& writer, EntityId recording = entity::unknown);
+    // The rules have changed, and with them who may know of the readers.
+    void refresh_audiences();
+    void retract(const std::string& name, EntityId id);
+
+  private:
+    struct ReaderName {
+        std::string description;
+        DurabilityKind requests{DurabilityKind::transient};
+    };
+    [[nodiscard]] ReaderName name_reader(const ServedGroup& group,
+                                         ReliabilityKind reliability) const;
+    [[nodiscard]] bool is_announced_to(const std::string& topic, const GuidPrefix& peer) const;
+    void attach_known_writers(const discovery::EndpointData& reader);
+
+    Context& context_;
+    participant::Participant& participant_;
+    std::map<std::string, discovery::EndpointData> readers_;  // by name
+};
+
+}  // namespace durability::service

@@ -1,0 +1,281 @@
+#include "service/ingest/recorder.hpp"
+
+#include "types/topic_keys.hpp"
+
+#include "service/newer_live.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace durability::service {
+namespace {
+
+// An ACKNACK asks for so many numbers from the first one that is not acknowledged (RTPS 2.5,
+// 8.3.5.5).
+constexpr std::int64_t asked_at_most = 256;
+// A set with so many samples is watched.
+constexpr std::size_t wide = 128;
+// A sample that does not come for so long, though it may be asked for, is beyond that window.
+constexpr Duration stall_timeout = std::chrono::milliseconds{50};
+
+}  // namespace
+
+void Recorder::take(ServedGroup& group,
+                    SourceWriter& source,
+                    rtps::ReceivedSample& sample,
+                    Now now) {
+    if (sample.irrelevant) {
+        if (sample.too_large) {
+            group.lacks_newest = true;
+            context_.report(make_event(EventKind::SampleRejected,
+                                       {{"topic", group.meta.key.topic},
+                                        {"writer", to_string(sample.writer)},
+                                        {"number", std::to_string(sample.number.value)},
+                                        {"limit", "limits.sample_size"}}),
+                            to_string(sample.writer),
+                            now);
+        } else if (sample.lost) {
+            report_lost(group, sample.writer, sample.first, sample.number, now);
+        }
+        // Before the mark: nothing of a set that is still to be stored may be acknowledged by it.
+        sets_.on_missing(source.sets);
+        batch_.mark(group.handle, sample.writer, sample.number);
+        return;
+    }
+    const SampleVerdict verdict = judge_sample(sample, source.source, group.meta.key);
+    if (verdict.kind == SampleVerdict::Kind::malformed ||
+        verdict.kind == SampleVerdict::Kind::foreign_representation) {
+        report_unusable(verdict, group, sample.writer, now);
+        sets_.on_unusable(source.sets, sample.number);
+        batch_.mark(group.handle, sample.writer, sample.number);
+        return;
+    }
+    if (verdict.kind == SampleVerdict::Kind::store && verdict.meta.id.writer != source.source &&
+        source.relayed.add(sample.number, verdict.meta.id)) {
+        note_copy(group, verdict.meta.id.writer, sample.writer.prefix, now);
+        // The original writer may be retired; the router stands in for it.
+        context_.commands.emplace_back(
+            store::ResumeWriter{0, group.handle, verdict.meta.id.writer});
+    }
+    CoherentSets::Step step = sets_.on_sample(source.sets, sample.number, verdict.set);
+    if (step.ended) end_set(group, source, std::move(*step.ended), now);
+    const bool is_held = step.fate == CoherentSets::Fate::held;
+    if (verdict.kind == SampleVerdict::Kind::skip || step.fate == CoherentSets::Fate::dropped) {
+        // Nothing of a set is acknowledged before all of it is stored.
+        if (!is_held) batch_.mark(group.handle, sample.writer, sample.number);
+        return;
+    }
+    SetMember member{sample.number, verdict.meta, now.wall, std::move(sample.payload)};
+    if (is_held) return hold(source, group, std::move(member));
+    add(group, source, std::move(member));
+}
+
+void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now now) {
+    if (sample.irrelevant) return batch_.mark(group.handle, sample.writer, sample.number);
+    const SampleVerdict verdict = judge_sample(sample, sample.writer, group.meta.key);
+    const Guid& source = verdict.meta.id.writer;
+    if (verdict.kind != SampleVerdict::Kind::store || source == sample.writer)
+        return batch_.mark(group.handle, sample.writer, sample.number);
+    const bool is_known = std::ranges::any_of(copied_, [&](const CopiedSource& one) {
+        return one.group == group.handle && one.source == source;
+    });
+    if (!is_known) {
+        copied_.push_back({group.handle, source, sample.writer.prefix, now.mono});
+        note_copy(group, source, sample.writer.prefix, now);
+    }
+    if (!group.has_writer_of(source))
+        publishers_.on_sample(group, verdict.meta, sample.payload.view());
+    batch_.add(group.handle,
+               sample.writer,
+               sample.number,
+               verdict.meta,
+               now.wall,
+               std::move(sample.payload));
+    batch_.keep_if_newest();
+}
+
+void Recorder::note_copy(ServedGroup& group,
+                         const Guid& source,
+                         const GuidPrefix& sender,
+                         Now now) {
+    publishers_.on_copy(group, source, participant_.spdp().location_of(sender), now.mono);
+    if (!group.has_writer_of(source)) relayed_.add(source);
+}
+
+std::vector<CopiedSource> Recorder::take_copied() {
+    if (!batch_.empty()) return {};
+    return std::exchange(copied_, {});
+}
+
+void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample) {
+    ++samples_taken_;
+    group.lacks_newest = false;
+    publishers_.on_sample(group, sample.meta, sample.payload.view());
+    if (sample.meta.lifecycle == Lifecycle::unregister ||
+        sample.meta.lifecycle == Lifecycle::dispose_unregister) {
+        source.last_unregister = sample.number;
+    }
+    const bool is_keyless = group.meta.key.keyed && !sample.meta.key && !group.types.key_plan;
+    source.is_keyless = source.is_keyless || is_keyless;
+    if (is_keyless && !group.types.saw_keyless &&
+        (keyless_.empty() || keyless_.back().first != &group)) {
+        keyless_.emplace_back(&group, source.data.guid);
+    }
+    if (group.is_minded) note_live(group, sample);
+    batch_.add(group.handle,
+               source.data.guid,
+               sample.number,
+               sample.meta,
+               sample.received,
+               std::move(sample.payload),
+               source.data.qos.reliability == ReliabilityKind::best_effort);
+}
+
+// An unregister replaces no value.
+void Recorder::note_live(ServedGroup& group, const SetMember& sample) {
+    if (sample.meta.lifecycle == Lifecycle::unregister) return;
+    const auto& plan = group.types.key_plan;
+    const auto key =
+        plan ? types::find_key(*plan, sample.meta, sample.payload.view()) : sample.meta.key;
+    live_.push_back({&group,
+                     sample.meta.id.writer,
+                     instance_number(group.meta.key.keyed, key),
+                     sample.meta.source_timestamp});
+}
+
+void Recorder::submit() {
+    if (batch_.empty()) return;
+    context_.commands.emplace_back(store::Append{std::move(batch_)});
+    batch_ = store::AppendBatch{};
+}
+
+void Recorder::forget(const ServedGroup& group) {
+    std::erase_if(keyless_, [&](const auto& entry) { return entry.first == &group; });
+    std::erase_if(live_, [&](const LiveSample& live) { return live.group == &group; });
+}
+
+// --- coherent sets
+
+void Recorder::rewind_set(SourceWriter& source) {
+    std::ignore = sets_.end(source.sets, "it is received once more");
+    wide_sets_.erase(source.data.guid);
+    const auto status = participant_.writer_status(source.data.guid);
+    source.sets = WriterSets{status ? status->received : SequenceNumber{}};
+}
+
+void Recorder::hold(SourceWriter& source, ServedGroup& group, SetMember member) {
+    const Limits& limits = context_.config.limits;
+    const SequenceNumber number = member.number;
+    const std::uint64_t share = limits.buffers / 4;
+    const SetLimits set_limits{limits.coherent_sets, share / 8, share};
+    if (!sets_.hold(source.sets, std::move(member), set_limits)) {
+        // Told when the set ends.
+        context_.limits.count_refusal(source.sets.reason());
+        wide_sets_.erase(source.data.guid);
+        batch_.mark(group.handle, source.data.guid, number);
+    } else if (source.sets.held() == wide) {
+        wide_sets_.try_emplace(source.data.guid);
+    }
+}
+
+void Recorder::end_set(ServedGroup& group, SourceWriter& source, EndedSet ended, Now now) {
+    const Guid& writer = source.data.guid;
+    wide_sets_.erase(writer);
+    if (!ended.is_whole()) {
+        source.lost_in_sets += ended.samples;
+        context_.report(make_event(EventKind::IncompleteSetDropped,
+                                   {{"topic", group.meta.key.topic},
+                                    {"writer", to_string(writer)},
+                                    {"first", std::to_string(ended.first.value)},
+                                    {"last", std::to_string(ended.last.value)},
+                                    {"samples", std::to_string(ended.samples)},
+                                    {"reason", std::string(ended.reason)}}),
+                        to_string(writer),
+                        now);
+        return;
+    }
+    // What others wrote first goes to other logs, and makes sets of its own.
+    auto& members = ended.members;
+    for (auto at = members.begin(); at != members.end();) {
+        const SampleId first = at->meta.id;
+        const auto end = std::find_if(at, members.end(), [&](const SetMember& member) {
+            return member.meta.id.writer != first.writer;
+        });
+        const auto count = static_cast<std::size_t>(end - at);
+        for (; at != end; ++at) {
+            at->meta.coherent_set = first.number;
+            add(group, source, std::move(*at));
+        }
+        batch_.join(count);
+    }
+    // Samples without anything to be stored may have come behind the last that has.
+    batch_.mark(group.handle, writer, ended.last);
+}
+
+void Recorder::abandon_set(ServedGroup& group,
+                           SourceWriter& source,
+                           std::string_view reason,
+                           Now now) {
+    auto ended = sets_.end(source.sets, reason);
+    if (ended) end_set(group, source, std::move(*ended), now);
+}
+
+// What an open set holds is not acknowledged, so that the writer keeps it. But with a sample
+// missing beyond the numbers that can be asked for from there, the set would never end: then the
+// older part is acknowledged all the same.
+void Recorder::open_windows(Now now) {
+    for (auto& [guid, stall] : wide_sets_) {
+        const ServedGroup* group = context_.groups.of_writer(guid);
+        const auto status = participant_.writer_status(guid);
+        // What precedes the set is with the disk, and acknowledged only by it.
+        const bool leads = group != nullptr && status &&
+                           next(status->committed) >= group->writers.at(guid).sets.first();
+        if (!leads || status->missing == 0 ||
+            status->received.value - status->committed.value < asked_at_most) {
+            stall = {};
+            continue;
+        }
+        if (stall.received != status->received) {
+            stall = {status->received, now.mono};
+        } else if (now.mono - stall.since >= stall_timeout) {
+            const SequenceNumber through{status->received.value - asked_at_most / 2};
+            participant_.committed(guid, through, now.mono);
+        }
+    }
+}
+
+// --- events
+
+void Recorder::report_lost(const ServedGroup& group,
+                           const Guid& writer,
+                           SequenceNumber first,
+                           SequenceNumber last,
+                           Now now) {
+    context_.report(make_event(EventKind::SampleLost,
+                               {{"topic", group.meta.key.topic},
+                                {"writer", to_string(writer)},
+                                {"first", std::to_string(first.value)},
+                                {"last", std::to_string(last.value)},
+                                {"count", std::to_string(last.value - first.value + 1)}}),
+                    to_string(writer),
+                    now);
+}
+
+void Recorder::report_unusable(const SampleVerdict& verdict,
+                               ServedGroup& group,
+                               const Guid& writer,
+                               Now now) {
+    const bool malformed = verdict.kind == SampleVerdict::Kind::malformed;
+    context_.report(
+        make_event(malformed ? EventKind::MalformedMessage : EventKind::SampleRejected,
+                   {{"topic", group.meta.key.topic},
+                    {"writer", to_string(writer)},
+                    {"number", std::to_string(verdict.meta.id.number.value)},
+                    {"reason",
+                     malformed ? "inline QoS or encapsulation header cannot be read"
+                               : "the payload is not in the representation announced"}}),
+        to_string(writer),
+        now);
+}
+
+}  // namespace durability::service

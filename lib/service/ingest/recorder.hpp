@@ -1,0 +1,92 @@
+// Turns received samples into the batch for the store; a coherent set goes in whole. No I/O.
+#pragma once
+
+#include "participant/participant.hpp"
+#include "service/coherent_sets.hpp"
+#include "service/context.hpp"
+#include "service/core/publisher_table.hpp"
+#include "service/core/writer_news.hpp"
+#include "service/ingest/relayed_sources.hpp"
+#include "service/ingest/sample_verdict.hpp"
+
+#include <cstdint>
+#include <map>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace durability::service {
+
+class Recorder {
+  public:
+    Recorder(Context& context,
+             participant::Participant& participant,
+             PublisherTable& publishers,
+             RelayedSources& relayed)
+        : context_(context),
+          participant_(participant),
+          publishers_(publishers),
+          relayed_(relayed) {}
+
+    void take(ServedGroup& group, SourceWriter& source, rtps::ReceivedSample& sample, Now now);
+    // Takes a sample from the replay writer of another daemon, under its original writer's name.
+    void take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now now);
+    // Drops the writer's incomplete coherent set, with an event.
+    void abandon_set(ServedGroup& group, SourceWriter& source, std::string_view reason, Now now);
+    // Drops the set without an event, because the writer sends it again.
+    void rewind_set(SourceWriter& source);
+    // See store::AppendBatch::begin_again().
+    void begin_again(GroupHandle group, const Guid& writer) { batch_.begin_again(group, writer); }
+    void open_windows(Now now);
+    // Appends the batch to the store's commands.
+    void submit();
+    void forget(const ServedGroup& group);
+    void report_lost(const ServedGroup& group,
+                     const Guid& writer,
+                     SequenceNumber first,
+                     SequenceNumber last,
+                     Now now);
+
+    // Samples of groups with ServedGroup::is_minded, since the last call.
+    [[nodiscard]] std::vector<LiveSample> take_live() { return std::exchange(live_, {}); }
+    // The groups and writers of samples without a known key, since the last call.
+    [[nodiscard]] std::vector<std::pair<ServedGroup*, Guid>> take_keyless() {
+        return std::exchange(keyless_, {});
+    }
+    // Empty until the copies are submitted.
+    [[nodiscard]] std::vector<CopiedSource> take_copied();
+
+    [[nodiscard]] std::size_t batch_bytes() const { return batch_.bytes(); }
+    [[nodiscard]] const CoherentSets& sets() const { return sets_; }
+    [[nodiscard]] std::uint64_t samples_taken() const { return samples_taken_; }
+
+  private:
+    // Since when a writer's reception has not moved beyond `received`.
+    struct Stall {
+        SequenceNumber received;
+        MonoTime since{};
+    };
+    void add(ServedGroup& group, SourceWriter& source, SetMember sample);
+    void hold(SourceWriter& source, ServedGroup& group, SetMember member);
+    void end_set(ServedGroup& group, SourceWriter& source, EndedSet ended, Now now);
+    void note_live(ServedGroup& group, const SetMember& sample);
+    void note_copy(ServedGroup& group, const Guid& source, const GuidPrefix& sender, Now now);
+    void report_unusable(const SampleVerdict& verdict,
+                         ServedGroup& group,
+                         const Guid& writer,
+                         Now now);
+
+    Context& context_;
+    participant::Participant& participant_;
+    PublisherTable& publishers_;
+    RelayedSources& relayed_;
+    store::AppendBatch batch_;
+    CoherentSets sets_;
+    std::map<Guid, Stall> wide_sets_;  // writers whose open set may exceed an ACKNACK's window
+    std::vector<LiveSample> live_;
+    std::vector<std::pair<ServedGroup*, Guid>> keyless_;
+    std::vector<CopiedSource> copied_;
+    std::uint64_t samples_taken_{0};
+};
+
+}  // namespace durability::service

@@ -1,0 +1,28 @@
+// What a received sample means for the store. Pure.
+#pragma once
+
+#include "model/group.hpp"
+#include "rtps/received_sample.hpp"
+#include "service/coherent_sets.hpp"
+
+#include <cstdint>
+#include <optional>
+
+namespace durability::service {
+
+struct SampleVerdict {
+    enum class Kind : std::uint8_t {
+        store,
+        skip,                    // nothing to store: an instance registration, a filtered sample
+        malformed,               // not a payload that anybody could read; reported
+        foreign_representation,  // not the representation its writer announced; reported
+    };
+    Kind kind{Kind::store};
+    SampleMeta meta;
+    std::optional<SetName> set;  // the coherent set it is of
+};
+[[nodiscard]] SampleVerdict judge_sample(const rtps::ReceivedSample& sample,
+                                         const Guid& source,
+                                         const GroupKey& group);
+
+}  // namespace durability::service

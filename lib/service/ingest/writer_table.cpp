@@ -1,0 +1,296 @@
+#include "service/ingest/writer_table.hpp"
+
+#include "discovery/peer_facts.hpp"
+#include "service/contract_resolver.hpp"
+#include "service/core/writer_view.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+namespace durability::service {
+
+SourceWriter& WriterTable::add(ServedGroup& group, const discovery::EndpointData& writer, Now now) {
+    // Echo readers may have acknowledged for the writer so far.
+    participant_.unmatch_writer(writer.guid);
+    SourceWriter& source = group.writers[writer.guid];
+    source.data = writer;
+    source.source = writer.persistence_guid.value_or(writer.guid);
+    source.appeared = group.returning.erase(source.source) != 0 ? MonoTime::min() : now.mono;
+    source.location = participant_.spdp().location_of(writer.guid.prefix);
+    context_.groups.index_writer(writer.guid, group);
+    return source;
+}
+
+Publisher WriterTable::describe(const SourceWriter& writer) const {
+    Publisher publisher{.location = writer.location,
+                        .node = parts_.graph.node_of(writer.data.guid)};
+    if (const auto* owner = participant_.spdp().find(writer.data.guid.prefix))
+        publisher.program = program_of(owner->data);
+    return publisher;
+}
+
+// The first writer's DURABILITY_SERVICE holds for a TRANSIENT or PERSISTENT topic. A
+// TRANSIENT_LOCAL writer announces its own depth there.
+store::WriterQos WriterTable::qos_of(const ServedGroup& group,
+                                     const SourceWriter& writer,
+                                     const Contract& contract) const {
+    const EndpointQos& offered = writer.data.qos;
+    store::WriterQos qos{offered.lifespan, offered.ownership_strength};
+    if (offered.durability != DurabilityKind::transient_local) return qos;
+    const Contract own =
+        resolve(group.rule, offered.durability_service, context_.config.default_contract).contract;
+    if (own.history == contract.history && own.depth == contract.depth) return qos;
+    constexpr std::uint64_t deepest = std::numeric_limits<std::int32_t>::max();
+    qos.history = History{
+        own.history == ContractHistory::keep_all ? HistoryKind::keep_all : HistoryKind::keep_last,
+        static_cast<std::int32_t>(std::min(own.depth, deepest))};
+    return qos;
+}
+
+void WriterTable::update_qos(const ServedGroup& group,
+                             const SourceWriter& writer,
+                             const Contract& contract) {
+    if (group.state != ServedGroup::State::open) return;
+    parts_.recorder.submit();
+    context_.commands.emplace_back(
+        store::ResumeWriter{0, group.handle, writer.source, qos_of(group, writer, contract)});
+}
+
+void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
+    const Guid& guid = writer.data.guid;
+    parts_.gate.add_writer(guid, writer.appeared);
+    parts_.publishers.on_alive(group, writer, describe(writer));
+    // The reader is announced now, so the writer keeps what it writes until the store answers.
+    parts_.readers.reader_for(group, writer.data.qos.reliability);
+    parts_.recorder.begin_again(group.handle, guid);
+    parts_.recorder.submit();
+    const std::uint64_t ticket = context_.next_ticket();
+    resuming_.emplace(ticket, guid);
+    context_.commands.emplace_back(store::ResumeWriter{
+        ticket, group.handle, writer.source, qos_of(group, writer, group.meta.contract)});
+    // A best-effort writer repeats nothing, so it cannot wait.
+    if (writer.data.qos.reliability == ReliabilityKind::best_effort) match(group, writer, {}, now);
+}
+
+const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResumed& resumed,
+                                                       Now now) {
+    const auto asked = resuming_.extract(resumed.ticket);
+    if (!asked) return nullptr;
+    ServedGroup& group = *context_.groups.of_writer(asked.mapped());
+    SourceWriter& writer = group.writers.at(asked.mapped());
+    writer.last_unregister = std::max(writer.last_unregister, resumed.writer.last_unregister);
+    if (writer.ingest_reader != entity::unknown) return nullptr;
+    // Any backpressure before this answer concerned samples that are received again.
+    parts_.gate.set_exhausted_limit(writer.data.guid, {});
+    const bool is_relayed = parts_.relayed.contains(writer.source);
+    match(group, writer, is_relayed ? SequenceNumber{} : resumed.writer.last_safe, now);
+    return &writer.data;
+}
+
+void WriterTable::match(ServedGroup& group,
+                        SourceWriter& writer,
+                        SequenceNumber last_safe,
+                        Now now) {
+    writer.ingest_reader = parts_.readers.reader_for(group, writer.data.qos.reliability);
+    writer.sets = WriterSets{last_safe};
+    rtps::MatchOptions options;
+    options.resume_after = last_safe;
+    participant_.match_writer(writer.ingest_reader, writer.data, options, now.mono);
+    participant_.pause_writer(writer.data.guid,
+                              parts_.gate.is_paused(group.handle, writer.data.guid));
+    parts_.readers.attach_echoes(writer.data, writer.ingest_reader);
+}
+
+void WriterTable::add_daemon_writer(const ServedGroup& group,
+                                    const discovery::EndpointData& writer,
+                                    Now now) {
+    if (!daemon_writers_.emplace(writer.guid, group.handle).second) return;
+    participant_.unmatch_writer(writer.guid);
+    const EntityId reader = parts_.readers.reader_for(group, writer.qos.reliability);
+    participant_.match_writer(reader, writer, {}, now.mono);
+    parts_.readers.attach_echoes(writer, reader);
+}
+
+bool WriterTable::take_samples(Now now) {
+    bool is_graph_changed = false;
+    ServedGroup* group = nullptr;
+    SourceWriter* source = nullptr;
+    for (rtps::ReceivedSample& sample : participant_.samples()) {
+        if (source == nullptr || source->data.guid != sample.writer) {
+            group = context_.groups.of_writer(sample.writer);
+            source = group == nullptr ? nullptr : &group->writers.at(sample.writer);
+        }
+        if (source != nullptr) {
+            if (!sample.irrelevant && !std::exchange(source->has_written, true))
+                parts_.publishers.on_first_write(*group, *source, describe(*source), now.mono);
+            parts_.recorder.take(*group, *source, sample, now);
+        } else if (const auto daemon = daemon_writers_.find(sample.writer);
+                   daemon != daemon_writers_.end()) {
+            parts_.recorder.take_copy(*context_.groups.find(daemon->second), sample, now);
+        } else {
+            parts_.graph.take(sample, now);
+            is_graph_changed = true;
+        }
+    }
+    participant_.samples().clear();
+    return is_graph_changed;
+}
+
+void WriterTable::on_answered(const Guid& writer) {
+    const ServedGroup* group = context_.groups.of_writer(writer);
+    if (group == nullptr) return;
+    const SourceWriter& source = group->writers.at(writer);
+    if (group->authors.contains(source.source) && !parts_.publishers.of(source.source).is_live())
+        parts_.publishers.on_alive(*group, source, describe(source));
+}
+
+void WriterTable::on_described(const Guid& writer) {
+    const ServedGroup* group = context_.groups.of_writer(writer);
+    if (group == nullptr) return;
+    const SourceWriter& source = group->writers.at(writer);
+    if (parts_.publishers.of(source.source).is_live())
+        parts_.publishers.on_alive(*group, source, describe(source));
+}
+
+std::optional<EndedWriter> WriterTable::on_port_closed(const Guid& writer) {
+    const ServedGroup* group = context_.groups.of_writer(writer);
+    const discovery::RemoteParticipant* owner = participant_.spdp().find(writer.prefix);
+    if (group == nullptr || owner == nullptr) return std::nullopt;
+    const Guid& source = group->writers.at(writer).source;
+    // A writer with a persistence GUID may be back as another endpoint.
+    const auto is_of_source = [&](const auto& entry) { return entry.second.source == source; };
+    if (std::ranges::count_if(group->writers, is_of_source) == 1)
+        parts_.publishers.on_end(*group, source, Publisher::End::crash, owner->heard);
+    return EndedWriter{group, writer, source, owner->heard};
+}
+
+void WriterTable::detach(ServedGroup& group,
+                         SourceWriter& writer,
+                         std::string_view reason,
+                         Now now) {
+    const Guid& guid = writer.data.guid;
+    parts_.recorder.abandon_set(group, writer, reason, now);
+    if (!parts_.gate.exhausted_limit(guid).empty()) parts_.recorder.begin_again(group.handle, guid);
+    parts_.gate.remove_writer(guid);
+    std::erase_if(resuming_, [&](const auto& entry) { return entry.second == guid; });
+    context_.groups.forget_writer(guid);
+}
+
+std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
+                                               Publisher::End end,
+                                               MonoTime last_heard,
+                                               Now now) {
+    daemon_writers_.erase(writer);
+    ServedGroup* group = context_.groups.of_writer(writer);
+    if (group == nullptr) {
+        participant_.unmatch_writer(writer);
+        return std::nullopt;
+    }
+    SourceWriter& source = group->writers.at(writer);
+    const EndedWriter ended{group, writer, source.source, last_heard, end == Publisher::End::exit};
+    // A writer that ends under backpressure takes its unreceived samples with it.
+    const auto status = participant_.writer_status(writer);
+    if (!parts_.gate.exhausted_limit(writer).empty() && status &&
+        status->announced_last > status->received)
+        parts_.recorder.report_lost(
+            *group, writer, next(status->received), status->announced_last, now);
+    if (WriterView(participant_).is_unheard(source) ||
+        (!source.has_written && status && status->announced_last > status->received))
+        parts_.publishers.on_unrecorded_writer(source.data.topic, source.location);
+    // A writer that returns is resumed behind its last stored sample, so no gap may precede that.
+    const bool may_return = end != Publisher::End::exit || source.source != writer;
+    participant_.unmatch_writer(writer, may_return);
+    take_samples(now);
+    detach(*group, source, "the writer is gone", now);
+    std::set<Guid> sources = source.relayed.origins();
+    sources.insert(ended.source);
+    group->writers.erase(writer);
+    if (group->writers.empty()) group->unpublished_since = now.mono;
+    parts_.recorder.submit();
+    if (!group->has_writer_of(ended.source))
+        parts_.publishers.on_end(*group, ended.source, end, last_heard);
+    for (const Guid& one : sources)
+        retire(*group, one, now);
+    return ended;
+}
+
+void WriterTable::withdraw(ServedGroup& group, Now now) {
+    for (auto& [guid, source] : group.writers) {
+        detach(group, source, "its topic is not served any more", now);
+        participant_.unmatch_writer(guid, true);
+    }
+    group.writers.clear();
+    parts_.recorder.submit();
+    parts_.recorder.forget(group);
+    if (group.state != ServedGroup::State::open) return;
+    parts_.gate.set_backlog_full(group.handle, false);
+    std::erase_if(daemon_writers_, [&](const auto& entry) {
+        if (entry.second != group.handle) return false;
+        participant_.unmatch_writer(entry.first, true);
+        return true;
+    });
+}
+
+// A writer that drops an instance with its unregister announces a lower last number from then on.
+bool WriterTable::has_dropped_its_last(const SourceWriter& source) const {
+    if (!discovery::peer_facts(source.data.vendor).drops_unregistered) return false;
+    const auto status = participant_.writer_status(source.data.guid);
+    return source.last_unregister > SequenceNumber{0} &&
+           (!status || source.last_unregister >= status->received);
+}
+
+void WriterTable::on_numbering_restarted(const Guid& writer, Now now) {
+    if (const auto daemon = daemon_writers_.extract(writer)) {
+        return add_daemon_writer(
+            *context_.groups.find(daemon.mapped()), participant_.sedp().writers().at(writer), now);
+    }
+    ServedGroup* group = context_.groups.of_writer(writer);
+    if (group == nullptr || group->state != ServedGroup::State::open) return;
+    SourceWriter& source = group->writers.at(writer);
+    if (has_dropped_its_last(source)) return participant_.deny_restart(writer, now.mono);
+    parts_.recorder.abandon_set(*group, source, "the writer counts from the beginning again", now);
+    participant_.unmatch_writer(writer, true);
+    parts_.recorder.submit();
+    source.last_unregister = {};
+    source.ingest_reader = entity::unknown;
+    context_.commands.emplace_back(store::WriterRestarted{group->handle, source.source, writer});
+    attach(*group, source, now);
+}
+
+void WriterTable::retire(const ServedGroup& group, const Guid& source, Now now) {
+    if (group.state != ServedGroup::State::open) return;
+    if (group.has_writer_of(source) || group.is_relayed(source)) return;
+    context_.commands.emplace_back(store::WriterGone{group.handle, source, now.wall});
+}
+
+void WriterTable::retire_absent(ServedGroup& group, Now now) {
+    for (const Guid& source : std::exchange(group.returning, {})) {
+        parts_.publishers.on_end(group, source, Publisher::End::unknown, MonoTime::min());
+        retire(group, source, now);
+    }
+}
+
+void WriterTable::on_forgotten(const store::WriterForgotten& forgotten) {
+    const Guid& source = forgotten.source_writer;
+    if (ServedGroup* const group = context_.groups.find(forgotten.group)) {
+        if (group->has_writer_of(source) || group->is_relayed(source)) return;
+        group->authors.erase(source);
+        // A writer that changed its partitions has samples in two groups.
+        for (const ServedGroup* other : context_.groups.of_topic(group->meta.key.topic)) {
+            if (other->authors.contains(source)) return;
+        }
+    }
+    parts_.publishers.forget(source);
+    parts_.relayed.forget(source);
+}
+
+void WriterTable::forget_unknown() {
+    std::set<Guid> known;
+    for (const auto& [key, group] : context_.groups.all())
+        known.insert(group->authors.begin(), group->authors.end());
+    parts_.publishers.forget_all_but(known);
+    parts_.relayed.forget_all_but(known);
+}
+
+}  // namespace durability::service

@@ -1,0 +1,82 @@
+// The life of recorded writers: match, resume, restart, end, retire. Only the store knows which
+// numbers of a writer it has, so a writer is matched when the store has answered. No I/O.
+#pragma once
+
+#include "service/core/publisher_table.hpp"
+#include "service/ingest/ack_gate.hpp"
+#include "service/ingest/reader_table.hpp"
+#include "service/ingest/recorder.hpp"
+#include "service/ros_graph.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <unordered_map>
+
+namespace durability::service {
+
+class WriterTable {
+  public:
+    struct Parts {
+        RosGraph& graph;
+        PublisherTable& publishers;
+        RelayedSources& relayed;
+        ReaderTable& readers;
+        Recorder& recorder;
+        AckGate& gate;
+    };
+    WriterTable(Context& context, participant::Participant& participant, const Parts& parts)
+        : context_(context), participant_(participant), parts_(parts) {}
+
+    SourceWriter& add(ServedGroup& group, const discovery::EndpointData& writer, Now now);
+    // Asks the store where the writer resumes. The group is open.
+    void attach(ServedGroup& group, SourceWriter& writer, Now now);
+    // The writer that is matched now; null when there is none.
+    const discovery::EndpointData* on_resumed(const store::WriterResumed& resumed, Now now);
+    // Reads the replay writer of another daemon, as any late reader does.
+    void add_daemon_writer(const ServedGroup& group,
+                           const discovery::EndpointData& writer,
+                           Now now);
+    // Tells the store the writer's QoS again, under `contract`.
+    void update_qos(const ServedGroup& group, const SourceWriter& writer, const Contract& contract);
+    void on_answered(const Guid& writer);
+    // The writer's node or location has changed.
+    void on_described(const Guid& writer);
+    // The writer's port is closed. Its lease runs on. Nothing: the writer is not recorded.
+    std::optional<EndedWriter> on_port_closed(const Guid& writer);
+    std::optional<EndedWriter> remove(const Guid& writer,
+                                      Publisher::End end,
+                                      MonoTime last_heard,
+                                      Now now);
+    // Stops recording the group. Its stored samples stay.
+    void withdraw(ServedGroup& group, Now now);
+    void on_numbering_restarted(const Guid& writer, Now now);
+
+    // Routes the participant's received samples. True: some were about the ROS graph.
+    bool take_samples(Now now);
+
+    // Starts the cleanup delay of the source, unless a writer or a router still sends its samples.
+    void retire(const ServedGroup& group, const Guid& source, Now now);
+    // Retires the writers that lived when the daemon stopped, and have not come back.
+    void retire_absent(ServedGroup& group, Now now);
+    void on_forgotten(const store::WriterForgotten& forgotten);
+    // Forgets the writers that no group knows, such as those of memory topics after a reboot.
+    void forget_unknown();
+
+  private:
+    void match(ServedGroup& group, SourceWriter& writer, SequenceNumber last_safe, Now now);
+    void detach(ServedGroup& group, SourceWriter& writer, std::string_view reason, Now now);
+    [[nodiscard]] Publisher describe(const SourceWriter& writer) const;
+    [[nodiscard]] store::WriterQos qos_of(const ServedGroup& group,
+                                          const SourceWriter& writer,
+                                          const Contract& contract) const;
+    [[nodiscard]] bool has_dropped_its_last(const SourceWriter& source) const;
+
+    Context& context_;
+    participant::Participant& participant_;
+    Parts parts_;
+    std::unordered_map<std::uint64_t, Guid> resuming_;  // by ticket
+    std::map<Guid, GroupHandle> daemon_writers_;
+};
+
+}  // namespace durability::service

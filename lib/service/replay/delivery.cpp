@@ -1,0 +1,357 @@
+// The events that change the facts of a delivery.
+#include "service/replay/delivery.hpp"
+
+#include "base/invariant.hpp"
+#include "base/text.hpp"
+#include "discovery/peer_facts.hpp"
+#include "service/core/crash_cover.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace durability::service {
+namespace {
+
+constexpr std::string_view served_before = "another reader of its process was served before";
+constexpr std::string_view cure_of_late_comer =
+    "let the reader request TRANSIENT_LOCAL, or set compatibility.spdp_vendor: cyclonedds";
+
+// Whether the process can do without an empty first HEARTBEAT. A reader that does not request
+// history needs one; the other readers take it for the end of their history.
+bool all_ask(const std::map<Guid, LateReader>& readers) {
+    return std::ranges::all_of(readers, [](const auto& entry) {
+        return !entry.second.wants_history() || entry.second.asks_for_history();
+    });
+}
+
+bool forgets_acknowledged(const SourceWriter& writer) {
+    return discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability);
+}
+
+}  // namespace
+
+void Delivery::enter(LateReader& reader, State state, std::string_view reason) {
+    invariant(may_follow(reader.state, state), "a late reader goes from one state to the next");
+    if (context_.config.log.level == LogLevel::trace && context_.events.on_trace) {
+        context_.events.on_trace(fmt::format("reader={} topic={} {} -> {}: {}",
+                                             to_string(reader.data.guid),
+                                             quote_if_needed(reader.data.topic),
+                                             name(reader.state),
+                                             name(state),
+                                             reason));
+    }
+    reader.state = state;
+    if (state != State::done) return;
+    reader.claim = {};
+    reader.handover.clear_ranges();
+}
+
+std::vector<LateReader*> Delivery::readers_in(State state) {
+    std::vector<LateReader*> found;
+    for (auto& [guid, reader] : readers_) {
+        if (reader.state == state) found.push_back(&reader);
+    }
+    return found;
+}
+
+void Delivery::serve_nothing(LateReader& reader, std::string reason) {
+    reader.reason = std::move(reason);
+    actions_.emplace_back(action::Begin{reader.data.guid});
+    enter(reader, State::done, quote_if_needed(reader.reason));
+}
+
+void Delivery::check_invariants() const {
+    for (const auto& [guid, reader] : readers_) {
+        invariant(reader.wants_history() ||
+                      (reader.state == State::done && reader.handover.resends().empty()),
+                  "a VOLATILE reader gets nothing");
+        invariant(reader.state != State::deciding || search_, "a deciding reader has a search");
+        invariant(
+            ticket_ != 0 || (reader.state != State::deciding && reader.state != State::recording),
+            "the store owes an answer for a deciding or recording reader");
+    }
+}
+
+// --- readers
+
+void Delivery::add_reader(LateReader added, Now now) {
+    const Guid guid = added.data.guid;
+    LateReader& reader = readers_.emplace(guid, std::move(added)).first->second;
+    reader.appeared = now.mono;
+    if (!reader.wants_history()) {
+        reader.cure = "to get history, let the reader request TRANSIENT_LOCAL";
+        return serve_nothing(reader, "requests VOLATILE");
+    }
+    const Covered* known = progress_.find(key_, guid);
+    if (known != nullptr)
+        reader.entry = known->is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
+    for (const auto& [id, writer] : group_.writers)
+        open_gap(reader, writer, now.mono);
+    if (known != nullptr && known->is_everything()) {
+        actions_.emplace_back(action::Resume{guid});
+        return enter(reader, State::done, "the reader has had everything");
+    }
+    const bool skips_history = reader.shares_position() && !reader.asks_for_history();
+    if (known == nullptr && skips_history && facts_.is_contacted(key_) &&
+        context_.config.compatibility.spdp_vendor != SpdpVendor::cyclonedds &&
+        facts_.precedence(group_, reader, now.mono).owner == unknown_prefix) {
+        context_.report(make_event(EventKind::ReaderCannotBeServed,
+                                   {{"topic", reader.data.topic},
+                                    {"reader", to_string(guid)},
+                                    {"requests", std::string(name(reader.data.qos.durability))},
+                                    {"reason", std::string(served_before)},
+                                    {"cure", std::string(cure_of_late_comer)}}),
+                        to_string(guid),
+                        now);
+        reader.cure = cure_of_late_comer;
+        return serve_nothing(reader, std::string(served_before));
+    }
+
+    if (skips_history) reader.siblings_until = after(now.mono, Timing::sibling_creation);
+    for (const LateReader* sibling : readers_in(State::waiting))
+        reader.siblings_until = std::max(reader.siblings_until, sibling->siblings_until);
+    // Sibling readers may have begun before this one was discovered.
+    if (reader.shares_position() && all_ask(readers_))
+        actions_.emplace_back(action::ExpectSingleReader{});
+    // The link to another host may have come up just now.
+    if (reader.entry == LateReader::Entry::returned ||
+        (is_crash_cover(group_) && !reader.location.is_local))
+        reader.link_settles = after(now.mono, Timing::periodic_repair);
+    begin_waiting(reader, true, now.mono);
+    if (known != nullptr && known->is_there()) {
+        reader.matched_at = known->missing.back().last;
+        return;
+    }
+    reader.ticket = context_.next_ticket();
+    actions_.emplace_back(store::ListSamples{
+        reader.ticket, group_.handle, store::max_arrival, store::max_arrival, 0});
+}
+
+void Delivery::remove_reader(const Guid& reader) {
+    readers_.erase(reader);
+    if (!search_ || !readers_in(State::deciding).empty()) return;
+    search_.reset();
+    ticket_ = 0;
+}
+
+void Delivery::update_reader(const LateReader& announced, MonoTime now) {
+    LateReader& reader = readers_.at(announced.data.guid);
+    const DurabilityKind immutable = reader.data.qos.durability;
+    reader.data = announced.data;
+    reader.data.qos.durability = immutable;
+    reader.location = announced.location;
+    // A daemon that restarts within its lease has missed at most the samples of that time.
+    if (announced.is_daemon() &&
+        std::exchange(reader.daemon_run, announced.daemon_run) != announced.daemon_run)
+        reader.away_since = now - context_.config.network_lease;
+}
+
+bool Delivery::on_known_by(const Guid& reader, bool has_matched) {
+    LateReader& late = readers_.at(reader);
+    if (has_matched) late.types_may_differ = false;
+    return !late.types_may_differ && !std::exchange(late.knows_us, true);
+}
+
+void Delivery::on_delivered(const Guid& reader) {
+    LateReader& late = readers_.at(reader);
+    if (late.state != State::sending) return;
+    progress_.set_missing(key_, reader, late.tail());
+    progress_.save(key_);
+    if (!late.is_open()) enter(late, State::done, "the reader has acknowledged everything");
+}
+
+void Delivery::on_reader_answered(const Guid& reader,
+                                  std::optional<MonoTime> outage_since,
+                                  MonoTime now) {
+    LateReader& late = readers_.at(reader);
+    late.handover.on_reader_answered(outage_since);
+    if (!outage_since || !late.wants_history()) return;
+    late.link_settles = after(now, Timing::periodic_repair);
+    // Live writers repair the loss themselves, unless they end first. Crash cover resends only for
+    // a writer that is not heard again.
+    const MonoTime until = is_crash_cover(group_) ? now - Timing::unreachable : late.link_settles;
+    for (const auto& [guid, writer] : group_.writers) {
+        late.handover.open_gap(guid,
+                               {.source = writer.source,
+                                .since = *outage_since,
+                                .until = until,
+                                .reason = resend_after_outage});
+    }
+}
+
+void Delivery::note_progress(const LateReader& reader) {
+    if (reader.state != State::monitoring && reader.state != State::sending) return;
+    std::vector<ArrivalRange> left = reader.tail();
+    if (reader.state == State::sending)
+        std::ranges::copy(facts_.unacknowledged(key_, reader.data.guid), std::back_inserter(left));
+    progress_.set_missing(key_, reader.data.guid, std::move(left));
+}
+
+void Delivery::save_progress() {
+    for (const auto& [guid, reader] : readers_)
+        note_progress(reader);
+    progress_.save(key_);
+}
+
+void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
+    const LateReader& late = readers_.at(reader);
+    note_progress(late);
+    if (!is_crash_cover(group_)) {
+        // Writers had no time to repair the last samples, or to send a new reader their history.
+        const bool was_new = late.entry != LateReader::Entry::stayed &&
+                             last_heard < after(late.appeared, context_.timing().live_range);
+        const Arrival certain =
+            was_new
+                ? 0
+                : std::max(late.matched_at, progress_.arrival_at(last_heard - Timing::unreachable));
+        progress_.add_missing(
+            key_,
+            reader,
+            {certain + 1, std::max(late.matched_at, progress_.arrival_at(last_heard))});
+    }
+    for (const auto& [source, since] : late.handover.resends().since)
+        progress_.add_missing(
+            key_, reader, {progress_.arrival_at(since) + 1, progress_.arrival_at(last_heard)});
+    progress_.save(key_);
+}
+
+// --- writers
+
+void Delivery::begin_waiting(LateReader& reader, bool asks_writers, MonoTime now) {
+    reader.waiting_since = now;
+    reader.claim = empty_claim(group_, reader);
+    if (!asks_writers) return;
+    for (const ServedGroup* group : facts_.rivals(group_, reader)) {
+        if (group != &group_ && !newest_value_wins(group_)) continue;
+        for (const auto& [guid, writer] : group->writers)
+            ask(reader, writer, now);
+    }
+}
+
+void Delivery::ask(LateReader& reader, const SourceWriter& writer, MonoTime now) {
+    auto range = facts_.live_range(writer, reader);
+    if (!range) return;
+    const Guid& guid = writer.data.guid;
+    range->since = now;
+    range->is_trusted = is_crash_cover(group_);
+    // Crash cover probes every writer, because the probe is what reveals a crash.
+    range->serves_history = range->serves_history || range->is_trusted;
+    reader.handover.ask(guid, *range);
+    if (!range->serves_history) return;
+    actions_.emplace_back(ProbeWriter{guid, forgets_acknowledged(writer)});
+    if (range->is_trusted) return;
+    for (const GuidPrefix& participant : {guid.prefix, reader.data.guid.prefix})
+        actions_.emplace_back(action::Monitor{participant, after(now, Timing::endpoint_discovery)});
+}
+
+void Delivery::open_gap(LateReader& reader, const SourceWriter& writer, MonoTime now) {
+    // Another daemon discovers a writer as soon as this one does.
+    if (!reader.wants_history() || reader.is_daemon() || is_crash_cover(group_)) return;
+    auto gap = facts_.discovery_gap(writer, reader);
+    if (!gap || gap->until <= now) return;
+    const Guid& guid = writer.data.guid;
+    // Under KEEP_LAST a resent sample would follow a newer one.
+    if (group_.meta.contract.history == ContractHistory::keep_all &&
+        reader.entry == LateReader::Entry::late && reader.appeared > writer.appeared &&
+        !forgets_acknowledged(writer))
+        gap->evictable = next(facts_.evidence(guid, reader, now).received);
+    reader.handover.open_gap(guid, *gap);
+    if (gap->until_if_prompt >= gap->until) return;
+    for (const GuidPrefix& participant : {guid.prefix, reader.data.guid.prefix})
+        actions_.emplace_back(action::Monitor{participant, gap->until_if_prompt});
+}
+
+void Delivery::on_writer_found(const ServedGroup& group, const SourceWriter& writer, MonoTime now) {
+    if (&group != &group_ && !newest_value_wins(group_)) return;
+    for (auto& [guid, reader] : readers_) {
+        if (&group == &group_) open_gap(reader, writer, now);
+        const auto known = reader.handover.ranges().find(writer.data.guid);
+        const bool has_answered = known != reader.handover.ranges().end() &&
+                                  known->second.state != Handover::LiveRange::State::asked;
+        if (reader.state == State::waiting && !has_answered) ask(reader, writer, now);
+    }
+}
+
+void Delivery::on_writer_answered(const SourceWriter& writer, SequenceRange held, MonoTime now) {
+    for (auto& [guid, reader] : readers_) {
+        reader.handover.on_answer(writer.data.guid, held, context_.timing(), now);
+        reader.withheld.erase(writer.source);
+    }
+}
+
+void Delivery::on_writer_ended(const EndedWriter& ended) {
+    for (auto& [guid, reader] : readers_) {
+        reader.handover.on_end(ended.writer, ended.last_heard, ended.has_exited, context_.timing());
+        if (ended.group == &group_ && reader.wants_history())
+            reader.handover.await_reader(ended.source);
+    }
+}
+
+void Delivery::on_live(const Guid& reader, const LiveSample& live, std::size_t superseded) {
+    LateReader& late = readers_.at(reader);
+    if (late.claim.latest_arrival_wins) late.claim.newer.note(live.instance, live.source_timestamp);
+    // A waiting reader's search finds the sample in the store.
+    if (late.claim.newest_wins && late.state != State::waiting)
+        late.claim.last_word.note_live(live.instance, live.source);
+    late.note_superseded(superseded);
+}
+
+void Delivery::resend(const Guid& reader,
+                      const Guid& source,
+                      std::optional<MonoTime> since,
+                      std::string_view reason) {
+    LateReader& late = readers_.at(reader);
+    if (since) return late.handover.resend(source, *since, reason);
+    late.withheld[source] = 0;
+}
+
+// --- the store
+
+void Delivery::on_listed(const store::SamplesListed& page, Now now) {
+    if (search_ && page.ticket == ticket_) {
+        search_->on_page(page, readers_in(State::deciding));
+        return continue_search(now);
+    }
+    for (auto& [guid, reader] : readers_) {
+        if (reader.ticket != page.ticket) continue;
+        reader.matched_at = page.last_arrival;
+        progress_.on_present(key_, guid, page.last_arrival);
+    }
+}
+
+// The history is sent even if the record could not be written, which costs at most duplicates
+// after the next restart.
+void Delivery::on_saved(std::uint64_t ticket, MonoTime now) {
+    if (ticket != ticket_) return;
+    ticket_ = 0;
+    const std::vector<LateReader*> recorded = readers_in(State::recording);
+    const bool others_begin_later =
+        all_ask(readers_) && std::ranges::any_of(readers_, [](const auto& entry) {
+            return entry.second.state < State::recording;
+        });
+    const bool singly =
+        others_begin_later || std::ranges::any_of(recorded, [&](const LateReader* reader) {
+            return reader->decision.owed != recorded.front()->decision.owed;
+        });
+    for (LateReader* reader : recorded) {
+        actions_.emplace_back(action::Begin{reader->data.guid, singly});
+        reader->progress_due = after(now, Timing::progress);
+        if (std::exchange(reader->decision.owed, {}).empty() && !reader->is_open()) {
+            enter(*reader, State::done, "there is nothing to send");
+        } else {
+            enter(*reader, State::sending, "the sequence numbers are saved");
+        }
+    }
+}
+
+void Delivery::on_read(const Guid& reader, std::size_t superseded, MonoTime now) {
+    LateReader& late = readers_.at(reader);
+    late.note_superseded(superseded);
+    if (now < late.progress_due) return;
+    late.progress_due = after(now, Timing::progress);
+    save_progress();
+}
+
+}  // namespace durability::service

@@ -1,0 +1,102 @@
+// One served group towards one remote process. The readers of a Cyclone DDS process share a
+// position in the replay writer's numbers, so they are decided on, and begin, together.
+//
+// Events change facts. step() moves the readers on, and returns what is to be done. No I/O.
+#pragma once
+
+#include "service/core/writer_news.hpp"
+#include "service/replay/history_search.hpp"
+
+#include <map>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+namespace durability::service {
+
+class Delivery {
+  public:
+    Delivery(const DeliveryKey& key,
+             ServedGroup& group,
+             Context& context,
+             ReaderProgress& progress,
+             const DeliveryFacts& facts)
+        : key_(key), group_(group), context_(context), progress_(progress), facts_(facts) {}
+
+    // --- readers
+    void add_reader(LateReader added, Now now);
+    void remove_reader(const Guid& reader);
+    void update_reader(const LateReader& announced, MonoTime now);
+    // The reader's participant has acknowledged the writer's announcement, or with `has_matched`
+    // the reader has sent an ACKNACK. False: that is no news.
+    bool on_known_by(const Guid& reader, bool has_matched);
+    void on_delivered(const Guid& reader);
+    void on_reader_answered(const Guid& reader, std::optional<MonoTime> outage_since, MonoTime now);
+    // Brings the reader's progress up to the time when it was last heard.
+    void on_lease_expired(const Guid& reader, MonoTime last_heard);
+    void save_progress();
+
+    // --- writers, of any group of the topic
+    void on_writer_found(const ServedGroup& group, const SourceWriter& writer, MonoTime now);
+    void on_writer_answered(const SourceWriter& writer, SequenceRange held, MonoTime now);
+    // The caller probes the readers, and on_reader_answered() follows.
+    void on_writer_ended(const EndedWriter& ended);
+    // `superseded` of the samples in the reader's window were dropped for the live one.
+    void on_live(const Guid& reader, const LiveSample& live, std::size_t superseded);
+    // The reader may lack the source's samples since then; all of them without a time.
+    void resend(const Guid& reader,
+                const Guid& source,
+                std::optional<MonoTime> since,
+                std::string_view reason);
+
+    // --- the store
+    void on_listed(const store::SamplesListed& page, Now now);
+    void on_saved(std::uint64_t ticket, MonoTime now);
+    void on_read(const Guid& reader, std::size_t superseded, MonoTime now);
+
+    // Returns when step() is due without an event.
+    [[nodiscard]] MonoTime step(Now now);
+    // To be carried out in order, after any of the calls above.
+    [[nodiscard]] std::vector<DeliveryAction> take_actions() { return std::exchange(actions_, {}); }
+
+    [[nodiscard]] const DeliveryKey& key() const { return key_; }
+    [[nodiscard]] ServedGroup& group() const { return group_; }
+    [[nodiscard]] const std::map<Guid, LateReader>& readers() const { return readers_; }
+    [[nodiscard]] Wait waits_for(const LateReader& reader, MonoTime now) const;
+    void check_invariants() const;
+
+  private:
+    using State = LateReader::State;
+    void enter(LateReader& reader, State state, std::string_view reason);
+    [[nodiscard]] std::vector<LateReader*> readers_in(State state);
+    [[nodiscard]] Handover::Evidence evidence_for(const LateReader& reader) const;
+    void serve_nothing(LateReader& reader, std::string reason);
+    void note_progress(const LateReader& reader);
+
+    // delivery.cpp: what live writers do for a reader
+    void begin_waiting(LateReader& reader, bool asks_writers, MonoTime now);
+    void ask(LateReader& reader, const SourceWriter& writer, MonoTime now);
+    void open_gap(LateReader& reader, const SourceWriter& writer, MonoTime now);
+
+    // delivery_step.cpp: from waiting to done
+    [[nodiscard]] MonoTime monitor(LateReader& reader, MonoTime now);
+    void reopen(LateReader& reader, MonoTime now);
+    [[nodiscard]] bool is_left_to_other(LateReader& reader, MonoTime now);
+    [[nodiscard]] Circumstances circumstances(const LateReader& reader) const;
+    [[nodiscard]] MonoTime start_ready(Now now);
+    void start_deciding(LateReader& reader);
+    void continue_search(Now now);
+    void give_numbers();
+
+    DeliveryKey key_;
+    ServedGroup& group_;
+    Context& context_;
+    ReaderProgress& progress_;
+    const DeliveryFacts& facts_;
+    std::map<Guid, LateReader> readers_;
+    std::optional<HistorySearch> search_;
+    std::uint64_t ticket_{0};  // of the page or the record that is awaited; 0: none
+    std::vector<DeliveryAction> actions_;
+};
+
+}  // namespace durability::service

@@ -1,0 +1,162 @@
+// What a late reader gets from the daemon, and when (semantics.md, section 7): the heart of
+// exactly-once. Facts and time go in, an answer comes out; nothing here has a state or a side
+// effect. Each rule has its row in tests/service/delivery_rule_test.cpp.
+#pragma once
+
+#include "base/time.hpp"
+#include "model/qos.hpp"
+#include "model/sample.hpp"
+#include "service/newer_live.hpp"
+#include "service/replay/last_word.hpp"
+#include "store/commands.hpp"
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+namespace durability::service {
+
+// --- when its history is decided on
+
+// What a late reader waits for. The first one that holds is named.
+enum class Wait : std::uint8_t {
+    nothing,
+    type,               // the description of the topic's type is being asked for
+    agreement,          // its process finds out whether the types fit, and has not spoken yet
+    announcement,       // its process has not acknowledged our announcement
+    other_service,      // another daemon has precedence, or one may be there
+    publisher,          // the rule's `hold`: a publisher may come with something newer
+    company,            // other readers of its process, for a moment
+    returning_writers,  // writers that lived when the daemon went may still come back
+    living_writers,     // one was asked what it sends by itself, and has not answered
+    store,              // the store looks for what is kept, or saves what was decided
+    promised,           // living writers send it everything, unless they are lost soon
+};
+
+[[nodiscard]] std::string_view name(Wait wait);
+
+struct Circumstances {
+    bool type_is_asked_for{false};
+    bool knows_us{true};           // its process has acknowledged our announcement, or spoken to us
+    bool types_may_differ{false};  // its process says by speaking to us that they fit
+    bool history_ends{true};       // the store has said what had arrived when it came
+    // Until when there is reason to wait; MonoTime::min(): none.
+    MonoTime other_service_until{MonoTime::min()};
+    MonoTime publisher_until{MonoTime::min()};
+    MonoTime company_until{MonoTime::min()};
+    MonoTime returning_until{MonoTime::min()};
+    MonoTime answers_until{MonoTime::min()};
+};
+struct Waiting {
+    Wait reason{Wait::nothing};
+    MonoTime until{MonoTime::min()};  // MonoTime::max(): until something is heard
+};
+[[nodiscard]] Waiting must_wait(const Circumstances& reader, MonoTime now);
+// When it need not wait any more, as far as that is known.
+[[nodiscard]] MonoTime ready_at(const Circumstances& reader);
+
+// --- what it gets
+
+// The verdict on one stored sample. The first one that holds counts.
+enum class Verdict : std::uint8_t {
+    owed,           // none of the others
+    covered,        // the reader has had it, or was there when it was written
+    expired,        // LIFESPAN is over
+    living_writer,  // its living writer sends it
+    superseded,     // a living writer gives the reader a newer sample of the instance
+    deferred,       // its living writer sends it in a form the reader does not understand: ours to
+                    // send, once that writer has sent what comes before it
+    held,      // unregistered by one writer, while another one that is there holds the instance
+    foreign,   // the reader could not have discovered the writer
+    withheld,  // crash cover does not stand in for the writer
+};
+inline constexpr std::size_t verdict_count = 9;
+[[nodiscard]] std::string_view name(Verdict verdict);
+
+// What a source writer that lives and matches the reader does for it.
+struct LivingShare {
+    // What it sends the reader from its own history; empty for one that sends late readers nothing.
+    SequenceRange history{};
+    // It has had the time to do so.
+    bool is_sent{false};
+    // It has dropped what it unregistered.
+    bool drops_unregistered{false};
+    // The reader finds the right instance for its disposes and unregisters.
+    bool operations_understood{true};
+    // What others that live send of its samples, in its name.
+    struct Relayed {
+        SequenceRange numbers;  // its own
+        Guid by;
+    };
+    std::vector<Relayed> relayed;
+
+    [[nodiscard]] bool empty() const { return history.empty() && relayed.empty(); }
+};
+
+// The writer of stored samples, as it concerns one reader.
+struct SourceStanding {
+    bool is_live{false};
+    bool is_copy{false};          // its samples came from a router or another daemon
+    bool is_foreign{false};       // see Verdict
+    bool is_withheld{false};      // likewise
+    bool has_local_clock{false};  // see WriteOrder
+};
+
+// What the verdicts on one reader's history rest on.
+struct Claim {
+    // Of what has arrived, what it has not had (Covered); ascending.
+    std::vector<ArrivalRange> missing;
+    // Writers that ended before the reader need have met them: of these it may miss what arrived
+    // later than that.
+    std::map<Guid, Arrival> doubted;
+    // Numbers that a live writer dropped from its history before the reader need have matched it.
+    std::map<Guid, SequenceRange> evicted;
+    // Writers whose samples behind that arrival were withheld, and are served now.
+    std::map<Guid, Arrival> released;
+    std::map<Guid, SourceStanding> sources;  // of the whole topic
+    // Living source writers that match the reader. A writer that is not in here is gone, or does
+    // not match: the daemon speaks for it.
+    std::unordered_map<Guid, LivingShare> living;
+    // A sample that arrives later replaces an earlier one whatever their timestamps say: KEEP_LAST
+    // 1 and ordered by reception (fact sheet 5.4). Such a reader must not get an older sample of an
+    // instance of which a living writer gives it a newer one, even under KEEP_ALL.
+    bool latest_arrival_wins{false};
+    NewerLive newer;  // what living writers give it, where that matters
+    bool has_rival_groups{false};
+    bool is_crash_cover{false};
+    bool newest_wins{false};  // rule H2 holds for whole samples of the topic
+    LastWord last_word;
+
+    [[nodiscard]] SourceStanding standing(const Guid& source) const;
+    [[nodiscard]] bool is_missing(const store::ListedSample& sample) const;
+    // Whether the sample is missing only by `doubted` or `evicted`: the reader may have it.
+    [[nodiscard]] bool is_resent(const store::ListedSample& sample) const;
+    [[nodiscard]] bool is_outdated(const store::ListedSample& sample) const;  // by `last_word`
+    // A verdict can depend on samples that arrived later. The history is looked through then, with
+    // note_newer(), before any of it is decided on; both page by page.
+    [[nodiscard]] bool depends_on_later() const;
+};
+[[nodiscard]] Verdict judge(const store::ListedSample& sample, const Claim& claim);
+
+struct Decision {
+    std::vector<ArrivalRange> owed;  // ascending
+    // What living writers send, by the one that sends: ours to send should one be lost before it
+    // has.
+    std::map<Guid, std::vector<ArrivalRange>> promised;
+    std::vector<ArrivalRange> deferred;
+    std::array<std::uint64_t, verdict_count> counts{};  // by Verdict, for `explain`
+    std::uint64_t resent{0};           // of `owed`, samples that the reader may have
+    std::uint64_t promised_octets{0};  // payloads of `promised`
+    // The arrival before the first withheld sample of each writer that does not serve the reader.
+    std::map<Guid, Arrival> withheld;
+};
+// Adds the verdicts on these to what was decided on earlier pages. Ascending arrivals.
+void decide(std::span<const store::ListedSample> retained, const Claim& claim, Decision& decision);
+// `is_own`: false for the samples of another group of the topic.
+void note_newer(std::span<const store::ListedSample> retained, Claim& claim, bool is_own = true);
+
+}  // namespace durability::service

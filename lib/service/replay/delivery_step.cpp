@@ -1,0 +1,295 @@
+// The way of a reader from waiting to done.
+#include "discovery/peer_facts.hpp"
+#include "service/core/crash_cover.hpp"
+#include "service/replay/delivery.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace durability::service {
+namespace {
+
+// A writer sends a history of this size without waiting for acknowledgements.
+constexpr std::uint64_t small_history = 64U << 10U;
+
+// The reader has had a part of its history, and has not been told which numbers that is. Whatever
+// is sent to a sibling reader would reach it again.
+bool blocks_siblings(const LateReader* monitoring) {
+    return monitoring->shares_position() && monitoring->was_served_before();
+}
+
+std::string summary_of(const Decision& decision) {
+    std::string text;
+    for (std::size_t i = 0; i < verdict_count; ++i) {
+        if (decision.counts.at(i) == 0) continue;
+        text += fmt::format("{}{} {}",
+                            text.empty() ? "" : "; ",
+                            decision.counts.at(i),
+                            name(static_cast<Verdict>(i)));
+    }
+    return text.empty() ? "nothing is stored for the reader" : text;
+}
+
+void count_resent(ServedGroup& group, LateReader& reader, std::uint64_t samples) {
+    reader.resent += samples;
+    group.resent += samples;
+}
+
+}  // namespace
+
+MonoTime Delivery::step(Now now) {
+    const Timing timing = context_.timing();
+    MonoTime due = MonoTime::max();
+    for (auto& [guid, reader] : readers_) {
+        const bool is_small =
+            reader.state > State::deciding && reader.decision.promised_octets <= small_history;
+        for (const Guid& writer :
+             reader.handover.step(evidence_for(reader), is_small, timing, now.mono))
+            actions_.emplace_back(ProbeWriter{writer});
+        due = std::min(due, monitor(reader, now.mono));
+        if (reader.state == State::done && reader.wants_history()) reopen(reader, now.mono);
+    }
+    if (ticket_ == 0) due = std::min(due, start_ready(now));
+    if (ticket_ == 0 && std::ranges::none_of(readers_in(State::monitoring), blocks_siblings))
+        give_numbers();
+    for (const auto& [guid, reader] : readers_)
+        due = std::min(due, reader.handover.next_deadline(timing));
+    return due;
+}
+
+Handover::Evidence Delivery::evidence_for(const LateReader& reader) const {
+    return [this, &reader](const Guid& writer, MonoTime since) {
+        return facts_.evidence(writer, reader, since);
+    };
+}
+
+// Ends the open part of the reader's history once its live writers have delivered or ended.
+// Returns when to look again.
+MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
+    using Range = Handover::LiveRange::State;
+    if (!reader.is_open() || (reader.state != State::monitoring && reader.state != State::sending))
+        return MonoTime::max();
+    Decision& decision = reader.decision;
+    std::erase_if(decision.promised, [&](const auto& entry) {
+        const Range state = reader.handover.state_of(entry.first);
+        if (state == Range::orphaned) {
+            std::ranges::copy(entry.second, std::back_inserter(reader.orphaned));
+            reader.claim.sources[entry.first].is_live = false;
+        }
+        return state >= Range::delivered;
+    });
+    const bool decides_again = reader.state == State::monitoring && !reader.orphaned.empty();
+    if (!decision.promised.empty() && !decides_again) return MonoTime::max();
+    // Deferred operations must follow their values, which may come with a periodic HEARTBEAT.
+    const MonoTime earliest =
+        after(reader.waiting_since, Timing::periodic_repair + Timing::unreachable);
+    if (!decision.deferred.empty() && reader.orphaned.empty() && now < earliest) return earliest;
+
+    for (const ArrivalRange& range : reader.orphaned) {
+        count_resent(group_, reader, range.last - range.first + 1);
+        reader.resend_reason = resend_after_short_life;
+    }
+    decision.promised.clear();
+    std::vector<ArrivalRange> send = reader.tail();
+    decision.deferred.clear();
+    reader.orphaned.clear();
+    if (reader.state == State::sending) {
+        actions_.emplace_back(action::Close{reader.data.guid, std::move(send)});
+    } else if (decides_again) {
+        reader.waiting_since = now;
+        enter(reader, State::waiting, resend_after_short_life);
+    } else {
+        decision.owed = std::move(send);
+        enter(reader, State::decided, "live writers have sent their history");
+    }
+    return MonoTime::max();
+}
+
+void Delivery::reopen(LateReader& reader, MonoTime now) {
+    const Guid& guid = reader.data.guid;
+    const auto away_since = std::exchange(reader.away_since, std::nullopt);
+    const ArrivalRange missed{progress_.arrival_at(away_since.value_or(now)) + 1,
+                              progress_.arrival_at(now)};
+    const bool was_away = missed.first <= missed.last;
+    const bool is_released = std::ranges::any_of(reader.withheld, [&](const auto& entry) {
+        return !facts_.standing(group_, entry.first, reader).is_withheld;
+    });
+    if (!was_away && !is_released && reader.handover.resends().empty()) return;
+    progress_.on_present(key_, guid, 0);
+    progress_.add_missing(key_, guid, missed);
+    std::string_view reason = reader.handover.resends().reason;
+    if (is_released) reason = "withheld samples are served now";
+    if (was_away) reason = "the other daemon has restarted";
+    enter(reader, State::waiting, reason);
+    begin_waiting(reader, was_away || newest_value_wins(group_), now);
+}
+
+// True: the reader is another daemon's for good. While that daemon may still fail, the reader
+// waits.
+bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
+    const Covered* known = progress_.find(key_, reader.data.guid);
+    // Each daemon may have samples that another one lacks.
+    if (reader.is_daemon() || (known != nullptr && known->is_begun)) return false;
+    const Precedence precedence = facts_.precedence(group_, reader, now);
+    if (precedence.owner != unknown_prefix) reader.left_to = precedence.owner;
+    if (precedence.standing == Precedence::Standing::ours) {
+        if (precedence.is_unknown_to_owner)
+            actions_.emplace_back(action::TakeParticipant{reader.data.guid.prefix});
+        if (std::exchange(reader.left_until, MonoTime::min()) == MonoTime::min()) return false;
+        reader.reason.clear();
+        reader.waiting_since = now;
+        return false;
+    }
+    reader.left_until = precedence.until;
+    if (precedence.owner != unknown_prefix)
+        reader.reason = "served by " + facts_.describe_daemon(precedence.owner);
+    if (precedence.standing == Precedence::Standing::waiting) return false;
+    if (known == nullptr || !known->is_there()) return true;
+    progress_.set_missing(key_, reader.data.guid, {});
+    progress_.save(key_);
+    reader.left_until = MonoTime::min();
+    reader.handover.take_resends();
+    serve_nothing(reader, std::exchange(reader.reason, {}));
+    return true;
+}
+
+Circumstances Delivery::circumstances(const LateReader& reader) const {
+    const Covered* known = progress_.find(key_, reader.data.guid);
+    // An ended writer's sample may be outdated by one that the daemon has not seen yet.
+    const bool may_be_outdated =
+        newest_value_wins(group_) && std::ranges::any_of(group_.authors, [&](const Guid& source) {
+            const SourceStanding standing = facts_.standing(group_, source, reader);
+            return !standing.is_live && !standing.is_withheld;
+        });
+    Circumstances result;
+    result.type_is_asked_for = group_.types.is_awaited();
+    result.knows_us = reader.knows_us;
+    result.types_may_differ = reader.types_may_differ;
+    result.history_ends = known != nullptr && known->is_there();
+    result.other_service_until = reader.left_until;
+    result.publisher_until = facts_.hold_until(group_, reader);
+    result.company_until = reader.siblings_until;
+    result.returning_until = facts_.returning_until(group_);
+    if (may_be_outdated) {
+        // A launch starts publishers beside the reader. A stream of them must not starve it.
+        const MonoTime newcomer = std::min(
+            facts_.last_newcomer(reader),
+            after(std::max(reader.waiting_since, reader.link_settles), Timing::newcomer_writers));
+        result.returning_until = std::max({result.returning_until,
+                                           reader.link_settles,
+                                           after(newcomer, Timing::newcomer_writers)});
+    }
+    for (const auto& [writer, range] : reader.handover.ranges()) {
+        if (range.state == Handover::LiveRange::State::asked ||
+            (may_be_outdated && is_ahead(range, facts_.evidence(writer, reader, range.since))))
+            result.answers_until =
+                std::max(result.answers_until, after(range.since, context_.timing().writer_answer));
+    }
+    return result;
+}
+
+Wait Delivery::waits_for(const LateReader& reader, MonoTime now) const {
+    if (reader.state == State::waiting) return must_wait(circumstances(reader), now).reason;
+    if (reader.state == State::monitoring) return Wait::promised;
+    return reader.state < State::sending ? Wait::store : Wait::nothing;
+}
+
+// Starts a search for the readers that need not wait. Returns when to look again.
+MonoTime Delivery::start_ready(Now now) {
+    std::vector<LateReader*> ready;
+    bool any_waits = std::ranges::any_of(readers_in(State::monitoring), blocks_siblings);
+    MonoTime due = MonoTime::max();
+    MonoTime sibling_timeout = MonoTime::max();
+    for (LateReader* reader : readers_in(State::waiting)) {
+        const bool is_left = is_left_to_other(*reader, now.mono);
+        const Circumstances known = circumstances(*reader);
+        if (known.publisher_until == MonoTime::max() && !reader->is_daemon())
+            actions_.emplace_back(action::StartHold{reader->data.guid});
+        if (is_left) continue;
+        if (const Waiting waiting = must_wait(known, now.mono); waiting.reason != Wait::nothing) {
+            any_waits = true;
+            due = std::min(due, waiting.until);
+            continue;
+        }
+        ready.push_back(reader);
+        const MonoTime since = std::max(reader->waiting_since, ready_at(known));
+        sibling_timeout =
+            std::min(sibling_timeout, after(since, context_.timing().sibling_readers));
+    }
+    if (ready.empty()) return due;
+    if (any_waits && ready.front()->shares_position() && now.mono < sibling_timeout)
+        return std::min(due, sibling_timeout);
+    search_.emplace(group_);
+    for (LateReader* reader : ready)
+        start_deciding(*reader);
+    continue_search(now);
+    return due;
+}
+
+void Delivery::start_deciding(LateReader& reader) {
+    reader.handover.settle_answers(evidence_for(reader));
+    progress_.on_begun(key_, reader.data.guid);
+    Claim& claim = reader.claim;
+    if (claim.is_crash_cover != is_crash_cover(group_)) claim = empty_claim(group_, reader);
+    claim.missing = progress_.find(key_, reader.data.guid)->missing;
+    claim.released.merge(std::exchange(reader.withheld, {}));
+    Handover::Resends resends = reader.handover.take_resends();
+    if (!resends.empty()) reader.resend_reason = resends.reason;
+    claim.evicted.merge(resends.evicted);
+    for (const auto& [source, since] : resends.since)
+        claim.doubted.try_emplace(source, std::max(progress_.arrival_at(since), reader.matched_at));
+    search_->add(reader, facts_);
+    reader.decision = {};
+    std::string reason;
+    for (const auto& [source, share] : claim.living) {
+        reason += fmt::format("{}writer {} sends from {} on",
+                              reason.empty() ? "" : "; ",
+                              to_string(source),
+                              share.history.first.value);
+    }
+    enter(reader, State::deciding, reason.empty() ? "no live writer sends history" : reason);
+}
+
+void Delivery::continue_search(Now now) {
+    if (auto page = search_->next_page()) {
+        page->ticket = ticket_ = context_.next_ticket();
+        page->now = now.wall;
+        actions_.emplace_back(*page);
+        return;
+    }
+    search_.reset();
+    ticket_ = 0;
+    for (LateReader* reader : readers_in(State::deciding)) {
+        reader->withheld.merge(reader->decision.withheld);
+        count_resent(group_, *reader, reader->decision.resent);
+        // A HEARTBEAT would end the reader's history, so none is sent while it may be empty.
+        const bool may_get_nothing = reader->decision.owed.empty() && reader->is_open();
+        enter(*reader,
+              may_get_nothing ? State::monitoring : State::decided,
+              summary_of(reader->decision));
+    }
+}
+
+// The records go first, because the next run of the daemon must know what was sent.
+void Delivery::give_numbers() {
+    action::Prepare prepare;
+    for (LateReader* reader : readers_in(State::decided)) {
+        rtps::ReplayShare& share = prepare.shares.emplace_back();
+        share.reader = reader->data.guid;
+        share.owed = reader->decision.owed;
+        share.open = reader->tail();
+        share.ends_sets = reader->data.qos.presentation.coherent_access &&
+                          !discovery::peer_facts(reader->data.vendor).ignores_coherent_sets;
+        std::vector<ArrivalRange> missing = share.owed;
+        missing.insert(missing.end(), share.open.begin(), share.open.end());
+        progress_.set_missing(key_, share.reader, std::move(missing));
+        enter(*reader, State::recording, "no sibling reader is to be waited for");
+    }
+    if (prepare.shares.empty()) return;
+    prepare.ticket = ticket_ = context_.next_ticket();
+    actions_.emplace_back(std::move(prepare));
+}
+
+}  // namespace durability::service

@@ -1,0 +1,297 @@
+#include "service/replay/domain_facts.hpp"
+
+#include "discovery/matching.hpp"
+#include "discovery/peer_facts.hpp"
+#include "service/core/crash_cover.hpp"
+#include "service/replay/history_search.hpp"
+
+#include <algorithm>
+
+namespace durability::service {
+
+// --- readers
+
+bool DomainFacts::matches(const ServedGroup& group, const discovery::EndpointData& reader) const {
+    if (group.meta.key.stays_on_host &&
+        !from_.replay.spdp().location_of(reader.guid.prefix).is_local)
+        return false;
+    if (is_crash_cover(group) && service_of(from_.replay, reader.guid.prefix)) return false;
+    return discovery::match(group.replay, reader) == discovery::MismatchReason::none ||
+           discovery::may_match(group.replay, reader);
+}
+
+LateReader DomainFacts::describe(const ServedGroup& group,
+                                 const discovery::EndpointData& reader) const {
+    const GuidPrefix& prefix = reader.guid.prefix;
+    const discovery::Spdp& spdp = from_.replay.spdp();
+    LateReader late;
+    late.data = reader;
+    late.location = spdp.location_of(prefix);
+    if (const auto daemon = service_of(from_.replay, prefix);
+        daemon && daemon->role == ServiceRole::ingest)
+        late.daemon_run = daemon->run;
+    // A best-effort reader never says that it matches.
+    late.types_may_differ = reader.qos.reliability == ReliabilityKind::reliable &&
+                            discovery::may_match(group.replay, reader);
+    late.knows_us = !late.types_may_differ &&
+                    from_.replay.sedp().acknowledged_by(prefix, group.replay.guid.entity);
+    return late;
+}
+
+bool DomainFacts::is_being_discovered(const GuidPrefix& peer) const {
+    const discovery::RemoteParticipant* known = from_.replay.spdp().find(peer);
+    return (known == nullptr || !known->confirmed) &&
+           from_.writers.participants().find(peer) != nullptr;
+}
+
+// The readers that were served before the other daemon's samples arrived, about when it came back.
+// After a partition also those on this host, which did not hear the writer either.
+bool DomainFacts::may_lack(const LateReader& reader, const CopiedSource& copied) const {
+    if (!reader.wants_history() || reader.is_daemon() || reader.was_served_before()) return false;
+    const discovery::RemoteParticipant* daemon = from_.replay.spdp().find(copied.daemon);
+    return (daemon != nullptr && after(reader.appeared, Timing::rediscovery) >= daemon->found) ||
+           (from_.peers.had_lost(copied.daemon) && reader.location.is_local);
+}
+
+Precedence DomainFacts::precedence(const ServedGroup& group,
+                                   const LateReader& reader,
+                                   MonoTime now) const {
+    return from_.peers.judge(group, reader.data, reader.appeared, reader.left_to, now);
+}
+
+std::string DomainFacts::describe_daemon(const GuidPrefix& daemon) const {
+    return from_.peers.describe(daemon);
+}
+
+bool DomainFacts::is_contacted(const DeliveryKey& key) const {
+    return from_.replay.replay_writer(key.writer)->process_contacted(key.process);
+}
+
+std::vector<ArrivalRange> DomainFacts::unacknowledged(const DeliveryKey& key,
+                                                      const Guid& reader) const {
+    return from_.replay.replay_writer(key.writer)->unacknowledged(reader);
+}
+
+// --- live writers
+
+std::optional<Handover::LiveRange> DomainFacts::live_range(const SourceWriter& writer,
+                                                           const LateReader& reader) const {
+    if (discovery::match(writer.data, reader.data) != discovery::MismatchReason::none ||
+        !discovery::could_discover(writer.location, reader.location))
+        return std::nullopt;
+    const VendorId vendor = writer.data.vendor;
+    // A Cyclone DDS reader that does not request history takes it from its own vendor only.
+    const bool serves_history =
+        writer.data.qos.reliability == ReliabilityKind::reliable &&
+        reader.data.qos.reliability == ReliabilityKind::reliable &&
+        from_.replay.spdp().can_meet(writer.data.guid.prefix, reader.data.guid.prefix) &&
+        (reader.asks_for_history() || vendor == reader.data.vendor || !reader.shares_position());
+    return Handover::LiveRange{writer.source, vendor, serves_history};
+}
+
+std::optional<Handover::Gap> DomainFacts::discovery_gap(const SourceWriter& writer,
+                                                        const LateReader& reader) const {
+    using Entry = LateReader::Entry;
+    Handover::Gap gap{.source = writer.source,
+                      .since = std::max(writer.appeared, reader.appeared),
+                      .reason = resend_after_short_life};
+    if (reader.entry == Entry::returned) {
+        gap.until = after(gap.since, Timing::rediscovery);
+        return gap;
+    }
+    // Whoever answers the daemon's first announcements may have been there for long.
+    gap.resends_at_end = gap.since >= after(started_, context_.timing().returning_writers);
+    const bool is_writer_new = reader.appeared <= writer.appeared || reader.entry != Entry::late;
+    const bool is_between_hosts = !writer.location.is_local || !reader.location.is_local;
+    const VendorId present = is_writer_new ? reader.data.vendor : writer.data.vendor;
+    const VendorId starting = is_writer_new ? writer.data.vendor : reader.data.vendor;
+    gap.until = after(gap.since, discovery::time_to_meet(present, starting, is_between_hosts));
+    // A writer that exits on the daemon's first acknowledgement took the daemon for its reader.
+    gap.until_if_prompt = after(
+        gap.since,
+        Timing::endpoint_discovery + (is_writer_new ? Timing::first_acknowledgement : Duration{}));
+    if (is_writer_new) gap.until_if_exit = gap.until_if_prompt;
+    return gap;
+}
+
+SequenceRange DomainFacts::held_for_readers(const SourceWriter& writer, SequenceRange held) const {
+    const auto status = from_.writers.status(writer.data.guid);
+    if (status && discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability))
+        held.first = std::max(held.first, next(status->committed));
+    return held;
+}
+
+// A participant answers a new one at once, but a new Fast DDS participant may not be listening yet.
+// A Cyclone DDS reader that misses the first HEARTBEAT of a Fast DDS writer waits for the next.
+bool DomainFacts::match_at_once(const GuidPrefix& writer,
+                                const GuidPrefix& reader,
+                                MonoTime time) const {
+    const discovery::RemoteParticipant* older = from_.replay.spdp().find(writer);
+    const discovery::RemoteParticipant* newer = from_.replay.spdp().find(reader);
+    if (older == nullptr || newer == nullptr) return false;
+    if (older->data.vendor == vendor::eprosima && newer->data.vendor == vendor::eclipse)
+        return false;
+    if (newer->found < older->found) std::swap(older, newer);
+    return (newer->greetings == 0 && newer->data.vendor == vendor::eclipse) ||
+           time >= after(newer->found,
+                         discovery::time_to_meet(older->data.vendor, newer->data.vendor, false));
+}
+
+WriterEvidence DomainFacts::evidence(const Guid& writer,
+                                     const LateReader& reader,
+                                     MonoTime since) const {
+    const GuidPrefix& participant = reader.data.guid.prefix;
+    WriterEvidence known;
+    known.is_reader_unreachable = from_.reachability.is_unreachable(participant);
+    known.is_prompt = from_.reachability.is_prompt(participant, since) &&
+                      from_.reachability.is_prompt(writer.prefix, since) &&
+                      match_at_once(writer.prefix, participant, since);
+    if (const auto* owner = from_.writers.participants().find(writer.prefix))
+        known.heard = owner->heard;
+    const ServedGroup* group = context_.groups.of_writer(writer);
+    const auto status = from_.writers.status(writer);
+    if (group == nullptr || !status) return known;
+    known.received = status->received;
+    const SourceWriter& source = group->writers.at(writer);
+    // Without a HEARTBEAT, as after a restart, only the writer's QoS says what it holds. Cyclone
+    // DDS keeps another history than it announces.
+    const bool keeps_all = source.data.qos.history.kind == HistoryKind::keep_all &&
+                           source.data.vendor != vendor::eclipse;
+    SequenceNumber first =
+        std::max(keeps_all ? SequenceNumber{} : status->received, SequenceNumber{1});
+    if (status->heartbeat_seen) first = status->announced_first;
+    known.held = held_for_readers(source, {first, status->received});
+    return known;
+}
+
+// A process that has been heard since the start gets as long again to announce its writers.
+MonoTime DomainFacts::returning_until(const ServedGroup& group) const {
+    const Duration timeout = context_.timing().returning_writers;
+    MonoTime until = MonoTime::min();
+    // A publisher with a newer value may have started while the daemon was down.
+    if (newest_value_wins(group) && group.origin == ServedGroup::Origin::store)
+        until = after(started_, is_crash_cover(group) ? timeout : Timing::endpoint_discovery);
+    for (const Guid& source : group.returning) {
+        const discovery::RemoteParticipant* owner =
+            from_.writers.participants().find(source.prefix);
+        if (owner != nullptr)
+            until = std::max(until, after(started_, owner->confirmed ? 2 * timeout : timeout));
+    }
+    return until;
+}
+
+MonoTime DomainFacts::last_newcomer(const LateReader& reader) const {
+    MonoTime found = MonoTime::min();
+    for (const auto& [prefix, remote] : from_.writers.participants().participants()) {
+        if (prefix != reader.data.guid.prefix) found = std::max(found, remote.found);
+    }
+    return found;
+}
+
+// --- whose samples a reader may get
+
+// The writer of a copy may have been on any host that the sender could reach.
+bool DomainFacts::is_foreign(const ServedGroup& group,
+                             const Publisher& publisher,
+                             const LateReader& reader) {
+    if (publisher.origin == Publisher::Origin::copied && reader.location.is_confined &&
+        !group.meta.key.stays_on_host)
+        return true;
+    return !discovery::could_discover(publisher.location, reader.location);
+}
+
+// Such a writer, a command-line tool for one, may have a value that the daemon cannot see.
+bool DomainFacts::has_unrecorded_writer(const LateReader& reader) const {
+    const auto is_unrecorded = [this](const Guid& writer) {
+        const ServedGroup* group = context_.groups.of_writer(writer);
+        return group == nullptr || from_.writers.is_unheard(group->writers.at(writer));
+    };
+    const discovery::Sedp& endpoints = from_.writers.endpoints();
+    return std::ranges::any_of(endpoints.of_topic(reader.data.topic), [&](const Guid& guid) {
+        const discovery::EndpointData* writer =
+            guid.entity.is_writer() ? endpoints.find_writer(guid) : nullptr;
+        const discovery::RemoteParticipant* owner = from_.writers.participants().find(guid.prefix);
+        return writer != nullptr && owner != nullptr && is_unrecorded(guid) &&
+               !service_announcement(owner->data) &&
+               discovery::match(*writer, reader.data) == discovery::MismatchReason::none &&
+               discovery::could_discover(from_.writers.participants().location_of(guid.prefix),
+                                         reader.location);
+    });
+}
+
+SourceStanding DomainFacts::standing(const ServedGroup& group,
+                                     const Guid& source,
+                                     const LateReader& reader) const {
+    const Publisher& publisher = from_.publishers.of(source);
+    SourceStanding result;
+    result.is_live = publisher.is_live() && (group.has_writer_of(source) || is_crash_cover(group));
+    result.is_copy = publisher.origin == Publisher::Origin::copied;
+    result.has_local_clock = publisher.has_local_clock();
+    result.is_foreign = is_foreign(group, publisher, reader);
+    result.is_withheld = is_crash_cover(group) &&
+                         (!why_withheld(publisher, reader.location).empty() ||
+                          from_.reachability.was_cut_off(reader.location.host,
+                                                         from_.publishers.life_of(source).appeared,
+                                                         from_.publishers.life_of(source).ended) ||
+                          has_unrecorded_writer(reader));
+    return result;
+}
+
+std::vector<const ServedGroup*> DomainFacts::rivals(const ServedGroup& group,
+                                                    const LateReader& reader) const {
+    std::vector<const ServedGroup*> found;
+    for (const ServedGroup* other : context_.groups.of_topic(group.meta.key.topic)) {
+        const bool competes = other->meta.key.type == group.meta.key.type &&
+                              other->meta.key.keyed == group.meta.key.keyed;
+        if (other == &group || (competes && (other->state != ServedGroup::State::open ||
+                                             matches(*other, reader.data))))
+            found.push_back(other);
+    }
+    return found;
+}
+
+std::set<std::string> DomainFacts::outdated_frames(const ServedGroup& group,
+                                                   const Guid& source,
+                                                   const std::set<std::string>& frames,
+                                                   const LateReader& reader) const {
+    const Publisher& own = from_.publishers.of(source);
+    const auto outdates = [&](const Publisher& other, const std::string& frame) {
+        const auto theirs = other.order_of(frame);
+        if (!theirs) return false;
+        const WriteOrder ours = own.order_of(frame).value_or(WriteOrder{});
+        if (!other.is_live()) return theirs->is_newer_than(ours);
+        return is_crash_cover(group) || !ours.written.valid() || theirs->may_be_newer_than(ours);
+    };
+    std::set<std::string> outdated;
+    for (const ServedGroup* rival : rivals(group, reader)) {
+        for (const Guid& author : rival->authors) {
+            const Publisher& other = from_.publishers.of(author);
+            if (author == source || is_foreign(*rival, other, reader)) continue;
+            std::ranges::copy_if(frames,
+                                 std::inserter(outdated, outdated.end()),
+                                 [&](const std::string& frame) { return outdates(other, frame); });
+        }
+    }
+    return outdated;
+}
+
+std::vector<Guid> DomainFacts::held_sources(const ServedGroup& group,
+                                            const LateReader& reader) const {
+    std::vector<Guid> held;
+    if (hold_of(group.rule) == Duration{}) return held;
+    for (const Guid& source : group.authors) {
+        if (!from_.publishers.of(source).is_of_earlier_boot && !is_crash_cover(group)) continue;
+        const SourceStanding known = standing(group, source, reader);
+        if (!known.is_foreign && !known.is_withheld) held.push_back(source);
+    }
+    return held;
+}
+
+MonoTime DomainFacts::hold_until(const ServedGroup& group, const LateReader& reader) const {
+    MonoTime until = MonoTime::min();
+    for (const Guid& source : held_sources(group, reader))
+        until = std::max(until, after(from_.publishers.of(source).held_since, hold_of(group.rule)));
+    return until;
+}
+
+}  // namespace durability::service

@@ -1,0 +1,94 @@
+// Answers the questions of deliveries from discovery, the publishers and the other daemons. It
+// changes none of these.
+#pragma once
+
+#include "participant/participant.hpp"
+#include "service/core/publisher_table.hpp"
+#include "service/core/writer_news.hpp"
+#include "service/core/writer_view.hpp"
+#include "service/peer_services.hpp"
+#include "service/replay/delivery_facts.hpp"
+#include "service/replay/reachability.hpp"
+
+#include <set>
+#include <string>
+#include <vector>
+
+namespace durability::service {
+
+class DomainFacts final : public DeliveryFacts {
+  public:
+    struct Sources {
+        const participant::Participant& replay;
+        WriterView writers;
+        const PublisherTable& publishers;
+        const PeerServices& peers;
+        const Reachability& reachability;
+    };
+    DomainFacts(const Context& context, const Sources& sources)
+        : context_(context), from_(sources) {}
+
+    // The daemon's participants are announced from now on.
+    void start(MonoTime now) { started_ = now; }
+
+    // Whether the group's replay writer matches the reader, or may by its type.
+    [[nodiscard]] bool matches(const ServedGroup& group,
+                               const discovery::EndpointData& reader) const;
+    // A new reader of the group, with what discovery knows of it.
+    [[nodiscard]] LateReader describe(const ServedGroup& group,
+                                      const discovery::EndpointData& reader) const;
+    // Of the history that the writer announces, the part that it keeps for a late reader.
+    [[nodiscard]] SequenceRange held_for_readers(const SourceWriter& writer,
+                                                 SequenceRange held) const;
+    // The sources whose samples the rule's `hold` concerns, and that the reader would get.
+    [[nodiscard]] std::vector<Guid> held_sources(const ServedGroup& group,
+                                                 const LateReader& reader) const;
+    // Of the source's `frames` on a tf_static topic, those that must not reach the reader.
+    [[nodiscard]] std::set<std::string> outdated_frames(const ServedGroup& group,
+                                                        const Guid& source,
+                                                        const std::set<std::string>& frames,
+                                                        const LateReader& reader) const;
+    // Whether the ingest participant knows the peer, and the replay participant has not heard it.
+    [[nodiscard]] bool is_being_discovered(const GuidPrefix& peer) const;
+    // Whether the reader may lack the samples that another daemon has sent.
+    [[nodiscard]] bool may_lack(const LateReader& reader, const CopiedSource& copied) const;
+
+    [[nodiscard]] std::optional<Handover::LiveRange> live_range(
+        const SourceWriter& writer, const LateReader& reader) const override;
+    [[nodiscard]] std::optional<Handover::Gap> discovery_gap(
+        const SourceWriter& writer, const LateReader& reader) const override;
+    [[nodiscard]] WriterEvidence evidence(const Guid& writer,
+                                          const LateReader& reader,
+                                          MonoTime since) const override;
+    [[nodiscard]] SourceStanding standing(const ServedGroup& group,
+                                          const Guid& source,
+                                          const LateReader& reader) const override;
+    [[nodiscard]] std::vector<const ServedGroup*> rivals(const ServedGroup& group,
+                                                         const LateReader& reader) const override;
+    [[nodiscard]] MonoTime hold_until(const ServedGroup& group,
+                                      const LateReader& reader) const override;
+    [[nodiscard]] MonoTime returning_until(const ServedGroup& group) const override;
+    [[nodiscard]] MonoTime last_newcomer(const LateReader& reader) const override;
+    [[nodiscard]] Precedence precedence(const ServedGroup& group,
+                                        const LateReader& reader,
+                                        MonoTime now) const override;
+    [[nodiscard]] std::string describe_daemon(const GuidPrefix& daemon) const override;
+    [[nodiscard]] bool is_contacted(const DeliveryKey& key) const override;
+    [[nodiscard]] std::vector<ArrivalRange> unacknowledged(const DeliveryKey& key,
+                                                           const Guid& reader) const override;
+
+  private:
+    [[nodiscard]] static bool is_foreign(const ServedGroup& group,
+                                         const Publisher& publisher,
+                                         const LateReader& reader);
+    [[nodiscard]] bool has_unrecorded_writer(const LateReader& reader) const;
+    [[nodiscard]] bool match_at_once(const GuidPrefix& writer,
+                                     const GuidPrefix& reader,
+                                     MonoTime time) const;
+
+    const Context& context_;
+    Sources from_;
+    MonoTime started_{MonoTime::min()};
+};
+
+}  // namespace durability::service

@@ -1,0 +1,126 @@
+// For one reader: what live writers send it themselves, and what the daemon has to resend when a
+// writer ends before it can have done so. Pure; tests/service/handover_test.cpp is its table.
+#pragma once
+
+#include "model/guid.hpp"
+#include "model/sequence_number.hpp"
+#include "service/core/timing.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace durability::service {
+
+// What is known now about a writer, and about its path to the reader.
+struct WriterEvidence {
+    MonoTime heard{MonoTime::min()};  // when the writer's process was last heard
+    // The history that the writer announced last. Nothing: the daemon has not matched it.
+    std::optional<SequenceRange> held{};
+    SequenceNumber received{};  // by the daemon
+    // Writer and reader know each other's participant, and both have answered every probe.
+    bool is_prompt{false};
+    bool is_reader_unreachable{false};
+};
+
+class Handover {
+  public:
+    // The history that a live writer sends to the reader by itself.
+    struct LiveRange {
+        enum class State : std::uint8_t {
+            asked,  // the writer has not announced its history yet
+            sending,
+            delivered,
+            orphaned  // the writer ended, or is silent: the daemon sends the range
+        };
+        Guid source;
+        VendorId vendor{};
+        bool serves_history{true};  // false: the range stays empty
+        bool is_trusted{false};     // an answer counts as delivery, as under crash cover
+        State state{State::asked};
+        SequenceRange held{};
+        MonoTime since{};
+    };
+    // The time in which a writer's new samples may not reach the reader, because the two are
+    // still discovering each other or repairing after an outage.
+    struct Gap {
+        Guid source;
+        MonoTime since{};
+        MonoTime until{};
+        MonoTime until_if_prompt{MonoTime::max()};
+        // A writer that exits cleanly after this has stayed as long as it would without the daemon.
+        MonoTime until_if_exit{MonoTime::max()};
+        bool resends_at_end{true};
+        std::string_view reason{};  // for a resend
+        // Samples from this number on are resent if the writer drops them during the gap.
+        std::optional<SequenceNumber> evictable{};
+    };
+    struct Resends {
+        std::map<Guid, MonoTime> since;         // by source: everything that arrived since then
+        std::map<Guid, SequenceRange> evicted;  // by source
+        std::string_view reason;                // of the latest
+        [[nodiscard]] bool empty() const { return since.empty() && evicted.empty(); }
+    };
+    // The evidence about a writer since a time.
+    using Evidence = std::function<WriterEvidence(const Guid& writer, MonoTime since)>;
+
+    // The caller probes the writer.
+    void ask(const Guid& writer, LiveRange range);
+    void open_gap(const Guid& writer, const Gap& gap);
+    void on_answer(const Guid& writer, SequenceRange held, const Timing& timing, MonoTime now);
+    void on_end(const Guid& writer, MonoTime last_heard, bool has_exited, const Timing& timing);
+    // A writer has ended while a probe of the reader is open. The answer decides on a resend.
+    void await_reader(const Guid& source) { unverified_.push_back(source); }
+    void on_reader_answered(std::optional<MonoTime> outage_since);
+    void resend(const Guid& source, MonoTime since, std::string_view reason);
+
+    // Ends the wait for answers. A silent writer lives if its process was heard: Dust DDS and
+    // RustDDS send no HEARTBEAT once everything is acknowledged.
+    void settle_answers(const Evidence& evidence);
+    // Returns the writers to probe. `is_small`: the live ranges fit into a few datagrams.
+    [[nodiscard]] std::vector<Guid> step(const Evidence& evidence,
+                                         bool is_small,
+                                         const Timing& timing,
+                                         MonoTime now);
+    [[nodiscard]] MonoTime next_deadline(const Timing& timing) const;
+
+    [[nodiscard]] const std::map<Guid, LiveRange>& ranges() const { return ranges_; }
+    // The best state of any writer of the source.
+    [[nodiscard]] LiveRange::State state_of(const Guid& source) const;
+    void clear_ranges();
+    [[nodiscard]] const Resends& resends() const { return resends_; }
+    Resends take_resends() { return std::exchange(resends_, {}); }
+
+  private:
+    // The next look at a range that is being sent, or at a gap.
+    enum class Check : std::uint8_t {
+        prompt,   // whether prompt answers settle it early
+        probe,    // its time is over, so a writer that answers now has delivered
+        timeout,  // of that probe
+    };
+    struct OpenGap {
+        Gap gap;
+        Check check{Check::prompt};
+    };
+    [[nodiscard]] static MonoTime due(const LiveRange& range, Check check, const Timing& timing);
+    [[nodiscard]] static MonoTime due(const OpenGap& open);
+    void step_gaps(const Evidence& evidence, MonoTime now, std::vector<Guid>& probes);
+    void resend_evicted(const Gap& gap, SequenceRange held);
+
+    std::map<Guid, LiveRange> ranges_;  // by writer
+    std::map<Guid, Check> checks_;      // of the ranges that are being sent
+    std::map<Guid, OpenGap> gaps_;      // by writer
+    std::vector<Guid> unverified_;      // sources
+    Resends resends_;
+};
+
+inline constexpr std::string_view resend_after_outage =
+    "the reader was unreachable, and the writer has ended";
+inline constexpr std::string_view resend_after_short_life =
+    "the writer ended before it need have served the reader";
+
+}  // namespace durability::service

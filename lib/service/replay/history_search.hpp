@@ -1,0 +1,41 @@
+// One pass over the stored history, for the readers of a delivery that are decided on together.
+// Where a verdict depends on newer values, these are collected first. Pure.
+#pragma once
+
+#include "service/replay/delivery_facts.hpp"
+
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace durability::service {
+
+// Whether rule H2 holds for the group: for whole samples, or on tf_static for frames.
+[[nodiscard]] bool newest_value_wins(const ServedGroup& group);
+// A claim with the ordering rules that hold for the reader, and nothing missing yet.
+[[nodiscard]] Claim empty_claim(const ServedGroup& group, const LateReader& reader);
+// Whether the writer has announced samples that the daemon has not received.
+[[nodiscard]] bool is_ahead(const Handover::LiveRange& range, const WriterEvidence& evidence);
+
+class HistorySearch {
+  public:
+    explicit HistorySearch(const ServedGroup& group) : group_(&group) {}
+
+    // Completes the reader's claim with what is known of the topic's writers.
+    void add(LateReader& reader, const DeliveryFacts& facts);
+    // The next page to list, without ticket and time. Nothing: the decisions are complete.
+    [[nodiscard]] std::optional<store::ListSamples> next_page() const;
+    void on_page(const store::SamplesListed& page, std::span<LateReader* const> readers);
+
+  private:
+    void include(ArrivalRange range);
+    void add_live_ranges(LateReader& reader, const DeliveryFacts& facts) const;
+
+    const ServedGroup* group_;
+    // The groups that are still to be searched for newer values, and for which readers.
+    std::map<GroupHandle, std::vector<Guid>> rivals_;
+    Arrival next_of_rival_{0};
+    ArrivalRange undecided_{store::max_arrival, 0};
+};
+
+}  // namespace durability::service

@@ -1,0 +1,63 @@
+#include "service/replay/late_reader.hpp"
+
+#include "discovery/peer_facts.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+namespace durability::service {
+
+bool LateReader::shares_position() const {
+    return discovery::peer_facts(data.vendor).shares_position;
+}
+
+bool LateReader::asks_for_history() const {
+    return discovery::reader_pulls_history(data.vendor, data.qos.durability);
+}
+
+bool LateReader::keeps_latest_arrival() const {
+    return data.qos.history.kind == HistoryKind::keep_last && data.qos.history.depth == 1 &&
+           data.qos.destination_order == DestinationOrderKind::by_reception_timestamp &&
+           !discovery::peer_facts(data.vendor).orders_by_source_timestamp;
+}
+
+std::vector<ArrivalRange> LateReader::tail() const {
+    std::vector<ArrivalRange> open = orphaned;
+    open.insert(open.end(), decision.deferred.begin(), decision.deferred.end());
+    for (const auto& [source, ranges] : decision.promised)
+        open.insert(open.end(), ranges.begin(), ranges.end());
+    return merge(std::move(open));
+}
+
+void LateReader::note_superseded(std::size_t count) {
+    decision.counts[static_cast<std::size_t>(Verdict::superseded)] += count;
+    std::uint64_t& owed = decision.counts[static_cast<std::size_t>(Verdict::owed)];
+    owed -= std::min<std::uint64_t>(owed, count);
+}
+
+std::string_view name(LateReader::State state) {
+    constexpr std::array<std::string_view, 7> names{
+        "waiting", "deciding", "monitoring", "decided", "recording", "sending", "done"};
+    return names.at(static_cast<std::size_t>(state));
+}
+
+bool may_follow(LateReader::State before, LateReader::State after) {
+    using State = LateReader::State;
+    constexpr std::array<std::pair<State, State>, 11> steps{{
+        {State::waiting, State::deciding},
+        {State::waiting, State::done},  // it gets nothing
+        {State::deciding, State::monitoring},
+        {State::deciding, State::decided},
+        {State::monitoring, State::waiting},  // a writer was lost that had promised it something
+        {State::monitoring, State::decided},
+        {State::decided, State::recording},
+        {State::recording, State::sending},
+        {State::recording, State::done},
+        {State::sending, State::done},
+        {State::done, State::waiting},  // it may have missed something
+    }};
+    return std::ranges::find(steps, std::pair{before, after}) != steps.end();
+}
+
+}  // namespace durability::service

@@ -1,0 +1,93 @@
+// One reader of a delivery, and its states. A plain value; only its Delivery changes it.
+#pragma once
+
+#include "base/time.hpp"
+#include "discovery/endpoint_data.hpp"
+#include "discovery/location.hpp"
+#include "service/replay/delivery_rule.hpp"
+#include "service/replay/handover.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace durability::service {
+
+struct LateReader {
+    enum class State : std::uint8_t {
+        waiting,     // for what must_wait() names
+        deciding,    // the store lists the history, page by page
+        monitoring,  // live writers send everything; the reader was shown nothing yet
+        decided,     // its samples have no sequence numbers yet
+        recording,   // the numbers are being saved
+        sending,
+        done
+    };
+    // How the daemon came to match the reader.
+    enum class Entry : std::uint8_t {
+        late,
+        before_writers,  // it waited for the topic's first writer
+        stayed,          // it was present when the daemon, or the topic, was last served
+        returned,        // after its lease had expired
+    };
+    discovery::EndpointData data;
+    discovery::Location location;
+    std::optional<std::uint64_t> daemon_run;  // set for the ingest reader of another daemon
+    std::optional<MonoTime> away_since;       // that daemon has restarted
+    Entry entry{Entry::late};
+    MonoTime appeared{};
+    Arrival matched_at{0};  // the last arrival in the store when the reader was matched
+
+    State state{State::waiting};
+    std::string reason;  // why the reader gets nothing, where that is so
+    std::string cure;
+
+    // What the reader may have to wait for.
+    bool knows_us{false};
+    bool types_may_differ{false};
+    std::uint64_t ticket{0};  // of the request for `matched_at`
+    MonoTime waiting_since{};
+    MonoTime siblings_until{MonoTime::min()};
+    MonoTime link_settles{MonoTime::min()};  // writers behind the reader's link may be undiscovered
+    GuidPrefix left_to{};                    // another daemon
+    MonoTime left_until{MonoTime::min()};
+
+    Handover handover;
+    Claim claim;
+    Decision decision;
+    std::vector<ArrivalRange> orphaned;  // of decision.promised, what ended writers left
+    std::map<Guid, Arrival> withheld;    // see Decision::withheld; over all decisions
+    std::uint64_t resent{0};             // samples
+    std::string_view resend_reason;
+    MonoTime progress_due{MonoTime::max()};
+
+    [[nodiscard]] bool is_daemon() const { return daemon_run.has_value(); }
+    [[nodiscard]] bool wants_history() const {
+        return data.qos.durability != DurabilityKind::volatile_;
+    }
+    [[nodiscard]] bool was_served_before() const {
+        return entry == Entry::stayed || entry == Entry::returned;
+    }
+    // All readers of a Cyclone DDS process share one expected sequence number.
+    [[nodiscard]] bool shares_position() const;
+    // Whether the reader requests the samples from before its match.
+    [[nodiscard]] bool asks_for_history() const;
+    // Whether a sample that arrives later replaces an earlier one, whatever their timestamps.
+    [[nodiscard]] bool keeps_latest_arrival() const;
+    [[nodiscard]] bool is_open() const {
+        return !decision.promised.empty() || !decision.deferred.empty() || !orphaned.empty();
+    }
+    // The part of the history that may still have to be sent.
+    [[nodiscard]] std::vector<ArrivalRange> tail() const;
+    // So many owed samples were outdated before they were sent.
+    void note_superseded(std::size_t count);
+};
+
+[[nodiscard]] std::string_view name(LateReader::State state);
+// Whether the transition is legal. A reader can leave in any state.
+[[nodiscard]] bool may_follow(LateReader::State before, LateReader::State after);
+
+}  // namespace durability::service

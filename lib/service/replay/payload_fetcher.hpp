@@ -1,0 +1,64 @@
+// Reads the payloads for the readers' open windows from the store, within replay.max_rate. Until a
+// sample is acknowledged, a newer value can still take it out of the window. No I/O.
+#pragma once
+
+#include "service/rate_limit.hpp"
+#include "service/replay/delivery_table.hpp"
+#include "service/replay/domain_facts.hpp"
+
+#include <cstdint>
+#include <unordered_map>
+
+namespace durability::service {
+
+class PayloadFetcher {
+  public:
+    // `rate` is shared by all domains.
+    PayloadFetcher(Context& context,
+                   participant::Participant& participant,
+                   DeliveryTable& deliveries,
+                   const DomainFacts& facts,
+                   RateLimit& rate)
+        : context_(context),
+          participant_(participant),
+          deliveries_(deliveries),
+          facts_(facts),
+          rate_(rate) {}
+
+    void request(MonoTime now);
+    void on_read(store::SamplesRead& read, MonoTime now);
+    // The answers to the reader's requests are dropped, even if the reader is matched again.
+    void cancel(EntityId writer, const Guid& reader);
+    // `publishers` has the frames of the sample, on a tf_static topic.
+    void on_live(const LiveSample& live, const PublisherTable& publishers, MonoTime now);
+    [[nodiscard]] MonoTime next_deadline() const {
+        return participant_.may_want_payloads() ? rate_.ready_at() : MonoTime::max();
+    }
+
+  private:
+    struct Request {
+        EntityId writer;
+        Guid reader;
+        std::uint64_t max_octets{0};  // spent in advance
+    };
+    // Removes what has become outdated from `replay`. False: nothing of the sample is left.
+    [[nodiscard]] bool screen(const Delivery& delivery,
+                              const LateReader& reader,
+                              const store::ReadSample& sample,
+                              rtps::ReplaySample& replay) const;
+    void recall_frames(Delivery& delivery,
+                       const Guid& reader,
+                       const LiveSample& live,
+                       const PublisherTable& publishers,
+                       MonoTime now);
+
+    Context& context_;
+    participant::Participant& participant_;
+    DeliveryTable& deliveries_;
+    const DomainFacts& facts_;
+    RateLimit& rate_;
+    std::unordered_map<std::uint64_t, Request> requests_;  // by ticket
+    std::uint64_t octets_spent_{0};                        // of those that were sent
+};
+
+}  // namespace durability::service

@@ -1,0 +1,67 @@
+// Liveliness probes of remote participants. The daemon cannot see what a writer sends to a reader.
+// It can see whether both answered at that time, which is the evidence for or against a resend.
+// Pure.
+#pragma once
+
+#include "base/deadlines.hpp"
+#include "base/time.hpp"
+#include "model/guid.hpp"
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace durability::service {
+
+class Reachability {
+  public:
+    // Probes the participant now, again until `until`, and then until it has answered.
+    void monitor(const GuidPrefix& participant, MonoTime until, MonoTime now);
+    // `host` is empty for this host.
+    void on_found(const GuidPrefix& participant, const std::string& host, MonoTime now);
+    // `last_heard` is set when the participant's lease has expired.
+    void on_lost(const GuidPrefix& participant, std::optional<MonoTime> last_heard);
+
+    struct Answer {
+        GuidPrefix participant;
+        // When it was last heard before it became unreachable. Nothing: it answered in time.
+        std::optional<MonoTime> outage_since;
+    };
+    struct Step {
+        std::vector<GuidPrefix> probes;
+        std::vector<Answer> answers;
+    };
+    // `last_heard` returns nothing for a participant that is gone.
+    [[nodiscard]] Step step(
+        const std::function<std::optional<MonoTime>(const GuidPrefix&)>& last_heard, MonoTime now);
+    [[nodiscard]] MonoTime next_deadline() const { return due_.first(); }
+
+    [[nodiscard]] bool is_unreachable(const GuidPrefix& participant) const;
+    // Whether the participant has answered since then, and has missed no probe.
+    [[nodiscard]] bool is_prompt(const GuidPrefix& participant, MonoTime since) const;
+
+    // Whether the host was silent from `from` to `to`, and long enough for its leases to expire.
+    [[nodiscard]] bool was_cut_off(const std::string& host, MonoTime from, MonoTime to) const;
+
+  private:
+    struct Peer {
+        bool is_monitored{false};
+        MonoTime until{MonoTime::min()};
+        // Probes are counted instead of time, so that a stall of the daemon is no outage.
+        int unanswered{0};
+        MonoTime heard_before{};  // the first unanswered probe
+        MonoTime answered{MonoTime::min()};
+        MonoTime missed{MonoTime::min()};
+    };
+    [[nodiscard]] Peer find(const GuidPrefix& participant) const;
+
+    std::map<GuidPrefix, Peer> peers_;
+    std::map<std::string, std::pair<MonoTime, MonoTime>> absences_;  // by host: since, until
+    std::map<GuidPrefix, std::string> hosts_;                        // of remote participants
+    Deadlines<GuidPrefix> due_;
+};
+
+}  // namespace durability::service

@@ -1,0 +1,156 @@
+#include "service/replay/reader_progress.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace durability::service {
+
+void ReaderProgress::restore(ProcessCovered process, MonoTime now) {
+    lost_.emplace(process.process, now);
+    processes_[{process.replay_writer, process.process}].readers = std::move(process.readers);
+}
+
+void ReaderProgress::restore(ProcessNumbers numbers) {
+    processes_[{numbers.replay_writer, numbers.process}].restored = std::move(numbers.numbers);
+}
+
+std::vector<ReaderProgress::Resumed> ReaderProgress::take_numbers(EntityId writer) {
+    std::vector<Resumed> result;
+    for (auto& [key, process] : of_writer(processes_, writer)) {
+        if (!process.restored) continue;
+        const bool was_present = std::ranges::any_of(
+            process.readers, [](const auto& entry) { return entry.second.is_there(); });
+        result.push_back({key.process, *std::exchange(process.restored, {}), was_present});
+    }
+    return result;
+}
+
+// --- readers
+
+const Covered* ReaderProgress::find(const DeliveryKey& key, const Guid& reader) const {
+    const auto process = processes_.find(key);
+    if (process == processes_.end()) return nullptr;
+    const auto found = process->second.readers.find(reader);
+    return found == process->second.readers.end() ? nullptr : &found->second;
+}
+
+void ReaderProgress::on_present(const DeliveryKey& key, const Guid& reader, Arrival last) {
+    Covered& covered = processes_[key].readers[reader];
+    if (!covered.is_there()) covered.come(last);
+}
+
+void ReaderProgress::on_begun(const DeliveryKey& key, const Guid& reader) {
+    processes_[key].readers[reader].is_begun = true;
+}
+
+void ReaderProgress::set_missing(const DeliveryKey& key,
+                                 const Guid& reader,
+                                 std::vector<ArrivalRange> ranges) {
+    processes_[key].readers[reader].miss_only(std::move(ranges));
+}
+
+void ReaderProgress::add_missing(const DeliveryKey& key, const Guid& reader, ArrivalRange range) {
+    const Covered* covered = find(key, reader);
+    if (covered == nullptr || !covered->is_there() || range.first > range.last) return;
+    std::vector<ArrivalRange> missing = covered->missing;
+    missing.push_back(range);
+    set_missing(key, reader, std::move(missing));
+}
+
+void ReaderProgress::forget_reader(const DeliveryKey& key, const Guid& reader) {
+    const auto process = processes_.find(key);
+    if (process != processes_.end() && process->second.readers.erase(reader) != 0) save(key);
+}
+
+void ReaderProgress::save(const DeliveryKey& key, std::uint64_t ticket) {
+    context_.commands.emplace_back(store::SaveRecord{ticket,
+                                                     store::RecordKind::readers,
+                                                     covered_key(key.writer, key.process),
+                                                     encode(key.process, processes_[key].readers),
+                                                     false});
+}
+
+void ReaderProgress::save_numbers(const DeliveryKey& key, const rtps::ReplayNumbers* numbers) {
+    if (numbers == nullptr) return;
+    processes_.try_emplace(key);
+    context_.save(
+        store::RecordKind::readers, numbers_key(key.writer, key.process), encode(*numbers));
+}
+
+void ReaderProgress::erase(const DeliveryKey& key) {
+    context_.erase(store::RecordKind::readers, covered_key(key.writer, key.process));
+    context_.erase(store::RecordKind::readers, numbers_key(key.writer, key.process));
+    processes_.erase(processes_.find(key));
+}
+
+// --- processes
+
+void ReaderProgress::on_participant_lost(const GuidPrefix& process,
+                                         const GuidPrefix& participant,
+                                         MonoTime last_heard) {
+    for (const EntityId writer : writers_of(process)) {
+        for (auto& [reader, covered] : processes_.at({writer, process}).readers) {
+            if (reader.prefix == participant) covered.go(arrivals_.at(last_heard));
+        }
+        save({writer, process});
+    }
+}
+
+std::vector<GuidPrefix> ReaderProgress::expired_processes(MonoTime now) {
+    if (lost_.size() > context_.config.limits.lost_processes)
+        return {
+            std::ranges::min_element(lost_, {}, [](const auto& one) { return one.second; })->first};
+    std::vector<GuidPrefix> expired;
+    if (now < next_expiry_) return expired;
+    next_expiry_ = after(now, Timing::lost_process);
+    for (const auto& [process, since] : lost_) {
+        const MonoTime expiry = after(since, Timing::lost_process);
+        if (now >= expiry) expired.push_back(process);
+        next_expiry_ = std::min(next_expiry_, expiry);
+    }
+    return expired;
+}
+
+std::vector<EntityId> ReaderProgress::writers_of(const GuidPrefix& process) const {
+    std::vector<EntityId> writers;
+    for (const auto& [key, known] : processes_) {
+        if (key.process == process) writers.push_back(key.writer);
+    }
+    return writers;
+}
+
+void ReaderProgress::forget_process(const GuidPrefix& process) {
+    for (const EntityId writer : writers_of(process))
+        erase({writer, process});
+    lost_.erase(process);
+}
+
+// --- replay writers
+
+void ReaderProgress::copy_writer(EntityId from, EntityId to) {
+    const auto range = of_writer(processes_, from);
+    for (const auto& [key, process] : std::map<DeliveryKey, Process>(range.begin(), range.end())) {
+        if (process.readers.empty()) continue;
+        processes_[{to, key.process}].readers = process.readers;
+        save({to, key.process});
+    }
+}
+
+void ReaderProgress::forget_numbers(EntityId writer) {
+    for (auto& [key, process] : of_writer(processes_, writer)) {
+        process.restored.reset();
+        context_.erase(store::RecordKind::readers, numbers_key(writer, key.process));
+    }
+}
+
+bool ReaderProgress::has_readers(EntityId writer) const {
+    return std::ranges::any_of(of_writer(processes_, writer),
+                               [](const auto& entry) { return !entry.second.readers.empty(); });
+}
+
+void ReaderProgress::forget_writer(EntityId writer) {
+    while (!of_writer(processes_, writer).empty())
+        erase(of_writer(processes_, writer).begin()->first);
+}
+
+}  // namespace durability::service

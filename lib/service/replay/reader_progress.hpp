@@ -1,0 +1,99 @@
+// What each reader has received from each replay writer, and the records of that. A process that
+// vanishes is remembered for a day, so that it gets only what it missed. No I/O.
+#pragma once
+
+#include "service/arrival_clock.hpp"
+#include "service/context.hpp"
+#include "service/identity.hpp"
+
+#include <compare>
+#include <map>
+#include <optional>
+#include <vector>
+
+namespace durability::service {
+
+struct DeliveryKey {
+    EntityId writer;     // the replay writer
+    GuidPrefix process;  // discovery::process_of()
+    friend auto operator<=>(const DeliveryKey&, const DeliveryKey&) = default;
+};
+
+// The entries of one replay writer, in a map or set that is ordered by DeliveryKey.
+template <class Table>
+[[nodiscard]] auto of_writer(Table& table, EntityId writer) {
+    struct Range {
+        decltype(table.begin()) first;
+        decltype(table.begin()) last;
+        [[nodiscard]] auto begin() const { return first; }
+        [[nodiscard]] auto end() const { return last; }
+        [[nodiscard]] bool empty() const { return first == last; }
+    };
+    return Range{table.lower_bound({writer, {}}),
+                 table.lower_bound({EntityId{writer.value + 1}, {}})};
+}
+
+class ReaderProgress {
+  public:
+    explicit ReaderProgress(Context& context) : context_(context) {}
+
+    void restore(ProcessCovered process, MonoTime now);
+    void restore(ProcessNumbers numbers);
+    struct Resumed {
+        GuidPrefix process;
+        rtps::ReplayNumbers numbers;
+        bool was_present{false};  // when the earlier run ended
+    };
+    // The sequence numbers that an earlier run of the replay writer gave out.
+    [[nodiscard]] std::vector<Resumed> take_numbers(EntityId writer);
+
+    void note_arrivals(Arrival last, MonoTime now) { arrivals_.note(last, now); }
+    // The last arrival in the store at that time.
+    [[nodiscard]] Arrival arrival_at(MonoTime time) const { return arrivals_.at(time); }
+
+    // Null: nothing is known of the reader.
+    [[nodiscard]] const Covered* find(const DeliveryKey& key, const Guid& reader) const;
+    // The reader is present from now on, and misses what arrived up to `last` while it was not.
+    void on_present(const DeliveryKey& key, const Guid& reader, Arrival last);
+    // This daemon decides on the reader's history, whichever other daemon appears.
+    void on_begun(const DeliveryKey& key, const Guid& reader);
+    void set_missing(const DeliveryKey& key, const Guid& reader, std::vector<ArrivalRange> ranges);
+    void add_missing(const DeliveryKey& key, const Guid& reader, ArrivalRange range);
+    void forget_reader(const DeliveryKey& key, const Guid& reader);
+    // The store answers with `ticket`, unless that is 0.
+    void save(const DeliveryKey& key, std::uint64_t ticket = 0);
+    void save_numbers(const DeliveryKey& key, const rtps::ReplayNumbers* numbers);
+
+    void on_process_found(const GuidPrefix& process) { lost_.erase(process); }
+    // The readers of the participant miss whatever arrived after `last_heard`.
+    void on_participant_lost(const GuidPrefix& process,
+                             const GuidPrefix& participant,
+                             MonoTime last_heard);
+    void on_process_lost(const GuidPrefix& process, MonoTime now) { lost_[process] = now; }
+    // The lost processes beyond limits.lost_processes or Timing::lost_process.
+    [[nodiscard]] std::vector<GuidPrefix> expired_processes(MonoTime now);
+    // The replay writers that have served the process.
+    [[nodiscard]] std::vector<EntityId> writers_of(const GuidPrefix& process) const;
+    void forget_process(const GuidPrefix& process);
+    [[nodiscard]] std::size_t lost_processes() const { return lost_.size(); }
+
+    void copy_writer(EntityId from, EntityId to);
+    void forget_numbers(EntityId writer);
+    [[nodiscard]] bool has_readers(EntityId writer) const;
+    void forget_writer(EntityId writer);
+
+  private:
+    struct Process {
+        std::map<Guid, Covered> readers;
+        std::optional<rtps::ReplayNumbers> restored;  // until take_numbers()
+    };
+    void erase(const DeliveryKey& key);
+
+    Context& context_;
+    ArrivalClock arrivals_;
+    std::map<DeliveryKey, Process> processes_;
+    std::map<GuidPrefix, MonoTime> lost_;    // processes that said no goodbye, and since when
+    MonoTime next_expiry_{MonoTime::min()};  // no process expires before
+};
+
+}  // namespace durability::service

@@ -1,0 +1,235 @@
+#include "service/replay/replay.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace durability::service {
+
+Replay::Replay(Context& context,
+               participant::Participant& participant,
+               WriterView sources,
+               PublisherTable& publishers,
+               PeerServices& peers,
+               RateLimit& rate)
+    : context_(context),
+      participant_(participant),
+      publishers_(publishers),
+      peers_(peers),
+      facts_(context, {participant, sources, publishers, peers, reachability_}),
+      progress_(context),
+      writers_(context, participant, progress_),
+      deliveries_(context, progress_, facts_),
+      fetcher_(context, participant, deliveries_, facts_, rate) {}
+
+// --- actions
+
+void Replay::settle(Delivery& delivery, Now now) {
+    deliveries_.wake(delivery);
+    for (DeliveryAction& action : delivery.take_actions())
+        carry_out(delivery, action, now);
+}
+
+void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
+    const DeliveryKey& key = delivery.key();
+    const auto save_numbers = [&] {
+        progress_.save_numbers(key, participant_.replay_writer(key.writer)->numbers(key.process));
+    };
+    if (const auto* probe = std::get_if<ProbeWriter>(&action)) {
+        probes_.push_back(*probe);
+    } else if (const auto* list = std::get_if<store::ListSamples>(&action)) {
+        tickets_[list->ticket] = key;
+        context_.commands.emplace_back(*list);
+    } else if (const auto* monitor = std::get_if<action::Monitor>(&action)) {
+        reachability_.monitor(monitor->participant, monitor->until, now.mono);
+    } else if (const auto* hold = std::get_if<action::StartHold>(&action)) {
+        for (const Guid& source :
+             facts_.held_sources(delivery.group(), delivery.readers().at(hold->reader)))
+            publishers_.start_hold(source, now.mono);
+        on_publishers_changed(delivery.group().meta.key.topic);
+    } else if (const auto* take = std::get_if<action::TakeParticipant>(&action)) {
+        peers_.take(take->participant);
+    } else if (auto* prepare = std::get_if<action::Prepare>(&action)) {
+        const bool is_any_owed = std::ranges::any_of(
+            prepare->shares, [](const auto& share) { return !share.owed.empty(); });
+        participant_.replay(key.writer)->prepare(std::move(prepare->shares));
+        if (is_any_owed) save_numbers();
+        tickets_[prepare->ticket] = key;
+        progress_.save(key, prepare->ticket);
+    } else if (const auto* begin = std::get_if<action::Begin>(&action)) {
+        participant_.replay(key.writer)->begin(begin->reader, now.mono, begin->singly);
+    } else if (const auto* resume = std::get_if<action::Resume>(&action)) {
+        participant_.replay(key.writer)->go_on(resume->reader);
+        if (delivery.readers().at(resume->reader).shares_position()) save_numbers();
+    } else if (const auto* close = std::get_if<action::Close>(&action)) {
+        participant_.replay(key.writer)->close(close->reader, close->send, now.mono);
+    } else if (std::holds_alternative<action::ExpectSingleReader>(action)) {
+        participant_.replay(key.writer)->expect_single_reader(key.process);
+    }
+}
+
+// --- writers
+
+void Replay::on_writer_found(const Guid& writer, Now now) {
+    const ServedGroup* const group = context_.groups.of_writer(writer);
+    if (group == nullptr) return;
+    for (Delivery* delivery : deliveries_.of_topic(group->meta.key.topic)) {
+        delivery->on_writer_found(*group, group->writers.at(writer), now.mono);
+        settle(*delivery, now);
+    }
+}
+
+void Replay::on_writer_answered(const Guid& writer, SequenceRange held, Now now) {
+    const ServedGroup* const group = context_.groups.of_writer(writer);
+    if (group == nullptr) return;
+    const SourceWriter& source = group->writers.at(writer);
+    held = facts_.held_for_readers(source, held);
+    for (Delivery* delivery : deliveries_.of_topic(group->meta.key.topic)) {
+        delivery->on_writer_answered(source, held, now.mono);
+        deliveries_.wake(*delivery);
+    }
+}
+
+void Replay::on_writer_ended(const EndedWriter& ended, Now now) {
+    probe_readers(*ended.group, now);
+    for (Delivery* delivery : deliveries_.of_topic(ended.group->meta.key.topic)) {
+        delivery->on_writer_ended(ended);
+        deliveries_.wake(*delivery);
+    }
+}
+
+void Replay::on_publishers_changed(const std::string& topic) {
+    for (const Delivery* delivery : deliveries_.of_topic(topic))
+        deliveries_.wake(*delivery);
+}
+
+// Which daemon serves a reader is known only when the two replay participants have met.
+void Replay::offer_copies() {
+    std::erase_if(copied_, [&](const CopiedSource& copied) {
+        const ServedGroup* const group = context_.groups.find(copied.group);
+        if (group == nullptr) return true;
+        if (facts_.is_being_discovered(copied.daemon)) return false;
+        for (Delivery* delivery : deliveries_.of_group(*group)) {
+            for (const auto& [guid, reader] : delivery->readers()) {
+                if (facts_.may_lack(reader, copied))
+                    delivery->resend(guid,
+                                     copied.source,
+                                     copied.since,
+                                     "another daemon has sent samples that this one missed");
+            }
+            deliveries_.wake(*delivery);
+        }
+        return true;
+    });
+}
+
+// --- the store
+
+// A reader that answers after a write was reachable for the writer.
+void Replay::on_committed(const store::Committed& committed, Now now) {
+    progress_.note_arrivals(committed.last_arrival, now.mono);
+    for (const store::Committed::Mark& mark : committed.marks) {
+        if (written_.insert_or_assign(mark.group, true).second)
+            next_probe_.set(mark.group, now.mono);
+    }
+}
+
+void Replay::on_listed(const store::SamplesListed& listed, Now now) {
+    const auto ticket = tickets_.extract(listed.ticket);
+    if (Delivery* delivery = ticket ? deliveries_.find(ticket.mapped()) : nullptr) {
+        delivery->on_listed(listed, now);
+        settle(*delivery, now);
+    }
+}
+
+void Replay::on_record_saved(const store::RecordSaved& saved, Now now) {
+    const auto ticket = tickets_.extract(saved.ticket);
+    if (Delivery* delivery = ticket ? deliveries_.find(ticket.mapped()) : nullptr) {
+        delivery->on_saved(saved.ticket, now.mono);
+        settle(*delivery, now);
+    }
+}
+
+void Replay::save_progress() {
+    for (const auto& [key, delivery] : deliveries_.all())
+        deliveries_.find(key)->save_progress();
+}
+
+// --- time
+
+void Replay::probe_readers(const ServedGroup& group, Now now) {
+    for (const Delivery* delivery : deliveries_.of_group(group)) {
+        for (const auto& [guid, reader] : delivery->readers()) {
+            if (reader.wants_history()) reachability_.monitor(guid.prefix, now.mono, now.mono);
+        }
+    }
+}
+
+void Replay::tick_probes(Now now) {
+    for (const GroupHandle handle : next_probe_.take(now.mono)) {
+        const ServedGroup* const group = context_.groups.find(handle);
+        if (group != nullptr && std::exchange(written_.at(handle), false)) {
+            probe_readers(*group, now);
+            next_probe_.set(handle, after(now.mono, Timing::unreachable));
+        } else {
+            written_.erase(handle);
+        }
+    }
+    const auto last_heard = [this](const GuidPrefix& prefix) {
+        const discovery::RemoteParticipant* remote = participant_.spdp().find(prefix);
+        return remote == nullptr ? std::nullopt : std::optional(remote->heard);
+    };
+    const Reachability::Step step = reachability_.step(last_heard, now.mono);
+    for (const GuidPrefix& prefix : step.probes)
+        participant_.probe_participant(prefix);
+    for (const Reachability::Answer& answer : step.answers) {
+        for (const auto& [reader, key] : deliveries_.of_participant(answer.participant)) {
+            Delivery& delivery = *deliveries_.find(key);
+            delivery.on_reader_answered(reader, answer.outage_since, now.mono);
+            if (answer.outage_since) deliveries_.wake(delivery);
+        }
+    }
+}
+
+void Replay::tick(Now now) {
+    if (deliveries_.take_freed()) retry_refused(now);
+    offer_copies();
+    tick_probes(now);
+    for (const DeliveryKey& key : deliveries_.take_due(now.mono)) {
+        Delivery& delivery = *deliveries_.find(key);
+        deliveries_.schedule(delivery, delivery.step(now));
+        for (DeliveryAction& action : delivery.take_actions())
+            carry_out(delivery, action, now);
+    }
+    writers_.tick(now.mono);
+    fetcher_.request(now.mono);
+}
+
+MonoTime Replay::next_deadline() const {
+    return std::min({deliveries_.next_deadline(),
+                     fetcher_.next_deadline(),
+                     writers_.next_deadline(),
+                     reachability_.next_deadline(),
+                     next_probe_.first()});
+}
+
+std::vector<LateReaderView> Replay::readers(Now now) const {
+    std::vector<LateReaderView> views;
+    views.reserve(deliveries_.matches());
+    for (const auto& [key, delivery] : deliveries_.all()) {
+        for (const auto& [guid, reader] : delivery.readers()) {
+            if (reader.is_daemon()) continue;
+            const auto status = participant_.replay_writer(key.writer)
+                                    ->status(guid)
+                                    .value_or(rtps::ReplayWriter::ReaderStatus{});
+            views.push_back({guid,
+                             &delivery.group(),
+                             &reader,
+                             delivery.waits_for(reader, now.mono),
+                             status.samples_sent,
+                             status.samples_acknowledged});
+        }
+    }
+    return views;
+}
+
+}  // namespace durability::service

@@ -1,0 +1,113 @@
+// The serving side of a domain. Matches readers, routes each changed fact to its deliveries, and
+// carries out their actions. No I/O; belongs to the loop.
+#pragma once
+
+#include "service/replay/payload_fetcher.hpp"
+#include "service/replay/replay_writers.hpp"
+
+#include <cstdint>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+namespace durability::service {
+
+struct LateReaderView {
+    Guid reader;
+    const ServedGroup* group{nullptr};
+    const LateReader* late{nullptr};
+    Wait wait{Wait::nothing};
+    std::uint64_t sent{0};
+    std::uint64_t acknowledged{0};
+};
+
+class Replay {
+  public:
+    // `rate` is shared by all domains.
+    Replay(Context& context,
+           participant::Participant& participant,
+           WriterView sources,
+           PublisherTable& publishers,
+           PeerServices& peers,
+           RateLimit& rate);
+
+    // --- groups
+    // Matches the known readers, so that their history ends here. Peers hear nothing yet.
+    void open(ServedGroup& group, Now now);
+    // The group's type is settled, or its rule has changed.
+    void announce(ServedGroup& group, Now now);
+    // Nothing refers to the group afterwards. The progress of its readers is remembered.
+    void withdraw(ServedGroup& group, Now now);
+    // Tries the readers that limits.matches has refused.
+    void retry_refused(Now now);
+
+    // --- the replay participant's events
+    void on_event(const participant::ParticipantEvent& event, Now now);
+
+    // --- from ingest
+    void on_writer_found(const Guid& writer, Now now);
+    void on_writer_answered(const Guid& writer, SequenceRange held, Now now);
+    void on_writer_ended(const EndedWriter& ended, Now now);
+    void on_live(const LiveSample& live, Now now) { fetcher_.on_live(live, publishers_, now.mono); }
+    void on_copied(const CopiedSource& copied) { copied_.push_back(copied); }
+    void on_publishers_changed(const std::string& topic);
+    // A type, another daemon or a returning writer that readers may wait for has changed.
+    void wake_waiting() { deliveries_.wake_active(); }
+
+    // --- from the store
+    void on_committed(const store::Committed& committed, Now now);
+    void on_listed(const store::SamplesListed& listed, Now now);
+    void on_read(store::SamplesRead& read, Now now) { fetcher_.on_read(read, now.mono); }
+    void on_record_saved(const store::RecordSaved& saved, Now now);
+
+    // Once per turn of the loop.
+    void tick(Now now);
+    [[nodiscard]] MonoTime next_deadline() const;
+    // To be passed to ingest after any call.
+    [[nodiscard]] std::vector<ProbeWriter> take_probes() { return std::exchange(probes_, {}); }
+    void save_progress();
+
+    [[nodiscard]] std::vector<LateReaderView> readers(Now now) const;
+    [[nodiscard]] const DeliveryTable& deliveries() const { return deliveries_; }
+    [[nodiscard]] DomainFacts& facts() { return facts_; }
+    [[nodiscard]] ReaderProgress& progress() { return progress_; }
+    [[nodiscard]] ReplayWriters& writers() { return writers_; }
+
+  private:
+    // Carries out the delivery's actions, and makes its step() due.
+    void settle(Delivery& delivery, Now now);
+    void carry_out(Delivery& delivery, DeliveryAction& action, Now now);
+    void probe_readers(const ServedGroup& group, Now now);
+    void tick_probes(Now now);
+    void offer_copies();
+
+    // replay_readers.cpp
+    [[nodiscard]] GuidPrefix process_of(const GuidPrefix& participant) const;
+    // Brings the reader's matches in line with the groups of its topic. `opened`: the group that
+    // has just come, if any.
+    void match(const discovery::EndpointData& reader, const ServedGroup* opened, Now now);
+    void match_all(const ServedGroup& group, Now now);
+    void unmatch(const DeliveryTable::Match& match);
+    void on_reader_lost(const discovery::ReaderLost& lost);
+    void on_acknowledgement(const participant::ParticipantEvent& event);
+    void on_participant_lost(const discovery::ParticipantLost& lost, Now now);
+
+    Context& context_;
+    participant::Participant& participant_;
+    PublisherTable& publishers_;
+    PeerServices& peers_;
+    Reachability reachability_;
+    DomainFacts facts_;
+    ReaderProgress progress_;
+    ReplayWriters writers_;
+    DeliveryTable deliveries_;
+    PayloadFetcher fetcher_;
+    std::unordered_map<std::uint64_t, DeliveryKey> tickets_;
+    std::vector<ProbeWriter> probes_;
+    std::vector<CopiedSource> copied_;  // until their daemon's replay participant is known
+    // The groups whose readers were probed a moment ago, and whether samples have come since.
+    std::unordered_map<GroupHandle, bool> written_;
+    Deadlines<GroupHandle> next_probe_;
+};
+
+}  // namespace durability::service

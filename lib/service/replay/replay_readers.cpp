@@ -1,0 +1,179 @@
+// Groups and readers that come and go, and the matches between them.
+#include "discovery/peer_facts.hpp"
+#include "service/replay/replay.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace durability::service {
+
+void Replay::open(ServedGroup& group, Now now) {
+    writers_.open(group);
+    group.opened = now.mono;
+    match_all(group, now);
+}
+
+// A reader whose type has another name and the same description matches only now.
+void Replay::announce(ServedGroup& group, Now now) {
+    writers_.announce(group);
+    match_all(group, now);
+}
+
+void Replay::withdraw(ServedGroup& group, Now now) {
+    if (group.state != ServedGroup::State::open) return;
+    std::vector<ReplayWriters::Unfinished> unfinished;
+    std::vector<DeliveryTable::Match> matches;
+    for (Delivery* delivery : deliveries_.of_group(group)) {
+        delivery->save_progress();
+        for (const auto& [guid, reader] : delivery->readers()) {
+            matches.push_back({guid, delivery->key()});
+            if (reader.state == LateReader::State::sending)
+                unfinished.push_back({delivery->key(), guid, reader.tail()});
+        }
+    }
+    for (const DeliveryTable::Match& one : matches) {
+        fetcher_.cancel(one.key.writer, one.reader);
+        deliveries_.remove(one);
+    }
+    writers_.withdraw(group.replay.guid.entity, std::move(unfinished), now.mono);
+}
+
+GuidPrefix Replay::process_of(const GuidPrefix& participant) const {
+    const discovery::RemoteParticipant* known = participant_.spdp().find(participant);
+    return known == nullptr ? participant : discovery::process_of(known->data);
+}
+
+void Replay::match_all(const ServedGroup& group, Now now) {
+    for (const Guid& guid : participant_.sedp().of_topic(group.meta.key.topic)) {
+        if (const discovery::EndpointData* reader = participant_.sedp().find_reader(guid))
+            match(*reader, &group, now);
+    }
+}
+
+void Replay::retry_refused(Now now) {
+    for (const Guid& guid : std::set<Guid>(deliveries_.refused())) {
+        if (deliveries_.matches() >= context_.config.limits.matches) return;
+        if (const discovery::EndpointData* reader = participant_.sedp().find_reader(guid))
+            match(*reader, nullptr, now);
+    }
+}
+
+void Replay::match(const discovery::EndpointData& reader, const ServedGroup* opened, Now now) {
+    std::vector<ServedGroup*> added;
+    for (ServedGroup* group : context_.groups.of_topic(reader.topic)) {
+        if (group->state != ServedGroup::State::open) continue;
+        Delivery* const delivery = deliveries_.find(group->replay.guid.entity, reader.guid);
+        if (!facts_.matches(*group, reader)) {
+            if (delivery != nullptr) unmatch({reader.guid, delivery->key()});
+        } else if (delivery == nullptr) {
+            added.push_back(group);
+        } else {
+            delivery->update_reader(facts_.describe(*group, reader), now.mono);
+            deliveries_.wake(*delivery);
+        }
+    }
+    if (!deliveries_.admits(reader, added.size(), now)) return;
+    for (ServedGroup* group : added) {
+        const DeliveryKey key{group->replay.guid.entity, process_of(reader.guid.prefix)};
+        LateReader late = facts_.describe(*group, reader);
+        if (group == opened && group->origin == ServedGroup::Origin::writer)
+            late.entry = LateReader::Entry::before_writers;
+        rtps::ReplayReaderTraits traits;
+        traits.reliable = reader.qos.reliability == ReliabilityKind::reliable;
+        traits.shares_position = late.shares_position();
+        participant_.match_reader(key.writer, reader, traits);
+        deliveries_.add(key, *group, std::move(late), now);
+        settle(*deliveries_.find(key), now);
+    }
+}
+
+void Replay::unmatch(const DeliveryTable::Match& match) {
+    participant_.replay(match.key.writer)->unmatch(match.reader);
+    fetcher_.cancel(match.key.writer, match.reader);
+    deliveries_.remove(match);
+}
+
+void Replay::on_reader_lost(const discovery::ReaderLost& lost) {
+    using discovery::LossReason;
+    // A process that restarts under its old identity knows nothing of our numbers.
+    if (lost.reason == LossReason::participant_restarted)
+        writers_.forget_process(process_of(lost.guid.prefix), false);
+    deliveries_.forget_refused(lost.guid);
+    for (const DeliveryTable::Match& one : deliveries_.of_reader(lost.guid)) {
+        const bool is_daemon = deliveries_.find(one.key)->readers().at(lost.guid).is_daemon();
+        const bool may_return = lost.reason == LossReason::lease_expired ||
+                                (is_daemon && lost.reason == LossReason::participant_disposed);
+        unmatch(one);
+        if (!may_return) progress_.forget_reader(one.key, lost.guid);
+    }
+}
+
+void Replay::on_participant_lost(const discovery::ParticipantLost& lost, Now now) {
+    const bool has_expired = lost.reason == discovery::LossReason::lease_expired;
+    reachability_.on_lost(lost.prefix, has_expired ? std::optional(lost.heard) : std::nullopt);
+    const bool is_last = !participant_.spdp().knows_process(lost.process);
+    const std::vector<DeliveryTable::Match> matches = deliveries_.of_participant(lost.prefix);
+    // Of the participants that say goodbye, only a daemon's return under their old identity.
+    const bool is_daemon =
+        !matches.empty() &&
+        deliveries_.find(matches.front().key)->readers().begin()->second.is_daemon();
+    if (!has_expired && !is_daemon) {
+        if (is_last) writers_.forget_process(lost.process, false);
+        return;
+    }
+    if (is_last) participant_.lose_process(lost.process);
+    for (const DeliveryTable::Match& one : matches)
+        deliveries_.find(one.key)->on_lease_expired(one.reader, lost.heard);
+    progress_.on_participant_lost(lost.process, lost.prefix, lost.heard);
+    if (!is_last) return;
+    if (progress_.writers_of(lost.process).empty())
+        return writers_.forget_process(lost.process, true);
+    progress_.on_process_lost(lost.process, now.mono);
+    writers_.tick(now.mono);
+}
+
+void Replay::on_event(const participant::ParticipantEvent& event, Now now) {
+    if (const auto* found = std::get_if<discovery::ReaderFound>(&event)) {
+        match(found->data, nullptr, now);
+    } else if (const auto* changed = std::get_if<discovery::ReaderChanged>(&event)) {
+        match(changed->data, nullptr, now);
+    } else if (const auto* lost = std::get_if<discovery::ReaderLost>(&event)) {
+        on_reader_lost(*lost);
+    } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
+        on_participant_lost(*gone, now);
+    } else if (const auto* peer = std::get_if<discovery::ParticipantFound>(&event)) {
+        const GuidPrefix& prefix = peer->data.guid.prefix;
+        reachability_.on_found(prefix, participant_.spdp().location_of(prefix).host, now.mono);
+        progress_.on_process_found(discovery::process_of(peer->data));
+    } else if (const auto* moved = std::get_if<discovery::ParticipantChanged>(&event)) {
+        for (const DeliveryTable::Match& one :
+             deliveries_.of_participant(moved->data.guid.prefix)) {
+            if (const auto* reader = participant_.sedp().find_reader(one.reader))
+                match(*reader, nullptr, now);
+        }
+    } else {
+        on_acknowledgement(event);
+    }
+}
+
+void Replay::on_acknowledgement(const participant::ParticipantEvent& event) {
+    if (const auto* known = std::get_if<discovery::LocalAcknowledged>(&event)) {
+        Delivery* const delivery = deliveries_.find({known->local, process_of(known->peer)});
+        if (delivery == nullptr) return;
+        for (const auto& [guid, reader] : delivery->readers()) {
+            if (guid.prefix == known->peer && delivery->on_known_by(guid, false))
+                deliveries_.wake(*delivery);
+        }
+    } else if (const auto* spoke = std::get_if<participant::ReaderSpoke>(&event)) {
+        Delivery* const delivery = deliveries_.find(spoke->replay_writer, spoke->reader);
+        if (delivery != nullptr && delivery->on_known_by(spoke->reader, true))
+            deliveries_.wake(*delivery);
+    } else if (const auto* delivered = std::get_if<participant::HistoryDelivered>(&event)) {
+        Delivery* const delivery = deliveries_.find(delivered->replay_writer, delivered->reader);
+        if (delivery == nullptr) return;
+        delivery->on_delivered(delivered->reader);
+        deliveries_.wake(*delivery);
+    }
+}
+
+}  // namespace durability::service

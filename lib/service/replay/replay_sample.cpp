@@ -1,0 +1,118 @@
+#include "service/replay/replay_sample.hpp"
+
+#include "types/topic_keys.hpp"
+
+#include "discovery/peer_facts.hpp"
+#include "service/newer_live.hpp"
+#include "wire/inline_qos.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace durability::service {
+
+namespace {
+
+std::optional<Buffer> key_of(const store::ReadSample& sample, const types::KeyPlan& plan) {
+    auto key = types::serialized_key(plan, sample.meta.payload_kind, sample.payload);
+    if (!key) key = types::serialized_key(plan, sample.sibling_kind, sample.sibling);
+    if (!key && sample.meta.key) key = plan.key_of_hash(sample.meta.key->hash);
+    return key;
+}
+
+// The payload with the key that an operation came without.
+std::optional<Buffer> key_payload_of(const store::ReadSample& sample, const ServedGroup& group) {
+    const std::int16_t representation = group.meta.key.representation;
+    if (const auto& plan = group.types.key_plan) {
+        if (const auto key = key_of(sample, *plan)) return plan->key_payload(*key, representation);
+    } else if (const auto& reader_plan = group.types.reader_plan; reader_plan && sample.meta.key) {
+        // It need not be what the writer means; that both name the same hash proves it here.
+        const auto key = key_of(sample, *reader_plan);
+        if (key && reader_plan->identify(*key).hash == sample.meta.key->hash)
+            return reader_plan->key_payload(*key, representation);
+    }
+    return std::nullopt;
+}
+
+// The key hash that goes with a payload of this kind. For the reader a living writer's samples must
+// be of the same instance.
+std::optional<KeyHash> key_hash_of(const store::ReadSample& sample,
+                                   const ServedGroup& group,
+                                   PayloadKind payload,
+                                   bool to_fastdds_3) {
+    if (!sample.meta.key) return std::nullopt;
+    const auto& plan = group.types.key_plan;
+    // Writers of Fast DDS tell the hash of every sample, and readers keep to it (fact sheet 6.6).
+    if (!plan || discovery::is_fastdds(sample.meta.id.writer.prefix)) return sample.meta.key->hash;
+    // The writer told none: the reader makes it of the payload, by its own rule.
+    if (payload == PayloadKind::data) return std::nullopt;
+    const auto key = to_fastdds_3 ? key_of(sample, *plan) : std::nullopt;
+    return key ? plan->key_hash_by(*key, types::fastdds_3_hash_rule) : sample.meta.key->hash;
+}
+
+// An operation in the form in which the reader's vendor finds the right instance (fact sheet 6.8).
+// False when there is none: it would end another instance than the one that is meant.
+bool shape_operation(const store::ReadSample& sample,
+                     const ServedGroup& group,
+                     VendorId vendor,
+                     rtps::ReplaySample& replay) {
+    using discovery::DisposeForm;
+    if (sample.meta.payload_kind == PayloadKind::data) return true;
+    if (discovery::peer_facts(vendor).dispose_form == DisposeForm::key_hash_only) {
+        // Fast DDS takes a short key for the instance handle itself.
+        replay.payload_kind = PayloadKind::none;
+        replay.payload = {};
+        return sample.meta.key.has_value();
+    }
+    if (sample.meta.payload_kind == PayloadKind::key) return true;
+
+    // It came with a key hash alone, which Cyclone DDS understands for short keys only.
+    if (auto key = key_payload_of(sample, group)) {
+        auto own = std::make_shared<std::vector<Buffer>>();
+        own->push_back(std::move(*key));
+        replay.payload_kind = PayloadKind::key;
+        replay.payload = own->back();
+        replay.bytes = std::move(own);
+        return true;
+    }
+    // Else another payload of the instance: the one form that asks for no knowledge of the key.
+    replay.payload_kind = sample.sibling_kind;
+    replay.payload = sample.sibling;
+    return true;
+}
+
+}  // namespace
+
+rtps::ReplaySample to_replay(const store::ReadSample& sample,
+                             const std::shared_ptr<const std::vector<Buffer>>& bytes,
+                             const ServedGroup& group,
+                             VendorId vendor,
+                             bool to_fastdds_3) {
+    rtps::ReplaySample replay;
+    replay.arrival = sample.arrival;
+    replay.available = sample.retained;
+    if (!sample.retained) return replay;
+    replay.payload_kind = sample.meta.payload_kind;
+    replay.payload = sample.payload;
+    replay.bytes = bytes;
+    replay.source_timestamp = sample.meta.source_timestamp;
+    if (!sample.meta.coherent_set)
+        replay.instance = instance_number(group.meta.key.keyed, sample.meta.key);
+    if (sample.meta.coherent_set)
+        replay.coherent_set = SampleId{sample.meta.id.writer, *sample.meta.coherent_set};
+    if (sample.meta.lifecycle != Lifecycle::data &&
+        !shape_operation(sample, group, vendor, replay)) {
+        replay.available = false;
+        return replay;
+    }
+
+    wire::InlineQos qos;
+    qos.key_hash = key_hash_of(sample, group, replay.payload_kind, to_fastdds_3);
+    qos.status_info = static_cast<std::uint32_t>(sample.meta.lifecycle);
+    qos.original_writer = sample.meta.id;
+    qos.related = sample.meta.related;
+    wire::encode_inline_qos(replay.inline_qos, qos);
+    return replay;
+}
+
+}  // namespace durability::service

@@ -1,0 +1,132 @@
+#include "service/replay/replay_writers.hpp"
+
+#include "service/core/crash_cover.hpp"
+#include "service/endpoint_names.hpp"
+#include "service/peer_services.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace durability::service {
+
+// A writer that was disposed in this run comes back under another id. A peer that missed the
+// dispose would take its numbers, which begin at 1 again, for old ones.
+EntityId ReplayWriters::identify(const GroupKey& key) {
+    const std::string name = writer_name(key);
+    const EntityKind kind = key.keyed ? EntityKind::writer_with_key : EntityKind::writer_no_key;
+    const EntityId id = context_.claim(Side::replay, name, kind);
+    if (disposed_.erase(id) == 0) return id;
+    context_.entities.retire(Side::replay, name);
+    const EntityId renewed = context_.entities.claim(Side::replay, name, kind).id;
+    // In this order, the id on disk has its readers' progress wherever the daemon is killed.
+    progress_.copy_writer(id, renewed);
+    context_.save(store::RecordKind::identity, entity_key(Side::replay, name), encode(renewed));
+    progress_.forget_writer(id);
+    return renewed;
+}
+
+void ReplayWriters::describe(ServedGroup& group, EntityId id) const {
+    group.replay = replay_announcement(group.meta);
+    group.replay.participant = participant_.spdp().own().guid;
+    group.replay.guid = {group.replay.participant.prefix, id};
+}
+
+void ReplayWriters::open(ServedGroup& group) {
+    const EntityId id = identify(group.meta.key);
+    describe(group, id);
+    const rtps::ReplayWriter* known = participant_.replay_writer(id);
+    if (leaving_.erase(id) != 0 && known != nullptr) {
+        // Peers have not heard of the writer's end, so it goes on with its numbers.
+        for (const Guid& reader : known->readers())
+            participant_.replay(id)->unmatch(reader);
+    } else {
+        participant_.create_replay_writer(id);
+    }
+    for (ReaderProgress::Resumed& process : progress_.take_numbers(id)) {
+        participant_.replay(id)->resume_process(process.process, std::move(process.numbers));
+        if (!process.was_present) participant_.replay(id)->lose_process(process.process);
+    }
+}
+
+// A daemon on another host must not leave its readers to a writer that serves only after a crash.
+void ReplayWriters::announce(ServedGroup& group) {
+    describe(group, group.replay.guid.entity);
+    const auto audience = [this, key = group.meta.key](const GuidPrefix& peer) {
+        const ServedGroup* served = context_.groups.find(key);
+        return served == nullptr || !is_crash_cover(*served) || !service_of(participant_, peer) ||
+               participant_.spdp().location_of(peer).is_local;
+    };
+    participant_.announce_replay_writer(group.replay, group.meta.key.stays_on_host, audience);
+}
+
+void ReplayWriters::withdraw(EntityId id, std::vector<Unfinished> readers, MonoTime now) {
+    leaving_[id] = {{}, after(now, Timing::progress), std::move(readers)};
+}
+
+bool ReplayWriters::awaits_acknowledgements(EntityId id, MonoTime now) const {
+    const auto leaving = leaving_.find(id);
+    const rtps::ReplayWriter* writer = participant_.replay_writer(id);
+    if (leaving == leaving_.end() || writer == nullptr || now >= leaving->second.until)
+        return false;
+    return std::ranges::any_of(leaving->second.readers, [&](const Unfinished& one) {
+        const auto status = writer->status(one.reader);
+        return status && status->samples_sent > status->samples_acknowledged;
+    });
+}
+
+void ReplayWriters::retract(const std::string& name, EntityId id, MonoTime now) {
+    if (awaits_acknowledgements(id, now)) {
+        leaving_.at(id).name = name;
+        return;
+    }
+    const rtps::ReplayWriter* writer = participant_.replay_writer(id);
+    if (const auto leaving = leaving_.extract(id); leaving && writer != nullptr) {
+        for (const Unfinished& one : leaving.mapped().readers) {
+            if (progress_.find(one.delivery, one.reader) == nullptr) continue;
+            std::vector<ArrivalRange> missing = writer->unacknowledged(one.reader);
+            missing.insert(missing.end(), one.open.begin(), one.open.end());
+            progress_.set_missing(one.delivery, one.reader, std::move(missing));
+            progress_.save(one.delivery);
+        }
+    }
+    if (disposed_.insert(id).second) {
+        progress_.forget_numbers(id);
+        participant_.retract(id);
+    }
+    if (progress_.has_readers(id)) return;
+    progress_.forget_writer(id);
+    disposed_.erase(id);
+    context_.entities.retire(Side::replay, name);
+    context_.erase(store::RecordKind::identity, entity_key(Side::replay, name));
+}
+
+void ReplayWriters::forget_process(const GuidPrefix& process, bool may_return) {
+    participant_.forget_process(process, may_return);
+    for (const EntityId id : progress_.writers_of(process)) {
+        const rtps::ReplayWriter* writer = participant_.replay_writer(id);
+        if (may_return && writer != nullptr)
+            progress_.save_numbers({id, rtps::forgotten_processes},
+                                   writer->numbers(rtps::forgotten_processes));
+    }
+    progress_.forget_process(process);
+}
+
+void ReplayWriters::tick(MonoTime now) {
+    std::vector<std::pair<std::string, EntityId>> gone;
+    for (const auto& [id, leaving] : leaving_) {
+        if (!awaits_acknowledgements(id, now)) gone.emplace_back(leaving.name, id);
+    }
+    for (const auto& [name, id] : gone)
+        retract(name, id, now);
+    for (const GuidPrefix& process : progress_.expired_processes(now))
+        forget_process(process, true);
+}
+
+MonoTime ReplayWriters::next_deadline() const {
+    MonoTime next = MonoTime::max();
+    for (const auto& [id, leaving] : leaving_)
+        next = std::min(next, leaving.until);
+    return next;
+}
+
+}  // namespace durability::service

@@ -1,0 +1,57 @@
+// The life of the replay writers: their entity ids, their announcements, and their end when a
+// topic is not served any more. No I/O.
+#pragma once
+
+#include "participant/participant.hpp"
+#include "service/replay/reader_progress.hpp"
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace durability::service {
+
+class ReplayWriters {
+  public:
+    ReplayWriters(Context& context, participant::Participant& participant, ReaderProgress& progress)
+        : context_(context), participant_(participant), progress_(progress) {}
+
+    // Creates the group's writer, without announcing it.
+    void open(ServedGroup& group);
+    void announce(ServedGroup& group);
+
+    // A reader whose history is on its way. `open`: see LateReader::tail().
+    struct Unfinished {
+        DeliveryKey delivery;
+        Guid reader;
+        std::vector<ArrivalRange> open;
+    };
+    // The writer's group is withdrawn. retract() waits a moment for the acknowledgements of these
+    // readers, which would otherwise get their samples twice when the topic is served again.
+    void withdraw(EntityId id, std::vector<Unfinished> readers, MonoTime now);
+    // Disposes the writer. Its id stays reserved while the progress of any reader is known.
+    void retract(const std::string& name, EntityId id, MonoTime now);
+    // `may_return`: the numbers that the process was given are not used again.
+    void forget_process(const GuidPrefix& process, bool may_return);
+    void tick(MonoTime now);
+    [[nodiscard]] MonoTime next_deadline() const;
+
+  private:
+    struct Leaving {
+        std::string name;
+        MonoTime until{};
+        std::vector<Unfinished> readers;
+    };
+    [[nodiscard]] EntityId identify(const GroupKey& key);
+    void describe(ServedGroup& group, EntityId id) const;
+    [[nodiscard]] bool awaits_acknowledgements(EntityId id, MonoTime now) const;
+
+    Context& context_;
+    participant::Participant& participant_;
+    ReaderProgress& progress_;
+    std::map<EntityId, Leaving> leaving_;
+    std::set<EntityId> disposed_;  // in this run
+};
+
+}  // namespace durability::service
