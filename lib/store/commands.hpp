@@ -73,7 +73,8 @@ class AppendBatch {
              WallTime received,
              Payload payload,
              bool comes_once = false);
-    // The sample added last is stored only when nothing newer of its instance is.
+    // The sample added last is from another daemon: it is not stored above a newer value of its
+    // writer or of its KEEP_LAST history.
     void keep_if_newest() { entries_.back().must_be_newest = true; }
     // A number of that writer that needs no storing (a duplicate, a gap): only its mark moves, in
     // order. For a run of numbers give the last one.
@@ -159,8 +160,6 @@ struct ReadSamples {
     GroupHandle group{0};
     std::vector<Arrival> arrivals;  // ascending
     std::size_t max_octets{std::numeric_limits<std::size_t>::max()};
-    // Of the same topic and type: see ReadSample::superseded.
-    std::vector<GroupHandle> elsewhere{};
 };
 // The writer is gone (disposed, or its lease ran out): its history is kept for the contract's
 // cleanup_delay. WriterRetired is reported when the expiry marker is on disk.
@@ -354,9 +353,6 @@ struct ReadSample {
     SampleMeta meta;
     WallTime received{};
     ByteView payload;  // lies in SamplesRead::bytes
-    // A group of ReadSamples::elsewhere retains a newer sample of the instance: by their source
-    // timestamps, or by arrival where one of the two has none.
-    bool superseded{false};
     // Of an operation without payload: the newest retained payload of its instance, which tells the
     // key; empty when there is none.
     ByteView sibling;

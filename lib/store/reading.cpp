@@ -48,27 +48,6 @@ ListedSample listed(const SampleIndex& index,
     return sample;
 }
 
-// Another sample of the instance, in arrival order the newest or the newest with a value, is newer
-// than `entry`. That a writer left the instance replaces nothing.
-bool retains_newer(const SampleIndex& index,
-                   const InstanceKey* key,
-                   const SampleIndex::Entry& entry) {
-    if (index.size() == 0) return false;
-    const auto id = key == nullptr ? SampleIndex::unkeyed : index.find_instance(*key);
-    if (id == SampleIndex::none) return false;
-    const SampleIndex::Instance& instance = index.instance(id);
-    for (const SampleIndex::Position at : {instance.newest, instance.newest_value}) {
-        if (at == SampleIndex::none) continue;
-        const SampleIndex::Entry& other = index.at(at);
-        const auto lifecycle = static_cast<Lifecycle>(other.flags & sample_flag::lifecycle_mask);
-        if (lifecycle == Lifecycle::unregister) continue;
-        const bool timed = other.source_timestamp.valid() && entry.source_timestamp.valid();
-        if (timed ? entry.source_timestamp < other.source_timestamp : entry.arrival < other.arrival)
-            return true;
-    }
-    return false;
-}
-
 // A dispose outlasts its LIFESPAN while a value that it has ended is still served.
 bool ends_lasting_value(const StoreCore& core,
                         const Group& group,
@@ -217,24 +196,7 @@ SamplesRead StoreCore::read(const ReadSamples& command, Out& out) {
             last_large_bytes = answer.bytes;
         }
     }
-    for (const Wanted& one : wanted)
-        answer.samples[one.result].superseded = is_superseded(group, one, command.elsewhere);
     return answer;
-}
-
-bool StoreCore::is_superseded(const Group& group,
-                              const Wanted& one,
-                              std::span<const GroupHandle> elsewhere) const {
-    if (elsewhere.empty() || one.entry.instance == SampleIndex::none) return false;
-    const bool keyed = group.meta.key.keyed;
-    const InstanceKey key = keyed ? one.index->instance(one.entry.instance).key : InstanceKey{};
-    return std::any_of(elsewhere.begin(), elsewhere.end(), [&](GroupHandle handle) {
-        if (!groups.contains(handle) || groups[handle]->meta.key.keyed != keyed) return false;
-        const auto& histories = groups[handle]->histories;
-        return std::any_of(histories.begin(), histories.end(), [&](const auto& history) {
-            return retains_newer(history->index, keyed ? &key : nullptr, one.entry);
-        });
-    });
 }
 
 // For operations that came without their key: what else of the instance tells it.

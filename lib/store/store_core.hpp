@@ -503,9 +503,6 @@ struct StoreCore {
                      std::vector<ReadSample>& samples,
                      std::vector<Buffer>& buffers,
                      Out& out);
-    [[nodiscard]] bool is_superseded(const Group& group,
-                                     const Wanted& one,
-                                     std::span<const GroupHandle> elsewhere) const;
     void read_siblings(Group& group,
                        const std::vector<Wanted>& read_already,
                        std::vector<ReadSample>& samples,
