@@ -54,6 +54,15 @@ struct Ingredients {
     bool silence{false};
 };
 
+// Pairs of a reader and a writer, and those to which the daemon gave a duplicate.
+struct Tally {
+    std::uint64_t pairs{0};
+    std::uint64_t duplicated{0};
+    // Of these, the reader started and the writer ended within one downtime of the daemon. In the
+    // other order the daemon would see the same, and would owe the reader these samples.
+    std::uint64_t unobserved{0};
+};
+
 class Schedule {
   public:
     explicit Schedule(std::uint64_t seed, Ingredients ingredients = {})
@@ -83,6 +92,7 @@ class Schedule {
             if (with_.forgeries) forge();
             act();
             world_.run(Duration{static_cast<std::int64_t>(below(400'000'000))});
+            if (world_.has_daemon()) world_.daemon().service().check_invariants();
         }
         while (heal()) {
         }
@@ -93,9 +103,7 @@ class Schedule {
         world_.run(60s);  // leases of the dead, the slowest repairs
         std::string complaint = std::exchange(lost_, {});
         for (const Talker& talker : talkers_) {
-            // A sample that got lost on the way just before its writer was lost is not asked for
-            // again when the writer is back. That fault is not mended yet; it takes long absences.
-            if (talker.ended || with_.lifts) continue;
+            if (talker.ended) continue;
             complaint += judge_record(talker, "written", talker.writer->last());
             if (has_date(talker))
                 complaint +=
@@ -115,7 +123,33 @@ class Schedule {
         return complaint;
     }
 
+    // After run().
+    void count(Tally& tally) const {
+        for (const Listener& listener : listeners_) {
+            for (const Talker& talker : talkers_) {
+                ++tally.pairs;
+                if (!has_replayed_duplicate(*listener.reader, talker.writer->guid())) continue;
+                ++tally.duplicated;
+                if (talker.ended && was_down(listener.reader->created, *talker.ended))
+                    ++tally.unobserved;
+            }
+        }
+    }
+
   private:
+    static bool has_replayed_duplicate(const AppReader& reader, const Guid& writer) {
+        return std::ranges::any_of(reader.received, [&](const Delivered& sample) {
+            return sample.replayed && sample.id.writer == writer &&
+                   std::ranges::count(reader.received, sample.id, &Delivered::id) > 1;
+        });
+    }
+    [[nodiscard]] bool was_down(MonoTime from, MonoTime to) const {
+        for (std::size_t run = 1; run < starts_.size(); ++run) {
+            if (ended_daemon_[run - 1] <= from && from <= to && to <= starts_[run]) return true;
+        }
+        return false;
+    }
+
     struct Talker {
         Application* application{nullptr};
         ModelWriter* writer{nullptr};
@@ -560,10 +594,27 @@ class Schedule {
     std::set<std::pair<const Guid*, Forgery>> forged_;
 };
 
+// Plays the schedules, and fails when more than `most` pairs of the usual seeds get a duplicate.
+template <class Choose>
+void play(std::uint64_t usual, std::uint64_t most, const Choose& ingredients_of) {
+    Tally tally;
+    run_schedules(usual, [&](std::uint64_t seed) {
+        Schedule schedule(seed, ingredients_of(seed));
+        std::string complaint = schedule.run();
+        if (seed <= usual) schedule.count(tally);
+        return complaint;
+    });
+    WARN(fmt::format("duplicates: {} of {} pairs, {} of them unobserved",
+                     tally.duplicated,
+                     tally.pairs,
+                     tally.unobserved));
+    CHECK(tally.duplicated <= most);
+}
+
 }  // namespace
 
 TEST_CASE("whatever happens, every reader has what it is entitled to, once and in order") {
-    run_schedules(2'000, [](std::uint64_t seed) { return Schedule(seed).run(); });
+    play(2'000, 876, [](std::uint64_t) { return Ingredients{}; });
 }
 
 // Daemon and writer lost within one window; a living writer that was met too late after a restart;
@@ -576,58 +627,50 @@ TEST_CASE("schedules in which a reader once had too little or too much") {
 }
 
 TEST_CASE("and so it is while the topic is taken out of the rules and put back") {
-    run_schedules(
-        500, [](std::uint64_t seed) { return Schedule(seed, Ingredients{.reloads = true}).run(); });
+    play(500, 158, [](std::uint64_t) { return Ingredients{.reloads = true}; });
 }
 
 TEST_CASE("and so it is while disks stall, the power fails and what is gone expires") {
-    run_schedules(500, [](std::uint64_t seed) {
-        return Schedule(seed, Ingredients{.reloads = seed % 2 == 0, .hardships = true}).run();
+    play(500, 164, [](std::uint64_t seed) {
+        return Ingredients{.reloads = seed % 2 == 0, .hardships = true};
     });
 }
 
 TEST_CASE("and so it is while the daemon has to become other participants") {
-    run_schedules(500, [](std::uint64_t seed) {
-        return Schedule(seed, Ingredients{.replacements = true}).run();
-    });
+    play(500, 165, [](std::uint64_t) { return Ingredients{.replacements = true}; });
 }
 
 TEST_CASE("and so it is while the store has no room, and has room again") {
-    run_schedules(
-        500, [](std::uint64_t seed) { return Schedule(seed, Ingredients{.fills = true}).run(); });
+    play(500, 208, [](std::uint64_t) { return Ingredients{.fills = true}; });
 }
 
 TEST_CASE("and so it is while readers are out of everybody's reach, and back") {
-    run_schedules(
-        500, [](std::uint64_t seed) { return Schedule(seed, Ingredients{.lifts = true}).run(); });
+    play(500, 360, [](std::uint64_t) { return Ingredients{.lifts = true}; });
 }
 
 TEST_CASE("and so it is while the daemon has no time") {
-    run_schedules(500, [](std::uint64_t seed) {
-        return Schedule(seed, Ingredients{.reloads = seed % 4 == 0, .haste = true}).run();
+    play(500, 194, [](std::uint64_t seed) {
+        return Ingredients{.reloads = seed % 4 == 0, .haste = true};
     });
 }
 
 TEST_CASE("and so it is while somebody forges messages") {
-    run_schedules(500, [](std::uint64_t seed) {
-        return Schedule(seed, Ingredients{.reloads = seed % 4 == 0, .forgeries = true}).run();
+    play(500, 199, [](std::uint64_t seed) {
+        return Ingredients{.reloads = seed % 4 == 0, .forgeries = true};
     });
 }
 
 TEST_CASE("and so it is where writers are silent once everything is acknowledged") {
-    run_schedules(
-        200, [](std::uint64_t seed) { return Schedule(seed, Ingredients{.silence = true}).run(); });
+    play(200, 68, [](std::uint64_t) { return Ingredients{.silence = true}; });
 }
 
 TEST_CASE("and so it is when several of these come together") {
-    run_schedules(500, [](std::uint64_t seed) {
-        return Schedule(seed,
-                        Ingredients{.reloads = seed % 2 == 0,
-                                    .replacements = seed % 3 != 0,
-                                    .fills = seed % 5 < 3,
-                                    .hardships = seed % 7 < 4,
-                                    .forgeries = seed % 11 < 5})
-            .run();
+    play(500, 164, [](std::uint64_t seed) {
+        return Ingredients{.reloads = seed % 2 == 0,
+                           .replacements = seed % 3 != 0,
+                           .fills = seed % 5 < 3,
+                           .hardships = seed % 7 < 4,
+                           .forgeries = seed % 11 < 5};
     });
 }
 
