@@ -9,6 +9,8 @@ namespace {
 
 // A running daemon learns of an endpoint or a message on its own host within this time.
 constexpr Duration time_to_record = 200ms;
+// A sent message reaches the application on the same host within this time.
+constexpr Duration time_in_flight = 2ms;
 // A daemon that starts has heard every participant's periodic announcement after this time.
 constexpr Duration time_to_rediscover = 4s;
 // A late subscriber gets a due value within this time, which includes any packaged `hold`.
@@ -67,8 +69,12 @@ class CoverRules {
         if (publisher.messages.end() - std::ranges::find(publisher.messages, value) >
             publisher.qos.depth)
             return Fault::not_last;
-        if (const auto fault = check_order(received, index)) return fault;
+        const auto order = check_order(subscriber, publisher, received, index);
+        if (order && !is_known_limit(*order)) return order;
         if (is_superseded(publisher, extra)) return Fault::superseded;
+        if (order) return order;
+        if (is_cut_off(subscriber, publisher, {publisher.node_started, publisher.life.to}))
+            return Fault::across_outage;
         return std::nullopt;
     }
 
@@ -105,30 +111,72 @@ class CoverRules {
                              {publisher.life.from - time_to_rediscover, until});
     }
 
-    [[nodiscard]] bool could_discover(const EndpointLife& subscriber,
-                                      const EndpointLife& publisher) const {
+    [[nodiscard]] static bool could_discover(const EndpointLife& subscriber,
+                                             const EndpointLife& publisher) {
         const Placement& here = subscriber.node.placement;
         const Placement& there = publisher.node.placement;
-        if (here.host == there.host) return true;
-        if (here.confinement != Confinement::none || there.confinement != Confinement::none)
-            return false;
-        return std::ranges::none_of(timeline_.link_down, [&](const Period& outage) {
-            return outage.contains({publisher.node_started, publisher.life.to});
-        });
+        return here.host == there.host ||
+               (here.confinement == Confinement::none && there.confinement == Confinement::none);
     }
 
-    [[nodiscard]] std::optional<Fault> check_order(std::span<const Reception> received,
+    [[nodiscard]] bool is_cut_off(const EndpointLife& one,
+                                  const EndpointLife& other,
+                                  const Period& period) const {
+        return one.node.placement.host != other.node.placement.host &&
+               std::ranges::any_of(timeline_.link_down,
+                                   [&](const Period& outage) { return outage.contains(period); });
+    }
+
+    // The subscriber started while the daemon was down, and the publisher ended soon after that.
+    [[nodiscard]] bool met_unobserved(const EndpointLife& subscriber,
+                                      const EndpointLife& publisher) const {
+        return std::ranges::any_of(
+            timeline_.daemon_down[publisher.node.placement.host], [&](const Period& down) {
+                return down.contains({subscriber.life.from, subscriber.life.from}) &&
+                       publisher.life.to < down.to + time_to_rediscover;
+            });
+    }
+
+    // Whether the daemon of `host` could know of the message before its own reached a subscriber.
+    [[nodiscard]] bool could_see(std::size_t host, std::size_t message, Duration reception) const {
+        const EndpointLife& writer = timeline_.publishers[plan_.messages[message].publisher];
+        // Discovery across the link takes three round trips.
+        if (writer.node.placement.host != host &&
+            writer.life.to < writer.node_started + 6 * plan_.link_delay)
+            return false;
+        const auto hides = [&](const Period& outage) {
+            return Period{outage.from - time_to_record, outage.to + time_to_rediscover}.contains(
+                {published(message), writer.life.to});
+        };
+        if (published(message) + time_in_flight + 2 * plan_.link_delay > reception ||
+            std::ranges::any_of(timeline_.daemon_down[host], hides))
+            return false;
+        return writer.node.placement.host == host ||
+               (writer.node.placement.confinement == Confinement::none &&
+                std::ranges::none_of(timeline_.link_down, hides));
+    }
+
+    [[nodiscard]] std::optional<Fault> check_order(const EndpointLife& subscriber,
+                                                   const EndpointLife& publisher,
+                                                   std::span<const Reception> received,
                                                    std::size_t index) const {
         const RosMessage& extra = received[index].message;
+        const Duration written = published(extra.value);
         std::optional<Fault> fault;
         for (std::size_t other = 0; other < received.size(); ++other) {
             const RosMessage& message = received[other].message;
             if (!concern_the_same(extra, message)) continue;
             // The publisher's own copy can still be on its way when the daemon's copy arrives.
-            if (message.value == extra.value && (other < index || !received[other].daemon))
-                return Fault::duplicate;
-            if (other < index && published(message.value) > published(extra.value))
-                fault = Fault::outdated;
+            if (message.value == extra.value && (other < index || !received[other].daemon)) {
+                if (!is_cut_off(subscriber, publisher, {written, written}) &&
+                    !met_unobserved(subscriber, publisher))
+                    return Fault::duplicate;
+                fault = Fault::resent;
+            }
+            if (other >= index || published(message.value) <= written) continue;
+            if (could_see(publisher.node.placement.host, message.value, received[index].at))
+                return Fault::outdated;
+            fault = Fault::unseen_newer;
         }
         return fault;
     }

@@ -26,8 +26,15 @@ enum class Fault : std::uint8_t {
     outdated,    // H2: the subscriber had received a newer value
     superseded,  // H2: a live publisher on the same host had a value
     // A late subscriber did not get a value that was due.
-    missing
+    missing,
+    // The limits that durabilityd-guarantees(7) lists. The daemon has no evidence against these.
+    across_outage,  // the link was down while the publisher lived
+    resent,         // a duplicate for a subscriber that was out of the daemon's reach
+    unseen_newer    // as `outdated`, but the newer value could not have reached the daemon
 };
+[[nodiscard]] constexpr bool is_known_limit(Fault fault) {
+    return fault > Fault::missing;
+}
 
 struct Finding {
     Fault fault{};

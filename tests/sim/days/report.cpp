@@ -117,6 +117,12 @@ std::string_view fault_name(Fault fault) {
             return "superseded";
         case Fault::missing:
             return "missing";
+        case Fault::across_outage:
+            return "across_outage";
+        case Fault::resent:
+            return "resent";
+        case Fault::unseen_newer:
+            return "unseen_newer";
     }
     return {};
 }
