@@ -162,7 +162,8 @@ bool await_replaying(const World& world, const std::string& topic) {
     while (std::chrono::steady_clock::now() < deadline) {
         const std::string text = ask_daemon(world, {"readers", topic});
         // A history that is outdated as a whole is never replayed.
-        if (text.find("superseded") != std::string::npos) return true;
+        const auto has = [&](const char* word) { return text.find(word) != std::string::npos; };
+        if (has("superseded") && !has("\"waiting\"") && !has("\"replaying\"")) return true;
         if (text.find("\"replaying\"") != std::string::npos) {
             for (auto at = text.find(sent); at != std::string::npos; at = text.find(sent, at + 1)) {
                 if (number_behind(text.substr(at), sent) > 50) return true;
