@@ -106,7 +106,7 @@ TEST_CASE("trouble: two daemons, on one directory and in one domain", "[explain]
     better.stop_daemon();
 }
 
-TEST_CASE("trouble: a full disk, a damaged store", "[explain]") {
+TEST_CASE("trouble: a full disk", "[explain]") {
     const std::string rules = "  - { topic: /map, storage: disk }\n";
     // More than any disk has.
     World world(rules, "limits: { reserve_disk: 1000TiB }\n");
@@ -121,8 +121,10 @@ TEST_CASE("trouble: a full disk, a damaged store", "[explain]") {
                "To do: make room"});
     }
     world.stop_daemon();
+}
 
-    world.configure(rules, "");
+TEST_CASE("trouble: a damaged store", "[explain]") {
+    World world("  - { topic: /map, storage: disk }\n");
     world.start_daemon();
     const auto map = writer(world, with({"--topic", "rt/map"}, latched));
     REQUIRE(not_acknowledged(*map) == "");
