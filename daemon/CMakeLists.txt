@@ -2,13 +2,12 @@
 add_library(durability_daemon STATIC app.cpp check_config.cpp control_server.cpp event_followers.cpp
     event_sink.cpp log_setup.cpp message_ids.cpp metrics_file.cpp notify.cpp options.cpp reload.cpp
     status_line.cpp stderr_line.cpp supervision.cpp watchdog.cpp)
-target_include_directories(durability_daemon PUBLIC ${CMAKE_SOURCE_DIR})
+target_include_directories(durability_daemon PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(durability_daemon
     PRIVATE durability_warnings spdlog::spdlog_header_only PkgConfig::LIBSYSTEMD
     PUBLIC durability::runtime durability::control durability::config Boost::program_options)
 target_precompile_headers(durability_daemon REUSE_FROM durability_base)
-durabilityd_verify_headers(durability_daemon ${CMAKE_SOURCE_DIR} *.hpp)
+durabilityd_verify_headers(durability_daemon ${PROJECT_SOURCE_DIR} *.hpp)
 
 add_executable(durabilityd main.cpp)
 target_link_libraries(durabilityd PRIVATE durability_warnings durability_daemon)
-install(TARGETS durabilityd RUNTIME DESTINATION ${CMAKE_INSTALL_SBINDIR})

@@ -32,13 +32,12 @@ durability_layer(rtps LAYERS wire)
 durability_layer(discovery LAYERS rtps types)
 durability_layer(participant LAYERS discovery)
 durability_layer(store LAYERS model LIBRARIES Threads::Threads)
-durability_layer(config LAYERS types LIBRARIES PRIVATE yaml-cpp)
+durability_layer(config LAYERS types LIBRARIES PRIVATE ${durabilityd_yaml_target})
 durability_layer(service LAYERS participant store config)
 durability_layer(net LAYERS participant LIBRARIES Boost::headers Threads::Threads)
 durability_layer(control LAYERS model LIBRARIES PRIVATE nlohmann_json::nlohmann_json)
 durability_layer(runtime LAYERS net service LIBRARIES Threads::Threads)
 
-set_source_files_properties(base/fmt.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_compile_definitions(durability_model PRIVATE DURABILITYD_VERSION="${PROJECT_VERSION}")
 # The few files that differ, so that a change of the option costs little.
 if(DURABILITYD_RT)
@@ -46,15 +45,16 @@ if(DURABILITYD_RT)
         PROPERTIES COMPILE_DEFINITIONS DURABILITYD_RT)
 endif()
 
-# All layers in one archive, for programs that embed the service (lib/decisions/008). Built when it is asked for: the
+# All layers in one archive, for programs that embed the service (lib/decisions/008). The
 # programs of this project link the layers themselves.
 foreach(layer base model wire types rtps discovery participant store config service net runtime)
     list(APPEND durability_objects $<TARGET_OBJECTS:durability_${layer}>)
 endforeach()
-add_library(durability STATIC EXCLUDE_FROM_ALL ${durability_objects})
+add_library(durability STATIC ${durability_objects})
+add_library(durability::durability ALIAS durability)
 target_include_directories(durability INTERFACE
     $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
 target_compile_features(durability INTERFACE cxx_std_20)
-target_link_libraries(durability PUBLIC tl::expected PRIVATE fmt::fmt yaml-cpp Threads::Threads
+target_link_libraries(durability PUBLIC tl::expected PRIVATE fmt::fmt ${durabilityd_yaml_target} Threads::Threads
     $<BUILD_INTERFACE:PkgConfig::LIBMD> $<INSTALL_INTERFACE:md>)
 set_target_properties(durability PROPERTIES LINKER_LANGUAGE CXX)

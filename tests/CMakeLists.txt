@@ -1,5 +1,14 @@
-find_package(Catch2 2.13 REQUIRED)
+find_package(Catch2 REQUIRED)
 include(Catch)
+if(Catch2_VERSION VERSION_GREATER_EQUAL 3)
+    include_directories(SYSTEM support/catch2_v3)
+    set(fail_without_tests "")
+else()
+    set(fail_without_tests --warn NoTests)
+endif()
+
+# Test programs are not packaged, and compile faster against fmt's shared library.
+remove_definitions(-DFMT_HEADER_ONLY)
 
 # Nothing of the tests goes into a shared library, and programs and libraries share a precompiled header.
 set(CMAKE_POSITION_INDEPENDENT_CODE OFF)
@@ -43,7 +52,7 @@ function(durabilityd_add_test name)
         add_dependencies(tests_${label} ${name})
     endforeach()
     if(ARG_BY_CASE)
-        catch_discover_tests(${name} TEST_PREFIX "${name}: " EXTRA_ARGS --warn NoTests
+        catch_discover_tests(${name} TEST_PREFIX "${name}: " EXTRA_ARGS ${fail_without_tests}
             PROPERTIES SKIP_RETURN_CODE 77 LABELS "${ARG_LABELS}")
     elseif(ARG_SHARDS)
         foreach(shard RANGE 1 ${ARG_SHARDS})

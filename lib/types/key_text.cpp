@@ -38,7 +38,7 @@ std::string literal_text(const ShapeNode& node, const std::uint8_t* octets) {
     return fmt::format("{}", value);
 }
 
-std::string quoted(std::string_view text) {
+std::string quoted_key(std::string_view text) {
     return fmt::format("\"{}\"", printable(text, max_text));
 }
 
@@ -133,8 +133,8 @@ class KeyText {
         const std::uint8_t* octets = cursor_.take(length);
         if (octets == nullptr || length == 0) return text_ += "\"\"", void();
         text_ +=
-            quoted(width == 2 ? utf8_of_wide(octets, length / 2, 2, std::endian::big)
-                              : std::string(reinterpret_cast<const char*>(octets), length - 1));
+            quoted_key(width == 2 ? utf8_of_wide(octets, length / 2, 2, std::endian::big)
+                                  : std::string(reinterpret_cast<const char*>(octets), length - 1));
     }
 
     void add_elements(const ShapeNode& node, std::uint32_t count) {

@@ -17,7 +17,7 @@ namespace files_test {
 
 using namespace durability;
 using namespace durability::test;
-using Catch::Matchers::Contains;
+using Catch::Contains;
 namespace fs = std::filesystem;
 
 TEST_CASE("without the lease file the folder is still taken, and the file comes back") {

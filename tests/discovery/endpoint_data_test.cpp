@@ -4,6 +4,7 @@
 #include "discovery/messages.hpp"
 
 #include <catch2/catch.hpp>
+#include <fmt/format.h>
 
 namespace endpoint_data_test {
 
@@ -32,8 +33,7 @@ constexpr std::string_view writer_guid = "5a001000 010f01020304050607080900 0000
 constexpr std::string_view reader_guid = "5a001000 010f01020304050607080900 00000107";
 
 Buffer list(std::string_view guid, std::string_view more = "") {
-    return from_hex("00030000" + std::string(topic) + std::string(type) + std::string(guid) +
-                    std::string(more) + "01000000");
+    return from_hex(fmt::format("00030000{}{}{}{}01000000", topic, type, guid, more));
 }
 
 tl::expected<EndpointData, UnusableEndpoint> decode(const Buffer& payload,

@@ -160,6 +160,8 @@ holds "$library" <<FILES
 -rw-r--r-- root/root /usr/lib/$triplet/cmake/durability/durabilityConfigVersion.cmake
 -rw-r--r-- root/root /usr/lib/$triplet/cmake/durability/durabilityTargets-$build_type.cmake
 -rw-r--r-- root/root /usr/lib/$triplet/cmake/durability/durabilityTargets.cmake
+-rw-r--r-- root/root /usr/lib/$triplet/cmake/durabilityd/durabilitydConfig.cmake
+-rw-r--r-- root/root /usr/lib/$triplet/cmake/durabilityd/durabilitydConfigVersion.cmake
 -rw-r--r-- root/root /usr/lib/$triplet/libdurability.a
 -rw-r--r-- root/root /usr/lib/$triplet/pkgconfig/durability.pc
 -rw-r--r-- root/root /usr/share/doc/libdurability-dev/changelog.Debian.gz

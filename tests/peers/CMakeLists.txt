@@ -48,6 +48,8 @@ target_link_libraries(peers_cyclone_types PUBLIC CycloneDDS::ddsc)
 
 add_executable(peer_cyclone cyclone_peer.cpp cyclone_types.cpp)
 target_link_libraries(peer_cyclone PRIVATE peer_common peers_cyclone_types)
+target_compile_definitions(peer_cyclone PRIVATE
+    CYCLONE_HAS_BATCHING_QOS=$<VERSION_GREATER_EQUAL:${CycloneDDS_VERSION},0.10.5>)
 
 add_executable(peer_fastdds fastdds_keys.cpp fastdds_node.cpp fastdds_peer.cpp fastdds_release.cpp
     fastdds_types.cpp ${fastdds_3_sources})

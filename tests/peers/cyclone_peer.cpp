@@ -182,8 +182,10 @@ class CycloneParticipant final : public Participant {
         }
         participant_ =
             need(dds_create_participant(options.domain, nullptr, nullptr), "create participant");
+#if !CYCLONE_HAS_BATCHING_QOS
         // Applies to the domains that exist, so only now; writers created from here on batch.
         if (options.batch) dds_write_set_batch(true);
+#endif
         const Qos qos;
         if (!options.topic_data.empty()) {
             dds_qset_topicdata(qos.get(), options.topic_data.data(), options.topic_data.size());
@@ -194,7 +196,9 @@ class CycloneParticipant final : public Participant {
             dds_create_topic(participant_, &descriptor, options.topic.c_str(), qos.get(), nullptr),
             "create topic");
     }
-    ~CycloneParticipant() override { dds_delete(participant_); }
+    ~CycloneParticipant() override {
+        dds_delete(participant_);
+    }
 
     std::unique_ptr<Writer> create_writer(Watcher& watcher) override;
     std::unique_ptr<Reader> create_reader(Durability durability, Watcher& watcher) override;
@@ -312,6 +316,9 @@ std::unique_ptr<Writer> CycloneParticipant::create_writer(Watcher& watcher) {
         need(dds_create_publisher(participant_, group.get(), nullptr), "create publisher");
     const Qos qos;
     fill_writer(options_, qos.get());
+#if CYCLONE_HAS_BATCHING_QOS
+    dds_qset_writer_batching(qos.get(), options_.batch);
+#endif
     const Listener listener(watcher);
     listen_to_writer(listener.get());
     const dds_entity_t writer =

@@ -251,8 +251,8 @@ TEST_CASE("bytes of a payload that look like a frame are never taken for a sampl
     SampleMeta meta;
     meta.id = {w1, SequenceNumber{77}};
     encode_sample(meta, inner_arrival, wall_at(1), payload_of(77), inner);
-    Buffer payload(8);
-    payload.insert(payload.end(), inner.begin(), inner.end());
+    Buffer payload(8 + inner.size());
+    std::ranges::copy(inner, payload.begin() + 8);
     payload.insert(payload.end(), 64, 0x77);
     const int spot = GENERATE(0, 1, 2);
     FaultyFileSystem files;

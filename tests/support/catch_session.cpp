@@ -8,18 +8,31 @@
 
 namespace {
 
+#if CATCH_VERSION_MAJOR >= 3
+using Catch::Clara::Opt;
+
+void select_shard(Catch::Session& session, unsigned index, unsigned count) {
+    Catch::ConfigData options = session.configData();
+    options.shardIndex = index;
+    options.shardCount = count;
+    session.useConfigData(options);
+}
+#else
+using Catch::clara::Opt;
+
 // Hides the test cases of all other shards. Neighbours, which tend to cost the same, go to
 // different shards.
-void select_shard(const Catch::IConfig& config, unsigned index, unsigned count) {
+void select_shard(Catch::Session& session, unsigned index, unsigned count) {
     using Info = Catch::TestCaseInfo;
     unsigned position = 0;
-    for (const Catch::TestCase& test : Catch::getAllTestCasesSorted(config)) {
+    for (const Catch::TestCase& test : Catch::getAllTestCasesSorted(session.config())) {
         if (position++ % count == index) continue;
         // Catch2 2 hands out its mutable registry only as const.
         const_cast<Catch::TestCase&>(test).properties =
             static_cast<Info::SpecialProperties>(test.properties | Info::IsHidden);
     }
 }
+#endif
 
 }  // namespace
 
@@ -27,7 +40,6 @@ int durability::test::run_test_cases(int argc, char** argv) {
     Catch::Session session;
     unsigned shard = 1;
     unsigned shards = 1;
-    using Catch::clara::Opt;
     session.cli(session.cli() |
                 Opt(shards, "count")["--shards"]("split the test cases into shards") |
                 Opt(shard, "number")["--shard"]("the shard to run, from 1"));
@@ -36,7 +48,7 @@ int durability::test::run_test_cases(int argc, char** argv) {
         std::cerr << "--shard must be between 1 and --shards\n";
         return EXIT_FAILURE;
     }
-    if (shards > 1) select_shard(session.config(), shard - 1, shards);
+    if (shards > 1) select_shard(session, shard - 1, shards);
     // Catch2 returns the number of failures, which could equal the status for "skipped".
     if (session.run() != 0) return EXIT_FAILURE;
     constexpr int exit_skipped = 77;

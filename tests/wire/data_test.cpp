@@ -2,6 +2,7 @@
 #include "wire/samples.hpp"
 
 #include <catch2/catch.hpp>
+#include <fmt/format.h>
 
 namespace data_test {
 
@@ -95,7 +96,7 @@ TEST_CASE("a payload of any size is followed by zeros up to a multiple of four")
 
 TEST_CASE("a DATA without D and K flag has no payload, whatever follows") {
     Buffer keep;
-    const auto value = data(little, std::string(fixed) + "01020304", keep);
+    const auto value = data(little, fmt::format("{}01020304", fixed), keep);
     REQUIRE(value.has_value());
     CHECK(value->payload.empty());
     CHECK(value->payload_kind() == PayloadKind::none);

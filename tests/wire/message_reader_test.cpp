@@ -3,6 +3,7 @@
 #include "wire/samples.hpp"
 
 #include <catch2/catch.hpp>
+#include <fmt/format.h>
 
 #include <utility>
 #include <vector>
@@ -109,7 +110,7 @@ TEST_CASE("padding, unknown kinds and those of vendors are skipped") {
                      "42 01 0400 01020304"
                      "00 01 0400 01020304"
                      "80 01 3800" +
-                     std::string(112, 'a') + heartbeat + "0d 01 0000"));
+                     fmt::format("{}{}0d 01 0000", std::string(112, 'a'), heartbeat)));
     CHECK(result.good == 1);
     CHECK(result.errors.empty());
 }

@@ -10,5 +10,6 @@ execute_process(COMMAND gzip -9n ${texts} COMMAND_ERROR_IS_FATAL ANY)
 # CPACK_STRIP_FILES knows programs and shared libraries only.
 file(GLOB_RECURSE archives ${root}/development/*.a)
 if(archives)
-    execute_process(COMMAND strip --strip-debug --enable-deterministic-archives ${archives} COMMAND_ERROR_IS_FATAL ANY)
+    execute_process(COMMAND ${CPACK_DURABILITYD_STRIP} --strip-debug --enable-deterministic-archives ${archives}
+        COMMAND_ERROR_IS_FATAL ANY)
 endif()

@@ -12,14 +12,13 @@ configure_file(web/files.cpp.in web_files.cpp @ONLY)
 # Beast takes long to compile and is needed in one place.
 set_source_files_properties(web/server.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 add_library(durability_ctl STATIC ${durabilityctl_sources} ${web_sources} ${CMAKE_CURRENT_BINARY_DIR}/web_files.cpp)
-target_include_directories(durability_ctl PUBLIC ${CMAKE_SOURCE_DIR}/tools)
+target_include_directories(durability_ctl PUBLIC ${PROJECT_SOURCE_DIR}/tools)
 target_link_libraries(durability_ctl
     PRIVATE durability_warnings nlohmann_json::nlohmann_json
     PUBLIC durability::store durability::types durability::config durability::control Boost::program_options)
 target_precompile_headers(durability_ctl REUSE_FROM durability_base)
-durabilityd_verify_headers(durability_ctl ${CMAKE_SOURCE_DIR}/tools *.hpp)
-durabilityd_verify_headers(durability_ctl ${CMAKE_SOURCE_DIR}/tools web/*.hpp)
+durabilityd_verify_headers(durability_ctl ${PROJECT_SOURCE_DIR}/tools *.hpp)
+durabilityd_verify_headers(durability_ctl ${PROJECT_SOURCE_DIR}/tools web/*.hpp)
 
 add_executable(durabilityctl main.cpp)
 target_link_libraries(durabilityctl PRIVATE durability_warnings durability_ctl)
-install(TARGETS durabilityctl RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})

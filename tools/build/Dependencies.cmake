@@ -1,0 +1,42 @@
+# The libraries that the product needs.
+if(DURABILITYD_PORTABLE)
+    set(Boost_USE_STATIC_LIBS ON)
+endif()
+find_package(Threads REQUIRED)
+find_package(Boost 1.74 CONFIG REQUIRED COMPONENTS program_options)
+find_package(spdlog REQUIRED)
+find_package(fmt REQUIRED)
+find_package(yaml-cpp REQUIRED)
+find_package(tl-expected REQUIRED)
+find_package(nlohmann_json REQUIRED)
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(LIBMD REQUIRED IMPORTED_TARGET libmd)
+pkg_check_modules(LIBSYSTEMD REQUIRED IMPORTED_TARGET libsystemd)
+
+# yaml-cpp 0.8 renamed its target.
+if(TARGET yaml-cpp::yaml-cpp)
+    set(durabilityd_yaml_target yaml-cpp::yaml-cpp)
+else()
+    set(durabilityd_yaml_target yaml-cpp)
+endif()
+
+# The shared libraries of Boost, fmt and yaml-cpp have another name in each release of a distribution. Portable programs
+# need only the C and C++ runtime and libsystemd (tests/package checks that). Where a distribution ships no archive, the
+# shared library stays, and the package depends on it.
+if(DURABILITYD_PORTABLE)
+    find_library(DURABILITYD_YAML_ARCHIVE libyaml-cpp.a)
+    if(DURABILITYD_YAML_ARCHIVE)
+        get_target_property(configurations ${durabilityd_yaml_target} IMPORTED_CONFIGURATIONS)
+        foreach(configuration IN LISTS configurations)
+            set_target_properties(${durabilityd_yaml_target}
+                PROPERTIES IMPORTED_LOCATION_${configuration} ${DURABILITYD_YAML_ARCHIVE})
+        endforeach()
+    endif()
+    find_library(DURABILITYD_MD_ARCHIVE libmd.a)
+    if(DURABILITYD_MD_ARCHIVE)
+        set_target_properties(PkgConfig::LIBMD PROPERTIES INTERFACE_LINK_LIBRARIES ${DURABILITYD_MD_ARCHIVE})
+    endif()
+    # spdlog's target always names fmt's shared library; the linker drops it as unused.
+    add_definitions(-DFMT_HEADER_ONLY)
+    add_link_options(LINKER:--as-needed)
+endif()
