@@ -1,4 +1,4 @@
-# Sourced by tools/run, tools/test and tools/demo. Needs nothing but a Debian 12 base system.
+# Sourced by tools/run, tools/test and tools/demo. Needs nothing but a Debian base system.
 # shellcheck shell=bash
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -58,13 +58,13 @@ configure() {
     (cd "$root" && cmake --preset "$preset" -DDURABILITYD_WARNINGS_AS_ERRORS=$strict "$@" </dev/null)
 }
 
-# build PRESET [ninja targets]
+# build PRESET [ninja targets]: progress goes to standard error, which leaves standard output to the program built.
 build() {
     local preset=$1
     shift
     local targets=()
     [ $# -gt 0 ] && targets=(--target "$@")
-    (cd "$root" && cmake --build --preset "$preset" "${targets[@]}" </dev/null)
+    (cd "$root" && cmake --build --preset "$preset" "${targets[@]}" </dev/null >&2)
 }
 
 # Runs a command, says nothing while all is well, shows its output when it fails.
