@@ -2,6 +2,7 @@
 
 #include "base/act_as_owner.hpp"
 #include "base/clock.hpp"
+#include "config/deprecated.hpp"
 #include "control/metrics.hpp"
 #include "daemon/control_server.hpp"
 #include "daemon/event_followers.hpp"
@@ -40,7 +41,6 @@ using boost::system::error_code;
 
 // How much more time a start that makes progress asks the service manager for.
 constexpr auto startup_extension = std::chrono::seconds{60};
-constexpr std::size_t most_problems_logged = 50;
 
 // Until the runtime runs there is nothing to take leave of: recovery may be cut off at any point,
 // as by SIGKILL, so the process ends at once and as asked.
@@ -204,7 +204,7 @@ void App::write_metrics() {
     metrics_file_ = std::make_unique<MetricsFile>(
         runtime_->context(),
         path,
-        metrics_interval,
+        config::legacy_settings(loaded_.config).metrics_interval,
         [this](auto done) { with_metrics(control::MetricsFormat::prometheus, std::move(done)); },
         [this, path](const Error& error) {
             Event event;
@@ -226,8 +226,7 @@ void App::on_signal(int signal) {
     if (signal != SIGHUP) return stop(signal == SIGTERM ? "SIGTERM" : "SIGINT", false);
     const ReloadVerdict verdict = reload();
     // Nobody waits for the verdict.
-    for (std::size_t i = 0; i < std::min(verdict.problems.size(), most_problems_logged); ++i) {
-        const ReloadProblem& problem = verdict.problems[i];
+    for (const ReloadProblem& problem : verdict.problems) {
         std::string_view text = problem.text;
         if (text.ends_with('\n')) text.remove_suffix(1);
         log(problem.is_error ? LogLevel::error : LogLevel::warning, text);

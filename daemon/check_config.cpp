@@ -1,6 +1,7 @@
 #include "daemon/check_config.hpp"
 
 #include "base/text.hpp"
+#include "config/deprecated.hpp"
 #include "config/schema.hpp"
 #include "model/ros_names.hpp"
 
@@ -42,13 +43,27 @@ std::string to_ros(std::string_view path, TopicRule& rule) {
     return "; in DDS " + std::exchange(name, *std::move(ros));
 }
 
+// All options, and the deprecated ones that were given, each at the end of its section.
+std::vector<Option> printed_options(const config::Loaded& loaded) {
+    std::vector<Option> rows(config::options().begin(), config::options().end());
+    for (const Option& old : config::deprecated_options()) {
+        if (!loaded.origins.contains(old.path)) continue;
+        const auto section = old.path.substr(0, old.path.find('.') + 1);
+        const auto last = std::find_if(rows.rbegin(), rows.rend(), [&](const Option& row) {
+            return row.path.starts_with(section);
+        });
+        rows.insert(last == rows.rend() ? rows.end() : last.base(), old);
+    }
+    return rows;
+}
+
 // Prints the rows of the table in order, opening a section where one begins.
 class Printer {
   public:
     explicit Printer(const config::Loaded& loaded) : loaded_(loaded), config_(loaded.config) {}
 
     std::string print() {
-        for (const Option& option : config::options()) {
+        for (const Option& option : printed_options(loaded_)) {
             const std::string_view list = config::list_of(option);
             if (list.empty())
                 row(option, option.path, std::string(option.path), Target{&config_, nullptr}, 0);
@@ -144,24 +159,13 @@ bool on_tmpfs(std::filesystem::path path) {
 }  // namespace
 
 std::vector<config::Problem> check_surroundings(const config::Loaded& loaded) {
-    std::vector<config::Problem> problems;
-    const std::string path = "store.directory";
     const std::string& directory = loaded.config.store.directory;
-    if (!on_tmpfs(directory)) return problems;
-    config::Problem& problem = problems.emplace_back();
-    problem.file = "built-in default";
-    if (const auto found = loaded.origins.find(path); found != loaded.origins.end()) {
-        problem.file = found->second.file;
-        problem.line = found->second.line;
-        problem.column = found->second.column;
-        problem.source = found->second.source;
-    }
-    problem.path = path;
-    problem.message = fmt::format("'{}' lies in memory: a restart of the machine empties it",
-                                  printable(directory));
-    problem.hint = "PERSISTENT topics need a disk";
-    problem.gravity = config::Gravity::warning;
-    return problems;
+    if (!on_tmpfs(directory)) return {};
+    return {config::as_warning(
+        loaded.problem("store.directory",
+                       fmt::format("'{}' lies in memory: a restart of the machine empties it",
+                                   printable(directory)),
+                       "PERSISTENT topics need a disk"))};
 }
 
 std::string effective_configuration(const config::Loaded& loaded) {

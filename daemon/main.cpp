@@ -39,13 +39,16 @@ int run_program(int argc, const char* const* argv) {
     if (options->help || options->version) {
         return print(options->help ? help_text() : version_text());
     }
-    const auto loaded = config::load(sources_of(*options));
+    config::Sources sources = sources_of(*options);
+    sources.may_be_pipe = true;
+    const auto loaded = config::load(sources);
     if (!loaded) {
         print_error(config::to_text(loaded.error()));
         // Wrong words on the command line are the caller's mistake, not the file's.
         const bool usage =
             std::all_of(loaded.error().begin(), loaded.error().end(), [](const auto& problem) {
-                return problem.file == config::command_line;
+                return problem.file == config::command_line ||
+                       problem.gravity == config::Gravity::warning;
             });
         return usage ? exit_usage : exit_configuration;
     }

@@ -14,8 +14,6 @@
 
 namespace durability::daemon {
 
-inline constexpr auto metrics_interval = std::chrono::seconds{15};
-
 class MetricsFile {
   public:
     // Asks for a page; it may come later, or never. On the loop.

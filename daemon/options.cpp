@@ -122,7 +122,6 @@ config::Sources sources_of(const Options& options) {
     config::Sources sources;
     sources.settings = options.settings;
     sources.file = options.config_file;
-    sources.may_be_pipe = options.check_config;
     std::error_code error;
     // A default file that exists and cannot be read is a problem, not a reason for the defaults.
     if (sources.file.empty() &&

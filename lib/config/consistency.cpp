@@ -1,6 +1,7 @@
 // Checks over the whole configuration, after every file and the command line have been read.
 #include "base/text.hpp"
 #include "config/interpret.hpp"
+#include "config/rule_order.hpp"
 #include "model/ros_names.hpp"
 
 #include <fmt/format.h>
@@ -12,30 +13,8 @@
 #include <set>
 #include <utility>
 
-#include <fnmatch.h>
-
 namespace durability::config {
 namespace {
-
-Problem at_origin(const Loaded& loaded,
-                  const std::string& path,
-                  std::string message,
-                  std::string hint = {}) {
-    Problem problem;
-    const auto found = loaded.origins.find(path);
-    if (found != loaded.origins.end()) {
-        problem.file = found->second.file;
-        problem.line = found->second.line;
-        problem.column = found->second.column;
-        problem.source = found->second.source;
-    } else {
-        problem.file = "built-in default";
-    }
-    problem.path = path;
-    problem.message = std::move(message);
-    problem.hint = std::move(hint);
-    return problem;
-}
 
 // " at file:line", where that is known.
 std::string place_of(const Loaded& loaded, const std::string& path) {
@@ -48,6 +27,7 @@ class Troubled {
   public:
     explicit Troubled(const std::vector<Problem>& problems) {
         for (const Problem& problem : problems) {
+            if (problem.gravity == Gravity::warning) continue;
             paths_.push_back(problem.path);
             // There the path is the option's name, so it may be any that can be given.
             if (problem.file == command_line)
@@ -69,24 +49,24 @@ class Troubled {
 void check_domains(const Loaded& loaded, std::vector<Problem>& problems) {
     const Config& config = loaded.config;
     if (config.domains.empty())
-        problems.push_back(at_origin(loaded, "domains", "no domain is given"));
+        add_problem(problems, loaded.problem("domains", "no domain is given"));
     std::set<std::uint32_t> seen;
     for (const std::uint32_t domain : config.domains) {
         if (!seen.insert(domain).second) {
-            problems.push_back(
-                at_origin(loaded, "domains", fmt::format("domain {} is given twice", domain)));
+            add_problem(problems,
+                        loaded.problem("domains", fmt::format("domain {} is given twice", domain)));
         }
         if (!config.network.port_base) continue;
         // RTPS 2.5, 9.6.2: PB + DG * domain + the greater unicast offset + PG * participant; two of
         // ours.
         const std::uint64_t last = *config.network.port_base + 250ULL * domain + 11 + 2;
         if (last > 65'535) {
-            problems.push_back(at_origin(
-                loaded,
-                "domains",
-                fmt::format(
-                    "domain {} has no ports above port base {}", domain, *config.network.port_base),
-                "ports end at 65535, and each domain takes 250"));
+            add_problem(problems,
+                        loaded.problem("domains",
+                                       fmt::format("domain {} has no ports above port base {}",
+                                                   domain,
+                                                   *config.network.port_base),
+                                       "ports end at 65535, and each domain takes 250"));
         }
     }
 }
@@ -99,17 +79,19 @@ void check_access(const Loaded& loaded, std::vector<Problem>& problems) {
         const std::string path = fmt::format("access[{}]", i);
         const std::string name = domain ? fmt::format("domain {}", *domain) : "domain all";
         if (const auto [first, is_new] = seen.emplace(domain, i); !is_new) {
-            problems.push_back(
-                at_origin(loaded,
-                          path,
-                          fmt::format("{} has two rules: the first is access[{}]{}",
-                                      name,
-                                      first->second,
-                                      place_of(loaded, fmt::format("access[{}]", first->second))),
-                          "write one rule"));
+            add_problem(problems,
+                        loaded.problem(
+                            path,
+                            fmt::format("{} has two rules: the first is access[{}]{}",
+                                        name,
+                                        first->second,
+                                        place_of(loaded, fmt::format("access[{}]", first->second))),
+                            "write one rule"));
         } else if (domain && std::ranges::find(config.domains, *domain) == config.domains.end()) {
-            problems.push_back(at_origin(
-                loaded, path, name + " is not served", "add it to domains, or remove the rule"));
+            add_problem(
+                problems,
+                loaded.problem(
+                    path, name + " is not served", "add it to domains, or remove the rule"));
         }
     }
 }
@@ -117,21 +99,22 @@ void check_access(const Loaded& loaded, std::vector<Problem>& problems) {
 void check_directories(const Loaded& loaded, std::vector<Problem>& problems) {
     const auto& store = loaded.config.store;
     if (store.directory != store.runtime_directory) return;
-    problems.push_back(at_origin(loaded,
-                                 "store.runtime_directory",
-                                 "is the same as store.directory",
-                                 "memory topics need a directory of their own, on a tmpfs"));
+    add_problem(problems,
+                loaded.problem("store.runtime_directory",
+                               "is the same as store.directory",
+                               "memory topics need a directory of their own, on a tmpfs"));
 }
 
 // Fragments of a sample have half of the buffers.
 void check_buffers(const Loaded& loaded, std::vector<Problem>& problems) {
     const Limits& limits = loaded.config.limits;
     if (limits.sample_size <= limits.buffers / 2) return;
-    problems.push_back(at_origin(
-        loaded,
-        "limits.sample_size",
-        fmt::format("{} is more than half of limits.buffers", format_size(limits.sample_size)),
-        fmt::format("write limits.buffers: {}", format_size(2 * limits.sample_size))));
+    add_problem(
+        problems,
+        loaded.problem(
+            "limits.sample_size",
+            fmt::format("{} is more than half of limits.buffers", format_size(limits.sample_size)),
+            fmt::format("write limits.buffers: {}", format_size(2 * limits.sample_size))));
 }
 
 // DDS 1.4, 2.2.3.19: a limit for each instance above the total limit could never be reached.
@@ -142,18 +125,19 @@ void check_contract(const Loaded& loaded,
     const std::uint64_t per_instance = contract.max_samples_per_instance;
     const bool bounded = per_instance != unlimited;
     if (bounded && per_instance > contract.max_samples) {
-        problems.push_back(at_origin(
-            loaded,
-            section + ".max_samples_per_instance",
-            fmt::format("{} is above max_samples {}", per_instance, contract.max_samples)));
+        add_problem(
+            problems,
+            loaded.problem(
+                section + ".max_samples_per_instance",
+                fmt::format("{} is above max_samples {}", per_instance, contract.max_samples)));
     }
     const std::uint64_t bound = std::min(per_instance, contract.max_samples);
     if (contract.history == ContractHistory::keep_last && contract.depth > bound) {
         const std::string_view by =
             bound == per_instance ? "max_samples_per_instance" : "max_samples";
-        problems.push_back(at_origin(loaded,
-                                     section + ".depth",
-                                     fmt::format("{} is above {} {}", contract.depth, by, bound)));
+        add_problem(problems,
+                    loaded.problem(section + ".depth",
+                                   fmt::format("{} is above {} {}", contract.depth, by, bound)));
     }
 }
 
@@ -168,16 +152,6 @@ Contract written(const ContractOverride& fields) {
     return contract;
 }
 
-bool has_glob(const std::string& text) {
-    return text.find_first_of("*?[\\") != std::string::npos;
-}
-
-// True only when certain: every name that `later` matches is matched by `earlier`.
-bool covers(const std::string& earlier, const std::string& later) {
-    if (earlier == "*" || earlier == later) return true;
-    return !has_glob(later) && ::fnmatch(earlier.c_str(), later.c_str(), 0) == 0;
-}
-
 void check_threads(const Loaded& loaded, std::vector<Problem>& problems) {
     const auto& threads = loaded.config.threads;
     const std::array named{std::pair{std::string("threads.loop"), &threads.loop},
@@ -189,63 +163,36 @@ void check_threads(const Loaded& loaded, std::vector<Problem>& problems) {
         const bool realtime =
             settings->policy == ThreadPolicy::fifo || settings->policy == ThreadPolicy::rr;
         if (realtime && !settings->priority) {
-            problems.push_back(at_origin(loaded,
-                                         section + ".policy",
-                                         "fifo and rr need a priority",
-                                         fmt::format("add {}.priority, from 1 to 99", section)));
+            add_problem(problems,
+                        loaded.problem(section + ".policy",
+                                       "fifo and rr need a priority",
+                                       fmt::format("add {}.priority, from 1 to 99", section)));
         } else if (!realtime && settings->priority) {
-            problems.push_back(at_origin(loaded,
-                                         section + ".priority",
-                                         "has no meaning without policy fifo or rr",
-                                         fmt::format("add {}.policy: rr", section)));
+            add_problem(problems,
+                        loaded.problem(section + ".priority",
+                                       "has no meaning without policy fifo or rr",
+                                       fmt::format("add {}.policy: rr", section)));
         }
     }
 }
 
-std::string file_of(const Loaded& loaded, std::size_t rule) {
-    const auto found = loaded.origins.find(fmt::format("topics[{}]", rule));
-    return found == loaded.origins.end() ? std::string() : found->second.file;
-}
-
-std::string name_of(const TopicRule& rule) {
-    return printable(ros_topic_of_dds(rule.topic).value_or(rule.topic), 60);
-}
-
-// One rule against the sound ones before it in its file. A rule in another file may stand in front
-// of it: so an operator overrides the rule of a package.
-void check_rule(const Loaded& loaded,
-                std::size_t index,
-                const std::vector<bool>& sound,
-                std::vector<Problem>& problems) {
-    const auto& topics = loaded.config.topics;
-    const TopicRule& later = topics[index];
-    const std::string path = fmt::format("topics[{}]", index);
-    for (std::size_t i = 0; i < index; ++i) {
-        if (!sound[i]) continue;
-        const TopicRule& earlier = topics[i];
-        const bool is_covered = covers(earlier.topic, later.topic) &&
-                                covers(earlier.type, later.type) &&
-                                covers(earlier.partition, later.partition);
-        if (!is_covered || file_of(loaded, i) != file_of(loaded, index)) continue;
-        if (earlier.topic == later.topic && earlier.type == later.type &&
-            earlier.partition == later.partition) {
-            problems.push_back(
-                at_origin(loaded,
-                          path,
-                          fmt::format("the rule for topic '{}' was already given at {}",
-                                      name_of(later),
-                                      earlier.origin)));
-            return;
-        }
-        Problem warning = at_origin(
-            loaded,
-            path,
-            fmt::format("the rule is never reached: the one at {} matches first", earlier.origin),
-            "put the narrower rule first");
-        warning.gravity = Gravity::warning;
-        problems.push_back(std::move(warning));
-        return;
-    }
+// A name that looks like one of ROS 2 and is not valid there stays a DDS name.
+void check_names(const Loaded& loaded, std::size_t index, std::vector<Problem>& problems) {
+    const auto warn = [&](std::string_view option,
+                          const std::string& name,
+                          const std::optional<RosNameProblem>& problem) {
+        if (!problem) return;
+        add_problem(problems,
+                    as_warning(loaded.problem(fmt::format("topics[{}].{}", index, option),
+                                              fmt::format("'{}' matches nothing of ROS 2: {}",
+                                                          printable(name, 60),
+                                                          problem->message),
+                                              problem->hint)));
+    };
+    const TopicRule& rule = loaded.config.topics[index];
+    if (rule.topic.starts_with('/')) warn("topic", rule.topic, check_ros_topic(rule.topic));
+    if (rule.type.find('/') != std::string::npos)
+        warn("type", rule.type, check_ros_type(rule.type));
 }
 
 }  // namespace
@@ -267,8 +214,9 @@ void check_consistency(const Loaded& loaded, std::vector<Problem>& problems) {
         if (!sound[i]) continue;
         check_contract(
             loaded, fmt::format("topics[{}].contract", i), written(topics[i].contract), problems);
-        check_rule(loaded, i, sound, problems);
+        check_names(loaded, i, problems);
     }
+    check_rule_order(loaded, sound, problems);
 }
 
 }  // namespace durability::config

@@ -1,5 +1,6 @@
 #include "config/difference.hpp"
 
+#include "config/deprecated.hpp"
 #include "config/schema.hpp"
 #include "model/access_list.hpp"
 
@@ -75,6 +76,14 @@ void note(const Option& option, Target running, Target wanted, std::string name,
     changes.push_back(std::move(change));
 }
 
+// The options outside lists, deprecated ones included.
+std::vector<Option> global_options() {
+    std::vector<Option> result(options().begin(), options().end());
+    result.insert(result.end(), deprecated_options().begin(), deprecated_options().end());
+    std::erase_if(result, [](const Option& option) { return !list_of(option).empty(); });
+    return result;
+}
+
 // What counts is what holds for a domain, not in which element of the list it is written.
 void compare_access(const Config& running, const Config& wanted, Difference& difference) {
     for (const std::uint32_t domain : running.domains) {
@@ -111,9 +120,8 @@ Difference compare(const Config& running, const Config& wanted) {
     Difference difference;
     Config before = running;
     Config now = wanted;
-    for (const Option& option : options()) {
-        if (list_of(option).empty())
-            note(option, Target{&before}, Target{&now}, std::string(option.path), difference);
+    for (const Option& option : global_options()) {
+        note(option, Target{&before}, Target{&now}, std::string(option.path), difference);
     }
     compare_access(before, now, difference);
     compare_rules(running.topics, wanted.topics, difference);
@@ -123,8 +131,8 @@ Difference compare(const Config& running, const Config& wanted) {
 Config in_force(const Config& running, const Config& wanted) {
     Config result = wanted;
     Config before = running;
-    for (const Option& option : options()) {
-        if (!list_of(option).empty() || option.reload == Reload::live) continue;
+    for (const Option& option : global_options()) {
+        if (option.reload == Reload::live) continue;
         std::visit(Copy{option.slot(Target{&before, nullptr})},
                    option.slot(Target{&result, nullptr}));
     }

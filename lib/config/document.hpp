@@ -1,5 +1,5 @@
 // One configuration file as a tree of our own: the YAML library stays behind read_document(), and
-// what it lets through (duplicate keys, second documents, merge keys, open quotations) has been
+// what it lets through (duplicate keys, second documents, open quotations) has been
 // refused there.
 #pragma once
 
@@ -22,8 +22,9 @@ struct Node {
         map
     };
     Kind kind{Kind::null};
-    unsigned line{0};    // from 1
-    unsigned column{0};  // from 1
+    bool is_aliased{false};  // has an anchor that an alias refers to
+    unsigned line{0};        // from 1
+    unsigned column{0};      // from 1
     Scalar scalar;
     std::vector<Node> items;  // of a list; of a map: the values, in the order of keys
     std::vector<Node> keys;   // of a map; all scalars
@@ -38,7 +39,7 @@ struct Document {
     void index_lines();
     // Offset of a line's first byte; the length of the text beyond the file.
     [[nodiscard]] std::size_t line_start(unsigned number) const;
-    // The line without its end; empty beyond the file.
+    // The line without its end, cut at 256 bytes; empty beyond the file.
     [[nodiscard]] std::string line(unsigned number) const;
     // A problem at a node of this document.
     [[nodiscard]] Problem problem(const Node& node,

@@ -3,57 +3,40 @@
 #include "types/key_plan.hpp"
 
 #include "base/text.hpp"
+#include "config/deprecated.hpp"
+#include "config/quantity.hpp"
 #include "model/ros_names.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
+#include <set>
+#include <span>
 
 namespace durability::config {
 namespace {
 
-// Names that are refused with what to write in their place; "{}" is the value that was written.
-struct Refused {
-    std::string_view path;
-    std::string_view message;
-    std::string_view hint;
-};
-constexpr std::string_view gone = "the option is gone";
-constexpr std::string_view one_budget = "write limits.buffers, the memory for all of them";
-constexpr std::string_view remove = "remove the line: the daemon needs no such limit";
-constexpr std::array refused{
-    // Where they are built in they are options like any other.
-    Refused{"threads",
-            "feature missing: real-time thread settings need a build with the CMake option "
-            "DURABILITYD_RT",
-            ""},
-    Refused{"store.sync_interval", gone, "write store: { sync: {} }"},
-    Refused{"topics[].ros_topic", gone, "write topic: {}"},
-    Refused{"topics[].ros_type", gone, "write type: {}"},
-    Refused{"cleanup", gone, "remove the section: the daemon cleans up every 30s"},
-    Refused{"control",
-            gone,
-            "remove the section: the socket is control.sock in store.runtime_directory"},
-    Refused{"metrics.interval", gone, "remove the line: the file is written every 15s"},
-    Refused{"limits.assemblies", gone, one_budget},
-    Refused{"limits.assembly_bytes", gone, one_budget},
-    Refused{"limits.reorder_bytes", gone, one_budget},
-    Refused{"limits.reorder_samples_per_writer", gone, one_budget},
-    Refused{"limits.coherent_bytes", gone, one_budget},
-    Refused{"limits.coherent_set_bytes", gone, one_budget},
-    Refused{"limits.fragments_per_sample", gone, "write limits.sample_size"},
-    Refused{"limits.partition_length", gone, remove},
-    Refused{"limits.string_length", gone, remove},
-    Refused{"limits.repair_retries", gone, remove},
-};
+bool is_empty(const Node& node) {
+    return node.kind == Node::Kind::null || (node.kind == Node::Kind::map && node.keys.empty());
+}
 
-// "write type: {}" with the value in the place of the braces.
-std::string with_value(std::string_view hint, const Node& value) {
-    std::string text(hint);
-    if (const auto at = text.find("{}"); at != std::string::npos)
-        text.replace(at, 2, printable(value.scalar.text, 60));
-    return text;
+// A single value stands for a list of one.
+std::span<const Node> items_of(const Node& node) {
+    if (node.kind == Node::Kind::list || is_empty(node)) return node.items;
+    return {&node, 1};
+}
+
+// Whether all of a value is used elsewhere through aliases.
+bool is_template(const Node& node) {
+    return node.is_aliased || (!node.items.empty() && std::ranges::all_of(node.items, is_template));
+}
+
+// No-break space, zero-width space, byte order mark.
+bool has_invisible_character(std::string_view text) {
+    return std::ranges::any_of(std::array{"\u00a0", "\u200b", "\ufeff"}, [&](const char* one) {
+        return text.find(one) != std::string_view::npos;
+    });
 }
 
 // Every sample's topic is compared with every rule once, and every rule with every other at start.
@@ -97,7 +80,16 @@ class Interpreter {
                const std::string& schema,
                const std::string& shown,
                Target target);
-    void unknown(const Node& key, const std::string& schema, const std::string& shown);
+    void deprecated(const Option& option,
+                    const Node& key,
+                    const Node& node,
+                    const std::string& shown,
+                    Target target);
+    bool scalar(const Option& option, const Node& node, const std::string& shown, Slot slot);
+    void unknown(const Node& key,
+                 const Node& node,
+                 const std::string& schema,
+                 const std::string& shown);
     void value(const Option& option, const Node& node, const std::string& shown, Target target);
     void list(const Option& option, const Node& node, const std::string& shown, Slot slot);
     void check_layout(const TopicRule& rule, const Node& node, const std::string& shown);
@@ -111,16 +103,19 @@ class Interpreter {
         return Origin{document_.file, node.line, node.column, document_.line(node.line)};
     }
     void report(const Node& node, std::string path, std::string message, std::string hint = {}) {
-        problems_.push_back(
-            document_.problem(node, std::move(path), std::move(message), std::move(hint)));
+        add_problem(problems_,
+                    document_.problem(node, std::move(path), std::move(message), std::move(hint)));
     }
-    void complain(const Node& node, const std::string& path, Complaint complaint) {
-        report(node, path, std::move(complaint.message), std::move(complaint.hint));
+    void warn(const Node& node, std::string path, std::string message, std::string_view hint) {
+        add_problem(problems_,
+                    as_warning(document_.problem(
+                        node, std::move(path), std::move(message), std::string(hint))));
     }
 
     const Document& document_;
     Loaded& loaded_;
     std::vector<Problem>& problems_;
+    std::set<std::string> warned_;  // deprecated names: one warning for each in a file
 };
 
 void Interpreter::root(Contents contents) {
@@ -131,7 +126,9 @@ void Interpreter::root(Contents contents) {
     for (std::size_t i = 0; i < node.keys.size(); ++i) {
         if (node.keys[i].scalar.text == "topics") {
             rules(node.items[i]);
-        } else {
+        } else if (const std::string& name = node.keys[i].scalar.text;
+                   !is_template(node.items[i]) || is_section(name) ||
+                   find_option(name) != nullptr || name == "access") {
             report(node.keys[i],
                    "",
                    fmt::format("'{}' cannot be set here", printable(node.keys[i].scalar.text, 60)),
@@ -152,7 +149,7 @@ void Interpreter::section(const Node& node,
                fmt::format("expected a group of options, found {}", kind_name(node.kind)));
         return;
     }
-    for (std::size_t i = 0; i < node.keys.size(); ++i) {
+    for (std::size_t i = 0; i < node.keys.size() && !has_too_many_errors(problems_); ++i) {
         entry(node.keys[i], node.items[i], schema, shown, target);
     }
 }
@@ -165,29 +162,78 @@ void Interpreter::entry(const Node& key,
     const std::string& name = key.scalar.text;
     const std::string path = join(schema, name);
     const std::string shown_path = join(shown, name);
-    // A name with a dot would lead to an option of another place.
-    if (name.find_first_of(".[") != std::string::npos) return unknown(key, schema, shown);
+    // A name with a bracket would lead to an option of a rule, outside any rule.
+    if (name.find('[') != std::string::npos) return unknown(key, value_node, schema, shown);
     if (path == "topics") return rules(value_node);
     if (path == "access") return access(value_node);
-    if (const Option* option = find_option(path))
-        return value(*option, value_node, shown_path, target);
-    if (is_section(path)) return section(value_node, path, shown_path, target);
-    for (const auto& [name_refused, message, hint] : refused) {
-        if (path != name_refused) continue;
-        const bool empty = value_node.kind == Node::Kind::null ||
-                           (value_node.kind == Node::Kind::map && value_node.keys.empty());
-        if (!empty) report(key, shown_path, std::string(message), with_value(hint, value_node));
-        return;
+    if (const Option* old = find_deprecated(path))
+        return deprecated(*old, key, value_node, shown_path, target);
+    const Option* option = find_option(path);
+    if (option == nullptr && !is_section(path) && !is_deprecated_section(path)) {
+        if (path != "threads") return unknown(key, value_node, schema, shown);
+        if (is_empty(value_node)) return;
+        return report(key,
+                      shown_path,
+                      "feature missing: real-time thread settings need a build with the CMake "
+                      "option DURABILITYD_RT");
     }
-    unknown(key, schema, shown);
+    if (const auto dot = name.find('.'); dot != std::string::npos && warned_.insert(path).second) {
+        warn(key,
+             shown_path,
+             "a name with a dot is deprecated",
+             fmt::format("write {}: {{ {}: ... }}", name.substr(0, dot), name.substr(dot + 1)));
+    }
+    if (option == nullptr) return section(value_node, path, shown_path, target);
+    value(*option, value_node, shown_path, target);
 }
 
-void Interpreter::unknown(const Node& key, const std::string& schema, const std::string& shown) {
-    const std::string& name = key.scalar.text;
+void Interpreter::deprecated(const Option& option,
+                             const Node& key,
+                             const Node& node,
+                             const std::string& shown,
+                             Target target) {
+    if (warned_.emplace(option.path).second)
+        warn(key, shown, "the option is deprecated", option.help);
+    if (is_empty(node)) return;
+    if (target.rule != nullptr && node.kind == Node::Kind::scalar) {
+        const std::string& name = node.scalar.text;
+        const auto problem =
+            option.type == Type::topic_pattern ? check_ros_topic(name) : check_ros_type(name);
+        if (problem) return report(node, shown, problem->message, problem->hint);
+    }
+    value(option, node, shown, target);
+}
+
+// False when the value is refused.
+bool Interpreter::scalar(const Option& option,
+                         const Node& node,
+                         const std::string& shown,
+                         Slot slot) {
+    const std::string& text = node.scalar.text;
+    std::string_view hint;
+    if (has_invisible_character(text)) hint = "remove the no-break or zero-width space";
+    if (has_curly_quote(text)) hint = curly_quote_hint;
+    if (auto complaint = assign(option, slot, node.scalar)) {
+        report(node, shown, complaint->message, hint.empty() ? complaint->hint : std::string(hint));
+        return false;
+    }
+    if (!hint.empty() && !node.scalar.quoted)
+        warn(node, shown, fmt::format("'{}' is taken literally", printable(text, 60)), hint);
+    if (option.type == Type::sync && lower_case(text) == "interval")
+        warn(node, shown, "'interval' is deprecated", "write the interval itself, such as 100ms");
+    return true;
+}
+
+void Interpreter::unknown(const Node& key,
+                          const Node& node,
+                          const std::string& schema,
+                          const std::string& shown) {
+    const std::string name = key.scalar.text.substr(0, 256);
     std::string hint;
-    const std::size_t dot = name.find('.');
-    if (name.find('[') == std::string::npos && find_option(join(schema, name)) != nullptr) {
-        hint = fmt::format("write {}: {{ {}: ... }}", name.substr(0, dot), name.substr(dot + 1));
+    if (has_curly_quote(name)) {
+        hint = curly_quote_hint;
+    } else if (has_invisible_character(name)) {
+        hint = "the name contains a no-break or zero-width space";
     } else if (const auto near = closest_match(name, names_below(schema))) {
         hint = fmt::format("did you mean '{}'?", *near);
     } else {
@@ -198,6 +244,11 @@ void Interpreter::unknown(const Node& key, const std::string& schema, const std:
         }
         if (elsewhere.size() == 1) hint = fmt::format("there is {}", elsewhere.front());
     }
+    if (schema.empty() && is_template(node)) {
+        if (!hint.empty() && !name.starts_with("x-"))
+            warn(key, shown, fmt::format("'{}' only defines an anchor", printable(name, 60)), hint);
+        return;
+    }
     report(key, shown, fmt::format("unknown option '{}'", printable(name, 60)), hint);
 }
 
@@ -207,7 +258,7 @@ void Interpreter::value(const Option& option,
                         Target target) {
     const Slot slot = option.slot(target);
     const bool is_auto = option.type == Type::key_layout && node.kind == Node::Kind::scalar &&
-                         node.scalar.text == "auto";
+                         lower_case(node.scalar.text) == "auto";
     if (is_auto) {
         clear(slot);
     } else if (is_list(option.type)) {
@@ -222,8 +273,8 @@ void Interpreter::value(const Option& option,
             shown,
             fmt::format("expected {}, found {}", describe_expected(option), kind_name(node.kind)));
         return;
-    } else if (auto complaint = assign(option, slot, node.scalar)) {
-        return complain(node, shown, *std::move(complaint));
+    } else if (!scalar(option, node, shown, slot)) {
+        return;
     }
     loaded_.origins.insert_or_assign(shown, origin(node));
 }
@@ -232,33 +283,27 @@ void Interpreter::list(const Option& option,
                        const Node& node,
                        const std::string& shown,
                        Slot slot) {
-    if (node.kind == Node::Kind::scalar || node.kind == Node::Kind::map) {
-        report(node,
-               shown,
-               fmt::format("expected a list, found {}", kind_name(node.kind)),
-               node.kind == Node::Kind::scalar
-                   ? fmt::format("write [{}]", printable(node.scalar.text, 60))
-                   : "");
-        return;
-    }
+    if (node.kind == Node::Kind::map)
+        return report(node, shown, fmt::format("expected a list, found {}", kind_name(node.kind)));
     clear(slot);
-    for (std::size_t i = 0; i < node.items.size(); ++i) {
-        const Node& item = node.items[i];
+    const auto items = items_of(node);
+    for (std::size_t i = 0; i < items.size() && !has_too_many_errors(problems_); ++i) {
+        const Node& item = items[i];
         const std::string path = fmt::format("{}[{}]", shown, i);
         if (item.kind != Node::Kind::scalar) {
             report(item,
                    path,
                    fmt::format(
                        "expected {}, found {}", describe_expected(option), kind_name(item.kind)));
-        } else if (auto complaint = assign(option, slot, item.scalar)) {
-            complain(item, path, *std::move(complaint));
+        } else {
+            scalar(option, item, path, slot);
         }
     }
 }
 
 // What one member is is known only in its place among the others.
 void Interpreter::check_layout(const TopicRule& rule, const Node& node, const std::string& shown) {
-    if (node.kind != Node::Kind::list) return;
+    if (node.kind != Node::Kind::list && node.kind != Node::Kind::scalar) return;
     if (rule.key.empty()) {
         report(
             node, shown, "names no member of the key", "write auto to let the daemon find the key");
@@ -276,7 +321,7 @@ void Interpreter::check_layout(const TopicRule& rule, const Node& node, const st
 bool Interpreter::is_list_of_groups(const Node& node,
                                     std::string_view name,
                                     std::string_view element) {
-    if (node.kind == Node::Kind::list) return true;
+    if (node.kind == Node::Kind::list || node.kind == Node::Kind::map) return true;
     if (node.kind != Node::Kind::null) {
         report(node,
                std::string(name),
@@ -288,7 +333,8 @@ bool Interpreter::is_list_of_groups(const Node& node,
 
 void Interpreter::access(const Node& node) {
     if (!is_list_of_groups(node, "access", "rule")) return;
-    for (const Node& item : node.items) {
+    for (const Node& item : items_of(node)) {
+        if (has_too_many_errors(problems_)) return;
         const std::string shown = fmt::format("access[{}]", loaded_.config.access.size());
         AccessRule& rule = loaded_.config.access.emplace_back();
         section(item, "access[]", shown, Target{.access = &rule});
@@ -298,7 +344,8 @@ void Interpreter::access(const Node& node) {
 
 void Interpreter::rules(const Node& node) {
     if (!is_list_of_groups(node, "topics", "rule")) return;
-    for (const Node& item : node.items) {
+    for (const Node& item : items_of(node)) {
+        if (has_too_many_errors(problems_)) return;
         if (loaded_.config.topics.size() >= most_rules) {
             return report(item,
                           "topics",
@@ -328,8 +375,17 @@ void Interpreter::names(const Node& node, const std::string& shown, TopicRule& r
     };
     if (!has("topic") && !has("ros_topic"))
         report(node, shown, "the rule has no topic", "topic: \"*\" means every topic");
-    if (rule.topic.starts_with('/')) rule.topic = dds_topic_of_ros(rule.topic);
-    rule.type = dds_type_of_ros(rule.type);
+    for (const std::string name : {"topic", "type"}) {
+        const auto old = loaded_.origins.find(fmt::format("{}.ros_{}", shown, name));
+        if (old != loaded_.origins.end() &&
+            !loaded_.origins.emplace(join(shown, name), old->second).second)
+            report(
+                node, shown, fmt::format("{0} and ros_{0} are both given", name), "keep " + name);
+    }
+    loaded_.spellings.push_back(rule.topic + " " + rule.type);
+    if (!check_ros_topic(rule.topic)) rule.topic = dds_topic_of_ros(rule.topic);
+    if (!check_ros_type(rule.type)) rule.type = dds_type_of_ros(rule.type);
+    // A rule with ros_topic gets its name later, and none of the defaults below.
     if (!ros_topic_of_dds(rule.topic)) return;
     // ROS 2 knows no stronger one: whoever names one of its topics means the latched ones.
     if (!has("serve")) rule.serve = ServeKind::transient_local;
@@ -358,7 +414,7 @@ void apply_setting(const Setting& setting, Loaded& loaded, std::vector<Problem>&
             problem.path = setting.name;
             problem.message = std::move(complaint->message);
             problem.hint = std::move(complaint->hint);
-            problems.push_back(std::move(problem));
+            add_problem(problems, std::move(problem));
         }
     }
     loaded.origins.insert_or_assign(setting.path, Origin{std::string(command_line), 0, 0, {}});

@@ -26,8 +26,7 @@ struct Sources {
     std::string file;    // empty: built-in defaults
     std::string conf_d;  // folder of rule files (*.yaml, byte order); empty or absent: none
     std::vector<Setting> settings;
-    // `file` is read this once, while somebody looks on: then it may also be what another program
-    // writes (a pipe).
+    // `file` may be a pipe. False for a reload, which must not block the event loop.
     bool may_be_pipe{false};
 };
 
@@ -48,9 +47,15 @@ struct Loaded {
     std::map<std::string, Origin, std::less<>> origins;
     std::vector<Problem> warnings;
     std::vector<std::string> files;  // read, in order
+    // For each rule, its topic and type as written, before ROS 2 names become DDS names.
+    std::vector<std::string> spellings;
 
     // "default", "command line" or "file:line".
     [[nodiscard]] std::string origin(std::string_view path) const;
+    // An error at the place where the option was given.
+    [[nodiscard]] Problem problem(const std::string& path,
+                                  std::string message,
+                                  std::string hint = {}) const;
 };
 
 // Where the daemon listens for durabilityctl.

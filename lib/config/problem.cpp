@@ -10,6 +10,7 @@ namespace durability::config {
 namespace {
 
 constexpr std::size_t widest_shown_line = 160;
+constexpr std::ptrdiff_t most_problems = 50;
 
 // Kept byte for byte, so that the mark below it stays in its column; only control characters go.
 std::string shown_source(std::string_view line) {
@@ -40,6 +41,38 @@ std::string padding(std::string_view before) {
 }
 
 }  // namespace
+
+Problem as_warning(Problem problem) {
+    problem.gravity = Gravity::warning;
+    return problem;
+}
+
+void add_problem(std::vector<Problem>& problems, Problem problem) {
+    const auto count = std::ranges::count(problems, problem.gravity, &Problem::gravity);
+    if (count < most_problems) return problems.push_back(std::move(problem));
+    if (count > most_problems) return;
+    Problem& last = problems.emplace_back();
+    last.file = problem.file;
+    last.gravity = problem.gravity;
+    last.message = fmt::format("further {} are not shown",
+                               problem.gravity == Gravity::error ? "errors" : "warnings");
+}
+
+bool has_error(const std::vector<Problem>& problems) {
+    return std::ranges::count(problems, Gravity::error, &Problem::gravity) > 0;
+}
+
+bool has_too_many_errors(const std::vector<Problem>& problems) {
+    return std::ranges::count(problems, Gravity::error, &Problem::gravity) > most_problems;
+}
+
+bool has_curly_quote(std::string_view text) {
+    for (const char* const quote :
+         {"\u2018", "\u2019", "\u201a", "\u201c", "\u201d", "\u201e", "\u00ab", "\u00bb"}) {
+        if (text.find(quote) != std::string_view::npos) return true;
+    }
+    return false;
+}
 
 std::string to_text(const Problem& problem) {
     std::string out = printable(problem.file, 4'096);

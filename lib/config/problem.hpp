@@ -24,6 +24,18 @@ struct Problem {
     Gravity gravity{Gravity::error};
 };
 
+[[nodiscard]] Problem as_warning(Problem problem);
+
+// Keeps 50 errors and 50 warnings, and one more of each kind that says that the rest is left out.
+void add_problem(std::vector<Problem>& problems, Problem problem);
+[[nodiscard]] bool has_error(const std::vector<Problem>& problems);
+[[nodiscard]] bool has_too_many_errors(const std::vector<Problem>& problems);
+
+// Word processors and chat programs insert these; YAML takes them as part of the value.
+[[nodiscard]] bool has_curly_quote(std::string_view text);
+inline constexpr std::string_view curly_quote_hint =
+    "replace the curly quotes with straight ones (\")";
+
 // FILE:LINE:COLUMN: error: PATH: MESSAGE; HINT, then the line and a mark under the place, where
 // known. Several lines, each ended; text from the file is made safe to print.
 [[nodiscard]] std::string to_text(const Problem& problem);

@@ -1,6 +1,7 @@
 // include/durability/load_config.hpp: the loader and the schema for other programs.
 #include "types/key_plan.hpp"
 
+#include "config/deprecated.hpp"
 #include "config/interpret.hpp"
 #include "config/loader.hpp"
 #include "config/schema.hpp"
@@ -98,10 +99,14 @@ bool is_known(const Option& option, const Slot& slot) {
 // Every value through the same check as one in a file, into a configuration that is thrown away.
 class ValueCheck {
   public:
-    explicit ValueCheck(const Config& config) : config_(config) {}
+    explicit ValueCheck(const Config& config) : config_(config::translated(config)) {}
 
     std::vector<Problem> run() {
         for (const Option& option : config::options()) {
+            if (config::list_of(option).empty())
+                check(option, {&config_, nullptr}, std::string(option.path));
+        }
+        for (const Option& option : config::deprecated_options()) {
             if (config::list_of(option).empty())
                 check(option, {&config_, nullptr}, std::string(option.path));
         }
@@ -163,6 +168,7 @@ ConfigResult load_config(const std::string& file, const std::string& conf_d) {
     config::Sources sources;
     sources.file = file;
     sources.conf_d = conf_d;
+    sources.may_be_pipe = true;
     return to_public(config::load(sources));
 }
 
@@ -180,7 +186,7 @@ std::vector<ConfigProblem> check_config(const Config& config) {
     // What contradicts a value that is itself wrong says nothing new.
     if (problems.empty()) {
         config::Loaded loaded;
-        loaded.config = config;
+        loaded.config = config::translated(config);
         for (std::size_t i = 0; i < config.topics.size(); ++i) {
             TopicRule& rule = loaded.config.topics[i];
             if (rule.origin.empty()) rule.origin = fmt::format("topics[{}]", i);

@@ -21,7 +21,7 @@ namespace durability::config {
 
 // What may be written. The text kinds differ in what they refuse.
 enum class Type : std::uint8_t {
-    flag,            // true false yes no
+    flag,            // true false yes no on off
     number,          // 42
     count,           // 42 or unlimited
     duration,        // 250ms, 10s, 5min, 2h, 7d, infinite
@@ -32,6 +32,7 @@ enum class Type : std::uint8_t {
     type_pattern,    // the same; one with a '/' is of ROS: tf2_msgs/msg/TFMessage
     name_pattern,    // the same for partitions: may be empty (the default partition)
     absolute_path,   // begins with '/'
+    socket_path,     // absolute or relative
     optional_path,   // begins with '/', or none
     port_or_auto,    // 1..65535 or auto
     domain_list,     // [0, 7]
@@ -58,6 +59,7 @@ using Slot = std::variant<std::monostate,
                           std::uint64_t*,
                           std::chrono::nanoseconds*,
                           std::string*,
+                          std::optional<std::string>*,
                           std::vector<std::string>*,
                           std::vector<std::uint32_t>*,
                           std::optional<std::uint16_t>*,

@@ -1,11 +1,12 @@
 // Scalars of the configuration, both ways: text into a slot with a complaint that helps, slot into
 // text.
 #include "base/text.hpp"
+#include "config/quantity.hpp"
 #include "config/schema.hpp"
 #include "model/ipv4.hpp"
-#include "model/ros_names.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -39,12 +40,28 @@ std::optional<std::uint64_t> digits(std::string_view text) {
     return value;
 }
 
+// Also "+5", "10_000" and "5.0". Not "5.000", which is five thousand in many countries.
+std::optional<std::uint64_t> whole_number(std::string text) {
+    if (text.starts_with('+')) text.erase(0, 1);
+    if (text.ends_with(".0")) text.resize(text.size() - 2);
+    if (text.starts_with('_') || text.ends_with('_')) return std::nullopt;
+    std::erase(text, '_');
+    return digits(text);
+}
+
+std::optional<bool> truth_of(std::string_view text) {
+    const std::string word = lower_case(text);
+    if (word == "true" || word == "yes" || word == "on" || word == "y") return true;
+    if (word == "false" || word == "no" || word == "off" || word == "n") return false;
+    return std::nullopt;
+}
+
 // Why a word that was meant as a number is none, where that can be guessed.
 std::string number_hint(const Scalar& scalar) {
     const std::string_view text = scalar.text;
-    if (scalar.quoted) return "a number is written without quotes";
     if (text.starts_with('-')) return "write a positive number";
-    if (text.find('_') != std::string_view::npos) return "write it without '_'";
+    if (text.find(',') != std::string_view::npos)
+        return "write one number without commas, or a list in brackets";
     if (text.starts_with("0x") || text.starts_with("0o")) return "write it in decimal";
     if (text.find_first_of("eE.") != std::string_view::npos)
         return "write all digits of a whole number";
@@ -54,14 +71,14 @@ std::string number_hint(const Scalar& scalar) {
 // "010" is eight to YAML 1.1 and ten to its readers, so it is neither here.
 std::optional<Complaint> leading_zero(std::string_view text) {
     const std::size_t significant = text.find_first_not_of('0');
-    if (text.size() < 2 || significant == 0) return std::nullopt;
+    if (text.size() < 2 || significant == 0 || text == "0.0") return std::nullopt;
     const auto decimal = significant == std::string_view::npos ? "0" : text.substr(significant);
     return Complaint{shown(text) + " has a leading zero", fmt::format("write {}", decimal)};
 }
 
 Parsed parse_number(const Option& option, const Scalar& scalar) {
-    if (option.type == Type::count && scalar.text == "unlimited") return Value{unlimited};
-    const auto value = scalar.quoted ? std::nullopt : digits(scalar.text);
+    if (option.type == Type::count && means_no_limit(scalar.text)) return Value{unlimited};
+    const auto value = whole_number(scalar.text);
     if (!value) {
         return Complaint{fmt::format("{} is not {}", shown(scalar.text), describe_expected(option)),
                          number_hint(scalar)};
@@ -71,47 +88,44 @@ Parsed parse_number(const Option& option, const Scalar& scalar) {
 }
 
 Parsed parse_flag(const Scalar& scalar) {
-    const std::string_view text = scalar.text;
-    if (!scalar.quoted && (text == "true" || text == "yes")) return Value{true};
-    if (!scalar.quoted && (text == "false" || text == "no")) return Value{false};
-    std::string hint;
-    if (scalar.quoted) hint = "without quotes";
-    if (text == "on" || text == "y" || text == "On" || text == "True") hint = "write true";
-    if (text == "off" || text == "n" || text == "Off" || text == "False") hint = "write false";
-    return Complaint{shown(text) + " is not true or false", hint};
+    if (const auto truth = truth_of(scalar.text)) return Value{*truth};
+    return Complaint{shown(scalar.text) + " is not true or false", {}};
 }
 
 Parsed parse_duration_value(const Option& option, const Scalar& scalar) {
-    if (const auto duration = parse_duration(scalar.text)) return Value{*duration};
-    std::string hint;
-    if (digits(scalar.text)) hint = fmt::format("a time needs a unit, such as {}s", scalar.text);
+    const auto duration = read_duration(scalar.text);
+    if (duration) return Value{*duration};
     return Complaint{fmt::format("{} is not {}", shown(scalar.text), describe_expected(option)),
-                     hint};
+                     duration.error()};
 }
 
 Parsed parse_sync(const Option& option, const Scalar& scalar) {
-    if (scalar.text == "commit") return Value{SyncChoice{}};
-    if (scalar.text == "none") return Value{SyncChoice{SyncPolicy::none, {}}};
-    if (const auto interval = parse_duration(scalar.text))
-        return Value{SyncChoice{SyncPolicy::interval, *interval}};
-    std::string hint;
-    if (scalar.text == "interval") hint = "write the time between two syncs, such as 100ms";
-    return Complaint{fmt::format("{} is not {}", shown(scalar.text), describe_expected(option)),
-                     hint};
+    const std::string word = lower_case(scalar.text);
+    if (word == "commit") return Value{SyncChoice{}};
+    if (word == "none") return Value{SyncChoice{SyncPolicy::none, {}}};
+    // translate_deprecated() fills in the interval.
+    if (word == "interval") return Value{SyncChoice{SyncPolicy::interval, {}}};
+    return parse_duration_value(option, scalar);
 }
 
 Parsed parse_size_value(const Option& option, const Scalar& scalar) {
-    if (const auto size = parse_size(scalar.text)) return Value{*size};
+    std::string_view text = scalar.text;
+    if (option.path.ends_with("_rate") && text.ends_with("/s")) text.remove_suffix(2);
+    const auto size = read_size(text);
+    if (size) return Value{*size};
     return Complaint{fmt::format("{} is not {}", shown(scalar.text), describe_expected(option)),
-                     {}};
+                     size.error()};
 }
 
 Parsed parse_choice(const Option& option, const Scalar& scalar) {
     const auto& names = option.choices;
-    const auto found = std::find(names.begin(), names.end(), scalar.text);
+    std::string word = lower_case(scalar.text.substr(0, 256));
+    std::ranges::replace(word, '-', '_');
+    if (const auto truth = truth_of(word)) word = *truth ? "yes" : "no";
+    const auto found = std::find(names.begin(), names.end(), word);
     if (found != names.end()) return Value{static_cast<std::uint64_t>(found - names.begin())};
     std::string hint;
-    if (const auto near = closest_match(scalar.text, names))
+    if (const auto near = closest_match(word, names))
         hint = fmt::format("did you mean '{}'?", *near);
     return Complaint{fmt::format("{} is not {}", shown(scalar.text), describe_expected(option)),
                      hint};
@@ -149,12 +163,8 @@ std::optional<Complaint> check_text(Type type, std::string_view text) {
     if (type == Type::optional_path && !text.starts_with('/')) {
         return Complaint{shown(text) + " is not an absolute path or none", "begin it with '/'"};
     }
-    // No topic of DDS begins with a slash, and no type has one.
-    std::optional<RosNameProblem> problem;
-    if (type == Type::topic_pattern && text.starts_with('/')) problem = check_ros_topic(text);
-    if (type == Type::type_pattern && text.find('/') != std::string_view::npos)
-        problem = check_ros_type(text);
-    if (problem) return Complaint{shown(text) + ": " + problem->message, problem->hint};
+    if (type == Type::socket_path && text.empty())
+        return Complaint{"the path of the socket is empty", {}};
     if (type == Type::absolute_path && !text.starts_with('/')) {
         return Complaint{shown(text) + " is not an absolute path", "begin it with '/'"};
     }
@@ -179,8 +189,8 @@ std::optional<Complaint> check_text(Type type, std::string_view text) {
 }
 
 Parsed parse_port(const Option& option, const Scalar& scalar) {
-    if (scalar.text == "auto") return Value{std::uint64_t{0}};
-    const auto port = scalar.quoted ? std::nullopt : digits(scalar.text);
+    if (lower_case(scalar.text) == "auto") return Value{std::uint64_t{0}};
+    const auto port = whole_number(scalar.text);
     if (port && *port >= option.range.min && *port <= option.range.max) return Value{*port};
     return Complaint{fmt::format("{} is not {}", shown(scalar.text), describe_expected(option)),
                      number_hint(scalar)};
@@ -206,11 +216,13 @@ Parsed parse(const Option& option, const Scalar& scalar) {
         case Type::port_or_auto:
             return parse_port(option, scalar);
         case Type::domain_or_all:
-            return scalar.text == "all" ? Value{scalar.text} : parse_number(option, scalar);
+            return lower_case(scalar.text) == "all" ? Value{scalar.text}
+                                                    : parse_number(option, scalar);
         case Type::topic_pattern:
         case Type::type_pattern:
         case Type::name_pattern:
         case Type::absolute_path:
+        case Type::socket_path:
         case Type::optional_path:
         case Type::interface_list:
         case Type::peer_list:
@@ -219,9 +231,10 @@ Parsed parse(const Option& option, const Scalar& scalar) {
         case Type::key_layout:
             break;
     }
-    if (option.type == Type::optional_path && scalar.text == "none") return Value{std::string()};
+    if (option.type == Type::optional_path && lower_case(scalar.text) == "none")
+        return Value{std::string()};
     if (auto complaint = check_text(option.type, scalar.text)) return *complaint;
-    return Value{scalar.text};
+    return Value{option.type == Type::key_layout ? lower_case(scalar.text) : scalar.text};
 }
 
 std::string format_number(Type type, std::uint64_t value) {
@@ -241,9 +254,6 @@ std::optional<Complaint> check_range(const Option& option, const Value& value) {
         number = *count;
     } else if (const auto* duration = std::get_if<nanoseconds>(&value)) {
         number = static_cast<std::uint64_t>(duration->count());
-    } else if (const auto* sync = std::get_if<SyncChoice>(&value);
-               sync != nullptr && sync->policy == SyncPolicy::interval) {
-        number = static_cast<std::uint64_t>(sync->interval.count());
     } else {
         return std::nullopt;
     }
@@ -266,6 +276,11 @@ struct Store {
     const Value& value;
 
     void operator()(std::monostate) const {}
+    void operator()(SyncChoice* sync) const {
+        const auto* interval = std::get_if<nanoseconds>(&value);
+        *sync = interval == nullptr ? std::get<SyncChoice>(value)
+                                    : SyncChoice{SyncPolicy::interval, *interval};
+    }
     void operator()(std::vector<std::string>* list) const {
         list->push_back(std::get<std::string>(value));
     }
@@ -376,6 +391,8 @@ std::string describe_expected(const Option& option) {
             return "a name or a pattern";
         case Type::absolute_path:
             return "an absolute path";
+        case Type::socket_path:
+            return "a path";
         case Type::optional_path:
             return "an absolute path or none";
         case Type::port_or_auto:

@@ -25,6 +25,15 @@ CleanupThread::~CleanupThread() {
     wake_.notify_all();
 }
 
+void CleanupThread::set_interval(Duration interval) {
+    {
+        const std::lock_guard lock(mutex_);
+        interval_ = interval;
+        knocked_ = true;
+    }
+    wake_.notify_all();
+}
+
 void CleanupThread::ask_pulse() {
     {
         const std::lock_guard lock(mutex_);

@@ -12,8 +12,6 @@
 
 namespace durability::runtime {
 
-inline constexpr Duration cleanup_interval = std::chrono::seconds{30};
-
 class CleanupThread {
   public:
     // Calls `sweep` at once and then every `interval`, on a thread of its own; `on_start` before,
@@ -26,16 +24,17 @@ class CleanupThread {
     CleanupThread(const CleanupThread&) = delete;
     CleanupThread& operator=(const CleanupThread&) = delete;
 
+    // Thread-safe, all three. Counts from the last sweep.
+    void set_interval(Duration interval);
     // Wakes the thread, which answers when it comes round, and sweeps no sooner for it.
-    // Thread-safe, both.
     void ask_pulse();
     [[nodiscard]] bool has_pulse() const { return pulse_.answered(); }
 
   private:
     void run(const std::stop_token& stop);
 
-    const Duration interval_;
-    bool knocked_{false};  // with mutex_
+    Duration interval_;    // with mutex_
+    bool knocked_{false};  // likewise
     Pulse pulse_;
     std::function<void()> sweep_;
     std::mutex mutex_;

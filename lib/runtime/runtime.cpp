@@ -2,6 +2,7 @@
 
 #include "base/clock.hpp"
 #include "base/text.hpp"
+#include "config/deprecated.hpp"
 #include "durability/version.hpp"
 #include "model/ros_names.hpp"
 #include "net/address_watch.hpp"
@@ -150,7 +151,7 @@ Result<std::unique_ptr<DomainRuntime>> Runtime::Impl::open(std::uint32_t domain)
 
 void Runtime::Impl::start_cleanup() {
     cleanup = std::make_unique<CleanupThread>(
-        cleanup_interval,
+        config::legacy_settings(config).cleanup_interval,
         [this] {
             for (const auto& domain : domains)
                 domain->sweep();
@@ -413,6 +414,8 @@ std::vector<TopicEffect> Runtime::reload(const Config& config) {
     impl_->config = config;
     impl_->config.limits.open_files = open_files;
     if (impl_->rate.rate() != config.replay.max_rate) impl_->rate.set_rate(config.replay.max_rate);
+    if (impl_->cleanup)
+        impl_->cleanup->set_interval(config::legacy_settings(config).cleanup_interval);
     std::vector<TopicEffect> effects;
     for (const auto& domain : impl_->domains) {
         auto more = domain->reload(impl_->config);

@@ -135,11 +135,13 @@ TEST_CASE("a problem is shown with its place, its line and the nearest name") {
           "      |                    ^~\n");
 }
 
-TEST_CASE("a name is no path to an option of another place") {
-    CHECK_THAT(complaint("store.sync: none\n"),
-               Contains("unknown option 'store.sync'; write store: { sync: ... }"));
-    CHECK_THAT(complaint("topics: [{ topic: /map, contract.depth: 5 }]\n"),
-               Contains("topics[0]: unknown option 'contract.depth'; write contract: { depth: "));
+TEST_CASE("a name with a dot is deprecated, and never leads into a list") {
+    const Loaded loaded = good("store.sync: none\ntopics: [{ topic: /map, contract.depth: 5 }]\n");
+    CHECK(loaded.config.store.sync.policy == SyncPolicy::none);
+    CHECK(loaded.config.topics.at(0).contract.depth == 5U);
+    CHECK_THAT(to_text(loaded.warnings),
+               Contains("deprecated; write store: { sync: ... }") &&
+                   Contains("write contract: { depth: "));
     for (const char* path : {"topics[].hold", "topics[].contract.key", "access[].tag"})
         CHECK_THAT(complaint(fmt::format("{}: 5s\n", path)), Contains("unknown option"));
 }
@@ -173,11 +175,10 @@ TEST_CASE("a mistake in who may take part is shown with what to write") {
                Contains("access[0].deny[0]: '10.0.0.0/33' has no prefix length from 0 to 32"));
     CHECK_THAT(complaint("access: [{ deny: [robot-7] }]\n"),
                Contains("'robot-7' is not an IPv4 address or network; examples: 192.0.2.7"));
-    CHECK_THAT(complaint("access: [{ deny: 10.0.0.7 }]\n"),
-               Contains("expected a list, found a single value; write [10.0.0.7]"));
-    CHECK_THAT(complaint("access: { deny: [10.0.0.7] }\n"),
-               Contains("access: expected a list of rules, found a group of options; each rule "
-                        "begins with '- '"));
+    CHECK_THAT(
+        complaint("access: 10.0.0.7\n"),
+        Contains(
+            "access: expected a list of rules, found a single value; each rule begins with '- '"));
     CHECK_THAT(complaint("access: [10.0.0.7]\n"),
                Contains("access[0]: expected a group of options, found a single value"));
     CHECK_THAT(complaint("access: [{ denied: [10.0.0.7] }]\n"), Contains("did you mean 'deny'?"));
@@ -198,36 +199,19 @@ TEST_CASE("a mistake in who may take part is shown with what to write") {
 
 TEST_CASE("the largest sample has room in the buffers") {
     CHECK(good("limits: { sample_size: 256MiB }\n").config.limits.sample_size == 256U << 20U);
-    CHECK_THAT(complaint("limits:\n  sample_size: 300MiB\n"),
+    CHECK_THAT(complaint("limits:\n  sample_size: 300MiB\n  buffers: 512MiB\n"),
                StartsWith("d.yaml:2:16: error: limits.sample_size: 300MiB is more than half of "
                           "limits.buffers; write limits.buffers: 600MiB"));
     CHECK(good("limits: { sample_size: 300MiB, buffers: 600MiB }\n").warnings.empty());
 }
 
-TEST_CASE("a name that is gone is refused, with what to write in its place") {
-    CHECK(complaint("store:\n  sync_interval: 250ms\n") ==
-          "d.yaml:2:3: error: store.sync_interval: the option is gone; write store: { sync: 250ms "
-          "}\n"
-          "    2 |   sync_interval: 250ms\n"
-          "      |   ^~~~~~~~~~~~~\n");
-    CHECK_THAT(complaint("store: { sync: interval }\n"),
-               Contains("store.sync: 'interval' is not commit, none or a time such as 100ms; write "
-                        "the time between two syncs"));
-    CHECK_THAT(complaint("topics:\n  - ros_topic: /map\n"), Contains("write topic: /map"));
-    CHECK_THAT(complaint("topics:\n  - { topic: /map, ros_type: nav_msgs/msg/OccupancyGrid }\n"),
-               Contains("write type: nav_msgs/msg/OccupancyGrid"));
-    CHECK_THAT(complaint("limits: { assembly_bytes: 1GiB }\n"), Contains("write limits.buffers"));
-    CHECK_THAT(complaint("cleanup: { interval: 5s }\n"), Contains("remove the section"));
-    CHECK(good("cleanup:\ncontrol: {}\n").config.topics.empty());
-}
-
 TEST_CASE("all problems are found in one run") {
     const auto found =
-        problems("domain: 0\nstore: { sync: always }\nnetwork:\n  multicast: on\nlimits: 3\n");
+        problems("domain: 0\nstore: { sync: always }\nnetwork:\n  multicast: 2\nlimits: 3\n");
     REQUIRE(found.size() == 4);
     CHECK_THAT(to_text(found[0]), Contains("did you mean 'domains'?"));
     CHECK_THAT(to_text(found[1]), Contains("'always' is not commit, none or a time such as 100ms"));
-    CHECK_THAT(to_text(found[2]), Contains("write true"));
+    CHECK_THAT(to_text(found[2]), Contains("not true or false"));
     CHECK_THAT(to_text(found[3]), Contains("expected a group of options, found a single value"));
     CHECK_THAT(to_text(found), Contains("4 errors"));
 }
@@ -282,18 +266,18 @@ TEST_CASE("a comma outside brackets is an error in its place") {
                StartsWith("d.yaml:1:15: error: cannot be read from here on"));
 }
 
-TEST_CASE("numbers are decimal, whole and unquoted") {
+TEST_CASE("numbers are decimal and whole") {
     const auto depth = [](const std::string& value) {
         return complaint("default_contract:\n  depth: " + value + "\n");
     };
     CHECK_THAT(depth("010"), Contains("leading zero; write 10"));
     CHECK_THAT(depth("00"), Contains("leading zero; write 0"));
-    CHECK_THAT(depth("1_000"), Contains("without '_'"));
+    for (const std::string text : {"1_000", "'1000'", "+1000", "1000.0"})
+        CHECK(good("replay:\n  priority: " + text).config.replay.priority == 1'000);
     CHECK_THAT(depth("1e3"), Contains("write all digits"));
-    CHECK_THAT(depth("1.0"), Contains("write all digits"));
+    CHECK_THAT(depth("1.000"), Contains("write all digits"));
     CHECK_THAT(depth("0x10"), Contains("in decimal"));
     CHECK_THAT(depth("-1"), Contains("write a positive number"));
-    CHECK_THAT(depth("\"5\""), Contains("without quotes"));
     CHECK_THAT(depth("five"), Contains("'five' is not a number"));
     CHECK_THAT(depth("unlimited"), Contains("is not a number"));
     CHECK_THAT(depth("99999999999999999999"), Contains("is not a number"));
@@ -302,13 +286,12 @@ TEST_CASE("numbers are decimal, whole and unquoted") {
     CHECK_THAT(depth("[5]"), Contains("found a list"));
 }
 
-TEST_CASE("true, false, yes and no are the only flags") {
+TEST_CASE("flags are written as in YAML 1.1, with or without quotes") {
     CHECK(good("network: { multicast: yes }").config.network.multicast);
     CHECK_FALSE(good("network: { multicast: no }").config.network.multicast);
     CHECK_FALSE(good("network: { multicast: false }").config.network.multicast);
-    CHECK_THAT(complaint("network: { multicast: off }"), Contains("write false"));
-    CHECK_THAT(complaint("network: { multicast: y }"), Contains("write true"));
-    CHECK_THAT(complaint("network: { multicast: \"true\" }"), Contains("without quotes"));
+    CHECK_FALSE(good("network: { multicast: off }").config.network.multicast);
+    CHECK_FALSE(good("network: { multicast: 'false' }").config.network.multicast);
 }
 
 TEST_CASE("a quotation that is not closed is found where it begins") {
@@ -322,9 +305,8 @@ TEST_CASE("a quotation that is not closed is found where it begins") {
     CHECK(good("store: { directory: \"/srv/a\\\"b\" }").config.store.directory == "/srv/a\"b");
 }
 
-TEST_CASE("merge keys, tags and odd keys are refused") {
-    CHECK_THAT(complaint("store: &base\n  sync: none\nlog:\n  <<: *base\n"),
-               Contains("merge keys"));
+TEST_CASE("tags and odd keys are refused") {
+    CHECK_THAT(complaint("log: { <<: 5 }"), Contains("takes a group of options"));
     CHECK_THAT(complaint("store: { sync: !mine none }"), Contains("tags are not read"));
     CHECK_THAT(complaint("[a]: 1\n"), Contains("must be a word"));
 }
@@ -360,7 +342,7 @@ TEST_CASE("a topic rule needs a topic, and names have no blanks") {
     CHECK_THAT(complaint("topics:\n  - serve: never\n"), Contains("the rule has no topic"));
     CHECK_THAT(complaint("topics:\n  - topic: two words\n"), Contains("names have no blanks"));
     CHECK_THAT(complaint("topics:\n  - topic: \"a\\nb\"\n"), Contains("control character"));
-    CHECK_THAT(complaint("topics: { topic: rt/map }\n"), Contains("expected a list of rules"));
+    CHECK_THAT(complaint("topics: rt/map\n"), Contains("expected a list of rules"));
     CHECK_THAT(complaint("topics: [rt/map]\n"), Contains("expected a rule, found a single value"));
 }
 
@@ -397,7 +379,7 @@ TEST_CASE("a key layout names members that are known, the last of them part of t
     const Config config = good(layout("[skip int64, \"uint8[16]\", string]")).config;
     CHECK(config.topics[0].key == std::vector<std::string>{"skip int64", "uint8[16]", "string"});
     CHECK(good(layout("auto")).config.topics[0].key.empty());
-    CHECK_THAT(complaint(layout("manual")), Contains("expected a list"));
+    CHECK_THAT(complaint(layout("manual")), Contains("members are bool"));
     CHECK_THAT(complaint(layout("[]")), Contains("names no member"));
     CHECK_THAT(complaint(layout("[int33]")), Contains("int33") && Contains("members are bool"));
     CHECK_THAT(complaint(layout("[skip int32]")), Contains("key"));
@@ -420,8 +402,7 @@ TEST_CASE("addresses and interfaces are checked") {
         CHECK_THAT(complaint("network: { peers: [\"" + std::string(peer) + "\"] }"),
                    Contains("network.peers[0]"));
     }
-    CHECK_THAT(complaint("network: { peers: 192.0.2.7 }"),
-               Contains("expected a list, found a single value; write [192.0.2.7]"));
+    CHECK(good("network: { peers: 192.0.2.7 }").config.network.peers.at(0) == "192.0.2.7");
     CHECK_THAT(complaint("network: { interfaces: [a_name_that_is_too_long] }"),
                Contains("interfaces[0]"));
     CHECK_THAT(complaint("network: { port_base: 0 }"), Contains("a port number or auto"));
@@ -514,7 +495,7 @@ TEST_CASE("rule files hold rules only, and the first of two files decides for a 
     folder.write("conf.d/1.yaml", "topics:\n  - topic: a\n");
     loaded = load({main, folder.path("conf.d"), {}});
     REQUIRE(loaded.has_value());
-    CHECK(loaded->warnings.empty());
+    CHECK_THAT(to_text(loaded->warnings), StartsWith(rules) && Contains("never reached"));
     REQUIRE(loaded->config.topics.size() == 2);
     CHECK(loaded->origin("topics[0].topic") == main + ":2");
 }

@@ -24,7 +24,7 @@ Loaded good(const std::string& text) {
 // All that is wrong, as printed.
 std::string complaints(const std::string& text) {
     const auto loaded = load_text("d.yaml", text);
-    return loaded ? std::string("accepted") : to_text(loaded.error());
+    return loaded ? to_text(loaded->warnings) : to_text(loaded.error());
 }
 
 }  // namespace
@@ -49,22 +49,24 @@ TEST_CASE("a rule with ROS names matches what DDS calls them") {
     CHECK(loaded.warnings.empty());
 }
 
-TEST_CASE("a name that is none in ROS is an error with what was probably meant") {
+TEST_CASE("a name that is none in ROS is a warning with what was probably meant") {
     CHECK(complaints("topics:\n  - topic: /map/\n") ==
-          "d.yaml:2:12: error: topics[0].topic: '/map/': a ROS topic name does not end with '/'\n"
+          "d.yaml:2:12: warning: topics[0].topic: '/map/' matches nothing of ROS 2: a ROS topic "
+          "name does not end with '/'\n"
           "    2 |   - topic: /map/\n"
-          "      |            ^~~~~\n"
-          "1 error\n");
+          "      |            ^\n");
+    CHECK(good("topics: [{topic: /a.b}]").config.topics.at(0).topic == "/a.b");
     CHECK_THAT(complaints("topics:\n  - { topic: /map, type: nav_msgs/OccupancyGrid }\n"),
-               Contains("d.yaml:2:26: error: topics[0].type: ") &&
+               Contains("d.yaml:2:26: warning: topics[0].type: ") &&
                    Contains("write 'nav_msgs/msg/OccupancyGrid'"));
     CHECK_THAT(complaints("topics:\n  - topic: \"/a b\"\n"), Contains("topics[0].topic"));
 }
 
 TEST_CASE("one rule under both kinds of name is given twice") {
-    CHECK_THAT(complaints("topics:\n  - topic: rt/map\n  - topic: /map\n"),
-               Contains("d.yaml:3:5: error: topics[1]: the rule for topic '/map' was already given "
-                        "at d.yaml:2"));
+    CHECK_THAT(
+        complaints("topics:\n  - topic: rt/map\n  - topic: /map\n"),
+        Contains("d.yaml:3:5: warning: topics[1]: the rule for topic '/map' was already given "
+                 "at d.yaml:2"));
     const Loaded shadowed = good("topics:\n  - topic: \"/*\"\n  - topic: rt/map\n");
     REQUIRE(shadowed.warnings.size() == 1);
     CHECK_THAT(to_text(shadowed.warnings[0]), Contains("never reached"));

@@ -71,16 +71,17 @@ TEST_CASE("a daemon whose folder was replaced ends, and its next start begins wi
     CHECK(exit_after_sigterm(*second) == 0);
 }
 
-TEST_CASE("a pipe as configuration is refused at once, at the start and at a reload") {
+TEST_CASE("a pipe as configuration is refused at a reload, and at the start if it stays empty") {
     const House house;
     const std::string file = house.write("d.yaml", "domains: [0]\n");
     const auto running = house.serving({"--config", file});
     fs::remove(file);
     REQUIRE(::mkfifo(file.c_str(), 0600) == 0);
     CHECK(line_after_sighup(*running, "event=ConfigRejected"));
+    CHECK_THAT(running->output(), Contains("is a pipe, not a file"));
     const auto other = house.launch({"--config", file});
     CHECK(exit_of(*other) == 78);
-    CHECK_THAT(other->output(), Contains("d.yaml: error: is a pipe, not a file"));
+    CHECK_THAT(other->output(), Contains("d.yaml: error: is a pipe, and nothing comes from it"));
     CHECK(exit_after_sigterm(*running) == 0);
 }
 
