@@ -3,12 +3,14 @@
 #include "daemon/check_config.hpp"
 #include "daemon/exit_status.hpp"
 #include "daemon/options.hpp"
+#include "daemon/private_tmp.hpp"
 #include "durability/error.hpp"
 
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <exception>
+#include <fstream>
 #include <string>
 
 namespace {
@@ -53,6 +55,10 @@ int run_program(int argc, const char* const* argv) {
         return usage ? exit_usage : exit_configuration;
     }
     print_error(config::to_text(loaded->warnings));
+    std::ifstream mountinfo("/proc/self/mountinfo");
+    const auto sandbox = check_private_tmp(*loaded, mountinfo);
+    print_error(config::to_text(sandbox));
+    if (config::has_error(sandbox)) return exit_configuration;
     if (options->check_config) {
         print_error(config::to_text(check_surroundings(*loaded)));
         return options->quiet ? exit_ok : print(effective_configuration(*loaded));
