@@ -69,7 +69,7 @@ endfunction()
 
 # One folder per layer, and the suites above them; a folder has its own CMakeLists.txt.
 foreach(folder support base model wire types rtps discovery participant store config service net control
-               daemon tools sim refusal acceptance fault fuzz lint golden package)
+               daemon tools sim refusal acceptance fault fuzz lint golden package released)
     if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
         add_subdirectory(${folder})
     endif()

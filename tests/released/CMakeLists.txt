@@ -1,0 +1,14 @@
+# Configurations and programs that were written against a release.
+durabilityd_add_test(released_test LABELS daemon PRIVATE_NETWORK
+    SOURCES config_test.cpp program_test.cpp
+    LIBS durability::config)
+add_dependencies(released_test durabilityd durabilityctl)
+
+foreach(release b994c7c abe10f1)
+    add_executable(program_${release} ${release}/program.cpp)
+    target_link_libraries(program_${release} PRIVATE durability::runtime)
+    add_dependencies(released_test program_${release})
+endforeach()
+target_compile_options(program_b994c7c PRIVATE -Wno-deprecated-declarations)
+# A program that names no deprecated member gets no warning.
+target_compile_options(program_abe10f1 PRIVATE -Werror=deprecated-declarations)
