@@ -141,9 +141,6 @@ Buffer relayed_key(const Guid& source) {
 std::optional<Guid> relayed_of_key(ByteView key) {
     return source_of_key(key, key_relayed);
 }
-Buffer author_key(const Guid& source) {
-    return source_key(key_author, source);
-}
 std::optional<Guid> author_of_key(ByteView key) {
     return source_of_key(key, key_author);
 }

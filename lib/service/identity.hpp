@@ -93,7 +93,6 @@ enum class Standpoint : std::uint8_t {
 // Of a source writer: somebody else sends its samples; a node of ROS 2 wrote them.
 [[nodiscard]] Buffer relayed_key(const Guid& source);
 [[nodiscard]] std::optional<Guid> relayed_of_key(ByteView key);
-[[nodiscard]] Buffer author_key(const Guid& source);
 [[nodiscard]] std::optional<Guid> author_of_key(ByteView key);
 [[nodiscard]] Buffer peer_key(const GuidPrefix& prefix);
 

@@ -22,8 +22,11 @@ void NewerLive::note(std::uint64_t instance, Timestamp source) {
 
 bool NewerLive::replaces(std::uint64_t instance, Timestamp source) const {
     const auto known = newest_.find(instance);
-    if (known == newest_.end()) return false;
-    return !known->second.valid() || !source.valid() || source < known->second;
+    return known != newest_.end() && replaces(known->second, source);
+}
+
+bool NewerLive::replaces(Timestamp live, Timestamp stored) {
+    return !live.valid() || !stored.valid() || stored < live;
 }
 
 }  // namespace durability::service

@@ -28,6 +28,8 @@ class NewerLive {
     void note(std::uint64_t instance, Timestamp source);
     // Whether a stored sample is older than what was noted. One without a valid timestamp is.
     [[nodiscard]] bool replaces(std::uint64_t instance, Timestamp source) const;
+    // The same rule for one live and one stored sample of an instance.
+    [[nodiscard]] static bool replaces(Timestamp live, Timestamp stored);
     void clear() { newest_ = {}; }
 
   private:

@@ -75,7 +75,7 @@ struct Publisher {
 // These return nothing for bytes of another kind.
 [[nodiscard]] std::optional<Guid> publisher_of_key(ByteView key);
 [[nodiscard]] std::optional<Publisher> decode_publisher(ByteView value);
-// Reads the record that store format 2 has under author_key().
+// Reads the record of store format 2 whose key author_of_key() accepts.
 [[nodiscard]] std::optional<Publisher> decode_author(ByteView value);
 
 }  // namespace durability::service

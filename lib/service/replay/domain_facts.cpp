@@ -237,15 +237,20 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
     return result;
 }
 
+bool DomainFacts::is_rival(const ServedGroup& group,
+                           const ServedGroup& other,
+                           const LateReader& reader) const {
+    if (&other == &group) return true;
+    return other.meta.key.type == group.meta.key.type &&
+           other.meta.key.keyed == group.meta.key.keyed &&
+           (other.state != ServedGroup::State::open || matches(other, reader.data));
+}
+
 std::vector<const ServedGroup*> DomainFacts::rivals(const ServedGroup& group,
                                                     const LateReader& reader) const {
     std::vector<const ServedGroup*> found;
     for (const ServedGroup* other : context_.groups.of_topic(group.meta.key.topic)) {
-        const bool competes = other->meta.key.type == group.meta.key.type &&
-                              other->meta.key.keyed == group.meta.key.keyed;
-        if (other == &group || (competes && (other->state != ServedGroup::State::open ||
-                                             matches(*other, reader.data))))
-            found.push_back(other);
+        if (is_rival(group, *other, reader)) found.push_back(other);
     }
     return found;
 }

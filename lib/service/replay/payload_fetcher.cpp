@@ -130,15 +130,14 @@ void PayloadFetcher::on_live(const LiveSample& live,
             const bool is_concerned =
                 reader.state != LateReader::State::done &&
                 (reader.claim.latest_arrival_wins || newest_value_wins(group)) &&
-                std::ranges::count(facts_.rivals(group, reader), live.group) != 0 &&
+                facts_.is_rival(group, *live.group, reader) &&
                 !facts_.standing(*live.group, live.source, reader).is_foreign;
             if (!is_concerned) continue;
             if (reader.state == LateReader::State::waiting) deliveries_.wake(*delivery);
             if (goes_by_frames(group)) recall_frames(*delivery, guid, live, publishers, now);
             if (live.instance == 0) continue;
             const auto is_older = [&live, any = reader.claim.newest_wins](Timestamp stored) {
-                return any || !stored.valid() || !live.source_timestamp.valid() ||
-                       stored < live.source_timestamp;
+                return any || NewerLive::replaces(live.source_timestamp, stored);
             };
             delivery->on_live(guid,
                               live,
