@@ -109,6 +109,7 @@ TopicStatus read_topic(const Json& json) {
     topic.rule = get_name(json, "rule");
     topic.damaged_files = json.value("damaged_files", topic.damaged_files);
     topic.synced = json.value("synced", topic.synced);
+    topic.degraded = json.value("degraded", topic.state == TopicState::degraded);
     topic.unpublished = std::chrono::nanoseconds(json.value("unpublished_ns", std::int64_t{-1}));
     topic.instances = json.value("instances", topic.instances);
     topic.stored = json.value("stored", topic.stored);
@@ -139,6 +140,7 @@ WriterStatus read_writer(const Json& json) {
     writer.synced = json.value("synced", writer.synced);
     writer.committed = json.value("committed", writer.committed);
     writer.lost = json.value("lost", writer.lost);
+    writer.rejected = json.value("rejected", writer.rejected);
     writer.retained_samples = json.value("retained_samples", writer.retained_samples);
     writer.retained_bytes = json.value("retained_bytes", writer.retained_bytes);
     return writer;

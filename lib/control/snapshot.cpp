@@ -86,6 +86,7 @@ Json topic_json(std::uint32_t domain, const TopicStatus& topic) {
     json["resent"] = topic.resent;
     json["crash_cover"] = topic.crash_cover;
     json["withheld"] = topic.withheld;
+    json["degraded"] = topic.degraded;
     Json refused = Json::object();
     for (const LimitCount& one : topic.refused)
         refused[one.limit] = one.samples;
@@ -109,6 +110,7 @@ Json writer_json(std::uint32_t domain, const WriterStatus& writer) {
     json["synced"] = writer.synced;
     json["committed"] = writer.committed;
     json["lost"] = writer.lost;
+    json["rejected"] = writer.rejected;
     json["retained_samples"] = writer.retained_samples;
     json["retained_bytes"] = writer.retained_bytes;
     return json;

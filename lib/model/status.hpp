@@ -114,6 +114,8 @@ struct TopicStatus {
     std::uint64_t resent{0};  // of `replayed`, samples that their reader may have had already
     bool crash_cover{false};  // the topic is served only after a crash of its publisher
     bool withheld{false};     // crash cover keeps samples of ended publishers, and serves none
+    // The store cannot write the topic. Also true where `state` names another problem first.
+    bool degraded{false};
 };
 
 // One source writer of a served group.
@@ -134,6 +136,7 @@ struct WriterStatus {
     std::uint64_t lost{0};  // numbers the writer no longer had when they were asked for
     std::uint64_t retained_samples{0};
     std::uint64_t retained_bytes{0};
+    std::uint64_t rejected{0};  // samples that the contract or a limit refused, since the start
 };
 
 // Samples of the writer that a power cut would take: received and not yet on the medium. Numbers

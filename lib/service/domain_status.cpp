@@ -89,6 +89,7 @@ void DomainService::judge_state(const ServedGroup& group, TopicStatus& topic) co
         return !ingest_->gate().exhausted_limit(entry.first).empty();
     });
     if (!group.problem.empty()) {
+        topic.degraded = true;
         return put_state(topic,
                          TopicState::failed,
                          "the store cannot open it: " + group.problem,
@@ -279,6 +280,9 @@ WriterStatus DomainService::status_of(const store::GroupStatus& stored,
     WriterStatus writer = store::writer_status(stored, known);
     writer.owner.node = publishers_->of(known.source_writer).node;
     if (group == nullptr) return writer;
+    if (const auto found = group->oversized.find(known.source_writer);
+        found != group->oversized.end())
+        writer.rejected += found->second.samples;
     for (const auto& [guid, source] : group->writers) {
         if (source.source != known.source_writer) continue;
         writer.alive = true;

@@ -118,6 +118,12 @@ struct ServedGroup {
     bool lacks_newest{false};   // that was larger than limits.sample_size
     std::uint64_t replayed{0};  // samples handed to late readers in this run
     std::uint64_t resent{0};    // of these, samples that their reader may have had already
+    // By source writer: samples above limits.sample_size that never reached the store.
+    struct Oversized {
+        std::uint64_t samples{0};
+        SequenceNumber last{0};
+    };
+    std::map<Guid, Oversized> oversized;
 
     // A writer of that source GUID is discovered and within its lease.
     [[nodiscard]] bool has_writer_of(const Guid& source) const;

@@ -277,6 +277,7 @@ void StoreCore::reject(Group& group,
                        SequenceNumber number,
                        std::string_view reason) {
     group.writers[index].known.insert(number);
+    ++group.writers[index].rejected;
     ++group.rejected_in_batch;
     group.reject_reason = reason;
     const auto known = std::ranges::find(

@@ -249,7 +249,8 @@ StoreStatus StoreCore::status(bool totals_only) const {
                                    writer.known.greatest(),
                                    group->on_disk() ? writer.synced : writer.known.greatest(),
                                    writer.retired,
-                                   writer.expires});
+                                   writer.expires,
+                                   writer.rejected});
             one.payload_bytes += writer.payload_bytes;
         }
         one.appended = group->appended;

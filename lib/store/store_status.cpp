@@ -71,6 +71,7 @@ TopicStatus topic_status(const GroupStatus& group) {
     topic.duplicates = group.duplicates;
     topic.evicted = group.evicted;
     topic.refused = group.refused;
+    topic.degraded = group.degraded;
     return topic;
 }
 
@@ -84,6 +85,7 @@ durability::WriterStatus writer_status(const GroupStatus& group, const WriterSta
     status.synced = status.committed = writer.synced.value;
     status.retained_samples = writer.retained;
     status.retained_bytes = writer.payload_bytes;
+    status.rejected = writer.rejected;
     return status;
 }
 

@@ -24,6 +24,7 @@ struct WriterStatus {
     SequenceNumber synced;
     bool retired{false};
     WallTime expires{WallTime::max()};  // meaningful when retired; max(): never
+    std::uint64_t rejected{0};          // samples, since the store was opened
 };
 
 struct GroupStatus {

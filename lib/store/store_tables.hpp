@@ -78,6 +78,7 @@ struct SourceWriter {
     SequenceNumber passed;           // the greatest that it sent and that needs no storing
     SequenceNumber synced;           // everything known up to it was on disk together
     WriterPolicies policies;
+    std::uint64_t rejected{0};  // samples, since the store was opened
 };
 
 // A writer between ResumeWriter and WriterGone. It becomes a SourceWriter with its first sample.

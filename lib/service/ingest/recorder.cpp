@@ -18,6 +18,20 @@ constexpr std::size_t wide = 128;
 // A sample that does not come for so long, though it may be asked for, is beyond that window.
 constexpr Duration stall_timeout = std::chrono::milliseconds{50};
 
+void count_oversized(ServedGroup& group, const Guid& source, SequenceRange numbers) {
+    if (!group.oversized.contains(source)) {
+        std::erase_if(group.oversized, [&](const auto& entry) {
+            return !group.authors.contains(entry.first) && !group.has_writer_of(entry.first);
+        });
+    }
+    ServedGroup::Oversized& count = group.oversized[source];
+    // After backpressure, the same numbers are received again.
+    const SequenceNumber counted = std::max(count.last, previous(numbers.first));
+    if (numbers.last <= counted) return;
+    count.samples += static_cast<std::uint64_t>(numbers.last.value - counted.value);
+    count.last = numbers.last;
+}
+
 }  // namespace
 
 void Recorder::take(ServedGroup& group,
@@ -27,6 +41,7 @@ void Recorder::take(ServedGroup& group,
     if (sample.irrelevant) {
         if (sample.too_large) {
             group.lacks_newest = true;
+            count_oversized(group, source.source, {sample.first, sample.number});
             context_.report(make_event(EventKind::SampleRejected,
                                        {{"topic", group.meta.key.topic},
                                         {"writer", to_string(sample.writer)},
