@@ -195,6 +195,7 @@ void DomainService::restore_records(const std::vector<store::Record>& records, N
             if (peer) peers_.push_back(*std::move(peer));
         }
     }
+    replay_->progress().migrate(records, now.mono);
 }
 
 // What returns has been announced to the machines; now the network hears of it.

@@ -1,5 +1,7 @@
 #include "service/replay/reader_progress.hpp"
 
+#include "service/replay/format1_progress.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -14,13 +16,45 @@ void ReaderProgress::restore(ProcessNumbers numbers) {
     processes_[{numbers.replay_writer, numbers.process}].restored = std::move(numbers.numbers);
 }
 
+void ReaderProgress::migrate(std::span<const store::Record> records, MonoTime now) {
+    Format1Progress old = convert_format1_progress(records);
+    for (ProcessCovered& participant : old.participants) {
+        const DeliveryKey key{participant.replay_writer, participant.process};
+        processes_[key].readers.merge(participant.readers);
+        // Format 1 kept crashed readers without a time limit. They go first at
+        // limits.lost_processes.
+        lost_.emplace(key.process, is_present(key) ? now : now - Duration{1});
+        save(key);
+    }
+    // The old records go last, so that a crash in between loses no progress.
+    for (Buffer& key : old.obsolete_keys)
+        context_.erase(store::RecordKind::readers, std::move(key));
+}
+
+void ReaderProgress::merge_process(const DeliveryKey& from, const DeliveryKey& to) {
+    const Process& source = processes_.at(from);
+    Process& target = processes_[to];
+    target.readers.insert(source.readers.begin(), source.readers.end());
+    if (source.restored &&
+        (!target.restored || target.restored->last() < source.restored->last())) {
+        target.restored = source.restored;
+        save_numbers(to, &*target.restored);
+    }
+    save(to);
+}
+
+bool ReaderProgress::is_present(const DeliveryKey& key) const {
+    const auto process = processes_.find(key);
+    return process != processes_.end() &&
+           std::ranges::any_of(process->second.readers,
+                               [](const auto& entry) { return entry.second.is_there(); });
+}
+
 std::vector<ReaderProgress::Resumed> ReaderProgress::take_numbers(EntityId writer) {
     std::vector<Resumed> result;
     for (auto& [key, process] : of_writer(processes_, writer)) {
         if (!process.restored) continue;
-        const bool was_present = std::ranges::any_of(
-            process.readers, [](const auto& entry) { return entry.second.is_there(); });
-        result.push_back({key.process, *std::exchange(process.restored, {}), was_present});
+        result.push_back({key.process, *std::exchange(process.restored, {}), is_present(key)});
     }
     return result;
 }

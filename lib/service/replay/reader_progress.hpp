@@ -9,6 +9,7 @@
 #include <compare>
 #include <map>
 #include <optional>
+#include <span>
 #include <vector>
 
 namespace durability::service {
@@ -39,6 +40,12 @@ class ReaderProgress {
 
     void restore(ProcessCovered process, MonoTime now);
     void restore(ProcessNumbers numbers);
+    // Replaces the records of store format 1 by current ones. Call it after restore().
+    void migrate(std::span<const store::Record> records, MonoTime now);
+    // Adds what is known under `from` to `to`. The caller saves numbers that were already taken.
+    void merge_process(const DeliveryKey& from, const DeliveryKey& to);
+    // Whether any reader of the process counts as present.
+    [[nodiscard]] bool is_present(const DeliveryKey& key) const;
     struct Resumed {
         GuidPrefix process;
         rtps::ReplayNumbers numbers;

@@ -83,6 +83,9 @@ class Replay {
 
     // replay_readers.cpp
     [[nodiscard]] GuidPrefix process_of(const GuidPrefix& participant) const;
+    // Store format 1 keeps progress and sequence numbers by participant. They move to the
+    // participant's process once discovery has named it.
+    void move_to_process(const GuidPrefix& participant, const GuidPrefix& process);
     // Brings the reader's matches in line with the groups of its topic. `opened`: the group that
     // has just come, if any.
     void match(const discovery::EndpointData& reader, const ServedGroup* opened, Now now);

@@ -43,6 +43,23 @@ GuidPrefix Replay::process_of(const GuidPrefix& participant) const {
     return known == nullptr ? participant : discovery::process_of(known->data);
 }
 
+void Replay::move_to_process(const GuidPrefix& participant, const GuidPrefix& process) {
+    if (participant == process) return;
+    const std::vector<EntityId> ids = progress_.writers_of(participant);
+    for (const EntityId id : ids) {
+        const DeliveryKey key{id, process};
+        progress_.merge_process({id, participant}, key);
+        const rtps::ReplayWriter* writer = participant_.replay_writer(id);
+        const auto* numbers = writer == nullptr ? nullptr : writer->numbers(participant);
+        // Numbers that a delivery already uses must keep their meaning.
+        if (numbers == nullptr || deliveries_.find(key) != nullptr) continue;
+        participant_.replay(id)->resume_process(process, *numbers);
+        if (!progress_.is_present(key)) participant_.replay(id)->lose_process(process);
+        progress_.save_numbers(key, writer->numbers(process));
+    }
+    if (!ids.empty()) writers_.forget_process(participant, false);
+}
+
 void Replay::match_all(const ServedGroup& group, Now now) {
     for (const Guid& guid : participant_.sedp().of_topic(group.meta.key.topic)) {
         if (const discovery::EndpointData* reader = participant_.sedp().find_reader(guid))
@@ -144,7 +161,9 @@ void Replay::on_event(const participant::ParticipantEvent& event, Now now) {
     } else if (const auto* peer = std::get_if<discovery::ParticipantFound>(&event)) {
         const GuidPrefix& prefix = peer->data.guid.prefix;
         reachability_.on_found(prefix, participant_.spdp().location_of(prefix).host, now.mono);
-        progress_.on_process_found(discovery::process_of(peer->data));
+        const GuidPrefix process = discovery::process_of(peer->data);
+        move_to_process(prefix, process);
+        progress_.on_process_found(process);
     } else if (const auto* moved = std::get_if<discovery::ParticipantChanged>(&event)) {
         for (const DeliveryTable::Match& one :
              deliveries_.of_participant(moved->data.guid.prefix)) {
