@@ -25,7 +25,7 @@ using Lines = std::multiset<std::string>;
 
 struct Unpacked {
     explicit Unpacked(const std::string& name) {
-        const std::string archive = source_path("tests/store/formats/" + name + ".tar.gz");
+        const std::string archive = source_path("tests/" + name + ".tar.gz");
         const std::string root = folder.path();
         Process tar({"tar", {"--no-same-owner", "-xzf", archive, "-C", root}, {}});
         REQUIRE(tar.wait(std::chrono::seconds{60}).value_or(Ended{}).status == 0);
@@ -61,18 +61,24 @@ struct Unpacked {
 };
 
 Lines listing(const std::string& name) {
-    std::ifstream file(source_path("tests/store/formats/" + name + ".txt"));
+    std::ifstream file(source_path("tests/" + name + ".txt"));
     Lines lines;
-    for (std::string line; std::getline(file, line);)
-        lines.insert(line);
+    for (std::string line; std::getline(file, line);) {
+        if (!line.starts_with("stored ") || line.starts_with("stored transient ")) continue;
+        const auto topic = line.find(' ') + 1;
+        lines.insert(line.substr(topic, line.find(" operation=") - topic) +
+                     line.substr(line.find(" size=")));
+    }
     return lines;
 }
 
 }  // namespace
 
 TEST_CASE("stores of formats 1 and 2 open whole, and stay whole when their writers return") {
-    const std::string name =
-        GENERATE("format-1-sigterm", "format-1-sigkill", "format-2-sigterm", "format-2-sigkill");
+    const std::string name = GENERATE("released/b994c7c/store-sigterm",
+                                      "released/b994c7c/store-sigkill",
+                                      "released/abe10f1/store-sigterm",
+                                      "released/abe10f1/store-sigkill");
     CAPTURE(name);
     Unpacked old(name);
     CHECK(old.samples_on_disk() == listing(name));
@@ -84,7 +90,7 @@ TEST_CASE("stores of formats 1 and 2 open whole, and stay whole when their write
 }
 
 TEST_CASE("a store of format 3 opens with its offer, its writers' QoS and its open holes") {
-    Unpacked stored("format-3");
+    Unpacked stored("store/formats/format-3");
     StoreWorld& world = stored.world;
     const OpenedGroup group = world.opened("t");
     CHECK(group.meta.key.offer == Buffer{1, 2, 3});

@@ -1,0 +1,220 @@
+// The JSON members, metrics, event fields and exit statuses of both releases are still there.
+#include "interop/faults.hpp"
+#include "released.hpp"
+
+#include "control/client.hpp"
+#include "support/places.hpp"
+
+#include <catch2/catch.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace names_test {
+
+using namespace durability;
+using namespace durability::interop;
+using nlohmann::json;
+
+namespace {
+
+// What the programs of this build show, as lines of names.txt.
+class Observed {
+  public:
+    Observed(const World& world, const Lines& expected) : world_(world), expected_(expected) {}
+
+    void add(std::string line) { lines_.insert(std::move(line)); }
+
+    // Runs durabilityctl; `label` is the command as names.txt has it.
+    void run(const std::string& label) {
+        Words words = split_words(label.substr(0, label.find(" without a daemon")));
+        if (words.back() == "--state-dir") {
+            words.push_back(world_.state_directory().string());
+        } else if (!label.starts_with("--")) {
+            words.insert(words.end(), {"--socket", socket()});
+        }
+        const std::string prefix = fmt::format("json `{}` ", label);
+        const bool has_json = std::ranges::any_of(
+            expected_, [&](const auto& line) { return line.starts_with(prefix); });
+        if (has_json && words.front() != "dump") words.emplace_back("--json");
+        if (words.front() == "purge") words.emplace_back("--yes");
+        test::Process tool({test::program_path("durabilityctl"), words, {}});
+        add(fmt::format("exit `{}` {}", label, tool.wait(patience).value_or(test::Ended{}).status));
+        for (const std::string& line : tool.lines()) {
+            add(fmt::format("line `{}` {}", label, line));
+            if (line.starts_with('{')) add_members(prefix, json::parse(line));
+            if (line.starts_with("durabilityd_")) add_metric(line);
+        }
+    }
+
+    void ask_socket() {
+        const auto reply = control::exchange(socket(), {control::Command::topics}, patience);
+        REQUIRE(reply);
+        add_members("socket `topics` ", json::parse(*reply));
+    }
+
+    void add_events(const Words& log) {
+        for (const std::string& line : log) {
+            std::string event;
+            for (const std::string& word : split_words(line)) {
+                const auto equals = word.find('=');
+                if (word.starts_with("event=")) event = word.substr(equals + 1);
+                if (equals != std::string::npos)
+                    add(fmt::format("event {} {}", event, word.substr(0, equals)));
+            }
+        }
+    }
+
+    [[nodiscard]] std::string missing() const {
+        std::set<std::string> result(expected_.begin(), expected_.end());
+        std::erase_if(result, [&](const std::string& line) { return lines_.contains(line); });
+        return fmt::format("{}", fmt::join(result, "\n"));
+    }
+
+  private:
+    [[nodiscard]] std::string socket() const {
+        return (world_.directory() / "run/control.sock").string();
+    }
+
+    void add_members(const std::string& path, const json& value) {
+        if (value.is_string()) add(path + " text");
+        if (value.is_number()) add(path + " number");
+        if (value.is_boolean()) add(path + " bool");
+        if (!value.is_structured()) return;
+        for (const auto& item : value.items())
+            add_members(value.is_array() ? path + "[]" : path + '.' + item.key(), item.value());
+    }
+
+    void add_metric(const std::string& line) {
+        Words labels;
+        for (auto end = line.find("=\""); end != std::string::npos;
+             end = line.find("=\"", end + 1)) {
+            const auto begin = line.find_last_of("{,", end) + 1;
+            labels.push_back(line.substr(begin, end - begin));
+        }
+        add(fmt::format(
+            "metric {}{{{}}}", line.substr(0, line.find_first_of("{ ")), fmt::join(labels, ",")));
+    }
+
+    const World& world_;
+    const Lines& expected_;
+    std::set<std::string> lines_;
+};
+
+Lines names_of_both_releases() {
+    Lines names = released_lines("b994c7c/names.txt");
+    // Where the releases contradict each other, the later one holds.
+    for (const char* line : {"exit `topics --domain 9` 0",
+                             "kept after `purge live` 0",
+                             "line `topics --names` rt/map"})
+        REQUIRE(names.erase(line) == 1);
+    names.merge(released_lines("abe10f1/names.txt"));
+    return names;
+}
+
+enum class Stage {
+    reading,
+    purging,
+    stopping,
+    offline
+};
+
+std::set<std::string> commands_of(const Lines& names, Stage stage) {
+    const auto stage_of = [](const std::string& command) {
+        if (command.ends_with("--state-dir") || command.ends_with("without a daemon"))
+            return Stage::offline;
+        if (command.starts_with("stop")) return Stage::stopping;
+        return command.starts_with("purge") ? Stage::purging : Stage::reading;
+    };
+    std::set<std::string> commands;
+    for (const std::string& line : names) {
+        if (!line.starts_with("exit ")) continue;
+        const auto begin = line.find('`') + 1;
+        const std::string command = line.substr(begin, line.rfind('`') - begin);
+        if (command != "the daemon" && stage_of(command) == stage) commands.insert(command);
+    }
+    return commands;
+}
+
+// The values of one member in all rows of `durabilityctl topics` or `writers`, as "topic=value".
+Lines column(const World& world, const std::string& table, const char* member) {
+    Lines values;
+    const json reply = json::parse(ask_daemon(world, {table}));
+    for (const json& row : reply.at(table))
+        values.insert(row.value("topic", "") + '=' + row.at(member).dump());
+    return values;
+}
+
+}  // namespace
+
+TEST_CASE("every output name of both releases is still there") {
+    const Lines names = names_of_both_releases();
+    ReleasedWorld world("abe10f1/store-sigterm");
+    world.start_daemon();
+    const auto publisher =
+        publish(world,
+                Vendor::cyclone,
+                "--topic live --type keyed --count 3 --durability-service keep_all");
+    const auto subscriber = world.subscriber(
+        Vendor::cyclone,
+        split_words("--topic live --type keyed --durability transient_local --stay"));
+    REQUIRE(await_served(world, "live", 1));
+
+    Observed observed(world, names);
+    const auto run = [&](Stage stage) {
+        for (const std::string& command : commands_of(names, stage))
+            observed.run(command);
+    };
+    run(Stage::reading);
+    observed.ask_socket();
+    run(Stage::purging);
+    observed.add(fmt::format("kept after `purge live` {}", kept_samples(world, "live")));
+    run(Stage::stopping);
+    observed.add(fmt::format("exit `the daemon` {}",
+                             world.daemon().wait(patience).value_or(test::Ended{}).status));
+    observed.add_events(world.daemon().lines());
+    run(Stage::offline);
+    CHECK(observed.missing() == "");
+}
+
+TEST_CASE("a topic counts as degraded while the disk refuses its samples") {
+    World world;
+    world.start_daemon();
+    const Source small(world, "small", Kind::persistent, 1, "100");
+    Source large(world, "large", Kind::persistent, 1, "50000");
+    const auto metric_is = [&](int value) {
+        return run_tool(world, {"metrics"})
+                   .find(fmt::format("\ndurabilityd_topics_degraded{{domain=\"{}\"}} {}\n",
+                                     world.domain(),
+                                     value)) != std::string::npos;
+    };
+    limit_file_size(world.daemon().pid(), 32UL << 10U);
+    large.write(1);
+    require_event(world, "StoreDegraded");
+    CHECK(metric_is(1));
+    CHECK(column(world, "topics", "degraded") == Lines{"large=true", "small=false"});
+    unlimit_file_size(world.daemon().pid());
+    REQUIRE(large.acknowledged());
+    CHECK(metric_is(0));
+    CHECK(column(world, "topics", "degraded") == Lines{"large=false", "small=false"});
+}
+
+TEST_CASE("rejected samples are counted for their writer") {
+    World world(
+        "  - topic: \"*\"\n"
+        "    serve: transient_local\n"
+        "    contract: { history: keep_all, max_samples: 4, cleanup_delay: infinite }\n",
+        "limits: { sample_size: 64KiB }\n");
+    world.start_daemon();
+    for (const char* options : {"--topic full --count 3",
+                                "--topic full --count 6",
+                                "--topic large --count 4 --sizes 100000,100,100000,100000"})
+        meet(*publish(
+                 world, Vendor::cyclone, fmt::format("--durability-service keep_all {}", options)),
+             Fate::ended);
+    CHECK(column(world, "writers", "rejected") == Lines{"full=0", "full=5", "large=3"});
+}
+
+}  // namespace names_test

@@ -1,0 +1,50 @@
+#include "released.hpp"
+
+#include "support/file_content.hpp"
+#include "support/places.hpp"
+
+#include <catch2/catch.hpp>
+#include <fmt/format.h>
+
+#include <fstream>
+#include <iterator>
+#include <sstream>
+
+namespace durability::interop {
+
+Lines released_lines(const std::string& file, std::string_view prefix) {
+    std::ifstream in(test::source_path("tests/released/" + file));
+    Lines lines;
+    for (std::string line; std::getline(in, line);) {
+        if (line.starts_with(prefix)) lines.insert(line);
+    }
+    REQUIRE_FALSE(lines.empty());
+    return lines;
+}
+
+Words split_words(const std::string& text) {
+    std::istringstream in(text);
+    return {std::istream_iterator<std::string>(in), std::istream_iterator<std::string>()};
+}
+
+ReleasedWorld::ReleasedWorld(const std::string& store)
+    : World(0, "", test::content_of(test::source_path("tests/released/store.yaml"))) {
+    const std::string archive = test::source_path("tests/released/" + store + ".tar.gz");
+    test::Process tar(
+        {"tar", {"--no-same-owner", "-xzf", archive, "-C", directory().string()}, {}});
+    REQUIRE(tar.wait(patience).value_or(test::Ended{}).status == 0);
+}
+
+std::unique_ptr<test::Process> publish(const World& world,
+                                       Vendor vendor,
+                                       const std::string& options,
+                                       int readers) {
+    auto publisher = world.publisher(
+        vendor,
+        split_words(
+            fmt::format("--durability transient_local --wait-matched {} {}", readers, options)));
+    REQUIRE(not_acknowledged(*publisher) == "");
+    return publisher;
+}
+
+}  // namespace durability::interop
