@@ -1,5 +1,7 @@
 #include "types/message_definition.hpp"
 
+#include "types/definition_text.hpp"
+
 #include "base/md5.hpp"
 #include "base/text.hpp"
 
@@ -20,7 +22,7 @@ namespace {
 // Far above what packages have.
 constexpr std::size_t max_definitions = 1'000;
 constexpr std::size_t max_fields = 10'000;
-constexpr std::string_view blanks = " \t\r";
+constexpr std::string_view blanks = " \t";
 
 constexpr auto field_types = std::to_array<std::pair<std::string_view, TypeKind>>({
     {"bool", TypeKind::boolean},
@@ -225,7 +227,8 @@ Result<std::map<TypeId, TypeDescription>> read_definitions(const std::string& ty
         const auto text = find_text(next, find);
         if (!text) return tl::unexpected(text.error());
         DefinitionReader reader(next);
-        if (auto read = reader.read(*text); !read) return tl::unexpected(read.error());
+        if (auto read = reader.read(normalized_definition(*text)); !read)
+            return tl::unexpected(read.error());
         known.emplace(id, reader.take());
         open.insert(open.end(), reader.uses.begin(), reader.uses.end());
     }

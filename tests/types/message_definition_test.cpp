@@ -73,6 +73,28 @@ TEST_CASE("a definition is read as people write it") {
         "part={x=0.5, y=[]}, nothing={}, b=7, c=65, yes=true}");
 }
 
+TEST_CASE("a definition is read whatever its encoding and line ends") {
+    const std::string end = GENERATE("\n", "\r\n", "\r");
+    const std::string text = "uint8 a # first" + end + end + "uint8 b" + end;
+    std::string little = "\xff\xfe";
+    std::string big = "\xfe\xff";
+    for (const char c : text) {
+        little += {c, '\0'};
+        big += {'\0', c};
+    }
+    for (const std::string& saved : {text,
+                                     "\ufeff" + text,
+                                     "\ufeff# title" + end + text,
+                                     little,
+                                     big,
+                                     text + "\x1a",
+                                     "uint8\u00a0a" + end + "\ufeffuint8 b"}) {
+        CAPTURE(saved);
+        CHECK(told({{"a/msg/A", saved}}, "a/msg/A", "00010000 0102 0000") == "{a=1, b=2}");
+    }
+    CHECK_THAT(problem(text + "uint8"), Contains("line 4:"));
+}
+
 TEST_CASE("a package's own Header is not that of everybody") {
     Texts texts = common;
     texts["a/msg/A"] = "Header header";

@@ -26,10 +26,6 @@ bool is_type_name(std::string_view type) {
            });
 }
 
-std::string read_text(const fs::path& file) {
-    return read_regular(file.string(), longest_definition).value_or("");
-}
-
 }  // namespace
 
 std::vector<std::string> package_folders() {
@@ -56,7 +52,8 @@ Result<std::string> find_definition(const std::vector<std::string>& folders,
     for (const std::string& folder : folders) {
         const fs::path file = fs::path(folder) / "share" / (type + ".msg");
         std::error_code error;
-        if (fs::is_regular_file(file, error)) return read_text(file);
+        if (fs::is_regular_file(file, error))
+            return read_regular(file.string(), longest_definition);
     }
     return fail(Errc::not_found,
                 fmt::format("{0} is not installed here. To do: install {1}, or run 'source "
