@@ -3,16 +3,17 @@
 #include "durabilityctl/output.hpp"
 #include "durabilityctl/overview.hpp"
 #include "durabilityctl/source.hpp"
+#include "durabilityctl/topic_selector.hpp"
 
+#include "base/exact_pattern.hpp"
+#include "base/quoting.hpp"
 #include "base/regular_file.hpp"
 #include "base/replace_file.hpp"
 #include "base/text.hpp"
-#include "model/ros_names.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <cerrno>
 #include <filesystem>
 #include <iterator>
@@ -20,36 +21,10 @@
 #include <thread>
 #include <tuple>
 
-#include <fnmatch.h>
-
 namespace durability::ctl {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::string dds_name(const std::string& topic) {
-    return topic.starts_with('/') ? dds_topic_of_ros(topic) : topic;
-}
-
-// Whether a topic of DDS is the one that was typed, or of the pattern, as a rule has it.
-bool is_typed(const std::string& typed, const std::string& topic) {
-    return ::fnmatch(dds_name(typed).c_str(), topic.c_str(), FNM_NOESCAPE) == 0;
-}
-
-// keep-robot1.map.yaml; for a topic of DDS, keep-dds-NAME.yaml. Other characters than those of
-// names stand as their number.
-std::string file_name(const std::string& topic) {
-    std::string name = topic.starts_with('/') ? "keep-" : "keep-dds-";
-    for (const char c : topic.substr(topic.starts_with('/') ? 1 : 0)) {
-        const auto octet = static_cast<unsigned char>(c);
-        if (std::isalnum(octet) != 0 || c == '_') {
-            name += c;
-        } else {
-            name += c == '/' ? "." : fmt::format("%{:02x}", octet);
-        }
-    }
-    return name + ".yaml";
-}
 
 // The rule that decides for a topic whatever its type and partition.
 RuleForTopic general_rule(const std::vector<RuleForTopic>& rules) {
@@ -64,22 +39,20 @@ bool is_operators_choice(const RuleForTopic& rule) {
 }
 
 // The rules that decide for the topic now, with another storage.
-std::string rule_text(const std::string& topic,
+std::string rule_text(const TopicSelector& topic,
                       bool until_reboot,
                       std::vector<RuleForTopic> rules) {
-    std::string text = fmt::format(
-        "# Made by `durabilityctl keep{0} {1}`; `durabilityctl forget {1}` takes it away.\n"
-        "topics:\n",
-        until_reboot ? " --until-reboot" : "",
-        topic);
+    std::string text = fmt::format("# Made by `{}`; `{}` takes it away.\ntopics:\n",
+                                   topic.command(until_reboot ? "keep --until-reboot" : "keep"),
+                                   topic.command("forget"));
     if (general_rule(rules).where.empty()) rules.emplace_back();
     for (const RuleForTopic& rule : rules) {
         text += fmt::format(
-            "  - topic: \"{}\"\n"
+            "  - topic: {}\n"
             "    serve: transient_local\n"
             "    storage: {}\n"
             "{}",
-            topic,
+            topic.yaml(),
             until_reboot ? "memory" : "disk",
             rule.options);
     }
@@ -117,12 +90,12 @@ void put_back(const fs::path& file, const std::optional<std::string>& text) {
 }
 
 // What is there of the topic: a row for each type and partition.
-std::vector<TopicStatus> rows_of(const ServiceStatus& status, const std::string& topic) {
+std::vector<TopicStatus> rows_of(const ServiceStatus& status, const TopicSelector& topic) {
     std::vector<TopicStatus> rows;
     for (const DomainStatus& domain : status.domains) {
         for (const auto* topics : {&domain.topics, &domain.not_kept}) {
             std::ranges::copy_if(*topics, std::back_inserter(rows), [&](const TopicStatus& row) {
-                return is_typed(topic, row.topic);
+                return topic.matches(row.topic);
             });
         }
     }
@@ -137,16 +110,17 @@ Result<ServiceStatus> all_topics(Arguments arguments) {
     return std::move(reply->status);
 }
 
-Result<std::vector<RuleForTopic>> rules_for(const Arguments& arguments, const std::string& topic) {
+Result<std::vector<RuleForTopic>> rules_for(const Arguments& arguments,
+                                            const TopicSelector& topic) {
     control::Request request{control::Command::rules};
-    request.topic = dds_name(topic);
+    request.topic = topic.pattern();
     auto reply = ask_daemon(arguments, request);
     if (!reply) return tl::unexpected(reply.error());
     return std::move(reply->rules);
 }
 
 // Has the rules read again, and waits until the store has done what that means for the topic.
-Status reload(const Arguments& arguments, const std::string& topic) {
+Status reload(const Arguments& arguments, const TopicSelector& topic) {
     const auto reply = ask_daemon(arguments, control::Request{control::Command::reload});
     if (!reply) return tl::unexpected(reply.error());
     for (const ReloadProblem& problem : reply->reload.problems) {
@@ -158,7 +132,7 @@ Status reload(const Arguments& arguments, const std::string& topic) {
     }
     const auto& effects = reply->reload.topics;
     const bool is_opened = std::ranges::any_of(effects, [&](const TopicEffect& effect) {
-        return is_typed(topic, effect.topic) && effect.kind != TopicEffect::Kind::not_served &&
+        return topic.matches(effect.topic) && effect.kind != TopicEffect::Kind::not_served &&
                effect.kind != TopicEffect::Kind::contract;
     });
     const auto is_on_its_way = [&](const TopicStatus& row) {
@@ -182,46 +156,60 @@ Status reload(const Arguments& arguments, const std::string& topic) {
     return {};
 }
 
-Status check_topic(const std::string& topic) {
-    if (topic.starts_with('/')) {
-        const auto problem = check_ros_topic(topic);
-        if (!problem) return {};
-        return fail(Errc::invalid_argument,
-                    fmt::format("{}: {}{}{}",
-                                quote_if_needed(topic),
-                                problem->message,
-                                problem->hint.empty() ? "" : "; ",
-                                problem->hint));
+// The topics that the operand could name literally, the likeliest first. "map" is /map unless DDS
+// has a topic of that name; "/map" is the ROS 2 topic even then.
+std::vector<std::string> literal_readings(const std::string& operand) {
+    std::vector<std::string> names = possible_topics(operand);
+    if (operand.starts_with('/')) std::ranges::reverse(names);
+    return names;
+}
+
+// The name of an existing topic is never read as a pattern.
+Result<TopicSelector> topic_to_keep(const Arguments& arguments, const ServiceStatus& status) {
+    const std::vector<std::string> names = literal_readings(arguments.words.front());
+    for (const std::string& name : names) {
+        if (auto topic = TopicSelector::exactly(name); !rows_of(status, topic).empty())
+            return topic;
     }
-    const bool is_plain = std::ranges::all_of(topic, [](char c) {
-        return std::isprint(static_cast<unsigned char>(c)) != 0 && c != '"' && c != '\\';
-    });
-    if (is_plain && !topic.empty()) return {};
-    return fail(Errc::invalid_argument,
-                fmt::format("{} is no name of a topic; those of ROS 2 begin with '/'",
-                            quote_if_needed(topic)));
+    // A topic that has only readers or volatile writers has no row.
+    for (const std::string& name : names) {
+        control::Request request{control::Command::explain};
+        request.topic = name;
+        if (ask_daemon(arguments, request)) return TopicSelector::exactly(name);
+    }
+    return TopicSelector::parse(arguments.words.front());
+}
+
+// Topics may have come or gone since `keep`, so the rule files decide what the operand meant.
+Result<TopicSelector> topic_to_forget(const Arguments& arguments, const ServiceStatus& status) {
+    const auto has_file = [&](const TopicSelector& topic) {
+        std::error_code ignored;
+        return fs::exists(fs::path(status.rules_directory) / topic.file_name(), ignored);
+    };
+    auto current = topic_to_keep(arguments, status);
+    if (current && exact_name(current->pattern()) && has_file(*current)) return current;
+    for (const std::string& name : literal_readings(arguments.words.front())) {
+        if (auto topic = TopicSelector::exactly(name); has_file(topic)) return topic;
+    }
+    auto pattern = TopicSelector::parse(arguments.words.front());
+    return pattern && has_file(*pattern) ? pattern : current;
 }
 
 struct Rule {
-    std::string topic;  // as ROS 2 has it, where it is one of ROS 2
+    TopicSelector topic;
     fs::path file;
     [[nodiscard]] bool is_at(const std::string& where) const {
         return where.starts_with(file.string() + ":");
     }
 };
-Result<Rule> rule_for(const Arguments& arguments) {
+Result<Rule> rule_for(const Arguments& arguments, decltype(topic_to_keep)& select) {
     const auto status = all_topics(arguments);
     if (!status) return tl::unexpected(status.error());
-    const std::string& word = arguments.words.front();
-    std::string topic = ros_topic_of_dds(word).value_or(word);
-    // "map" is /map, unless DDS has a topic of that name.
-    if (!topic.starts_with('/') && !check_ros_topic("/" + topic) &&
-        std::ranges::count(rows_of(*status, topic), topic, &TopicStatus::topic) == 0)
-        topic = "/" + topic;
-    if (auto checked = check_topic(topic); !checked) return tl::unexpected(checked.error());
+    const auto topic = select(arguments, *status);
+    if (!topic) return tl::unexpected(topic.error());
     const fs::path folder = status->rules_directory;
     std::error_code error;
-    if (fs::is_directory(folder, error)) return Rule{topic, folder / file_name(topic)};
+    if (fs::is_directory(folder, error)) return Rule{*topic, folder / topic->file_name()};
     return fail(
         Errc::io,
         fmt::format("the daemon reads rules from {}, and there is no such folder; create it",
@@ -257,12 +245,12 @@ std::string_view survival_text(const RuleForTopic& rule) {
                             : "survives its node, until the machine is started again";
 }
 
-tl::unexpected<Error> decided_by(const RuleForTopic& rule, const std::string& topic) {
+tl::unexpected<Error> decided_by(const RuleForTopic& rule, const TopicSelector& topic) {
     return fail(Errc::configuration,
                 fmt::format("the rule at {} decides for {}, and {}; change that rule, then run "
                             "'sudo durabilityctl reload'",
                             rule.where,
-                            topic,
+                            topic.label(),
                             effect_of(rule)));
 }
 
@@ -272,11 +260,11 @@ tl::unexpected<Error> held_up(const TopicStatus& row, StorageKind wanted, const 
     if (!row.cure.empty())
         return fail(Errc::io, fmt::format("{}: {}; {}", topic, row.reason, row.cure));
     // To memory a topic goes only by a rule with its exact name.
-    if (wanted == StorageKind::memory && row.topic != dds_name(rule.topic)) {
+    if (wanted == StorageKind::memory && !rule.topic.names(row.topic)) {
         return fail(Errc::io,
-                    fmt::format("{0} stays on disk; to move it: durabilityctl keep --until-reboot "
-                                "{0}",
-                                topic));
+                    fmt::format("{} stays on disk; to move it: {}",
+                                topic,
+                                TopicSelector::exactly(row.topic).command("keep --until-reboot")));
     }
     return fail(
         Errc::io,
@@ -302,7 +290,7 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule, Sto
     std::vector<TopicStatus> rows = rows_of(*status, rule.topic);
     // What a pattern names may have a rule of its own.
     std::erase_if(rows, [&](const TopicStatus& row) {
-        return row.topic != dds_name(rule.topic) && !is_ruled(row);
+        return !rule.topic.names(row.topic) && !is_ruled(row);
     });
     std::uint64_t samples = 0;
     const TopicStatus* other = nullptr;  // of a type that has a rule of its own
@@ -323,11 +311,11 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule, Sto
     if (rows.empty()) {
         return fmt::format(
             "{} will be kept as soon as a node publishes it as latched (transient local){}",
-            rule.topic,
+            rule.topic.label(),
             by);
     }
     return fmt::format("{} survives {}; {} kept now{}",
-                       rule.topic,
+                       rule.topic.label(),
                        wanted == StorageKind::memory
                            ? "its node, until the machine is started again"
                            : "its node and a reboot",
@@ -338,7 +326,7 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule, Sto
 }  // namespace
 
 Outcome run_keep(const Arguments& arguments) {
-    const auto rule = rule_for(arguments);
+    const auto rule = rule_for(arguments, topic_to_keep);
     if (!rule) return tl::unexpected(rule.error());
     const auto& [topic, file] = *rule;
     // Rules that somebody has written since count, too.
@@ -371,7 +359,7 @@ Outcome run_keep(const Arguments& arguments) {
 }
 
 Outcome run_forget(const Arguments& arguments) {
-    const auto rule = rule_for(arguments);
+    const auto rule = rule_for(arguments, topic_to_forget);
     if (!rule) return tl::unexpected(rule.error());
     const auto& [topic, file] = *rule;
     const auto before = read(file);
@@ -400,15 +388,16 @@ Outcome run_forget(const Arguments& arguments) {
                                        : fmt::format("the rule at {} says so", now.where);
     if (now.where == general.where && now.storage == StorageKind::disk &&
         general.storage == StorageKind::memory) {
-        by = fmt::format("it was there before; to move it: durabilityctl keep --until-reboot {}",
-                         topic);
+        by = fmt::format("it was there before; to move it: {}",
+                         topic.command("keep --until-reboot"));
     }
-    const std::string text = !now.storage ? fmt::format("{} is not kept", topic)
-                                          : fmt::format("{} {}: {}", topic, survival_text(now), by);
+    const std::string text = !now.storage
+                                 ? fmt::format("{} is not kept", topic.label())
+                                 : fmt::format("{} {}: {}", topic.label(), survival_text(now), by);
     if (!was_there) {
         return fail(
             Errc::not_found,
-            fmt::format("there is no rule that `durabilityctl keep {}` made; {}", topic, text));
+            fmt::format("there is no rule that {} made; {}", cited(topic.command("keep")), text));
     }
     print(text + "\n");
     return 0;

@@ -128,10 +128,8 @@ void filter(const Arguments& arguments, control::Command command, control::Reply
 }  // namespace
 
 std::vector<std::string> possible_topics(const std::string& typed) {
-    std::vector<std::string> names{typed};
-    const std::string ros = typed.starts_with('/') ? typed : "/" + typed;
-    if (!check_ros_topic(ros)) names.push_back(dds_topic_of_ros(ros));
-    return names;
+    // Every name below rt/ is shown as a ROS 2 topic, also one that ROS 2 would reject.
+    return {typed, dds_topic_of_ros(typed.starts_with('/') ? typed : "/" + typed)};
 }
 
 std::string socket_path(const Arguments& arguments) {
