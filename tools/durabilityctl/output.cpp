@@ -1,6 +1,7 @@
 #include "durabilityctl/output.hpp"
 
 #include "base/text.hpp"
+#include "base/utf8.hpp"
 
 #include <fmt/format.h>
 
@@ -11,6 +12,7 @@
 #include <ctime>
 #include <numeric>
 #include <optional>
+#include <utility>
 
 #include <unistd.h>
 
@@ -42,6 +44,24 @@ std::string padded(const std::string& text, std::size_t wanted, Align align) {
     const std::size_t have = width(text);
     const std::string blanks(wanted > have ? wanted - have : 0, ' ');
     return align == Align::right ? blanks + text : text + blanks;
+}
+
+// `text` in at most `most` characters. Both ends stay, since GUIDs and node names differ at either.
+std::string elided(std::string_view text, std::size_t most) {
+    if (width(text) <= most) return std::string(text);
+    constexpr std::string_view dots = "...";
+    const std::size_t head = (most - dots.size()) / 3;
+    const auto offset_of = [text](std::size_t characters) {
+        std::size_t offset = 0;
+        for (; characters > 0 && offset < text.size(); --characters)
+            offset += std::max<std::size_t>(decode_utf8(text.substr(offset)).length, 1);
+        return offset;
+    };
+    const std::size_t tail = most - dots.size() - head;
+    return fmt::format("{}{}{}",
+                       text.substr(0, offset_of(head)),
+                       dots,
+                       text.substr(offset_of(width(text) - tail)));
 }
 
 }  // namespace
@@ -102,40 +122,80 @@ std::string wrapped(std::string_view text, std::size_t indent) {
     return out + "\n";
 }
 
-std::string Table::to_text(std::size_t most) const {
-    std::vector<std::size_t> widths;
+std::size_t Table::Layout::total() const {
+    return std::accumulate(widths.begin(), widths.end(), gap * (widths.size() - 1));
+}
+
+Table::Layout Table::natural_layout() const {
+    Layout layout;
     for (const Column& column : columns_)
-        widths.push_back(width(column.title));
-    for (const auto& row : rows_) {
-        for (std::size_t i = 0; i < row.cells.size(); ++i)
-            widths[i] = std::max(widths[i], width(row.cells[i]));
-    }
-    const std::size_t rest =
-        std::accumulate(widths.begin() + 1, widths.end(), 2 * widths.size() - 2);
-    if (most != 0 && widths.front() + rest > most) {
-        const std::size_t least = width(columns_.front().title);
-        widths.front() = most > rest + least ? most - rest : least;
-    }
-    std::string out;
-    const auto add_line = [&](Colour colour, const auto& cell) {
-        std::string line;
-        if (width(cell(0)) > widths.front()) {
-            out += coloured(cell(0), colour) + '\n';
-            line.assign(widths.front(), ' ');
-        } else {
-            line = padded(cell(0), widths.front(), columns_.front().align);
-        }
-        for (std::size_t i = 1; i < columns_.size(); ++i)
-            line += "  " + padded(cell(i), widths[i], columns_[i].align);
-        line.erase(line.find_last_not_of(' ') + 1);
-        out += coloured(line, colour) + '\n';
-    };
-    add_line(Colour::bold,
-             [this](std::size_t i) -> const std::string& { return columns_[i].title; });
+        layout.widths.push_back(width(column.title));
     for (const Row& row : rows_) {
-        add_line(row.colour, [&row](std::size_t i) -> const std::string& { return row.cells[i]; });
-        if (!row.note.empty()) out += wrapped(row.note, 4);
+        for (std::size_t i = 0; i < row.cells.size(); ++i) {
+            const std::size_t cell = width(row.cells[i]) + (i == 0 ? width(row.qualifier) : 0);
+            layout.widths[i] = std::max(layout.widths[i], cell);
+        }
     }
+    return layout;
+}
+
+Table::Layout Table::layout_within(std::size_t most) const {
+    constexpr std::size_t always_fits = std::string_view("/robot_description").size();
+    constexpr std::size_t shortest_elided = 11;
+    Layout layout = natural_layout();
+    std::vector<std::size_t>& widths = layout.widths;
+    const std::size_t wanted = std::exchange(widths.front(), width(columns_.front().title));
+    for (const Row& row : rows_) {
+        const std::size_t name = width(row.cells.front());
+        if (name <= always_fits) widths.front() = std::max(widths.front(), name);
+    }
+    const auto elide = [&](std::size_t column, std::size_t least) {
+        while (columns_[column].elide_to != 0 && widths[column] > least && layout.total() > most)
+            --widths[column];
+    };
+    for (std::size_t i = 1; i < widths.size(); ++i)
+        elide(i, columns_[i].elide_to);
+    if (layout.total() > most) layout.gap = 1;
+    for (std::size_t i = 1; i < widths.size(); ++i)
+        elide(i, shortest_elided);
+    if (layout.total() < most)
+        widths.front() = std::min(wanted, widths.front() + most - layout.total());
+    return layout;
+}
+
+std::string Table::row_text(const Row& row, const Layout& layout) const {
+    const std::vector<std::size_t>& widths = layout.widths;
+    std::string above;
+    std::string below;
+    std::string first = row.cells.front() + row.qualifier;
+    if (width(row.cells.front()) > widths.front()) {
+        above = coloured(std::exchange(first, ""), row.colour) + '\n';
+    } else if (width(first) > widths.front()) {
+        first = row.cells.front();
+        below = coloured(" " + row.qualifier, row.colour) + '\n';
+    }
+    std::string line = padded(first, widths.front(), columns_.front().align);
+    for (std::size_t i = 1; i < columns_.size(); ++i) {
+        line.append(layout.gap, ' ');
+        line += padded(elided(row.cells[i], widths[i]), widths[i], columns_[i].align);
+    }
+    line.erase(line.find_last_not_of(' ') + 1);
+    if (!row.note.empty()) below += wrapped(row.note, 4);
+    return above + coloured(line, row.colour) + '\n' + below;
+}
+
+std::size_t Table::natural_width() const {
+    return natural_layout().total();
+}
+
+std::string Table::to_text(std::size_t most) const {
+    const Layout layout = most == 0 ? natural_layout() : layout_within(most);
+    Row titles{{}, Colour::bold};
+    for (const Column& column : columns_)
+        titles.cells.push_back(column.title);
+    std::string out = row_text(titles, layout);
+    for (const Row& row : rows_)
+        out += row_text(row, layout);
     return out;
 }
 

@@ -44,22 +44,34 @@ enum class Align : std::uint8_t {
     right
 };
 
+// Values for Column::elide_to.
+inline constexpr std::size_t node_width = std::string_view("/robot_state_publisher").size();
+inline constexpr std::size_t host_width = 11;
+
 class Table {
   public:
     struct Column {
         std::string title;
         Align align{Align::left};
+        // In a table that is too wide, cells lose their middle: down to this width, and further
+        // only as a last resort. 0: never.
+        std::size_t elide_to{0};
     };
     explicit Table(std::vector<Column> columns) : columns_(std::move(columns)) {}
     // As many cells as columns; text from the network was made safe by the caller (printable()).
     void add(std::vector<std::string> cells, Colour colour = Colour::none) {
         rows_.push_back({std::move(cells), colour});
     }
+    // Follows the first cell of the last row, or goes below that cell if the column is too narrow.
+    void add_qualifier(std::string text) { rows_.back().qualifier = std::move(text); }
     // A sentence under the last row.
     void add_note(std::string note) { rows_.back().note = std::move(note); }
     [[nodiscard]] bool empty() const { return rows_.empty(); }
-    // Two blanks between columns, none at the end of a line. `most`: where a row would be longer,
-    // its first cell has a line of its own.
+    // The width of the table if nothing limits it.
+    [[nodiscard]] std::size_t natural_width() const;
+    // Two blanks between columns, none at the end of a line. `most` limits the width (0: no limit).
+    // Elided cells and then single blanks make space for a first cell as long as
+    // /robot_description; a longer one that does not fit has a line of its own.
     [[nodiscard]] std::string to_text(std::size_t most = 0) const;
 
   private:
@@ -67,7 +79,17 @@ class Table {
         std::vector<std::string> cells;
         Colour colour{Colour::none};
         std::string note{};
+        std::string qualifier{};
     };
+    struct Layout {
+        std::vector<std::size_t> widths;
+        std::size_t gap{2};
+        [[nodiscard]] std::size_t total() const;
+    };
+    [[nodiscard]] Layout natural_layout() const;
+    [[nodiscard]] Layout layout_within(std::size_t most) const;
+    [[nodiscard]] std::string row_text(const Row& row, const Layout& layout) const;
+
     std::vector<Column> columns_;
     std::vector<Row> rows_;
 };

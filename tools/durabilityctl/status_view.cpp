@@ -123,10 +123,8 @@ std::string withheld_text(const std::vector<TopicLine>& topics) {
     return text;
 }
 
-}  // namespace
-
-std::string topics_text(const std::vector<TopicLine>& topics) {
-    if (topics.empty()) return "";
+// `is_narrow` shortens the longest state, "kept, no publisher".
+Table topics_table(const std::vector<TopicLine>& topics, bool is_narrow) {
     Table table({{"NAME"},
                  {"KEPT", Align::right},
                  {"SIZE", Align::right},
@@ -135,18 +133,29 @@ std::string topics_text(const std::vector<TopicLine>& topics) {
                  {"READERS", Align::right},
                  {"STATE"}});
     for (const TopicLine& line : topics) {
+        const std::string topic = people_name(line.topic);
+        const bool is_shortened = is_narrow && line.state == TopicState::gone && !line.withheld;
         table.add(
-            {line.name,
+            {topic,
              line.kept,
              line.size,
              std::string(name(line.survives)),
              line.unpublished.empty() ? std::to_string(line.publishers)
                                       : fmt::format("{} ({})", line.publishers, line.unpublished),
              std::to_string(line.late_readers),
-             line.state_text},
+             is_shortened ? "no publisher" : line.state_text},
             is_trouble(line.state) ? Colour::red : Colour::none);
+        table.add_qualifier(line.name.substr(topic.size()));
     }
-    return table.to_text(screen_width);
+    return table;
+}
+
+}  // namespace
+
+std::string topics_text(const std::vector<TopicLine>& topics) {
+    if (topics.empty()) return "";
+    const bool is_narrow = topics_table(topics, false).natural_width() > screen_width;
+    return topics_table(topics, is_narrow).to_text(screen_width);
 }
 
 std::string overview_text(const Overview& overview) {
