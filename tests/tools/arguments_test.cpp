@@ -2,6 +2,7 @@
 
 #include <catch2/catch.hpp>
 
+#include <sstream>
 #include <vector>
 
 namespace arguments_test {
@@ -103,6 +104,22 @@ TEST_CASE("every command is in the help and explains itself") {
     CHECK(parse({"help", "topics"})->command == "topics");
     CHECK(parse({"topics", "--help"})->help);
     CHECK(parse({"--version"})->version);
+}
+
+TEST_CASE("the help groups the commands and fits 80 columns") {
+    std::vector<std::string> headings;
+    std::istringstream lines(help_text());
+    for (std::string line; std::getline(lines, line);) {
+        CHECK(line.size() <= 80);
+        if (line.ends_with(" commands:")) headings.push_back(line.substr(0, line.find(' ')));
+    }
+    CHECK(headings ==
+          std::vector<std::string>{"Monitoring", "Diagnostic", "Data", "Control", "Maintenance"});
+}
+
+TEST_CASE("a topic name with a leading dash follows --") {
+    CHECK_THAT(refusal({"keep", "-x"}), Contains("put -- before"));
+    CHECK(parse({"keep", "--", "-x"})->words == std::vector<std::string>{"-x"});
 }
 
 }  // namespace arguments_test

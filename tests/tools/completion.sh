@@ -23,12 +23,14 @@ case "\$*" in
 esac
 echo "\$*" >>"$scratch/asked"
 case \$1 in
-    topics) printf '%s\n' rt/map rt/map_updates rt/tf_static 'odd\$(touch $scratch/run)' a::b ;;
+    topics) printf '%s\n' rt/map rt/map_updates rt/tf_static 'odd\$(touch $scratch/run)' a::b
+        cat "$scratch/names" ;;
     writers) printf '%s\n' 0110aa00000000000000bbcc:00000102 0210aa00000000000000bbcc:00000102 ;;
     instances) echo 00112233445566778899aabbccddeeff ;;
 esac
 echo "a remark that must not reach the terminal" >&2
 TOOL
+printf '%s\n' --yes 'q\"%s\\n ' 'tab\there' 'x;1' >"$scratch/names"
 ln -s "$durabilityd" "$scratch/bin/durabilityd"
 chmod +x "$scratch/bin/durabilityctl"
 PATH=$scratch/bin:$PATH
@@ -75,7 +77,7 @@ expect() {
     }
 }
 
-verbs=$("$durabilityctl" --help | sed -n '/^Commands:/,/^$/s/^  \([a-z]*\).*/\1/p' | sort | xargs)
+verbs=$("$durabilityctl" --help | sed -n '/ commands:$/,/^$/s/^  \([a-z]*\).*/\1/p' | sort | xargs)
 [ "$(wc -w <<<"$verbs")" -ge 10 ] || { echo "found only the commands: $verbs"; status=1; }
 expect "durabilityctl " "$verbs"
 expect "durabilityctl ver" "verify"
@@ -92,6 +94,17 @@ expect "durabilityctl writers --json rt/t" "rt/tf_static"
 expect "durabilityctl dump a:" ":b"
 expect "durabilityctl explain odd" "odd\\\$\\(touch\\ $scratch/run\\)"
 [ ! -e "$scratch/run" ] || { echo "a topic's name was run as a command"; status=1; }
+# expect_word LINE NAME: the shell reads the only completion as NAME.
+expect_word() {
+    local got
+    got=$(bash -c "printf '<%s>' $(completed "$1") ")
+    [ "$got" = "<$2>" ] || { echo "'$1' completes to $got"; status=1; }
+}
+expect_word "durabilityctl keep q" 'q"%s\n '
+expect_word "durabilityctl keep tab" $'tab\there'
+expect_word 'durabilityctl keep x\;' 'x;1'
+expect_word "durabilityctl keep -- -" --yes
+[[ $(completed "durabilityctl purge ") != *--yes* ]] || { echo "a topic was offered as an option"; status=1; }
 expect "durabilityctl explain rt/map rt/" ""
 expect "durabilityctl verify rt/" ""
 expect "durabilityctl status rt/" ""

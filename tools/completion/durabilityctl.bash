@@ -10,9 +10,15 @@ _durabilityctl_ask() { timeout 1 "$@" 2>/dev/null </dev/null; }
 # Names of topics that begin with what is typed. Only what the daemon or the store knows: a name may hold what a shell
 # would expand.
 _durabilityctl_topics() {
-    local name
-    while read -r name; do
-        [[ $name == "$cur"* ]] && COMPREPLY+=("$(printf '%q' "$name")")
+    local name quoted
+    while IFS= read -r name; do
+        # --names writes C escapes, which printf decodes in its format.
+        # shellcheck disable=SC2059
+        printf -v name -- "${name//%/%%}"
+        # Before "--", such a name would be read as an option.
+        [[ $name == -* && -z $options_ended ]] && continue
+        printf -v quoted %q "$name"
+        [[ $name == "$cur"* || $quoted == "$cur"* ]] && COMPREPLY+=("$quoted")
     done < <(_durabilityctl_ask "$@" --names)
     __ltrim_colon_completions "$cur"
 }
@@ -22,9 +28,11 @@ _durabilityctl_topics() {
 _durabilityctl() {
     local cur prev words cword split
     _init_completion -s -n : || return
-    local program=$1 command='' topic='' where=() usage i
+    local program=$1 command='' topic='' options_ended='' where=() usage i
     for ((i = 1; i < cword; i++)); do
-        case ${words[i]} in
+        # After "--" every word is an operand.
+        case ${options_ended:-${words[i]}} in
+            --) options_ended=yes ;;
             --socket | --state-dir | --domain | -d)
                 # A value is quoted or escaped as it was typed.
                 [[ ${words[i + 1]-} == = ]] && ((i++))
@@ -41,6 +49,8 @@ _durabilityctl() {
             *) if [[ -z $command ]]; then command=${words[i]}; else topic=${words[i]}; fi ;;
         esac
     done
+    # xargs removes quotes and backslashes without expanding anything.
+    topic=$(xargs printf %s <<<"$topic" 2>/dev/null)
     case $prev in
         --socket)
             _filedir
@@ -82,13 +92,13 @@ _durabilityctl() {
         --domain | -d | --since | --listen) return ;;
     esac
     $split && return
-    if [[ $cur == -* ]]; then
+    if [[ $cur == -* && -z $options_ended ]]; then
         mapfile -t COMPREPLY < <(compgen -W "$(
             _durabilityctl_help "$program" ${command:+"$command"} | grep -oE '^  --[a-z-]+'
         ) --help --version" -- "$cur")
     elif [[ -z $command ]]; then
         mapfile -t COMPREPLY < <(compgen -W "$(
-            _durabilityctl_help "$program" | sed -n '/^Commands:/,/^$/s/^  \([a-z-]*\) .*/\1/p'
+            _durabilityctl_help "$program" | sed -n '/ commands:$/,/^$/s/^  \([a-z-]*\) .*/\1/p'
         )" -- "$cur")
     elif [[ -z $topic ]]; then
         usage=$(_durabilityctl_help "$program" "$command" | head -n 1)

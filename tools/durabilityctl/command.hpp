@@ -87,6 +87,7 @@ struct Arguments {
 using Outcome = Result<int>;
 
 struct Command {
+    std::string_view group;  // its heading in --help
     std::string_view name;
     std::string_view words;  // "[TOPIC]"; for the synopsis
     std::string_view help;   // one sentence

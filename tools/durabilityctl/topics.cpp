@@ -4,6 +4,7 @@
 #include "durabilityctl/status_view.hpp"
 
 #include "base/text.hpp"
+#include "model/ros_names.hpp"
 
 #include <fmt/format.h>
 
@@ -89,7 +90,8 @@ Outcome run_topics(const Arguments& arguments) {
         for (const DomainStatus& domain : reply->status.domains) {
             for (const auto* topics : {&domain.topics, &domain.not_kept}) {
                 for (const TopicStatus& topic : *topics)
-                    names.insert(people_name(topic.topic));
+                    names.insert(printable(ros_topic_of_dds(topic.topic).value_or(topic.topic),
+                                           std::string::npos));
             }
         }
         print_lines(names);
