@@ -1,5 +1,7 @@
 #include "service/contract_resolver.hpp"
 
+#include "base/exact_pattern.hpp"
+#include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "config/rule_text.hpp"
 #include "discovery/matching.hpp"
@@ -55,9 +57,15 @@ std::string_view what_it_is(InternalTopic kind) {
 ServeReason explain_internal(std::string_view topic, const TopicRule* rule) {
     ServeReason reason;
     reason.text = what_it_is(internal_topic(topic));
-    const auto ros = ros_topic_of_dds(topic);
+    if (!is_utf8(topic)) {  // YAML cannot spell such a name.
+        reason.cure = fmt::format("run {} to keep the topic",
+                                  cited(shell_command("durabilityctl keep", topic)));
+        return reason;
+    }
+    const std::string pattern = exact_pattern(topic);
+    const auto ros = ros_topic_of_dds(pattern);
     reason.cure = fmt::format("to keep the topic, add a rule with its exact name (topic: {})",
-                              quote_if_needed(ros ? *ros : std::string(topic)));
+                              yaml_name(ros && !check_ros_topic(*ros) ? *ros : pattern));
     if (rule != nullptr) reason.cure += fmt::format(", in front of the one at {}", rule->origin);
     return reason;
 }

@@ -5,6 +5,11 @@ durabilityd_add_test(tools_test LABELS tools
         ../support/prepared_store.cpp ../support/fake_daemon.cpp ../support/pseudo_terminal.cpp
     LIBS durability_test_processes durability_ctl util)
 add_dependencies(tools_test durabilityctl)
+# Unusual topic names: in rules of the real daemon, in suggested commands, and in tables.
+durabilityd_add_test(topic_names_test LABELS tools PRIVATE_NETWORK
+    SOURCES keep_names_test.cpp shown_names_test.cpp ../support/fake_daemon.cpp ../support/prepared_store.cpp
+    LIBS durability::control durability::store)
+add_dependencies(topic_names_test durabilityd durabilityctl)
 durabilityd_add_test(web_test LABELS tools SOURCES web_test.cpp LIBS durability_ctl)
 # The help of both programs is what completion offers.
 add_test(NAME completion COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/completion.sh ${CMAKE_SOURCE_DIR}

@@ -145,6 +145,18 @@ TEST_CASE("a topic is found by its path, whatever its name is") {
     CHECK(path_of({0, "rt/map"}) == "0/rt/map");
 }
 
+TEST_CASE("the page suggests a command that is quoted once, for the shell") {
+    control::Reply reply = reply_about("rt/it's;date");
+    TopicStatus& topic = reply.status.domains.front().topics.front();
+    topic.state = TopicState::gone;
+    topic.crash_cover = topic.withheld = true;
+    Site site(true);
+    site.learn(reply, {}, noon);
+    const std::string in_json = R"(durabilityctl keep '/it'\\''s;date')";
+    CHECK_THAT(answer(site, "/api/topic?" + path_of({0, topic.topic})).body,
+               Contains("run " + in_json + " to serve") && Contains("For that: " + in_json));
+}
+
 TEST_CASE("a daemon that is away leaves what was seen, and says why") {
     Site site(true);
     CHECK_THAT(answer(site, "/api/overview").body, Contains("No daemon was met so far."));

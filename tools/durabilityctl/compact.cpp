@@ -5,6 +5,7 @@
 #include "durabilityctl/store_in_hand.hpp"
 
 #include "base/act_as_owner.hpp"
+#include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "store/posix_file_system.hpp"
 
@@ -125,11 +126,10 @@ Result<Compacted> compact_at_rest(const Arguments& arguments) {
     }
     if (sum.begun.groups > 0 || arguments.words.empty()) return sum;
     return fail(Errc::not_found,
-                fmt::format("compact {}: the store in {} has no such topic on disk; 'durabilityctl "
-                            "topics --state-dir {}' lists them",
+                fmt::format("compact {}: the store in {} has no such topic on disk; {} lists them",
                             quote_if_needed(arguments.words.front()),
                             directory,
-                            directory));
+                            cited("durabilityctl topics --state-dir " + shell_word(directory))));
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "durabilityctl/yaml_value.hpp"
 
 #include "base/clock.hpp"
+#include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "model/ros_names.hpp"
 
@@ -122,10 +123,12 @@ Outcome run_echo(const Arguments& arguments) {
         stored = show_all(dds_topic_of_ros(typed));
     if (!stored) return tl::unexpected(stored.error());
     if (!stored->is_found) {
-        return fail(Errc::not_found,
-                    fmt::format("echo {0}: nothing of such a topic is kept; 'durabilityctl explain "
-                                "{0}' says why, where a daemon runs",
-                                quote_if_needed(typed)));
+        return fail(
+            Errc::not_found,
+            fmt::format(
+                "echo {}: nothing of such a topic is kept; {} says why, where a daemon runs",
+                quote_if_needed(typed),
+                cited(shell_command("durabilityctl explain", typed))));
     }
     // Nothing on stdout is what a program reads; a person wants to know why.
     if (!echo.has_shown())

@@ -3,6 +3,7 @@
 #include "durabilityctl/source.hpp"
 #include "durabilityctl/store_at_rest.hpp"
 
+#include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "store/posix_file_system.hpp"
 
@@ -32,12 +33,12 @@ Result<InstanceList> list_at_rest(const Arguments& arguments) {
             print_error(remark);
     }
     if (list.groups > 0) return list;
-    return fail(Errc::not_found,
-                fmt::format("instances {}: the store in {} has no such topic on disk; "
-                            "'durabilityctl topics --state-dir {}' lists them",
-                            quote_if_needed(topic),
-                            directory,
-                            directory));
+    return fail(
+        Errc::not_found,
+        fmt::format("instances {}: the store in {} has no such topic on disk; {} lists them",
+                    quote_if_needed(topic),
+                    directory,
+                    cited("durabilityctl topics --state-dir " + shell_word(directory))));
 }
 
 Result<InstanceList> list_of_daemon(const Arguments& arguments) {

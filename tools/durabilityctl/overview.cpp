@@ -1,5 +1,8 @@
 #include "durabilityctl/overview.hpp"
 
+#include "durabilityctl/topic_selector.hpp"
+
+#include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "model/ros_names.hpp"
 
@@ -123,13 +126,13 @@ std::string_view state_label(TopicState state, bool withheld) {
 
 std::string keep_suggestion(const std::string& topic) {
     if (topic.find("/robot_description") != std::string::npos) return {};
-    return "durabilityctl keep " + people_name(topic);
+    return TopicSelector::exactly(topic).command("keep");
 }
 
 std::string advice_for(const TopicStatus& topic) {
     if (!is_withheld(topic)) return topic.cure;
     const std::string command = keep_suggestion(topic.topic);
-    return command.empty() ? "" : fmt::format("run '{}' to serve it anyway", command);
+    return command.empty() ? "" : fmt::format("run {} to serve it anyway", cited(command));
 }
 
 bool is_trouble(TopicState state) {

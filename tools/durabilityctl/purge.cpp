@@ -6,6 +6,7 @@
 #include "durabilityctl/terminal.hpp"
 
 #include "base/act_as_owner.hpp"
+#include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "store/posix_file_system.hpp"
 
@@ -20,20 +21,18 @@ namespace {
 
 // Why nothing was taken out, and what shows what could have been.
 std::string why_nothing(const Arguments& arguments, const PurgeOutcome& outcome) {
-    const std::string topic = quote_if_needed(arguments.words.front());
+    const std::string& topic = arguments.words.front();
     if (arguments.writer && !outcome.writer_known) {
-        return fmt::format("the topic has no writer {}; 'durabilityctl writers {}' lists them",
+        return fmt::format("the topic has no writer {}; {} lists them",
                            to_string(*arguments.writer),
-                           topic);
+                           cited(shell_command("durabilityctl writers", topic)));
     }
     if (arguments.instance && !outcome.keyed) return "the topic has no key, and so no instances";
     if (arguments.instance) {
-        return fmt::format(
-            "nothing is kept of instance {}{}; 'durabilityctl instances {}' shows the "
-            "key_hash of what is",
-            to_hex(*arguments.instance),
-            arguments.writer ? " by that writer" : "",
-            topic);
+        return fmt::format("nothing is kept of instance {}{}; {} shows the key_hash of what is",
+                           to_hex(*arguments.instance),
+                           arguments.writer ? " by that writer" : "",
+                           cited(shell_command("durabilityctl instances", topic)));
     }
     return arguments.writer ? "nothing is kept of that writer" : "nothing is kept";
 }
@@ -84,11 +83,10 @@ Result<PurgeOutcome> purge_at_rest(const Arguments& arguments) {
     }
     if (sum.groups > 0) return sum;
     return fail(Errc::not_found,
-                fmt::format("purge {}: the store in {} has no such topic on disk; 'durabilityctl "
-                            "topics --state-dir {}' lists them",
+                fmt::format("purge {}: the store in {} has no such topic on disk; {} lists them",
                             quote_if_needed(arguments.words.front()),
                             directory,
-                            directory));
+                            cited("durabilityctl topics --state-dir " + shell_word(directory))));
 }
 
 Result<PurgeOutcome> purge_by_daemon(const Arguments& arguments) {

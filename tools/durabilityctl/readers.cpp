@@ -3,6 +3,7 @@
 #include "durabilityctl/overview.hpp"
 #include "durabilityctl/source.hpp"
 
+#include "base/quoting.hpp"
 #include "base/text.hpp"
 
 #include <fmt/format.h>
@@ -22,9 +23,10 @@ std::string reason_of(const ReaderStatus& reader) {
 
 std::string nobody(const Arguments& arguments) {
     if (arguments.words.empty()) return "No reader of a served topic is known.\n";
-    const std::string topic = quote_if_needed(arguments.words.front());
-    return fmt::format(
-        "No reader of {0} matches what is served; 'durabilityctl explain {0}' says why.\n", topic);
+    const std::string& topic = arguments.words.front();
+    return fmt::format("No reader of {} matches what is served; {} says why.\n",
+                       quote_if_needed(topic),
+                       cited(shell_command("durabilityctl explain", topic)));
 }
 
 std::string wide_readers(const std::vector<DomainStatus>& domains) {
@@ -62,7 +64,12 @@ std::string wide_readers(const std::vector<DomainStatus>& domains) {
 }
 
 std::string readers_text(const std::vector<DomainStatus>& domains) {
-    Table table({{"TOPIC"}, {"LATE READER"}, {"HOST"}, {"SENT"}, {"STATE"}, {"LAST HEARD"}});
+    Table table({{"TOPIC"},
+                 {.title = "LATE READER", .elide_to = node_width},
+                 {.title = "HOST", .elide_to = host_width},
+                 {"SENT"},
+                 {"STATE"},
+                 {"LAST HEARD"}});
     for (const DomainStatus& domain : domains) {
         for (const ReaderStatus& reader : domain.readers) {
             table.add({people_name(reader.topic),

@@ -3,6 +3,7 @@
 #include "durabilityctl/overview.hpp"
 #include "durabilityctl/source.hpp"
 
+#include "base/quoting.hpp"
 #include "base/text.hpp"
 
 #include <fmt/format.h>
@@ -52,8 +53,8 @@ std::string wide_writers(const std::vector<DomainStatus>& domains) {
 // A writer that is gone and of which nothing is kept says nothing to people.
 std::string writers_text(const std::vector<DomainStatus>& domains) {
     Table table({{"TOPIC"},
-                 {"PUBLISHER"},
-                 {"HOST"},
+                 {.title = "PUBLISHER", .elide_to = node_width},
+                 {.title = "HOST", .elide_to = host_width},
                  {"KEPT", Align::right},
                  {"SIZE", Align::right},
                  {"LAST HEARD"}});
@@ -74,9 +75,10 @@ std::string writers_text(const std::vector<DomainStatus>& domains) {
 std::string nobody_publishes(const Arguments& arguments) {
     if (arguments.words.empty()) return "No publisher of a latched topic is known.\n";
     return fmt::format(
-        "Nothing is kept of {0}; 'durabilityctl explain {0}' says why, and 'durabilityctl topics' "
+        "Nothing is kept of {}; {} says why, and 'durabilityctl topics' "
         "shows what is kept.\n",
-        quote_if_needed(arguments.words.front()));
+        quote_if_needed(arguments.words.front()),
+        cited(shell_command("durabilityctl explain", arguments.words.front())));
 }
 
 }  // namespace

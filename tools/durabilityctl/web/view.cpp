@@ -76,7 +76,8 @@ Json group_json(const TopicStatus& topic, const ServiceStatus& status) {
     json["is_trouble"] = is_trouble(topic.state);
     const bool is_unpublished = topic.state == TopicState::gone && topic.reason.empty();
     json["reason"] = is_unpublished ? "nobody publishes it now" : printable(topic.reason, 400);
-    json["cure"] = printable(advice_for(topic), 400);
+    // Names in the advice are quoted already; escaping or cutting it would change the command.
+    json["cure"] = valid_utf8(advice_for(topic));
     json["changes"] = topic.stored + topic.retained_samples;
     return json;
 }
