@@ -1,6 +1,7 @@
 #include "service/domain_service.hpp"
 
 #include "base/invariant.hpp"
+#include "config/deprecated.hpp"
 #include "model/rtps_time.hpp"
 #include "service/contract_resolver.hpp"
 #include "service/ingest/ingest.hpp"
@@ -25,6 +26,9 @@ constexpr std::int32_t count_reserve = 100'000;
 wire::StringLimits string_limits(const Limits& limits) {
     wire::StringLimits result;
     result.partitions = limits.partitions_per_endpoint;
+    const config::LegacyLimits legacy = config::legacy_limits(limits);
+    result.partition_length = legacy.partition_length;
+    result.string_length = legacy.string_length;
     return result;
 }
 
@@ -34,6 +38,11 @@ rtps::ReaderLimits reader_limits(const Limits& limits) {
     // The last quarter is for coherent sets.
     result.fragments.bytes = limits.buffers / 2;
     result.reorder_bytes = limits.buffers / 4;
+    const config::LegacyLimits legacy = config::legacy_limits(limits);
+    result.fragments.fragments_per_sample = legacy.fragments_per_sample;
+    result.fragments.assemblies = legacy.assemblies;
+    result.reorder_samples_per_writer = legacy.reorder_samples_per_writer;
+    result.repair_retries = legacy.repair_retries;
     return result;
 }
 
