@@ -1,5 +1,6 @@
 // Scalars of the configuration, both ways: text into a slot with a complaint that helps, slot into
 // text.
+#include "base/exact_pattern.hpp"
 #include "base/text.hpp"
 #include "config/quantity.hpp"
 #include "config/schema.hpp"
@@ -149,8 +150,11 @@ bool is_interface(std::string_view text) {
 }
 
 std::optional<Complaint> check_text(Type type, std::string_view text) {
-    const bool blank = text.find(' ') != std::string_view::npos;
-    if (has_control_character(text))
+    // In a set of one, as `durabilityctl keep` writes them, blanks and control characters are
+    // meant.
+    const bool is_exact = type == Type::topic_pattern && exact_name(text).has_value();
+    const bool blank = !is_exact && text.find(' ') != std::string_view::npos;
+    if (!is_exact && has_control_character(text))
         return Complaint{shown(text) + " contains a control character", {}};
     const bool is_name = type == Type::topic_pattern || type == Type::type_pattern;
     if ((is_name || type == Type::name_pattern) && text.size() > 4'096) {

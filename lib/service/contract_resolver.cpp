@@ -159,7 +159,8 @@ DurabilityKind weakest_served(const TopicRule* rule) {
 
 ServeVerdict judge(const TopicRule* rule, std::string_view topic, DurabilityKind offered) {
     const bool internal = internal_topic(topic) != InternalTopic::none;
-    if (internal && (rule == nullptr || !names_internal_topic(rule->topic, topic)))
+    if (internal && (rule == nullptr || !(names_internal_topic(rule->topic, topic) ||
+                                          exact_name(rule->topic) == topic)))
         return ServeVerdict::internal_topic;
     if (rule != nullptr && rule->serve == ServeKind::never) return ServeVerdict::denied;
     if (offered == DurabilityKind::volatile_) return ServeVerdict::volatile_writer;
@@ -170,16 +171,17 @@ std::vector<RuleForTopic> rules_for(const Config& config, const std::string& top
     constexpr DurabilityKind latched = DurabilityKind::transient_local;
     std::vector<RuleForTopic> result;
     std::set<std::pair<std::string_view, std::string_view>> decided;  // types and partitions
+    const std::string name = exact_name(topic).value_or(topic);
     for (const TopicRule& rule : config.topics) {
         // Asked for a pattern, its own rule: [12] does not match "[12]".
         const bool is_exact = rule.topic == topic;
-        if ((!is_exact && !discovery::glob_matches(rule.topic, topic)) ||
+        if ((!is_exact && !discovery::glob_matches(rule.topic, name)) ||
             !decided.emplace(rule.type, rule.partition).second)
             continue;
         RuleForTopic& found = result.emplace_back();
         found.where = rule.origin;
         found.is_exact = is_exact;
-        if (judge(&rule, topic, latched) == ServeVerdict::serve)
+        if (judge(&rule, name, latched) == ServeVerdict::serve)
             found.storage = resolve_storage(&rule, latched);
         found.crash_cover = rule.after == ServeAfter::crash;
         found.is_partial = rule.type != "*" || rule.partition != "*";
@@ -219,8 +221,9 @@ StorageKind resolve_storage(const TopicRule* rule, DurabilityKind offered) {
 }
 
 StorageKind storage_of_stored(const TopicRule* rule, const GroupMeta& stored) {
-    const bool is_named =
-        rule != nullptr && rule->topic == stored.key.topic && rule->after == ServeAfter::any_end;
+    const bool is_named = rule != nullptr &&
+                          exact_name(rule->topic).value_or(rule->topic) == stored.key.topic &&
+                          rule->after == ServeAfter::any_end;
     if (stored.storage == StorageKind::disk && !is_named) return StorageKind::disk;
     return resolve_storage(rule, stored.key.durability);
 }
