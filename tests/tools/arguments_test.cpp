@@ -117,6 +117,14 @@ TEST_CASE("the help groups the commands and fits 80 columns") {
           std::vector<std::string>{"Monitoring", "Diagnostic", "Data", "Control", "Maintenance"});
 }
 
+TEST_CASE("option values are read as in the configuration") {
+    CHECK_THAT(refusal({"events", "--since", "10"}), Contains("unit"));
+    const auto metrics = parse({"metrics", "--format", "Prometheus"});
+    CHECK((metrics && metrics->prometheus));
+    const auto dump = parse({"dump", "/map", "--payload", "None"});
+    CHECK((dump && !dump->payload));
+}
+
 TEST_CASE("a topic name with a leading dash follows --") {
     CHECK_THAT(refusal({"keep", "-x"}), Contains("put -- before"));
     CHECK(parse({"keep", "--", "-x"})->words == std::vector<std::string>{"-x"});

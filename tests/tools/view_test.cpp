@@ -211,6 +211,8 @@ TEST_CASE("moments are read as people write them") {
     ::tzset();
     constexpr std::int64_t now = 1'700'000'000 * second;  // 2023-11-15 00:13:20 +0200
     CHECK(parse_since("10min", now) == now - 600 * second);
+    for (const char* text : {"90 min", "1.5h", "1h30min", "5400sec"})
+        CHECK(parse_since(text, now) == now - 5'400 * second);
     CHECK(parse_since("infinite", now) == 0);
     CHECK(parse_since("@1699999999", now) == 1'699'999'999 * second);
     CHECK(parse_since("2023-11-15 00:13:20", now) == now);

@@ -6,6 +6,7 @@
 
 #include "base/clock.hpp"
 #include "base/text.hpp"
+#include "config/quantity.hpp"
 #include "durability/event.hpp"
 
 #include <boost/program_options.hpp>
@@ -357,10 +358,14 @@ Status read_selection(const po::variables_map& map, Arguments& arguments) {
         const std::string text = text_of(map, "since");
         arguments.since_ns = parse_since(text, system_now().wall.time_since_epoch().count());
         if (!arguments.since_ns) {
+            const auto duration = config::read_duration(text);
+            const bool has_advice = !duration && !duration.error().empty() &&
+                                    text.find_first_of(":-@") == std::string::npos;
             return usage(
                 fmt::format("--since {} is neither a duration such as 10min nor a time "
-                            "such as 12:00 or \"2024-05-01 12:00\"",
-                            quote_if_needed(text)));
+                            "such as 12:00 or \"2024-05-01 12:00\"{}",
+                            quote_if_needed(text),
+                            has_advice ? "; " + duration.error() : ""));
         }
     }
     arguments.topic = text_of(map, "topic");
@@ -405,12 +410,12 @@ Result<Arguments> collect(const po::variables_map& map) {
         arguments.words.erase(arguments.words.begin());
     }
     if (map.count("payload") > 0) {
-        const std::string kind = map["payload"].as<std::string>();
+        const std::string kind = config::lower_case(text_of(map, "payload"));
         if (kind != "hex" && kind != "none") return usage("--payload is hex or none");
         arguments.payload = kind == "hex";
     }
     if (map.count("format") > 0) {
-        const std::string format = text_of(map, "format");
+        const std::string format = config::lower_case(text_of(map, "format"));
         if (format != "openmetrics" && format != "prometheus")
             return usage("--format is openmetrics or prometheus");
         arguments.prometheus = format == "prometheus";

@@ -1,6 +1,6 @@
 #include "durabilityctl/since.hpp"
 
-#include "base/text.hpp"
+#include "config/quantity.hpp"
 
 #include <array>
 #include <charconv>
@@ -82,7 +82,7 @@ std::optional<std::int64_t> parse_since(std::string_view text, std::int64_t now_
         if (error != std::errc{} || stop != text.data() + text.size()) return std::nullopt;
         return in_nanoseconds(seconds);
     }
-    if (const auto duration = parse_duration(text)) {
+    if (const auto duration = config::read_duration(text)) {
         // Longer than there has been time: everything.
         return duration->count() >= now_ns ? 0 : now_ns - duration->count();
     }
