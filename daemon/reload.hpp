@@ -1,5 +1,5 @@
 // A reload of the configuration, all or nothing: the same sources as at the start are read again,
-// and judged against what is in force (surface.md: SIGHUP; cases R11.4). Reads files; the caller
+// and judged against what is in force (see RELOAD in durabilityd(8)). Reads files; the caller
 // applies what is accepted.
 #pragma once
 

@@ -8,7 +8,7 @@ namespace durability {
 
 using Duration = std::chrono::nanoseconds;
 
-// Tags only: neither has a now(). Time is an argument everywhere (style-and-layout, section 5).
+// Tags only: neither has a now(). Time is an argument everywhere (ARCHITECTURE.md, Layers).
 struct MonotonicTag {
     using duration = Duration;
     using rep = Duration::rep;

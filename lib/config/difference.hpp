@@ -1,4 +1,4 @@
-// What a reload of the configuration changes, and what of it needs a restart (surface.md: SIGHUP).
+// What a reload of the configuration changes, and what of it needs a restart (durabilityd(8)).
 // Pure.
 #pragma once
 

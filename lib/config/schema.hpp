@@ -88,7 +88,7 @@ struct Target {
     AccessRule* access{nullptr};
 };
 
-// What a change of the option needs (surface.md: SIGHUP).
+// What a change of the option needs (see RELOAD in durabilityd(8)).
 enum class Reload : std::uint8_t {
     restart,
     live  // a reload applies it

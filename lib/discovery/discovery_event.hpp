@@ -11,7 +11,7 @@
 
 namespace durability::discovery {
 
-// An announcement that could not be used; nothing was created or changed because of it (R7.2).
+// An announcement that could not be used; nothing was created or changed because of it.
 struct MalformedAnnouncement {
     Guid writer;
     wire::DecodeError error{};
@@ -29,7 +29,7 @@ enum class DiscoveryLimit : std::uint8_t {
     type_lookups
 };
 
-// Something new was refused because a table is full; what is there goes on (R9.2). Its sender
+// Something new was refused because a table is full; what is there goes on. Its sender
 // repeats a participant; an endpoint is not announced again, so raising the limit needs a restart
 // of either side. A type that is not asked for counts as unknown.
 struct LimitReached {

@@ -1,6 +1,6 @@
 // How the implementations differ where the standard leaves room, as a table by vendor id. Pure.
-// Every entry was seen on the wire or read in the sources; the fact sheet (docs in lib/PROTOCOL.md,
-// departures) has the details. Vendors that are not listed get the behaviour of the standard.
+// Every entry was seen on the wire or read in the sources; the fact sheet (lib/rtps-interop.md)
+// has the sections cited here. Vendors that are not listed get the behaviour of the standard.
 #pragma once
 
 #include "base/time.hpp"

@@ -291,7 +291,7 @@ void Sedp::take_sample(const rtps::ReceivedSample& sample) {
     }
 }
 
-// An endpoint is announced, changed and removed by its own participant only (R8.3).
+// An endpoint is announced, changed and removed by its own participant only.
 void Sedp::take_departure(const rtps::ReceivedSample& sample, const wire::InlineQos& qos) {
     const auto guid =
         departed_guid(qos, sample.payload_kind, sample.payload.view(), wire::pid::endpoint_guid);

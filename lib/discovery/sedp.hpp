@@ -51,7 +51,7 @@ struct SedpOptions {
     std::size_t max_writers{20'000};
     std::size_t max_readers{20'000};
     // Octets of announcements sent to a peer unasked, per built-in writer and repetition. Small,
-    // because nobody knows yet whether the address is its own (R9.1); the rest it asks for within a
+    // because nobody knows yet whether the address is its own; the rest it asks for within a
     // round trip.
     std::size_t push_bytes{2'048};
     wire::StringLimits string_limits;

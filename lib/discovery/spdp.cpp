@@ -181,7 +181,7 @@ std::vector<Locator> Spdp::user_of(const ParticipantData& data,
     return choose(data.metatraffic_unicast, data.metatraffic_multicast, came_from, current);
 }
 
-// Nobody takes leave for somebody else (R8.3).
+// Nobody takes leave for somebody else.
 void Spdp::on_departure(const wire::ReceiverState& from,
                         const wire::InlineQos& qos,
                         const wire::Data& data) {

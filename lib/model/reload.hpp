@@ -1,5 +1,5 @@
 // What became of a reload of the configuration: all or nothing, and for each thing that changed
-// whether it is in force now (surface.md: SIGHUP; cases R11.4). Values only.
+// whether it is in force now (see RELOAD in durabilityd(8)). Values only.
 #pragma once
 
 #include <cstdint>

@@ -14,7 +14,7 @@
 
 namespace durability {
 
-// Where a value comes from. In texts of the surface: never rename.
+// Where a value comes from. The names appear in output: never rename.
 enum class ValueOrigin : std::uint8_t {
     rule,            // `where`: file:line
     announced,       // by a writer's DURABILITY_SERVICE; `where`: its GUID, or nothing

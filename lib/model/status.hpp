@@ -52,7 +52,7 @@ struct DurationHistogram {
     friend bool operator==(const DurationHistogram&, const DurationHistogram&) = default;
 };
 
-// How a topic fares. The first one that holds counts. In texts of the surface: never rename.
+// How a topic fares. The first one that holds counts. The names appear in output: never rename.
 enum class TopicState : std::uint8_t {
     failed,    // the store cannot open it, and tries again
     full,      // a limit leaves no room for what is sent, or for all of it where it belongs

@@ -1,4 +1,4 @@
-// Notice that addresses or interfaces of this machine changed (cases R11.1, R11.2). Loop thread.
+// Notice that addresses or interfaces of this machine changed. Loop thread.
 #pragma once
 
 #include "durability/error.hpp"

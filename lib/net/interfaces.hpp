@@ -32,7 +32,7 @@ struct Interface {
 
 // Those to use: the ones named (by interface name or address) in `wanted`; with nothing named, all
 // of them, loopback last: some nodes keep to it. Names that are not there now are left out: an
-// interface may come later (cases R11.1). Pure.
+// interface may come later. Pure.
 [[nodiscard]] std::vector<Interface> select_interfaces(std::span<const Interface> available,
                                                        std::span<const std::string> wanted);
 

@@ -3,7 +3,7 @@
 // endpoints exist and which remote ones they match; nothing here knows topics, contracts or the
 // store.
 //
-// A machine (style-and-layout, section 5): datagrams and time go in; datagrams, samples and events
+// A state machine (lib/ARCHITECTURE.md): datagrams and time go in; datagrams, samples and events
 // are taken out. Not thread-safe; belongs to the loop.
 #pragma once
 

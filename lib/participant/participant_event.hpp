@@ -35,13 +35,13 @@ struct ReaderSpoke {
     Guid reader;
 };
 
-// A datagram, or the rest of one, was not what the protocol allows (cases R7.1).
+// A datagram, or the rest of one, was not what the protocol allows.
 struct MalformedDatagram {
     GuidPrefix source;  // zero when not even the header could be read
     wire::DecodeError error{};
 };
 
-// A writer numbers its samples from the start again under the same GUID (cases R2.3).
+// A writer numbers its samples from the start again under the same GUID.
 struct NumberingRestarted {
     EntityId reader;
     Guid writer;

@@ -42,7 +42,7 @@ class ReaderProxy {
     void set_reported(SequenceNumber reported) { reported_ = reported; }
 
     // Whether `fragment` (0: the whole sample) may be repaired now; remembers that it was. The same
-    // is not repaired twice within `interval` (R9.4).
+    // is not repaired twice within `interval`.
     [[nodiscard]] bool may_repair(SequenceNumber number,
                                   std::uint32_t fragment,
                                   Duration interval,

@@ -104,7 +104,7 @@ class ReplayWriter {
     // and is not closed is not in it.
     [[nodiscard]] std::vector<ArrivalRange> unacknowledged(const Guid& reader) const;
 
-    // From the reader `reader` only; anything from an unknown one is ignored (cases R8.2, R8.3).
+    // From the reader `reader` only; anything from an unknown one is ignored.
     void on_acknack(const Guid& reader, const wire::AckNack& acknack, MonoTime now, Outbox& out);
     void on_nack_frag(const Guid& reader, const wire::NackFrag& nack, MonoTime now, Outbox& out);
     void tick(MonoTime now, Outbox& out);

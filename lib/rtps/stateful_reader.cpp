@@ -304,7 +304,7 @@ void StatefulReader::on_heartbeat(const Guid& writer,
                                   std::vector<ReceivedSample>& out) {
     Writer* known = find(writer);
     if (known == nullptr) return;
-    // Some implementations call an empty history 0..0 (R10.1).
+    // Some implementations call an empty history 0..0.
     const SequenceNumber first = std::max(heartbeat.first, SequenceNumber{1});
     if (heartbeat.last < previous(first) || heartbeat.last > max_sequence_number) return;
     if (!known->proxy.accept_heartbeat_count(heartbeat.count, now)) return;

@@ -1,6 +1,6 @@
 // One local reliable reader (RTPS 2.5, 8.4.10): receives from any number of matched writers,
 // orders, asks again for what is missing, and acknowledges what was committed - not what was merely
-// received, because an acknowledgement allows the writer to forget (semantics.md, section 3).
+// received, because an acknowledgement allows the writer to forget (semantics.md, section 4).
 //
 // No sockets, no clock, no threads: time is an argument, messages go to an Outbox, samples to a
 // vector that the caller empties. Not thread-safe; belongs to its participant. Memory is bounded by
@@ -80,13 +80,13 @@ struct WriterStatus {
     std::uint64_t missing{0};           // known to exist, not here
     std::uint64_t held{0};              // here, waiting for their predecessors
     std::uint64_t samples{0};           // samples delivered
-    std::uint64_t lost{0};              // numbers that could not be had (R2.4)
+    std::uint64_t lost{0};              // numbers that could not be had
     std::uint64_t duplicates{0};
     std::uint64_t dropped{0};   // refused by a limit; asked for again
     std::uint64_t requests{0};  // ACKNACK and NACK_FRAG that asked for something
     bool heartbeat_seen{false};
-    // The writer numbers its samples from the start again (R2.3): match it anew with resume_after
-    // 0.
+    // The writer numbers its samples from the start again: match it anew with
+    // resume_after 0.
     bool numbering_restarted{false};
 };
 
@@ -160,8 +160,8 @@ class StatefulReader {
     void receive_again(const Guid& writer, std::optional<SequenceNumber> after, MonoTime now);
 
     // Asks the writer to show that it lives and what it holds: an ACKNACK without final flag, which
-    // is answered with a HEARTBEAT. Fast DDS answers a known reader only when something is
-    // requested, so it is asked for the last number it announced once more (fact sheet 6.2).
+    // is answered with a HEARTBEAT. Fast DDS answers an empty ACKNACK at once only if its base
+    // is 0, so it is probed with that base (fact sheet 6.2).
     void probe(const Guid& writer, MonoTime now, Outbox& outbox);
 
     // Sends what is due: pre-emptive ACKNACKs, repeated requests. Gives up what was asked for too

@@ -18,8 +18,8 @@ constexpr std::uint32_t preemptive_patience = 6;
 
 constexpr FragmentNumber all_fragments{0xffffffffU};
 
-// Base of an ACKNACK that says that nothing has come yet. With 0 Fast DDS answers at once, and RTI
-// Connext DDS also where the writer has nothing; others take 0 for malformed (fact sheet 6.2).
+// Base of an ACKNACK that says that nothing has come yet. With 0 Fast DDS answers at once. RTI's
+// vendor id gets 0 too, which is untested. Cyclone DDS takes 0 for malformed (fact sheet 6.2).
 SequenceNumber first_base(const DestinationPtr& writer) {
     const bool is_zero =
         writer != nullptr && (writer->vendor == vendor::eprosima || writer->vendor == vendor::rti);

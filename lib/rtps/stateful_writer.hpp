@@ -50,7 +50,7 @@ struct WriterOptions {
     // HEARTBEATs in a row without any answer of the reader, then silence until it speaks or there
     // is news.
     std::uint32_t heartbeat_retries{60};
-    // The same change is not repaired for the same reader sooner (R9.4).
+    // The same change is not repaired for the same reader sooner.
     Duration repair_interval{std::chrono::milliseconds{20}};
     std::uint16_t fragment_size{1'344};
     // Readers get what is added after their match. Until one has shown that it saw a HEARTBEAT, all

@@ -85,7 +85,7 @@ void WriterProxy::on_heartbeat(SequenceNumber first, SequenceNumber last, MonoTi
     on_first(first);
 }
 
-// A writer that keeps naming numbers below what is stored counts from the start again (R2.3). A
+// A writer that keeps naming numbers below what is stored counts from the start again. A
 // single such HEARTBEAT may have been overtaken by its DATA, except for the first one after a
 // match.
 void WriterProxy::watch_for_restart(SequenceNumber last, MonoTime now) {

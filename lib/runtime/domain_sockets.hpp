@@ -48,7 +48,7 @@ struct DomainSockets {
 // free participant index above those that nodes probe. Stored ports are also given up after a
 // change of the port base, if nodes probe them, and at boot if other daemons do not probe them.
 // That no interface is up, or none of those that are
-// wanted, is no error: one may come (cases R11.1). Errors: unavailable (port named), io.
+// wanted, is no error: one may come. Errors: unavailable (port named), io.
 [[nodiscard]] Result<DomainSockets> open_sockets(
     boost::asio::io_context& context,
     const Config::Network& network,

@@ -1,6 +1,6 @@
 // A running service: the only place where machines, sockets, disk and threads meet.
 //
-// Threads (style-and-layout, section 6): the caller runs context() on one thread, the loop;
+// Threads (see lib/ARCHITECTURE.md): the caller runs context() on one thread, the loop;
 // everything below that is not said to be otherwise is called on that thread. The store has threads
 // of its own.
 #pragma once

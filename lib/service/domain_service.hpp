@@ -1,7 +1,7 @@
 // The service of one DDS domain: two participants, the groups served there, and the conversation
 // with the store. Ties ingest and replay together; decides nothing itself that these do not.
 //
-// A machine (style-and-layout, section 5): datagrams, completions of the store and time go in;
+// A state machine (lib/ARCHITECTURE.md): datagrams, completions of the store and time go in;
 // datagrams, commands for the store and events are taken out. Not thread-safe; belongs to the loop.
 #pragma once
 

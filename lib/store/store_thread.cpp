@@ -19,7 +19,7 @@ namespace {
 using SteadyTime = std::chrono::steady_clock::time_point;
 
 // The layer's one exception to "time is an argument": these threads wait, and nothing they decide
-// depends on what time it is (style-and-layout, section 4).
+// depends on what time it is.
 SteadyTime steady_now() {
     return std::chrono::steady_clock::now();
 }

@@ -7,7 +7,7 @@ namespace durability::wire {
 
 // `body` is what follows the submessage header, `flags` its second octet.
 // Errors: truncated, bad_range (first below 1, last below first - 1, a number that cannot exist).
-// The pair 0..0 is read as the empty 1..0, because older writers say it so (cases R10.1).
+// The pair 0..0 is read as the empty 1..0, because older writers say it so.
 // The optional group fields behind flag 0x08 are skipped.
 [[nodiscard]] Decoded<Heartbeat> decode_heartbeat(ByteView body, std::uint8_t flags);
 

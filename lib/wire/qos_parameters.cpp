@@ -163,7 +163,7 @@ Decoded<Presentation> decode_presentation(ByteView value, std::endian order) {
 }
 
 // A list of 16-bit ids behind a count; ids that nobody knows yet are kept. More may follow
-// (XTypes: the policy is appendable): of RTI Connext DDS a mask of compressions.
+// (XTypes: the policy is appendable), such as a mask of compressions.
 Decoded<std::vector<std::int16_t>> decode_representations(ByteView value,
                                                           std::endian order,
                                                           std::size_t max_count) {

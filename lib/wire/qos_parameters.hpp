@@ -37,7 +37,7 @@ enum class EndpointRole : std::uint8_t {
 
 // Appends the policies of an endpoint. DURABILITY, RELIABILITY, OWNERSHIP and DATA_REPRESENTATION
 // always (peers differ in what they assume), the others when they differ from the default;
-// TYPE_INFORMATION and TYPE_CONSISTENCY never (fact sheet 3.3). Whether all of it fitted:
+// TYPE_INFORMATION if set (fact sheet 3.3), TYPE_CONSISTENCY never. Whether all of it fitted:
 // list.ok().
 void encode_qos(ParameterListBuilder& list, const EndpointQos& qos, EndpointRole role);
 

@@ -30,7 +30,7 @@ struct Line {
     return ours > 0 ? target / ours : 1;
 }
 
-// A row of performance.md: measures and answers the lines it stands for.
+// A row of the benchmark: measures and answers the lines it stands for.
 using Lines = std::vector<Line>;
 
 struct Report {

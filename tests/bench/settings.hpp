@@ -22,7 +22,7 @@ struct Settings {
     std::string directory;  // where the daemon's store lies: a disk, or fdatasync costs nothing
     bool verbose{false};    // every single run on stderr
 
-    // A sample count of performance.md under this run's divisor, never less than one.
+    // A row's full sample count under this run's divisor, never less than one.
     [[nodiscard]] std::uint32_t samples(std::uint32_t full) const;
     [[nodiscard]] bool wants(const std::string& name, Kind kind) const;
 };

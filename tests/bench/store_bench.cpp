@@ -1,5 +1,5 @@
 // The store by itself, beside what the machine can do with the same bytes in the same run: append,
-// recovery, compaction, very many logs, memory. Medians, printed, compared by hand (performance.md,
+// recovery, compaction, very many logs, memory. Medians, printed, compared by hand (tools/bench,
 // rows P7 to P9); nothing here is an assertion.
 //   store_bench [--directory DIR] [--samples N] [--runs N] [--logs A,B] [ROW...]
 #include "store_bench.hpp"

@@ -112,7 +112,7 @@ TEST_CASE("subscriptions of Cyclone DDS are read") {
     CHECK(endpoints[3].qos.history.depth == 10);
 }
 
-TEST_CASE("endpoints of RTI Connext are read") {
+TEST_CASE("endpoints in a public capture of RTI Connext are read") {
     const auto writers = decode_message(captured::rti_sedp_writer(), entity::publications_writer);
     REQUIRE(writers.size() == 1);
     CHECK(writers[0].topic == "Example HelloWorld");

@@ -69,7 +69,7 @@ TEST_CASE("SPDP of Cyclone DDS is read") {
     CHECK(data->metatraffic_unicast == std::vector{Locator::udp_v4(0x0a00002e, 58584)});
 }
 
-TEST_CASE("SPDP of RTI Connext is read, other locator kinds are left out") {
+TEST_CASE("captured SPDP of RTI Connext is read, other locator kinds are left out") {
     const auto data = decode_message(captured::rti_spdp());
     REQUIRE(data.has_value());
     CHECK(to_string(data->guid) == "010128b5e6d3a577f2aa0d00:000001c1");

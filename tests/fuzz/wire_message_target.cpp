@@ -20,7 +20,7 @@ void check_payload(const Data& data) {
     (void)decode_inline_qos(data.inline_qos, data.order);
     const auto header = decode_encapsulation(data.payload);
     if (!header) {
-        // A payload that was let through has its header (cases R7.5).
+        // A payload that was let through has its header.
         require(data.payload_kind() == PayloadKind::none || data.non_standard);
         return;
     }

@@ -1,4 +1,4 @@
-// One forged message must not disable a genuine writer for good (R8.2), and bounds hold (R9.2).
+// One forged message must not disable a genuine writer for good, and bounds hold.
 #include "fixture.hpp"
 
 #include <catch2/catch.hpp>

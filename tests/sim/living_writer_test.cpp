@@ -207,7 +207,7 @@ TEST_CASE("a writer that leaves while the reader is being considered is replaced
         world.run(moment * 100us);
         world.end_application(talker, Ending::farewell);
         world.run(20s);
-        // Duplicates are possible here, and only here (semantics.md, section 7); a hole is not.
+        // Duplicates are possible here (semantics.md, section 7); a hole is not.
         std::set<std::int64_t> got;
         for (const Delivered& sample : reader.received)
             got.insert(sample.id.number.value);

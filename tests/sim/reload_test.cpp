@@ -1,4 +1,4 @@
-// The rules change while the daemon runs (semantics.md, section 3; cases R11.4): what a restart
+// The rules change while the daemon runs (semantics.md, section 3): what a restart
 // would make of them, at once. Nothing is lost that was to be kept, and nobody that stays gets
 // anything twice.
 #include "sim/world.hpp"

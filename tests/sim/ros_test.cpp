@@ -1,4 +1,4 @@
-// A robot's day (ros2.md): nodes crash, are started again and say something else; the machine is
+// A robot's day with ROS 2: nodes crash, are started again and say something else; the machine is
 // started again. What a late reader ends with is what the newest life of a node said.
 #include "sim/world.hpp"
 

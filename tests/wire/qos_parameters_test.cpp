@@ -231,7 +231,7 @@ TEST_CASE("a DURABILITY_SERVICE of zeros is one that was not set") {
                   DecodeError::bad_range);
 }
 
-// As RTI Connext DDS 6.1 and later do: a mask of the compressions a reader understands.
+// For example, a mask of the compressions a reader understands.
 TEST_CASE("what peers append to the policies of XTypes is passed over") {
     EndpointQos qos;
     REQUIRE(decode(pid::data_representation, "01000000 0000 0000 07000000", qos) == true);

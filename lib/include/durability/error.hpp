@@ -53,7 +53,7 @@ using Status = Result<void>;
 
 [[nodiscard]] std::string_view name(Errc code);
 
-// Exit status of a program that ends because of `code` (sysexits; see surface.md and
+// Exit status of a program that ends because of `code` (sysexits; see EXIT STATUS in
 // durabilityd(8)).
 [[nodiscard]] int exit_status(Errc code);
 
