@@ -19,6 +19,12 @@ TEST_CASE("the program of each release runs") {
     CHECK(ran.status == 0);
 }
 
+TEST_CASE("positional initializers keep the meaning that they had in abe10f1") {
+    const Limits limits{1, 2, 3, 4, 5, 6, 7, 8};
+    CHECK(limits.sample_size == 7);
+    CHECK(limits.buffers == 8);
+}
+
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 TEST_CASE("deprecated members are checked and translated") {

@@ -1,8 +1,8 @@
 // The configuration as values, every default visible. How it is written in YAML:
 // durabilityd.yaml(5).
 //
-// durabilityd-deprecated(5) describes the deprecated members. They keep their positions, because
-// designated initializers depend on the order.
+// durabilityd-deprecated(5) describes the deprecated members. They come last in each struct, so
+// that positional initializers of the other members keep their meaning.
 #pragma once
 
 #include "durability/contract.hpp"
@@ -28,30 +28,31 @@ struct Limits {
     std::uint64_t served_groups{5'000};
     std::uint64_t matches{100'000};
     std::uint64_t partitions_per_endpoint{64};
-    [[deprecated]] std::uint64_t partition_length{256};
-    [[deprecated]] std::uint64_t string_length{1'024};
     std::uint64_t sample_size{64ULL << 20U};
-    [[deprecated]] std::uint64_t fragments_per_sample{65'536};
-    [[deprecated]] std::uint64_t assemblies{256};
-    [[deprecated]] std::uint64_t assembly_bytes{256ULL << 20U};
-    [[deprecated]] std::uint64_t reorder_samples_per_writer{4'096};
-    [[deprecated]] std::uint64_t reorder_bytes{128ULL << 20U};
     std::uint64_t buffers{512ULL << 20U};  // for samples that are not yet whole or in order
     std::uint64_t coherent_sets{1'000};    // being received at once
-    [[deprecated]] std::uint64_t coherent_set_bytes{16ULL << 20U};
-    [[deprecated]] std::uint64_t coherent_bytes{128ULL << 20U};
     std::uint64_t uncommitted_bytes{64ULL << 20U};  // received and waiting for the disk
     std::uint64_t total_samples{10'000'000};
     std::uint64_t total_bytes_disk{16ULL << 30U};
     std::uint64_t reserve_disk{128ULL << 20U};  // left to others on the file system of the store
     std::uint64_t total_bytes_memory{256ULL << 20U};
     std::uint64_t retired_writers{10'000};
-    [[deprecated]] std::uint64_t frontiers{20'000};
     std::uint64_t lost_processes{20'000};
     std::uint64_t type_lookups{4'096};        // types being asked for at once
     std::uint64_t type_bytes{256ULL << 10U};  // of the descriptions of a topic's type
-    [[deprecated]] std::uint64_t repair_retries{20};
     std::uint64_t open_files{4096};
+
+    [[deprecated]] std::uint64_t partition_length{256};
+    [[deprecated]] std::uint64_t string_length{1'024};
+    [[deprecated]] std::uint64_t fragments_per_sample{65'536};
+    [[deprecated]] std::uint64_t assemblies{256};
+    [[deprecated]] std::uint64_t assembly_bytes{256ULL << 20U};
+    [[deprecated]] std::uint64_t reorder_samples_per_writer{4'096};
+    [[deprecated]] std::uint64_t reorder_bytes{128ULL << 20U};
+    [[deprecated]] std::uint64_t coherent_set_bytes{16ULL << 20U};
+    [[deprecated]] std::uint64_t coherent_bytes{128ULL << 20U};
+    [[deprecated]] std::uint64_t frontiers{20'000};
+    [[deprecated]] std::uint64_t repair_retries{20};
 };
 
 enum class SyncPolicy : std::uint8_t {
@@ -160,7 +161,6 @@ struct TopicRule {
     ContractOverride contract;
     std::string origin;  // file:line, for messages
     ServeAfter after{ServeAfter::any_end};
-    // These two come last, so that TopicRule{topic, type, partition, serve} compiles.
     [[deprecated]] std::optional<std::string> ros_topic{};
     [[deprecated]] std::optional<std::string> ros_type{};
     friend bool operator==(const TopicRule&, const TopicRule&) = default;
@@ -199,9 +199,6 @@ struct Config {
         std::uint64_t max_rate{unlimited};  // bytes per second over all late readers
         std::uint64_t priority{0};          // among the daemons of a domain
     } replay;
-    struct Cleanup {
-        [[deprecated]] std::chrono::nanoseconds interval{std::chrono::seconds{30}};
-    } cleanup{};
     struct Compatibility {
         SpdpVendor spdp_vendor{SpdpVendor::own};
         bool ros_node{true};  // where ROS 2 is, the daemon appears among its nodes
@@ -216,13 +213,16 @@ struct Config {
     struct Log {
         LogLevel level{LogLevel::info};
     } log;
-    struct Control {
-        [[deprecated]] std::string socket{"control.sock"};
-    } control{};
     struct Metrics {
         std::string file;  // empty: none is written
         [[deprecated]] std::chrono::nanoseconds interval{std::chrono::seconds{15}};
     } metrics;
+    struct Cleanup {
+        [[deprecated]] std::chrono::nanoseconds interval{std::chrono::seconds{30}};
+    } cleanup{};
+    struct Control {
+        [[deprecated]] std::string socket{"control.sock"};
+    } control{};
 };
 
 }  // namespace durability
