@@ -1,5 +1,6 @@
 #include "daemon/options.hpp"
 
+#include "config/default_file.hpp"
 #include "durability/version.hpp"
 
 #include <boost/program_options.hpp>
@@ -19,7 +20,7 @@ po::options_description described() {
     // clang-format off
     options.add_options()
         ("config,c", po::value<std::string>()->value_name("FILE"),
-         "configuration file (default: /etc/durabilityd/durabilityd.yaml when it exists, else built-in defaults)")
+         "configuration file (default: [PREFIX]/etc/durabilityd/durabilityd.yaml when it exists, else built-in defaults)")
         ("state-dir", po::value<std::string>()->value_name("DIR"),
          "folder for topics on disk (overrides store.directory)")
         ("runtime-dir", po::value<std::string>()->value_name("DIR"),
@@ -122,6 +123,7 @@ config::Sources sources_of(const Options& options) {
     config::Sources sources;
     sources.settings = options.settings;
     sources.file = options.config_file;
+    const std::string default_config_file = config::default_file();
     std::error_code error;
     // A default file that exists and cannot be read is a problem, not a reason for the defaults.
     if (sources.file.empty() &&

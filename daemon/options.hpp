@@ -10,8 +10,6 @@
 
 namespace durability::daemon {
 
-inline constexpr const char* default_config_file = "/etc/durabilityd/durabilityd.yaml";
-
 struct Options {
     std::string config_file;  // empty: not given
     std::vector<config::Setting> settings;

@@ -3,6 +3,7 @@
 #include "durabilityctl/output.hpp"
 #include "durabilityctl/store_at_rest.hpp"
 
+#include "config/default_file.hpp"
 #include "config/loader.hpp"
 #include "durability/version.hpp"
 #include "model/ros_names.hpp"
@@ -22,13 +23,12 @@
 namespace durability::ctl {
 namespace {
 
-constexpr const char* default_config_file = "/etc/durabilityd/durabilityd.yaml";
-
 // The configuration that a daemon without arguments would run with. When it cannot be read the
 // built-in defaults serve as well: this is a tool's guess, and the daemon reports what is wrong
 // with its file.
 Config default_configuration() {
     config::Sources sources;
+    const std::string default_config_file = config::default_file();
     std::error_code ignored;
     if (std::filesystem::exists(default_config_file, ignored)) sources.file = default_config_file;
     const auto loaded = config::load(sources);

@@ -1,0 +1,20 @@
+# A user's project that embeds the service in one of three ways (../from_source.sh).
+cmake_minimum_required(VERSION 3.22)
+project(consumer LANGUAGES CXX)
+
+if(GIT_URL)
+    include(FetchContent)
+    FetchContent_Declare(durabilityd GIT_REPOSITORY ${GIT_URL} GIT_TAG main)
+    FetchContent_MakeAvailable(durabilityd)
+elseif(SUBDIRECTORY)
+    add_subdirectory(${SUBDIRECTORY} _deps/durabilityd-build)
+else()
+    find_package(durabilityd REQUIRED)
+endif()
+if(CMAKE_CXX_STANDARD OR CMAKE_UNITY_BUILD OR (CMAKE_BUILD_TYPE AND (GIT_URL OR SUBDIRECTORY)))
+    message(FATAL_ERROR "durabilityd changed the settings of its parent project")
+endif()
+
+add_executable(consumer main.cpp)
+target_link_libraries(consumer PRIVATE durability::durability)
+install(TARGETS consumer)

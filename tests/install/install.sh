@@ -1,0 +1,28 @@
+#!/usr/bin/env bash
+# `cmake --install` of this build under each kind of prefix.
+#   install.sh BUILD_DIRECTORY
+set -euo pipefail
+here=$(realpath "$(dirname "$0")")
+build=$(realpath "$1")
+# shellcheck source=tests/support/skip.sh
+. "$here/../support/skip.sh"
+unshare -rn true 2>/dev/null || skip "no network namespace can be made"
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+trap 'echo "failed in line $LINENO: $BASH_COMMAND"' ERR
+cd "$scratch"
+install_under() { cmake --install "$build" --prefix "$1" >/dev/null; }
+
+prefix="$scratch/robot's tools"
+install_under "$prefix"
+echo '# edited' >>"$prefix/etc/durabilityd/durabilityd.yaml"
+install_under "$prefix"
+grep -q '^# edited' "$prefix/etc/durabilityd/durabilityd.yaml"
+CTL=$prefix/bin/durabilityctl unshare -rn "$here/serves_late_reader.sh" "$build/bin" "$prefix/bin/durabilityd"
+[ -d "$prefix/var/lib/durabilityd/0" ]
+
+for prefix in /usr /usr/local /opt/durabilityd; do
+    DESTDIR=$scratch/staged install_under $prefix
+    grep -qx "ExecStart=$prefix/sbin/durabilityd" "staged$prefix/lib/systemd/system/durabilityd.service"
+    cmp "$here/../../config/durabilityd.yaml" "staged${prefix%/usr}/etc/durabilityd/durabilityd.yaml"
+done
