@@ -336,7 +336,7 @@ struct ListedSample {
     bool is_held{false};
     // Its writer has unregistered the instance since, or with it.
     bool is_left{false};
-    bool is_expired{false};  // the LIFESPAN of the sample's writer is over
+    bool is_expired{false};     // the LIFESPAN of the sample's writer is over
     std::uint64_t instance{0};  // see number_of(); 0: not known
 };
 static_assert(sizeof(ListedSample) <= 64);

@@ -328,9 +328,8 @@ TEST_CASE("a policy that decides no match counts as not set when its value means
 
 TEST_CASE("an endpoint that cannot be used says whose it is, and what is wrong") {
     // The GUID and the topic stand behind the policy.
-    const auto decoded =
-        decode(from_hex("00030000 1d000400 04000000" + std::string(topic) + std::string(type) +
-                        std::string(writer_guid) + "01000000"));
+    const auto decoded = decode(from_hex(
+        fmt::format("00030000 1d000400 04000000{}{}{}01000000", topic, type, writer_guid)));
     REQUIRE_FALSE(decoded.has_value());
     CHECK(
         decoded.error() ==

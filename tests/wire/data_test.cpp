@@ -104,7 +104,7 @@ TEST_CASE("a DATA without D and K flag has no payload, whatever follows") {
     DataFields fields{test::a_reader, test::a_writer, {7}, {}, payload, PayloadKind::none};
     Buffer out;
     encode_data(out, fields);
-    CHECK(out == from_hex(std::string("15 01 1400") + fixed));
+    CHECK(out == from_hex(fmt::format("15 01 1400{}", fixed)));
 }
 
 TEST_CASE("a DATA with both D and K flag is refused") {
