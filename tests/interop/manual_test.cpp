@@ -250,7 +250,7 @@ void check_configurations(Said& said) {
     replace_all(good, "# durabilityd.yaml", "# /etc/durabilityd/durabilityd.yaml");
     said.add("durabilityd --check-config", good);
     said.add("durabilityd --check-config --quiet",
-             checked(world, "  - topic: /map/\n", {"--quiet"}));
+             checked(world, "  - { topic: /map, hold: 10 }\n", {"--quiet"}));
 }
 
 TEST_CASE("what the manual prints for those in trouble is what the programs say", "[manual]") {

@@ -31,7 +31,7 @@ TEST_CASE("deprecated members are checked and translated") {
     Config old;
     old.store.sync = SyncPolicy::interval;
     old.store.sync_interval = 2s;
-    old.limits = {.assembly_bytes = 1U << 30U, .frontiers = 7, .open_files = 64};
+    old.limits = {.open_files = 64, .assembly_bytes = 1U << 30U, .frontiers = 7};
     old.topics.emplace_back().ros_topic = "/map";
     CHECK((old.store.sync == SyncPolicy::interval));
     CHECK(check_config(old).empty());
