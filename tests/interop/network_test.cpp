@@ -576,7 +576,8 @@ TEST_CASE("the map changes while the robot is in the lift", "[network]") {
     meet(*second, Fate::ended);
     site.mend();
     for (const auto& robot : robots) {
-        const bool complete = robot->wait_line(" seq=102 ", promised).has_value();
+        // The daemon's addresses have not changed, so rediscovery waits for periodic announcements.
+        const bool complete = robot->wait_line(" seq=102 ", patience).has_value();
         CAPTURE(robot->output(), site.daemon().output());
         CHECK(complete);
         CHECK(times(*robot, " seq=101 ") == 1);

@@ -126,7 +126,7 @@ TEST_CASE("trouble: a full disk", "[explain]") {
 TEST_CASE("trouble: a damaged store", "[explain]") {
     World world("  - { topic: /map, storage: disk }\n");
     world.start_daemon();
-    const auto map = writer(world, with({"--topic", "rt/map"}, latched));
+    const auto map = writer(world, with({"--topic", "rt/map", "--wait-matched", "1"}, latched));
     REQUIRE(not_acknowledged(*map) == "");
     meet(*map, Fate::ended);
     world.stop_daemon();
