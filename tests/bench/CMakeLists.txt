@@ -4,10 +4,14 @@ if(DURABILITYD_PEERS AND TARGET durabilityd)
     add_executable(latency_writer latency_writer.cpp)
     target_link_libraries(latency_writer PRIVATE durability_warnings peers_cyclone_types fmt::fmt)
 
+    add_library(small_socket_buffers MODULE small_socket_buffers.cpp)
+    target_link_libraries(small_socket_buffers PRIVATE durability_warnings)
+    set_target_properties(small_socket_buffers PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+
     add_executable(durability_bench
         main.cpp checksum.cpp crowd_row.cpp curves.cpp disk_row.cpp ingest_rows.cpp late_crowd.cpp late_join_rows.cpp
         latency_row.cpp memory_row.cpp numbers.cpp picture.cpp recovery_row.cpp report.cpp rest_row.cpp settings.cpp
-        stream.cpp world.cpp)
+        disk_sync.cpp robot_rows.cpp stream.cpp world.cpp)
     target_include_directories(durability_bench PRIVATE ${CMAKE_SOURCE_DIR}/tests)
     target_link_libraries(durability_bench
         PRIVATE durability_warnings durability_sim_peers durability_test_processes durability::control durability::base
@@ -20,7 +24,7 @@ if(DURABILITYD_PEERS AND TARGET durabilityd)
     endif()
     set_source_files_properties(report.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON COMPILE_DEFINITIONS
         "BENCH_CYCLONE_VERSION=\"${CycloneDDS_VERSION}\";BENCH_FASTDDS_VERSION=\"${fastdds_VERSION}${fastrtps_VERSION}\"")
-    add_dependencies(durability_bench durabilityd latency_writer peer_cyclone peer_fastdds)
+    add_dependencies(durability_bench durabilityd latency_writer peer_cyclone peer_fastdds small_socket_buffers)
 endif()
 
 # The store by itself; run it by hand, `store_bench --help` lists its rows.

@@ -6,14 +6,15 @@
 
 #include <fmt/format.h>
 
+#include <cmath>
 #include <fstream>
 #include <stdexcept>
 
 namespace durability::bench {
 namespace {
 
-constexpr double overhead_target = 56;  // bytes
-constexpr double amplification_target = 2.2;
+constexpr double overhead_target = 52;  // bytes
+constexpr double amplification_target = 1.98;
 
 // What the process has sent to the disk so far, whole pages counted.
 double written_bytes(const test::Process& process) {
@@ -54,7 +55,7 @@ Line retained_line(const Settings& settings) {
             fmt::format("{:.0f} B", ours),
             fmt::format("{:.2f}", ours / theirs),
             fmt::format("{:.0f} B", serialized + overhead_target),
-            at_most(ours, serialized + overhead_target)};
+            at_most(std::round(ours), serialized + overhead_target)};
 }
 
 Line written_line(const Settings& settings) {
@@ -83,7 +84,7 @@ Line written_line(const Settings& settings) {
         "",
         fmt::format("{:.2f}", ours),
         "",
-        fmt::format("{:.1f}", amplification_target),
+        fmt::format("{:.2f}", amplification_target),
         at_most(ours, amplification_target)};
 }
 

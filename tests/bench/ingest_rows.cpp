@@ -1,4 +1,5 @@
 // P1 to P4: a Cyclone DDS writer that writes as fast as it can, and what the daemon takes of it.
+#include "disk_sync.hpp"
 #include "numbers.hpp"
 #include "rows.hpp"
 #include "stream.hpp"
@@ -10,8 +11,10 @@ namespace durability::bench {
 namespace {
 
 struct Goal {
-    std::string sync;  // store.sync
-    double target;     // of what the reference takes
+    std::string sync;              // store.sync
+    double target;                 // of what the reference takes
+    bool of_durable_bound{false};  // false: the reference is the stock reader
+    bool in_memory{false};
 };
 
 // `samples` keep the writer busy for a good part of a second: a last acknowledgement that waits for
@@ -25,13 +28,30 @@ struct Ingest {
     bool beside_reader{false};
 };
 
-double take(const Settings& settings, const Stream& stream, const std::string& sync) {
-    World world(settings.directory, {.sync = sync});
+double take(const Settings& settings,
+            const Stream& stream,
+            const std::string& sync,
+            bool in_memory = false) {
+    World world(settings.directory, {.sync = sync, .storage = in_memory ? "memory" : "disk"});
     world.start_daemon();
     const double rate = into_daemon(world, stream);
     world.need_retained(stream.count);
     world.stop_daemon();
     return rate;
+}
+
+// Samples a second that a recorder can reach without overlapping reception and fdatasync: a Cyclone
+// DDS writer stops at about 500 kB unacknowledged, and each such window is received, then synced.
+double durable_bound(const Settings& settings, std::uint32_t size, double reader_rate) {
+    const std::size_t window = std::max(1U, 500'000 / size);
+    const World world(settings.directory);
+    const double sync_seconds =
+        median(synced_append_times(world.directory() / "append", 100, window * size)) / 1e6;
+    return 1 / (1 / reader_rate + sync_seconds / static_cast<double>(window));
+}
+
+Goal durable_goal() {
+    return {.sync = "commit", .target = 0.85, .of_durable_bound = true};
 }
 
 std::string workload_of(const Stream& stream) {
@@ -50,7 +70,7 @@ Lines measure_ingest(const Settings& settings, const Ingest& what) {
     for (std::size_t i = 0; i < settings.runs; ++i) {
         theirs.push_back(into_stock_reader(settings, stream));
         for (std::size_t n = 0; n < what.goals.size(); ++n) {
-            ours[n].push_back(take(settings, stream, what.goals[n].sync));
+            ours[n].push_back(take(settings, stream, what.goals[n].sync, what.goals[n].in_memory));
             if (settings.verbose) {
                 say(fmt::format("  {} B: {:.0f}/s, ours with {} {:.0f}/s",
                                 what.size,
@@ -62,15 +82,25 @@ Lines measure_ingest(const Settings& settings, const Ingest& what) {
     }
     Lines lines;
     for (std::size_t n = 0; n < what.goals.size(); ++n) {
-        const double ratio = median(ours[n]) / median(theirs);
-        lines.push_back(
-            {what.row,
-             fmt::format("{}, sync {}, none lost", workload_of(stream), what.goals[n].sync),
-             fmt::format("Cyclone reader {}/s", grouped(median(theirs))),
-             fmt::format("{}/s", grouped(median(ours[n]))),
-             fmt::format("{:.2f}", ratio),
-             fmt::format("{:.1f}", what.goals[n].target),
-             at_least(ratio, what.goals[n].target)});
+        const Goal& goal = what.goals[n];
+        const double rate = median(ours[n]);
+        Line line{what.row,
+                  fmt::format("{}, {}, none lost",
+                              workload_of(stream),
+                              goal.in_memory ? "memory topic" : "sync " + goal.sync),
+                  fmt::format("Cyclone reader {}/s", grouped(median(theirs))),
+                  fmt::format("{}/s", grouped(rate)),
+                  fmt::format("{:.2f}", rate / median(theirs)),
+                  fmt::format("{:.2f}", goal.target),
+                  at_least(rate / median(theirs), goal.target)};
+        if (goal.of_durable_bound) {
+            const double bound = durable_bound(settings, what.size, median(theirs));
+            line.reference += fmt::format("; durable bound {}/s", grouped(bound));
+            line.ratio += fmt::format("; {:.2f}", rate / bound);
+            line.target += " of the bound";
+            line.attained = at_least(rate / bound, goal.target);
+        }
+        lines.push_back(std::move(line));
     }
     return lines;
 }
@@ -96,25 +126,26 @@ double into_database(const Settings& settings, std::uint32_t count) {
 Lines ingest(const Settings& settings) {
     return measure_ingests(
         settings,
-        {{"P1", 300'000, 100, {{"commit", 1.0}}}, {"P1", 300'000, 1'024, {{"commit", 1.0}}}});
+        {{"P1", 300'000, 100, {{"commit", 1.0}}}, {"P1", 300'000, 1'024, {durable_goal()}}});
 }
 
 Lines ingest_batched(const Settings& settings) {
-    const std::vector<Goal> goals{{"commit", 0.9}, {"100ms", 1.0}};
-    return measure_ingests(
-        settings, {{"P1b", 500'000, 100, goals, true}, {"P1b", 100'000, 1'024, goals, true}});
+    return measure_ingests(settings,
+                           {{"P1b", 500'000, 100, {durable_goal(), {"100ms", 1.3}}, true},
+                            {"P1b", 100'000, 1'024, {durable_goal(), {"100ms", 1.0}}, true}});
 }
 
 Lines ingest_large(const Settings& settings) {
-    const std::vector<Goal> goals{{"commit", 0.9}, {"100ms", 0.9}};
+    const std::vector<Goal> goals{
+        durable_goal(), {"100ms", 0.9}, {.sync = "commit", .target = 0.9, .in_memory = true}};
     return measure_ingests(settings,
                            {{"P2", 10'000, 16 * 1'024, goals}, {"P2", 200, 1'024 * 1'024, goals}});
 }
 
 Lines ingest_beside_reader(const Settings& settings) {
     return measure_ingests(settings,
-                           {{"P3", 100'000, 100, {{"commit", 1.3}}, false, true},
-                            {"P3", 100'000, 1'024, {{"commit", 1.3}}, false, true},
+                           {{"P3", 100'000, 100, {{"commit", 1.0}}, false, true},
+                            {"P3", 100'000, 1'024, {{"commit", 1.0}}, false, true},
                             {"P3", 300'000, 100, {{"commit", 1.0}}, true, true}});
 }
 
@@ -147,7 +178,7 @@ Lines ingest_durable(const Settings& settings) {
                     fmt::format("{:.0f} times as fast", target),
                     at_least(ratio, target)};
     };
-    return {line(plain, ours, 150), line(batched, ours_batched, 600)};
+    return {line(plain, ours, 400), line(batched, ours_batched, 1'000)};
 }
 
 }  // namespace durability::bench

@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace durability::bench {
 namespace {
 
@@ -18,9 +20,6 @@ struct Case {
     std::uint32_t readers{1};  // at once
 };
 
-// Until what a reader of the daemon may wait for its first sample after the match.
-constexpr double first_sample_ms = 12;
-
 struct Joins {
     std::vector<double> first_ms;
     std::vector<double> last_ms;
@@ -30,7 +29,7 @@ struct Joins {
     }
 };
 
-// As if the living writer had just made it.
+// Stands for a timeout, and is a lower bound of the real time.
 constexpr double given_up_ms = std::chrono::milliseconds(living_patience).count();
 
 // The same vendor's own writer, alive.
@@ -73,22 +72,32 @@ Lines measure(const Settings& settings, const Case& what) {
         what.readers == 1 ? fmt::format("{} reader", name(what.vendor))
                           : fmt::format("{} {} readers at once", what.readers, name(what.vendor));
     const std::string workload =
-        fmt::format("late join, {}, {} of {} B", readers, grouped(count), what.size);
-    const double ratio = median(theirs.last_ms) / median(ours.last_ms);
-    return {{row,
-             workload + ", match to last",
-             fmt::format("living writer {} ms", grouped(median(theirs.last_ms), 1)),
-             fmt::format("{} ms", grouped(median(ours.last_ms), 1)),
-             fmt::format("{:.2f}", ratio),
-             fmt::format("{:.1f} times as fast", what.target),
-             at_least(ratio, what.target)},
-            {row,
-             workload + ", match to first",
-             fmt::format("living writer {:.1f} ms", median(theirs.first_ms)),
-             fmt::format("{:.1f} ms", median(ours.first_ms)),
-             fmt::format("{:.2f}", median(theirs.first_ms) / median(ours.first_ms)),
-             fmt::format("{:.0f} ms at most", first_sample_ms),
-             at_most(median(ours.first_ms), first_sample_ms)}};
+        fmt::format("late join, {}, {} of {} B", readers, grouped(count), grouped(what.size));
+    const auto line = [&](const char* until, double reference, double own, double target) {
+        const bool timed_out = reference >= given_up_ms;
+        return Line{row,
+                    workload + until,
+                    timed_out
+                        ? fmt::format("living writer timed out after {} s", living_patience.count())
+                        : fmt::format("living writer {} ms", grouped(reference, 1)),
+                    fmt::format("{} ms", grouped(own, 1)),
+                    timed_out ? "-" : fmt::format("{:.2f}", reference / own),
+                    fmt::format("{:.1f} times as fast", target),
+                    at_least(reference / own, target)};
+    };
+    // The target of P6 holds for every run.
+    Lines lines{
+        row == "P6"
+            ? line(", match to last, our slowest run",
+                   median(theirs.last_ms),
+                   std::ranges::max(ours.last_ms),
+                   what.target)
+            : line(", match to last", median(theirs.last_ms), median(ours.last_ms), what.target)};
+    // Only P5 has a target for the first sample: a Fast DDS reader asks in its own time.
+    if (row == "P5" && median(theirs.last_ms) < given_up_ms)
+        lines.push_back(
+            line(", match to first", median(theirs.first_ms), median(ours.first_ms), 1));
+    return lines;
 }
 
 Lines measure_all(const Settings& settings, const std::vector<Case>& cases) {
@@ -104,27 +113,29 @@ Lines measure_all(const Settings& settings, const std::vector<Case>& cases) {
 
 Lines late_join_cyclone(const Settings& settings) {
     return measure_all(settings,
-                       {{"P5", Vendor::cyclone, 10'000, 100, 1.0},
-                        {"P5", Vendor::cyclone, 100'000, 100, 2.5},
-                        {"P5", Vendor::cyclone, 10'000, 1024, 1.0},
-                        {"P5", Vendor::cyclone, 100'000, 1024, 2.5}});
+                       {{"P5", Vendor::cyclone, 10'000, 100, 2.0},
+                        {"P5", Vendor::cyclone, 100'000, 100, 5.0},
+                        {"P5", Vendor::cyclone, 10'000, 1024, 4.0},
+                        {"P5", Vendor::cyclone, 100'000, 1024, 8.0}});
+}
+
+Lines late_join_map(const Settings& settings, std::string_view row, double target) {
+    const std::uint32_t size = settings.samples(16'000'000);
+    return measure_all(
+        settings,
+        {{row, Vendor::cyclone, 1, size, target}, {row, Vendor::fastdds, 1, size, target}});
 }
 
 Lines late_join_four(const Settings& settings) {
-    Lines lines = measure_all(settings, {{"P12", Vendor::cyclone, 100'000, 100, 4.0, 4}});
-    std::erase_if(lines, [](const Line& line) { return line.workload.ends_with("first"); });
-    return lines;
+    return measure_all(settings, {{"P12", Vendor::cyclone, 100'000, 100, 4.0, 4}});
 }
 
 Lines late_join_fastdds(const Settings& settings) {
-    Lines lines = measure_all(settings,
-                              {{"P6", Vendor::fastdds, 10'000, 100, 2.5},
-                               {"P6", Vendor::fastdds, 100'000, 100, 2.5},
-                               {"P6", Vendor::fastdds, 10'000, 1024, 2.5},
-                               {"P6", Vendor::fastdds, 100'000, 1024, 2.5}});
-    // The time to the first sample is a target of P5 only: a Fast DDS reader asks in its own time.
-    std::erase_if(lines, [](const Line& line) { return line.workload.ends_with("first"); });
-    return lines;
+    return measure_all(settings,
+                       {{"P6", Vendor::fastdds, 10'000, 100, 2.5},
+                        {"P6", Vendor::fastdds, 100'000, 100, 2.5},
+                        {"P6", Vendor::fastdds, 10'000, 1024, 2.5},
+                        {"P6", Vendor::fastdds, 100'000, 1024, 2.5}});
 }
 
 }  // namespace durability::bench

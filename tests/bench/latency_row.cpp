@@ -1,26 +1,19 @@
 // P10: how long a single writer waits for one sample to be safe.
+#include "disk_sync.hpp"
 #include "numbers.hpp"
 #include "rows.hpp"
 #include "world.hpp"
 
-#include "base/bytes.hpp"
-#include "base/unique_fd.hpp"
 #include "support/places.hpp"
 
 #include <fmt/format.h>
-
-#include <cerrno>
-#include <system_error>
-
-#include <fcntl.h>
-#include <unistd.h>
 
 namespace durability::bench {
 namespace {
 
 constexpr std::uint32_t full_writes = 2'000;
 constexpr std::uint32_t largest_count = 100'000;
-constexpr double median_allowance_us = 250;
+constexpr double median_allowance = 0.5;  // of one fdatasync
 constexpr double p99_allowance_us = 2'000;
 
 struct Latency {
@@ -30,21 +23,7 @@ struct Latency {
 
 // What the disk itself takes: a record of 150 B appended and synced, again and again.
 Latency fdatasync_of_an_append(const std::filesystem::path& path, std::uint32_t count) {
-    const UniqueFd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
-    int reason = errno;
-    if (!file) throw std::system_error(reason, std::generic_category(), path);
-    const Buffer record(150, 0x5a);
-    std::vector<double> times_us;
-    for (std::uint32_t i = 0; i < count; ++i) {
-        const auto started = Clock::now();
-        const bool done = ::write(file.get(), record.data(), record.size()) ==
-                              static_cast<ssize_t>(record.size()) &&
-                          ::fdatasync(file.get()) == 0;
-        reason = errno;
-        if (!done) throw std::system_error(reason, std::generic_category(), path);
-        times_us.push_back(
-            std::chrono::duration<double, std::micro>(Clock::now() - started).count());
-    }
+    const std::vector<double> times_us = synced_append_times(path, count, 150);
     return {median(times_us), percentile(times_us, 99)};
 }
 
@@ -94,7 +73,10 @@ Lines latency(const Settings& settings) {
         }
     }
     world.stop_daemon();
-    return {line("median", median(disk_median), median(our_median), median_allowance_us),
+    return {line("median",
+                 median(disk_median),
+                 median(our_median),
+                 median_allowance * median(disk_median)),
             line("99th percentile", median(disk_p99), median(our_p99), p99_allowance_us)};
 }
 

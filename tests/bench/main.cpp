@@ -33,7 +33,10 @@ const std::vector<Named<Lines>>& rows() {
                                                {"P9", disk},
                                                {"P10", latency},
                                                {"P11", rest},
-                                               {"P12", late_join_many}};
+                                               {"P12", late_join_many},
+                                               {"R1", map_with_small_buffers},
+                                               {"R2", map_with_loss},
+                                               {"R3", live_map}};
     return all;
 }
 

@@ -8,8 +8,8 @@
 namespace durability::bench {
 namespace {
 
-constexpr double sample_target = 64;       // bytes
-constexpr double idle_target = 12 * 1024;  // KiB
+constexpr double sample_target = 56;      // bytes
+constexpr double idle_target = 8 * 1024;  // KiB
 
 // Of a stock writer that holds `count` samples of 100 B itself.
 double writer_kib(const World& world, Vendor vendor, std::uint32_t count) {

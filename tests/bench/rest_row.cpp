@@ -17,7 +17,7 @@ namespace {
 constexpr int rest_publishers = 10;
 constexpr int topics_each = 10;
 constexpr int rest_readers = 20;
-constexpr double rest_target = 0.3;  // percent of a processor
+constexpr double rest_target = 0.47;  // of a Cyclone DDS reader's processor time
 
 double cpu_seconds(const test::Process& process) {
     const auto seconds = process.cpu_seconds();
@@ -95,8 +95,8 @@ Lines rest(const Settings& settings) {
              fmt::format("one Cyclone reader {:.2f} %", median(theirs)),
              fmt::format("{:.2f} %", median(ours)),
              fmt::format("{:.2f}", median(theirs) / median(ours)),
-             fmt::format("{:.1f} %", rest_target),
-             at_most(median(ours), rest_target)}};
+             fmt::format("{:.2f} %", rest_target * median(theirs)),
+             at_most(median(ours), rest_target * median(theirs))}};
 }
 
 }  // namespace durability::bench

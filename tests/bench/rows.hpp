@@ -30,5 +30,12 @@ namespace durability::bench {
 [[nodiscard]] Lines latency(const Settings& settings);
 // The use of a processor when nothing is published.
 [[nodiscard]] Lines rest(const Settings& settings);
+// A 16 MB map to a late reader of each vendor: on the network as it is, with small socket buffers,
+// and with packet loss too.
+[[nodiscard]] Lines late_join_map(const Settings& settings, std::string_view row, double target);
+[[nodiscard]] Lines map_with_small_buffers(const Settings& settings);
+[[nodiscard]] Lines map_with_loss(const Settings& settings);
+// What crash cover adds to the latency of a live subscriber, against a second stock subscriber.
+[[nodiscard]] Lines live_map(const Settings& settings);
 
 }  // namespace durability::bench

@@ -64,9 +64,12 @@ World::World(const std::string& parent, const Service& service) : domain_(next_d
         "topics:\n"
         "  - topic: \"*\"\n"
         "    serve: transient_local\n"
-        "    storage: disk\n"
+        "    storage: {}\n"
+        "    after: {}\n"
         "    contract: {{ {}, cleanup_delay: infinite }}\n",
         service.sync,
+        service.storage,
+        service.after,
         service.history);
 }
 

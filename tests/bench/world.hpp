@@ -42,10 +42,12 @@ struct Reading {
     double rate{};       // samples a second from its first to its last
 };
 
-// What the daemon is told to do: `store.sync`, and the contract of every topic.
+// What the daemon is told to do: `store.sync`, and the rule for every topic.
 struct Service {
     std::string sync{"commit"};
     std::string history{"history: keep_all, max_samples: unlimited"};
+    std::string storage{"disk"};
+    std::string after{"any_end"};
 };
 
 // What a daemon retains, over all topics.

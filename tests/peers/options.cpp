@@ -34,7 +34,7 @@ both:  --domain N  --topic NAME  --type unkeyed|keyed|NAME (a type of keys.idl)
        --autodispose yes|no  --loopback yes|no  --seed S  --timeout S  --quiet  --bench
        --address ADDR (UDP on this address alone in place of loopback, at the standard's ports)
        --type-name NAME (announced in place of the type's own; unkeyed and keyed only)
-       --type-information yes|no (Cyclone DDS: whether endpoints describe their type)
+       --type-information yes|no (whether endpoints describe their type)
        --key-hashes yes|no (Cyclone DDS: whether writers send a key hash with each sample)
 pub:   --node NAME (of ROS 2; said in ros_discovery_info)
        --payload FILE (Fast DDS: every sample is these bytes, encapsulation header included)
@@ -44,6 +44,7 @@ pub:   --node NAME (of ROS 2; said in ros_discovery_info)
        then from stdin: write N | dispose K | unregister K | ops OPS | wait_acks | exit
        --burst N (without end, each burst waited for)  from stdin: pause | resume | exit
 sub:   --expect N (valid samples, per reader)  --settle S  --stay
+       --latencies (a line for each sample, with the time since its source timestamp)
        --lazy (takes nothing before it is told to exit)
        --report states (at the end a line for each instance)
        --expect-states "1=ALIVE:7 2=DISPOSED" (every instance, its state, the number of its last
@@ -287,6 +288,7 @@ void add_subscriber(std::map<std::string_view, Setter>& table) {
 std::map<std::string_view, bool Options::*> flags(Command command) {
     std::map<std::string_view, bool Options::*> table;
     table["--quiet"] = &Options::quiet;
+    table["--latencies"] = &Options::latencies;
     table["--bench"] = &Options::bench;
     if (command == Command::publish) table["--batch"] = &Options::batch;
     if (command == Command::subscribe) {

@@ -62,7 +62,7 @@ struct Options {
     std::string type{"unkeyed"};
     std::string type_name;        // announced; empty: the type's own
     bool key_hashes{false};       // Cyclone DDS only: GenerateKeyhash, unless CYCLONEDDS_URI is set
-    bool type_information{true};  // false, Cyclone DDS only: endpoints do not describe their type
+    bool type_information{true};  // false: endpoints do not describe their type
     Durability durability{Durability::volatile_kind};
     bool reliable{true};
     std::vector<std::string> partitions;
@@ -93,6 +93,7 @@ struct Options {
     std::uint64_t seed{1};
     std::chrono::milliseconds timeout{30'000};
     bool quiet{false};
+    bool latencies{false};
     bool bench{false};
 
     // pub

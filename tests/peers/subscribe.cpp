@@ -161,6 +161,12 @@ class ReaderSession {
     void add(const Received& sample, Clock::time_point now) {
         last_arrival_ = now;
         const auto verdict = tally_.add(sample, now);
+        if (options_.latencies && sample.valid) {
+            const std::chrono::duration<double, std::milli> latency =
+                std::chrono::system_clock::now().time_since_epoch() -
+                std::chrono::nanoseconds{sample.source_ns};
+            emit_buffered(fmt::format("LATENCY ms={:.3f}", latency.count()));
+        }
         if (options_.quiet || options_.bench) return;
         emit_buffered(fmt::format(
             "SAMPLE {} id={} seq={} size={} hash={:016x} ok={} src_ts={} valid={} state={} pub={}",
