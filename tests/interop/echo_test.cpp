@@ -60,6 +60,8 @@ TEST_CASE("a message that nobody describes is printed by its installed definitio
                                        "rt/thing",
                                        "--type-name",
                                        "my_msgs::msg::dds_::Thing_",
+                                       "--type-information",
+                                       "no",
                                        "--durability",
                                        "transient_local",
                                        "--history",

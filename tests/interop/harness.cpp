@@ -72,7 +72,11 @@ std::filesystem::path packaged_rules() {
 }
 
 bool has_fastdds_3() {
+#if __has_include(<fastdds/config.hpp>)
+    return true;
+#else
     return root_of_peers() != nullptr;
+#endif
 }
 
 Summary parse_summary(const std::string& line) {
@@ -196,7 +200,7 @@ std::unique_ptr<Process> World::peer(Vendor vendor,
     words.insert(words.end(), {"--timeout", "120"});
     // Cyclone DDS 0.10 asks a Fast DDS 3 writer once for its type, and at times loses the answer:
     // the two then never match. A reader that announces no type itself goes by the name.
-    if (has_fastdds_3() && command == "sub")
+    if (has_fastdds_3() && vendor == Vendor::cyclone && command == "sub")
         words.insert(words.end(), {"--type-information", "no"});
     words.insert(words.end(), options.begin(), options.end());
     const auto transient = [](const std::string& word) {

@@ -91,12 +91,14 @@ TEST_CASE("without a daemon, readers of both vendors know the instances of every
     }
     for (const auto& cell : all_cells()) {
         for (const auto reader : vendors_of(cell.type)) {
+            // Fast DDS 3 and Cyclone DDS compute different type ids for enums and nested keys, so
+            // the reader matches by type name, as with Fast DDS 2.
             readers.add(Question{cell.topic("direct"),
                                  reader,
                                  cell.topic("direct"),
                                  std::string(cell.type.name),
                                  after_keeping(ops, 1),
-                                 {}});
+                                 has_fastdds_3() ? Words{"--type-information", "no"} : Words{}});
         }
     }
     // Newer versions of a type, one of them under a name of its own.

@@ -200,8 +200,9 @@ void ask_about_writers(const World& world, Said& said) {
     explain(world, said, "secret", {"serve: never"});
 }
 
-// Fast DDS makes nothing of them that could be seen.
+// Fast DDS 2 refuses these writers without a persistence plugin; Fast DDS 3 creates them.
 void try_what_fast_dds_refuses(const World& world) {
+    if (has_fastdds_3()) return;
     for (const std::string durability : {"persistent", "transient"}) {
         CAPTURE(durability);
         Words words{"pub", "--domain", std::to_string(world.domain()), "--topic", "refused"};

@@ -322,6 +322,7 @@ class FastParticipant final : public Participant {
                      options.domain, participant_qos(options), nullptr, dds::StatusMask::none()),
                  "create participant");
         if (!options.type_name.empty()) own_type_->rename(options.type_name);
+        if (!options.type_information) own_type_->hide_description();
         if (type_.register_type(participant_) != returned_ok) {
             fail(exit_middleware, "register type: refused");
         }

@@ -97,7 +97,7 @@ bool TopicType::compute_key(rtps::SerializedPayload_t& payload,
 }
 
 void TopicType::register_type_object_representation() {
-    type_identifiers_ = describe(described_as_);
+    if (is_described_) type_identifiers_ = describe(described_as_);
 }
 #else
 TopicType::TopicType(const std::string& name, bool keyed) : keyed_(keyed) {

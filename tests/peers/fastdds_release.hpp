@@ -84,6 +84,8 @@ class TopicType : public dds::TopicDataType {
     [[nodiscard]] virtual rtps::InstanceHandle_t key_of(const void* data, bool force_md5) const = 0;
 
     void rename(const std::string& name);
+    // Endpoints announce no type information, as is always the case with Fast DDS 2.
+    void hide_description() { is_described_ = false; }
 
   protected:
     TopicType(const std::string& name, bool keyed);
@@ -94,6 +96,7 @@ class TopicType : public dds::TopicDataType {
     std::uint32_t measure(const void* data) const;
 
     bool keyed_;
+    bool is_described_{true};
 
 #ifdef PEER_FASTDDS_3
   public:
