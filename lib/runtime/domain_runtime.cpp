@@ -2,6 +2,7 @@
 
 #include "base/clock.hpp"
 #include "discovery/named_address.hpp"
+#include "runtime/boot_marker.hpp"
 #include "service/key_finders.hpp"
 #include "store/posix_file_system.hpp"
 
@@ -67,6 +68,8 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     store_options.limits = config.limits;
     store_options.load_later = true;
     store_options.key_finders = service::key_finders(config);
+    if (auto retired = retire_if_of_earlier_boot(store_options.memory_directory); !retired)
+        return tl::unexpected(retired.error());
     // It lies in memory, and outlives the daemon.
     const bool is_first_of_boot = ::access(store_options.memory_directory.c_str(), F_OK) != 0;
     const auto files = std::make_shared<store::PosixFileSystem>();
@@ -83,6 +86,8 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
         if (error.code == Errc::not_found) error.code = Errc::io;
         return tl::unexpected(std::move(error));
     }
+    if (auto marked = mark_with_boot(store_options.memory_directory); !marked)
+        return tl::unexpected(marked.error());
 
     service::DomainOptions options;
     options.domain = domain;

@@ -63,6 +63,23 @@ TEST_CASE("the description of a killed publisher is served when the hold is over
     });
 }
 
+TEST_CASE("crash cover ends at a reboot even if the runtime directory is on a disk", "[cover]") {
+    for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.start_daemon();
+        latch_and_end(site.robot, {site.robot, vendor, "planner"}, "/goal", "go", Fate::killed);
+        expect_late_subscribers(site.robot, {{"/goal", {"go"}}});
+        site.robot.world().stop_daemon();
+        // A reboot changes the boot id. The test changes the recorded one instead.
+        const std::filesystem::directory_iterator run(site.robot.world().directory() / "run");
+        for (const auto& entry : std::vector(begin(run), end(run))) {
+            if (entry.path().extension().string().starts_with(".boot-"))
+                std::filesystem::rename(entry, entry.path().string() + "-earlier");
+        }
+        site.robot.start_daemon();
+        expect_late_subscribers(site.robot, {{"/goal", {}}});
+    });
+}
+
 TEST_CASE("after a clean exit the message is withheld until the operator keeps it", "[cover]") {
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon();
