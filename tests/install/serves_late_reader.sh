@@ -32,7 +32,7 @@ await() {
 
 map=(--topic rt/map --type-name nav_msgs::msg::dds_::OccupancyGrid_ --type-information no
     --durability transient_local --reliability reliable --history keep_last:1 --timeout 120)
-await Ready service
+await "event=Ready\|^serving " service
 mkfifo "$scratch/orders"
 exec 9<>"$scratch/orders"
 "$peers/peer_cyclone" pub "${map[@]}" --node map_server --count 1 --size 150000 --wait-matched 1 \
