@@ -23,7 +23,7 @@ enum class Ruling : std::uint8_t {
 
 class Arbiter {
   public:
-    Arbiter(Group& group, std::span<const std::unique_ptr<Log>> logs)
+    Arbiter(Group& group, std::span<const std::unique_ptr<Segment>> logs)
         : group_(group), logs_(logs) {}
 
     // False when the ruling can only be `accept`, as for every sample of an ordinary topic.
@@ -59,7 +59,7 @@ class Arbiter {
     [[nodiscard]] bool keeps_last(const Candidate& sample) const;
 
     Group& group_;
-    std::span<const std::unique_ptr<Log>> logs_;
+    std::span<const std::unique_ptr<Segment>> logs_;
 };
 
 }  // namespace durability::store

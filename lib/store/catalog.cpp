@@ -1,6 +1,8 @@
 #include "store/catalog.hpp"
 
+#include "store/arbiter.hpp"
 #include "store/group_meta.hpp"
+#include "store/tables/instances.hpp"
 
 #include <fmt/format.h>
 
@@ -22,12 +24,12 @@ class GroupLoader::Sink final : public FrameSink {
           log_(log),
           writer_(writer),
           keyed_(loader.group_.meta.key.keyed),
-          place_(static_cast<std::uint16_t>(loader.core_.logs[log]->writer)) {}
+          place_(static_cast<std::uint16_t>(loader.segments_[log].writer)) {}
 
     // Of the samples since the last call: the log counts them, and what can go on does.
     void end_batch() {
-        Log& log = *loader_.core_.logs[log_];
-        loader_.core_.change_frames(log, [&] { log.sample_bytes += std::exchange(bytes_, 0); });
+        Segment& log = loader_.segments_[log_];
+        loader_.segments_.change_frames(log, [&] { log.sample_bytes += std::exchange(bytes_, 0); });
         batch_ = 0;
         loader_.feed_early();
     }
@@ -88,9 +90,7 @@ class GroupLoader::Sink final : public FrameSink {
         entry.writer = place_;
         entry.flags = flags;
         loader_.collected_.received.push_back(frame.received);
-        if (keyed_)
-            loader_.collected_.keys.push_back(
-                loader_.core_.key_of(loader_.group_, frame, writer_.guid));
+        if (keyed_) loader_.collected_.keys.push_back(key_of(loader_.group_, frame, writer_.guid));
         bytes_ += frame_size(body.size());
         if (++batch_ == batch_size) end_batch();
         return true;
@@ -108,9 +108,13 @@ class GroupLoader::Sink final : public FrameSink {
     std::uint64_t bytes_{0};
 };
 
-GroupLoader::GroupLoader(StoreCore& core, Group& group) : core_(core), group_(group) {}
+std::uint64_t GroupLoader::largest_unsynced_log() const {
+    constexpr std::uint64_t most = std::uint64_t{1} << 40U;  // the limit may be none
+    return options_.segment_bytes +
+           2 * (std::min(options_.limits.uncommitted_bytes, most) + options_.limits.sample_size);
+}
 
-Status GroupLoader::load(StoreCore::Out& out) {
+Status GroupLoader::load(Out& out) {
     while (true) {
         const auto complete = step(out);
         if (!complete) {
@@ -121,7 +125,7 @@ Status GroupLoader::load(StoreCore::Out& out) {
     }
 }
 
-Result<bool> GroupLoader::step(StoreCore::Out& out) {
+Result<bool> GroupLoader::step(Out& out) {
     out_ = &out;
     if (!begun_) {
         if (auto done = begin(); !done) return tl::unexpected(std::move(done.error()));
@@ -153,8 +157,8 @@ void GroupLoader::reset() {
     for (SourceWriter& writer : group_.writers) {
         const std::vector<LogId> of_writer = writer.logs;
         for (const LogId id : of_writer)
-            core_.release_log(id);
-        core_.total_samples -= writer.retained;
+            segments_.release(id);
+        groups_.remove_samples(writer.retained);
     }
     group_.writers.clear();
     group_.by_guid.clear();
@@ -176,7 +180,7 @@ void GroupLoader::reset() {
 
 Status GroupLoader::list_folder() {
     if (!group_.has_folder) return {};
-    auto entries = core_.files.list(group_.folder);
+    auto entries = files_.list(group_.folder);
     if (!entries) return tl::unexpected(std::move(entries.error()));
     for (const DirectoryEntry& entry : *entries) {
         names_.insert(entry.name);
@@ -204,11 +208,11 @@ Status GroupLoader::list_folder() {
                 continue;
             }
             if (is_leftover(name)) {
-                if (!core_.read_only) std::ignore = core_.files.remove(path);
+                if (!segments_.is_read_only()) std::ignore = files_.remove(path);
                 continue;
             }
         }
-        core_.report(*out_, EventKind::ForeignFile, {{"file", path}});
+        reporter_.report(*out_, EventKind::ForeignFile, {{"file", path}});
     }
     std::sort(found_.begin(), found_.end(), [](const FoundLog& a, const FoundLog& b) {
         return std::tie(a.name.writer, a.name.segment) < std::tie(b.name.writer, b.name.segment);
@@ -218,21 +222,21 @@ Status GroupLoader::list_folder() {
 
 Status GroupLoader::load_checkpoint() {
     if (!group_.has_folder) return {};
-    auto file = read_checkpoint(core_.files, group_.folder);
+    auto file = read_checkpoint(files_, group_.folder);
     if (!file && is_unreadable(file.error())) {
         // As without one. The next list replaces it.
-        core_.report(*out_,
-                     EventKind::CorruptLog,
-                     {{"file", join(group_.folder, layout::checkpoint)},
-                      {"reason", file.error().text()},
-                      {"topic", group_.meta.key.topic}});
+        reporter_.report(*out_,
+                         EventKind::CorruptLog,
+                         {{"file", join(group_.folder, layout::checkpoint)},
+                          {"reason", file.error().text()},
+                          {"topic", group_.meta.key.topic}});
         return {};
     }
     if (!file) return tl::unexpected(std::move(file.error()));
     if (!*file) return {};
     if ((*file)->checkpoint && (*file)->scan.header.group == group_.hash) {
         checkpoint_ = std::move((*file)->checkpoint);
-        core_.next_arrival = std::max(core_.next_arrival, checkpoint_->as_of + 1);
+        arrivals_.note_recovered(checkpoint_->as_of);
         return {};
     }
     if ((*file)->scan.verdict == TailVerdict::newer) {
@@ -259,7 +263,7 @@ Status GroupLoader::begin() {
     }
     // The sink holds on to its writer, so the table must not move while logs are read.
     group_.writers.reserve(next_segment_.size());
-    if (core_.options.key_finders) group_.keys = core_.options.key_finders(group_.meta);
+    if (options_.key_finders) group_.keys = options_.key_finders(group_.meta);
     begun_ = true;
     any_set_aside_ = false;
     next_log_ = 0;
@@ -277,7 +281,7 @@ Arrival GroupLoader::first_arrival(const FoundLog& found) const {
         }
         Arrival arrival{max_arrival};
     };
-    const auto file = core_.files.open(join(group_.folder, found.file_name), OpenMode::read_only);
+    const auto file = files_.open(join(group_.folder, found.file_name), OpenMode::read_only);
     if (!file) return 0;
     FirstSample first;
     const auto scan = scan_file(**file, first);
@@ -299,12 +303,12 @@ GroupLoader::Outcome GroupLoader::leave(const std::string& file_name, const Erro
 GroupLoader::Outcome GroupLoader::leave(const std::string& file_name,
                                         EventKind kind,
                                         std::string reason) {
-    core_.report(*out_,
-                 kind,
-                 {{"file", join(group_.folder, file_name)},
-                  {"reason", std::move(reason)},
-                  {"topic", group_.meta.key.topic},
-                  {"action", "left as it is"}});
+    reporter_.report(*out_,
+                     kind,
+                     {{"file", join(group_.folder, file_name)},
+                      {"reason", std::move(reason)},
+                      {"topic", group_.meta.key.topic},
+                      {"action", "left as it is"}});
     skipped_.insert(file_name);
     if (const auto log = parse_log_name(file_name)) with_others_.insert(log->writer);
     return Outcome::skipped;
@@ -312,13 +316,13 @@ GroupLoader::Outcome GroupLoader::leave(const std::string& file_name,
 
 Result<GroupLoader::Outcome> GroupLoader::load_log(const FoundLog& found) {
     const std::string path = join(group_.folder, found.file_name);
-    if (const Error* const why = core_.recent.why_waiting(path))
-        return leave(found.file_name, *why);
+    if (const Error* const why = recent_.why_waiting(path)) return leave(found.file_name, *why);
     auto opened =
-        core_.files.open(path, core_.read_only ? OpenMode::read_only : OpenMode::read_write);
+        files_.open(path, segments_.is_read_only() ? OpenMode::read_only : OpenMode::read_write);
     if (!opened) {
         // Beside a daemon a file may go between listing and opening.
-        if (core_.read_only && opened.error().code == Errc::not_found) return Outcome::skipped;
+        if (segments_.is_read_only() && opened.error().code == Errc::not_found)
+            return Outcome::skipped;
         if (is_unreadable(opened.error())) return leave(found.file_name, opened.error());
         return tl::unexpected(std::move(opened.error()));
     }
@@ -333,14 +337,10 @@ Result<GroupLoader::Outcome> GroupLoader::load_log(const FoundLog& found) {
                      "the file header names another writer, segment or topic than the file name");
     }
 
-    const WriterIndex index = core_.obtain_writer(group_, found.name.writer);
+    const WriterIndex index = obtain_writer(group_, found.name.writer);
     SourceWriter& writer = group_.writers[index];
-    const LogId id = core_.add_log(
-        std::make_unique<Log>(LogFile(group_.folder, found.name, core_.safety_for(group_)),
-                              group_.handle,
-                              index,
-                              core_.next_serial++));
-    writer.logs.push_back(id);
+    const LogId id = segments_.add(
+        group_, index, LogFile(group_.folder, found.name, segments_.safety_for(group_)));
     Sink sink(*this, id, writer);
     auto scanned = scan_file(file, sink);
     sink.end_batch();
@@ -358,20 +358,20 @@ Result<GroupLoader::Outcome> GroupLoader::load_log(const FoundLog& found) {
             return refuse_newer(path, scan);
         case TailVerdict::foreign:
             if (told_.insert(path).second)
-                core_.report(*out_, EventKind::ForeignFile, {{"file", path}});
-            core_.release_log(id);
+                reporter_.report(*out_, EventKind::ForeignFile, {{"file", path}});
+            segments_.release(id);
             return Outcome::skipped;
         case TailVerdict::torn:
-            if (!scan.header_read && scan.file_size > core_.largest_unsynced_log()) {
-                core_.release_log(id);
+            if (!scan.header_read && scan.file_size > largest_unsynced_log()) {
+                segments_.release(id);
                 return leave(
                     found.file_name, EventKind::ForeignFile, "no log, and too large for a new one");
             }
-            if (!core_.read_only) {
+            if (!segments_.is_read_only()) {
                 if (auto cut = cut_tail(path, scan, file); !cut) return tl::unexpected(cut.error());
             }
             if (!scan.header_read) {
-                core_.release_log(id);
+                segments_.release(id);
                 return Outcome::skipped;
             }
             break;
@@ -380,25 +380,24 @@ Result<GroupLoader::Outcome> GroupLoader::load_log(const FoundLog& found) {
     }
     if (auto done = finish_log(id, scan, file); !done)
         return tl::unexpected(std::move(done.error()));
-    if (core_.read_only && core_.open_logs.size() < core_.options.limits.open_files / 2) {
+    if (segments_.is_read_only() && segments_.open_count() < options_.limits.open_files / 2) {
         // Beside a daemon the name may soon lead to another file, or to none.
-        core_.logs[id]->file.file = std::move(*opened);
-        core_.open_logs.push_back(id);
+        segments_.keep_open(id, std::move(*opened));
     }
     return Outcome::loaded;
 }
 
 Status GroupLoader::finish_log(LogId id, const ScanResult& scan, File& file) {
-    Log& log = *core_.logs[id];
-    log.file.adopt(scan.header.salt, scan.good_end, scan.covered);
+    Segment& log = segments_[id];
+    segments_.change_file(log,
+                          [&] { log.file.adopt(scan.header.salt, scan.good_end, scan.covered); });
     // Segments are read in order. One of an older format does not grow any more.
     group_.writers[log.writer].has_active =
         scan.header.version == store_format_version && scan.header.salt != 0;
-    core_.usage_of(group_).files += scan.good_end;
     // A process that was killed leaves frames in the page cache only, and the name of a new log.
     // They are acknowledged from now on, so they have to be on disk first.
     const bool vouched = scan.covered + commit_frame_size >= scan.good_end;
-    if (!group_.on_disk() || vouched || core_.read_only) return {};
+    if (!group_.on_disk() || vouched || segments_.is_read_only()) return {};
     // A disk that takes no writes at the moment is no reason not to start.
     if (log.file.safety() == Safety::synced)
         std::ignore = write_again(file, scan.covered, scan.good_end);
@@ -407,25 +406,24 @@ Status GroupLoader::finish_log(LogId id, const ScanResult& scan, File& file) {
 }
 
 Status GroupLoader::sync_names() {
-    if (!std::exchange(core_.folders_synced, true)) {
-        if (auto done = core_.files.sync_directory(core_.options.disk_directory); !done)
-            return done;
+    if (!std::exchange(folders_synced_, true)) {
+        if (auto done = files_.sync_directory(options_.disk_directory); !done) return done;
     }
     if (std::exchange(folder_synced_, true)) return {};
-    return core_.files.sync_directory(group_.folder);
+    return files_.sync_directory(group_.folder);
 }
 
 Status GroupLoader::cut_tail(const std::string& path, const ScanResult& scan, File& file) {
     const std::uint64_t keep = scan.header_read ? scan.good_end : 0;
-    core_.report(*out_,
-                 EventKind::TornTailTruncated,
-                 {{"file", path},
-                  {"offset", std::to_string(keep)},
-                  {"bytes", std::to_string(scan.file_size - keep)},
-                  {"reason", std::string(scan.reason)}});
+    reporter_.report(*out_,
+                     EventKind::TornTailTruncated,
+                     {{"file", path},
+                      {"offset", std::to_string(keep)},
+                      {"bytes", std::to_string(scan.file_size - keep)},
+                      {"reason", std::string(scan.reason)}});
     if (!scan.header_read) {
-        if (auto done = core_.files.remove(path); !done) return done;
-        return group_.on_disk() ? core_.files.sync_directory(group_.folder) : Status{};
+        if (auto done = files_.remove(path); !done) return done;
+        return group_.on_disk() ? files_.sync_directory(group_.folder) : Status{};
     }
     if (auto done = file.truncate(keep); !done) return done;
     return group_.on_disk() ? file.sync() : Status{};
@@ -435,19 +433,20 @@ Result<GroupLoader::Outcome> GroupLoader::set_aside(const std::string& file_name
                                                     const ScanResult& scan) {
     const std::string target = free_corrupt_name(
         file_name, [this](const std::string& name) { return names_.contains(name); });
-    core_.report(*out_,
-                 EventKind::CorruptLog,
-                 {{"file", join(group_.folder, file_name)},
-                  {"offset", std::to_string(scan.good_end)},
-                  {"reason", std::string(scan.reason)},
-                  {"topic", group_.meta.key.topic},
-                  {"moved_to", core_.read_only ? std::string() : join(group_.folder, target)}});
-    if (core_.read_only) {
+    reporter_.report(
+        *out_,
+        EventKind::CorruptLog,
+        {{"file", join(group_.folder, file_name)},
+         {"offset", std::to_string(scan.good_end)},
+         {"reason", std::string(scan.reason)},
+         {"topic", group_.meta.key.topic},
+         {"moved_to", segments_.is_read_only() ? std::string() : join(group_.folder, target)}});
+    if (segments_.is_read_only()) {
         skipped_.insert(file_name);
         return Outcome::set_aside;
     }
-    auto done = core_.files.rename(join(group_.folder, file_name), join(group_.folder, target));
-    if (done && group_.on_disk()) done = core_.files.sync_directory(group_.folder);
+    auto done = files_.rename(join(group_.folder, file_name), join(group_.folder, target));
+    if (done && group_.on_disk()) done = files_.sync_directory(group_.folder);
     if (!done) return tl::unexpected(std::move(done.error()));
     names_.insert(target);
     return Outcome::set_aside;
@@ -459,10 +458,9 @@ void GroupLoader::feed(std::size_t at) {
     // After a failed write frames may stand in two files; the first one counts.
     if (entry.arrival <= last_fed_) return;
     last_fed_ = entry.arrival;
-    core_.next_arrival = std::max(core_.next_arrival, entry.arrival + 1);
-    core_.newest_received = std::max(core_.newest_received, received);
-    Log& log = *core_.logs[entry.log];
-    History& history = core_.history_of(group_, group_.writers[log.writer]);
+    arrivals_.note_recovered(entry.arrival, received);
+    Segment& log = segments_[entry.log];
+    History& history = history_of(group_, group_.writers[log.writer]);
     const bool keyed = group_.meta.key.keyed;
     const InstanceKey* const key = keyed ? usable(history.index, collected_.keys[at]) : nullptr;
     if (checkpoint_ && entry.arrival <= checkpoint_->as_of) {
@@ -477,22 +475,23 @@ void GroupLoader::feed(std::size_t at) {
                group_.writers[log.writer].policies.contract(group_.meta),
                entry,
                key,
-               core_.evicted,
-               StoreCore::ends_elsewhere(group_, entry, key));
+               evictor_.pending(),
+               ends_elsewhere(group_, entry, key));
     }
     if (is_exclusive(group_))
-        Arbiter(group_, core_.logs).record({log.writer, &entry, key, received}, Ruling::accept);
+        Arbiter(group_, segments_.slots())
+            .record({log.writer, &entry, key, received}, Ruling::accept);
     history.note_received(entry.arrival, received, group_.meta.contract.max_age, false);
     if ((entry.flags & sample_flag::lifecycle_mask) != 0 && key != nullptr) {
         history.note_ending(*key, entry.arrival, received, false);
     }
     count_retained(log, 1, entry.payload_size, sample_frame_size(entry.flags, entry.payload_size));
-    if (!core_.evicted.empty()) core_.account_evicted(group_);
+    if (!evictor_.pending().empty()) evictor_.account(group_);
 }
 
 bool GroupLoader::feed_together(std::size_t begin, std::size_t end) {
     const auto row = std::span(collected_.entries).subspan(begin, end - begin);
-    Log& log = *core_.logs[row.front().log];
+    Segment& log = segments_[row.front().log];
     const Contract contract = group_.writers[log.writer].policies.contract(group_.meta);
     if (group_.meta.key.keyed || is_exclusive(group_) || contract.max_age != infinite_duration ||
         (checkpoint_ && row.front().arrival <= checkpoint_->as_of))
@@ -506,19 +505,18 @@ bool GroupLoader::feed_together(std::size_t begin, std::size_t end) {
         payload += entry.payload_size;
         frames += sample_frame_size(entry.flags, entry.payload_size);
     }
-    History& history = core_.history_of(group_, group_.writers[log.writer]);
+    History& history = history_of(group_, group_.writers[log.writer]);
     if (!has_room_for(history.index, contract, row.size(), payload)) return false;
     history.index.append(row);
     const auto received = std::span(collected_.received).subspan(begin, end - begin);
     history.note_received(last, received.back(), contract.max_age, false);
     last_fed_ = last;
-    core_.next_arrival = std::max(core_.next_arrival, last + 1);
-    core_.newest_received = std::max(core_.newest_received, std::ranges::max(received));
+    arrivals_.note_recovered(last, std::ranges::max(received));
     count_retained(log, row.size(), payload, frames);
     return true;
 }
 
-void GroupLoader::count_retained(Log& log,
+void GroupLoader::count_retained(Segment& log,
                                  std::uint64_t samples,
                                  std::uint64_t payload,
                                  std::uint64_t frames) {
@@ -526,8 +524,8 @@ void GroupLoader::count_retained(Log& log,
     writer.retained += samples;
     writer.payload_bytes += payload;
     log.live_frames += samples;
-    core_.change_frames(log, [&] { log.live_bytes += frames; });
-    core_.total_samples += samples;
+    segments_.change_frames(log, [&] { log.live_bytes += frames; });
+    groups_.add_samples(samples);
 }
 
 void GroupLoader::feed(std::size_t begin, std::size_t end) {
@@ -582,13 +580,13 @@ void GroupLoader::finish_writers() {
     for (SourceWriter& writer : group_.writers) {
         writer.next_segment = std::max<std::uint32_t>(1, next_segment_[writer.guid]);
         writer.synced = writer.known.greatest();  // finish_log() saw to it
-        if (writer.retired) ++core_.retired_writers;
+        groups_.count_if_retired(writer);
     }
     for (const Guid& guid : with_others_)
         group_.taken_segments[guid] = next_segment_[guid];
-    Arbiter(group_, core_.logs).finish_recovery();
+    Arbiter(group_, segments_.slots()).finish_recovery();
     group_.evicted = 0;
-    core_.consider_group(group_);
+    queue_.consider_group(group_);
 }
 
 }  // namespace durability::store

@@ -2,7 +2,10 @@
 // table of cases: lib/store/LOG-FORMAT.md, section 6.
 #pragma once
 
-#include "store/store_core.hpp"
+#include "store/checkpoint.hpp"
+#include "store/recent_file.hpp"
+#include "store/tables/arrival_counter.hpp"
+#include "store/tables/evictor.hpp"
 
 #include <map>
 #include <set>
@@ -18,14 +21,36 @@ namespace durability::store {
 
 class GroupLoader {
   public:
-    GroupLoader(StoreCore& core, Group& group);
+    GroupLoader(FileSystem& files,
+                const StoreOptions& options,
+                const Reporter& reporter,
+                RecentFile& recent,
+                ArrivalCounter& arrivals,
+                GroupTable& groups,
+                SegmentTable& segments,
+                CompactionQueue& queue,
+                Evictor& evictor,
+                bool& folders_synced,
+                Group& group)
+        : files_(files),
+          options_(options),
+          reporter_(reporter),
+          recent_(recent),
+          arrivals_(arrivals),
+          groups_(groups),
+          segments_(segments),
+          queue_(queue),
+          evictor_(evictor),
+          folders_synced_(folders_synced),
+          group_(group) {}
+
     [[nodiscard]] const Group& group() const { return group_; }
 
     // Reads the next log; true when the group is complete. After an error the group is not to be
     // used. Errors: version (a file of a newer format), io.
-    Result<bool> step(StoreCore::Out& out);
+    Result<bool> step(Out& out);
     // All of it at once.
-    Status load(StoreCore::Out& out);
+    Status load(Out& out);
 
   private:
     // Samples that were read and are not in the index yet.
@@ -47,6 +72,9 @@ class GroupLoader {
     };
     class Sink;
 
+    // A new log is synced before it is longer: it has its segment, and repeats what others wait
+    // for.
+    [[nodiscard]] std::uint64_t largest_unsynced_log() const;
     void reset();
     Status list_folder();
     Status load_checkpoint();
@@ -71,16 +99,25 @@ class GroupLoader {
     void feed(std::size_t at);
     // What feed() does with each of them, at once; false where they may differ: nothing was done.
     [[nodiscard]] bool feed_together(std::size_t begin, std::size_t end);
-    void count_retained(Log& log,
+    void count_retained(Segment& log,
                         std::uint64_t samples,
                         std::uint64_t payload,
                         std::uint64_t frames);
     void finish_writers();
 
-    StoreCore& core_;
+    FileSystem& files_;
+    const StoreOptions& options_;
+    const Reporter& reporter_;
+    RecentFile& recent_;
+    ArrivalCounter& arrivals_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    CompactionQueue& queue_;
+    Evictor& evictor_;
+    bool& folders_synced_;  // shared by the loaders of one store
     Group& group_;
-    StoreCore::Out* out_{nullptr};  // of the step being done
-    bool any_set_aside_{false};     // of the logs read since begin()
+    Out* out_{nullptr};          // of the step being done
+    bool any_set_aside_{false};  // of the logs read since begin()
     bool folder_synced_{false};
     std::set<std::string> told_;  // files that an event named
     bool begun_{false};

@@ -123,7 +123,7 @@ struct Record {
 // Creates or re-opens a group. Nothing of it is on disk before its first sample. An error says why
 // it cannot be had; a later OpenGroup tries again. Which contract is then in force: the one given,
 // unless takes_effect() says that the stored one stays. A smaller one trims at once. To another
-// storage the group goes as it is, as soon as there is room (moving.cpp): the answer does not wait
+// storage the group goes as it is, as soon as there is room (Migration): the answer does not wait
 // for that. Its QoS stays as stored.
 struct OpenGroup {
     std::uint64_t ticket{0};

@@ -60,7 +60,7 @@ class GroupRepair::Sink final : public FrameSink {
         found.body_size = header.payload_length;
         found.payload_size = static_cast<std::uint32_t>(frame.payload.size());
         found.flags = header.flags;
-        found.key = StoreCore::key_of(group_, frame, source_.log.writer);
+        found.key = key_of(group_, frame, source_.log.writer);
         source_.samples.push_back(found);
         return true;
     }
@@ -78,8 +78,18 @@ class GroupRepair::Sink final : public FrameSink {
     const Group& group_;
 };
 
-GroupRepair::GroupRepair(StoreCore& core, Group& group, bool dry_run, Arrival unknown_arrival)
-    : core_(core), group_(group), dry_run_(dry_run), unknown_arrival_(unknown_arrival) {}
+GroupRepair::GroupRepair(FileSystem& files,
+                         const SegmentTable& segments,
+                         ArrivalCounter& arrivals,
+                         Group& group,
+                         bool dry_run,
+                         Arrival unknown_arrival)
+    : files_(files),
+      segments_(segments),
+      arrivals_(arrivals),
+      group_(group),
+      dry_run_(dry_run),
+      unknown_arrival_(unknown_arrival) {}
 
 template <class Visit>
 void GroupRepair::for_each_retained(Visit visit) const {
@@ -95,12 +105,12 @@ void GroupRepair::for_each_retained(Visit visit) const {
 }
 
 Status GroupRepair::find_sources() {
-    const auto entries = core_.files.list(group_.folder);
+    const auto entries = files_.list(group_.folder);
     if (!entries) return tl::unexpected(entries.error());
     std::set<std::string> loaded;
     for (const SourceWriter& writer : group_.writers) {
         for (const LogId id : writer.logs)
-            loaded.insert(core_.logs[id]->file.path());
+            loaded.insert(segments_[id].file.path());
     }
     for (const DirectoryEntry& entry : *entries) {
         names_.insert(entry.name);
@@ -121,7 +131,7 @@ Result<std::uint64_t> GroupRepair::measure() {
     if (auto found = find_sources(); !found) return tl::unexpected(found.error());
     std::uint64_t bytes = 0;
     for (Source& source : sources_) {
-        auto file = core_.files.open(join(group_.folder, source.name), OpenMode::read_only);
+        auto file = files_.open(join(group_.folder, source.name), OpenMode::read_only);
         if (!file) {
             if (auto left = leave(source, file.error()); !left) return tl::unexpected(left.error());
             continue;
@@ -272,8 +282,8 @@ Status GroupRepair::look_for_whole_frames() {
     if (looking.wanted.empty()) return {};
     for (const SourceWriter& writer : group_.writers) {
         for (const LogId id : writer.logs) {
-            const LogFile& log = core_.logs[id]->file;
-            const auto file = core_.files.open(log.path(), OpenMode::read_only);
+            const LogFile& log = segments_[id].file;
+            const auto file = files_.open(log.path(), OpenMode::read_only);
             if (!file) return tl::unexpected(file.error());
             looking.log = log.name();
             const auto scanned = scan_file(**file, looking);
@@ -291,7 +301,7 @@ void GroupRepair::note_retained() {
     }
     for_each_retained([&](const SampleIndex::Entry& entry, const InstanceKey*) {
         retained_.insert(entry.arrival);
-        const Guid& writer = group_.writers[core_.logs[entry.log]->writer].guid;
+        const Guid& writer = group_.writers[segments_[entry.log].writer].guid;
         if (wanted.contains({writer, entry.number}))
             retained_numbers_.emplace(writer, entry.number);
     });
@@ -329,10 +339,10 @@ const WriterPolicies& GroupRepair::policies_of(const Guid& guid) const {
     static const WriterPolicies of_group;
     const WriterPolicies* newest = &of_group;
     std::uint32_t segment = 0;
-    const SourceWriter* const writer = core_.find_writer(group_, guid);
+    const SourceWriter* const writer = find_writer(group_, guid);
     if (writer != nullptr && writer->policies.qos() && !writer->logs.empty()) {
         newest = &writer->policies;
-        segment = core_.logs[writer->logs.back()]->file.name().segment;
+        segment = segments_[writer->logs.back()].file.name().segment;
     }
     for (const Source& source : sources_) {
         if (source.refused || source.log.writer != guid || !source.policies.qos()) continue;
@@ -353,7 +363,7 @@ void GroupRepair::retain_all() {
     };
     std::vector<Item> items;
     for_each_retained([&](const SampleIndex::Entry& entry, const InstanceKey* key) {
-        items.push_back({entry, key, group_.writers[core_.logs[entry.log]->writer].guid, nullptr});
+        items.push_back({entry, key, group_.writers[segments_[entry.log].writer].guid, nullptr});
         items.back().entry.instance = items.back().entry.next = SampleIndex::none;
     });
     for (Source& source : sources_) {
@@ -419,7 +429,7 @@ Status GroupRepair::read(const OnWork& on_work, WorkProgress& work) {
         if (auto done = read_source(source, on_work, work); !done) return done;
     }
     refuse_without_place();
-    auto list = read_checkpoint(core_.files, group_.folder);
+    auto list = read_checkpoint(files_, group_.folder);
     if (!list && !is_unreadable(list.error())) return tl::unexpected(list.error());
     if (list && *list && (*list)->checkpoint && (*list)->scan.header.group == group_.hash)
         checkpoint_ = std::move((*list)->checkpoint);

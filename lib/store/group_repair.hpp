@@ -2,9 +2,11 @@
 // files that say so. Private to repair.cpp.
 #pragma once
 
+#include "store/checkpoint.hpp"
 #include "store/repair.hpp"
 #include "store/salvage.hpp"
-#include "store/store_core.hpp"
+#include "store/tables/arrival_counter.hpp"
+#include "store/tables/instances.hpp"
 
 #include <map>
 #include <memory>
@@ -17,9 +19,15 @@ namespace durability::store {
 
 class GroupRepair {
   public:
-    // `core` holds the recovered store; it is not to be used for anything else afterwards, because
-    // it does not hear of what is added. No arrival number from `unknown_arrival` on was given out.
-    GroupRepair(StoreCore& core, Group& group, bool dry_run, Arrival unknown_arrival);
+    // `segments` holds the recovered store; it is not to be used for anything else afterwards,
+    // because it does not hear of what is added. No arrival number from `unknown_arrival` on was
+    // given out.
+    GroupRepair(FileSystem& files,
+                const SegmentTable& segments,
+                ArrivalCounter& arrivals,
+                Group& group,
+                bool dry_run,
+                Arrival unknown_arrival);
 
     // Bytes that read() will read.
     [[nodiscard]] Result<std::uint64_t> measure();
@@ -125,7 +133,9 @@ class GroupRepair {
     template <class Visit>
     void for_each_retained(Visit visit) const;
 
-    StoreCore& core_;
+    FileSystem& files_;
+    const SegmentTable& segments_;
+    ArrivalCounter& arrivals_;
     Group& group_;
     bool dry_run_;
     Arrival unknown_arrival_;

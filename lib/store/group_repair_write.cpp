@@ -10,6 +10,8 @@
 // Cut off before the end, the next repair finds the damaged files under their old names.
 #include "store/group_meta.hpp"
 #include "store/group_repair.hpp"
+#include "store/log/folders.hpp"
+#include "store/write/segment_writer.hpp"
 
 #include <algorithm>
 #include <span>
@@ -94,10 +96,10 @@ std::set<Arrival> GroupRepair::final_list() const {
 
 Status GroupRepair::write_list(const std::set<Arrival>& arrivals) {
     Checkpoint list;
-    list.as_of = core_.next_arrival - 1;
+    list.as_of = arrivals_.next() - 1;
     list.retained.assign(arrivals.begin(), arrivals.end());
     return replace_file(
-        core_.files, group_.folder, layout::checkpoint, encode_checkpoint(list, group_.hash), true);
+        files_, group_.folder, layout::checkpoint, encode_checkpoint(list, group_.hash), true);
 }
 
 // A log of that name from the frames of one that is there already, if any, and what was found.
@@ -111,7 +113,7 @@ Status GroupRepair::write_log(const LogName& log) {
             return source.in_place && source.name == name;
         });
     if (is_there) {
-        auto opened = core_.files.open(path, OpenMode::read_only);
+        auto opened = files_.open(path, OpenMode::read_only);
         if (!opened) return tl::unexpected(opened.error());
         there = std::move(*opened);
         base.file = there.get();
@@ -121,7 +123,7 @@ Status GroupRepair::write_log(const LogName& log) {
             piece.salt = scanned->header.salt;
     }
     NumberSet known;
-    const SourceWriter* const writer = core_.find_writer(group_, log.writer);
+    const SourceWriter* const writer = find_writer(group_, log.writer);
     if (writer != nullptr) known = writer->known;
     for (const Source& source : sources_) {
         if (source.log.writer != log.writer) continue;
@@ -150,7 +152,7 @@ Buffer GroupRepair::end_of_writer(const LogName& log, const NumberSet& known) {
         encode_expiry(*source.expiry, back);
         return back;
     }
-    const SourceWriter* const writer = core_.find_writer(group_, log.writer);
+    const SourceWriter* const writer = find_writer(group_, log.writer);
     if (writer != nullptr && writer->retired)
         encode_expiry({true, writer->expires, writer->delay}, back);
     return back;
@@ -159,10 +161,10 @@ Buffer GroupRepair::end_of_writer(const LogName& log, const NumberSet& known) {
 Status GroupRepair::write_file(const LogName& log, const std::vector<Piece>& pieces, Buffer back) {
     const std::string path = join(group_.folder, log_name(log));
     const std::string temporary = path + std::string(layout::temporary_suffix);
-    auto target = core_.files.open(temporary, OpenMode::create);
+    auto target = files_.open(temporary, OpenMode::create);
     if (!target) return tl::unexpected(target.error());
     const std::uint32_t salt = new_salt();
-    const Buffer front = StoreCore::log_front(group_, log, policies_of(log.writer), salt);
+    const Buffer front = segment_front(group_, log, policies_of(log.writer), salt);
     std::uint64_t size = front.size();
     Status done = (*target)->write(0, front);
     if (done) done = copy_frames(pieces, **target, salt, size);
@@ -170,18 +172,18 @@ Status GroupRepair::write_file(const LogName& log, const std::vector<Piece>& pie
     salt_frames(back, salt);
     if (done) done = (*target)->write(size, back);
     if (done) done = (*target)->sync();
-    if (done) done = core_.files.rename(temporary, path);
+    if (done) done = files_.rename(temporary, path);
     if (!done) {
-        std::ignore = core_.files.remove(temporary);  // else the next start does
+        std::ignore = files_.remove(temporary);  // else the next start does
         return done;
     }
     names_.insert(log_name(log));
-    return core_.files.sync_directory(group_.folder);
+    return files_.sync_directory(group_.folder);
 }
 
 // The last segment of a writer says which numbers are not to be stored again.
 Status GroupRepair::write_marks(const Guid& guid, const std::set<LogName>& written) {
-    SourceWriter* const writer = core_.find_writer(group_, guid);
+    SourceWriter* const writer = find_writer(group_, guid);
     const bool said = std::ranges::any_of(
         written, [&](const LogName& log) { return log.writer == guid && is_last(log); });
     if (said || writer == nullptr) return {};
@@ -207,8 +209,7 @@ Status GroupRepair::put_away(Source& source) {
     RepairedFile& report = reports_[source.report];
     const auto is_taken = [this](const std::string& name) { return names_.contains(name); };
     const std::string target = free_repaired_name(source.name, is_taken);
-    if (auto done =
-            core_.files.rename(join(group_.folder, source.name), join(group_.folder, target));
+    if (auto done = files_.rename(join(group_.folder, source.name), join(group_.folder, target));
         !done) {
         return done;
     }
@@ -222,7 +223,7 @@ Status GroupRepair::write() {
     // A damaged file under its own name makes room first, as the daemon would have had it.
     for (Source& source : sources_) {
         if (!source.in_place || source.refused) continue;
-        const auto moved = core_.set_aside(group_.folder, source.name);
+        const auto moved = quarantine(files_, group_.folder, source.name);
         if (!moved) return tl::unexpected(moved.error());
         names_.erase(source.name);
         source.name = moved->substr(group_.folder.size() + 1);
@@ -246,7 +247,7 @@ Status GroupRepair::write() {
                 until_then.insert(found.arrival);
         }
     }
-    core_.next_arrival = std::max(core_.next_arrival, newest + 1);
+    arrivals_.note_recovered(newest);
     if (!writers.empty()) {
         if (!exact) {
             if (auto done = write_list(until_then); !done) return done;
@@ -263,7 +264,7 @@ Status GroupRepair::write() {
         if (source.refused) continue;
         if (auto done = put_away(source); !done) return done;
     }
-    return core_.files.sync_directory(group_.folder);
+    return files_.sync_directory(group_.folder);
 }
 
 }  // namespace durability::store

@@ -4,10 +4,10 @@
 #pragma once
 
 #include "durability/error.hpp"
+#include "store/api/store_options.hpp"
 #include "store/commands.hpp"
 #include "store/file_system.hpp"
 #include "store/log_scan.hpp"
-#include "store/store.hpp"
 
 #include <map>
 #include <memory>

@@ -1,6 +1,7 @@
 #include "store/repair.hpp"
 
 #include "store/group_repair.hpp"
+#include "store/recovery/loaded_store.hpp"
 
 #include <fmt/format.h>
 
@@ -37,11 +38,11 @@ struct AnySink final : FrameSink {
 class Repairer {
   public:
     Repairer(FileSystem& files, const RepairOptions& options)
-        : options_(options), core_(files, store_options(options)) {
-        core_.read_only = options.dry_run;
+        : options_(options), store_(files, store_options(options)) {
+        if (options.dry_run) store_.segments.set_read_only();
     }
 
-    Result<RepairReport> run(StoreCore::Out& out, const OnWork& on_work);
+    Result<RepairReport> run(Out& out, const OnWork& on_work);
 
   private:
     static StoreOptions store_options(const RepairOptions& options) {
@@ -62,17 +63,15 @@ class Repairer {
     [[nodiscard]] Result<bool> is_usable(const std::string& path);
 
     const RepairOptions& options_;
-    StoreCore core_;
+    LoadedStore store_;
     RepairReport report_;
 };
 
-Result<RepairReport> Repairer::run(StoreCore::Out& out, const OnWork& on_work) {
+Result<RepairReport> Repairer::run(Out& out, const OnWork& on_work) {
     if (!options_.dry_run) {
-        auto lease = core_.files.lock(join(options_.directory, layout::lease));
-        if (!lease) return tl::unexpected(lease.error());
-        core_.disk_lease = std::move(*lease);
+        if (auto locked = store_.lock.lock_disk(); !locked) return tl::unexpected(locked.error());
     }
-    if (auto done = core_.recover({}, out); !done) return tl::unexpected(done.error());
+    if (auto done = store_.recovery.recover({}, out); !done) return tl::unexpected(done.error());
     if (auto done = repair_records(); !done) return tl::unexpected(done.error());
     if (auto done = repair_groups(on_work); !done) return tl::unexpected(done.error());
     return std::move(report_);
@@ -80,13 +79,13 @@ Result<RepairReport> Repairer::run(StoreCore::Out& out, const OnWork& on_work) {
 
 // Numbers from here on were never given out, as far as the records can be trusted with that.
 Result<Arrival> Repairer::first_unknown_arrival() {
-    const auto entries = core_.files.list(options_.directory);
+    const auto entries = store_.files.list(options_.directory);
     if (!entries) return tl::unexpected(entries.error());
     const bool damaged = std::ranges::any_of(*entries, [](const DirectoryEntry& entry) {
         return is_set_aside(entry.name) && name_before(entry.name) == layout::records;
     });
-    const bool known = core_.arrival_ceiling > 0 && !damaged;
-    return known ? core_.arrival_ceiling : max_arrival;
+    const bool known = store_.arrivals.ceiling() > 0 && !damaged;
+    return known ? store_.arrivals.ceiling() : max_arrival;
 }
 
 Status Repairer::repair_groups(const OnWork& on_work) {
@@ -94,8 +93,9 @@ Status Repairer::repair_groups(const OnWork& on_work) {
     if (!bound) return tl::unexpected(bound.error());
     std::vector<std::unique_ptr<GroupRepair>> repairs;
     WorkProgress work;
-    for (const auto& group : core_.groups) {
-        repairs.push_back(std::make_unique<GroupRepair>(core_, *group, options_.dry_run, *bound));
+    for (const auto& group : store_.groups) {
+        repairs.push_back(std::make_unique<GroupRepair>(
+            store_.files, store_.segments, store_.arrivals, *group, options_.dry_run, *bound));
         const auto bytes = repairs.back()->measure();
         if (!bytes) return tl::unexpected(bytes.error());
         work.total += *bytes;
@@ -106,17 +106,17 @@ Status Repairer::repair_groups(const OnWork& on_work) {
         const auto& files = repairs[i]->files();
         report_.files.insert(report_.files.end(), files.begin(), files.end());
         repairs[i].reset();
-        if (auto done = look_at_folder(core_.groups[static_cast<GroupHandle>(i)]->folder, true);
+        if (auto done = look_at_folder(store_.groups[static_cast<GroupHandle>(i)]->folder, true);
             !done)
             return done;
     }
     // Folders without usable metadata: nobody can say what their samples are.
-    const auto entries = core_.files.list(options_.directory);
+    const auto entries = store_.files.list(options_.directory);
     if (!entries) return tl::unexpected(entries.error());
     for (const DirectoryEntry& entry : *entries) {
         const std::string path = join(options_.directory, entry.name);
         const bool served = std::ranges::any_of(
-            core_.groups, [&](const auto& group) { return group->folder == path; });
+            store_.groups, [&](const auto& group) { return group->folder == path; });
         if (entry.kind != FileKind::directory || !parse_group_folder(entry.name) || served)
             continue;
         if (auto done = look_at_folder(path, false); !done) return done;
@@ -125,7 +125,7 @@ Status Repairer::repair_groups(const OnWork& on_work) {
 }
 
 Result<bool> Repairer::is_usable(const std::string& path) {
-    const auto file = core_.files.open(path, OpenMode::read_only);
+    const auto file = store_.files.open(path, OpenMode::read_only);
     if (!file) return tl::unexpected(file.error());
     AnySink sink;
     const auto scanned = scan_file(**file, sink);
@@ -145,7 +145,7 @@ Status Repairer::leave(const std::string& path, const Error& why) {
 
 // Metadata and checkpoints, and in a folder that is not served everything.
 Status Repairer::look_at_folder(const std::string& folder, bool served) {
-    const auto entries = core_.files.list(folder);
+    const auto entries = store_.files.list(folder);
     if (!entries) return leave(folder, entries.error());
     for (const DirectoryEntry& entry : *entries) {
         const bool aside = awaits_repair(entry.name);
@@ -179,28 +179,28 @@ Status Repairer::put_away(const std::string& folder,
                           const std::string& name,
                           RepairedFile& report) {
     if (options_.dry_run) return {};
-    const auto entries = core_.files.list(folder);
+    const auto entries = store_.files.list(folder);
     if (!entries) return tl::unexpected(entries.error());
     const std::string target = free_repaired_name(name, [&](const std::string& wanted) {
         return std::ranges::any_of(
             *entries, [&](const DirectoryEntry& entry) { return entry.name == wanted; });
     });
-    if (auto done = core_.files.rename(join(folder, name), join(folder, target)); !done)
+    if (auto done = store_.files.rename(join(folder, name), join(folder, target)); !done)
         return done;
     report.moved_to = join(folder, target);
-    return core_.files.sync_directory(folder);
+    return store_.files.sync_directory(folder);
 }
 
 Status Repairer::repair_records() {
-    const auto entries = core_.files.list(options_.directory);
+    const auto entries = store_.files.list(options_.directory);
     if (!entries) return tl::unexpected(entries.error());
-    RecordFile::Table present = core_.records.table();
+    RecordFile::Table present = store_.records.table();
     std::vector<std::string> damaged;
     for (const DirectoryEntry& entry : *entries) {
         if (entry.kind != FileKind::regular) continue;
         if (options_.dry_run && entry.name == layout::records) {
             const std::string path = join(options_.directory, entry.name);
-            const auto file = core_.files.open(path, OpenMode::read_only);
+            const auto file = store_.files.open(path, OpenMode::read_only);
             if (!file) return tl::unexpected(file.error());
             TableSink sink;
             const auto scanned = scan_file(**file, sink);
@@ -216,7 +216,7 @@ Status Repairer::repair_records() {
     }
     for (const std::string& name : damaged) {
         if (auto done = repair_record_file(name, present); !done) return done;
-        if (!options_.dry_run) present = core_.records.table();
+        if (!options_.dry_run) present = store_.records.table();
     }
     return {};
 }
@@ -224,7 +224,7 @@ Status Repairer::repair_records() {
 Status Repairer::repair_record_file(const std::string& name, const RecordFile::Table& present) {
     RepairedFile report;
     report.path = join(options_.directory, name);
-    const auto file = core_.files.open(report.path, OpenMode::read_only);
+    const auto file = store_.files.open(report.path, OpenMode::read_only);
     if (!file) return leave(report.path, file.error());
     TableSink sink;
     const auto result = salvage(**file, sink);
@@ -247,10 +247,10 @@ Status Repairer::repair_record_file(const std::string& name, const RecordFile::T
         }
         ++report.added;
         if (options_.dry_run) continue;
-        if (auto done = core_.records.set(key.first, key.second, value); !done) return done;
+        if (auto done = store_.records.set(key.first, key.second, value); !done) return done;
     }
     if (!options_.dry_run) {
-        if (auto done = core_.records.sync(); !done) return done;
+        if (auto done = store_.records.sync(); !done) return done;
     }
     report.action = report.added > 0 ? RepairAction::restored : RepairAction::nothing_added;
     if (auto done = put_away(options_.directory, name, report); !done) return done;

@@ -1,17 +1,165 @@
 #include "store/store.hpp"
 
-#include "store/catalog.hpp"
-#include "store/store_core.hpp"
-#include "store/writer_changes.hpp"
+#include "store/maintenance/expiry.hpp"
+#include "store/operations/sync_cycle.hpp"
+#include "store/read/describe.hpp"
+#include "store/recovery/loaded_store.hpp"
 
-#include <algorithm>
 #include <tuple>
 
 namespace durability::store {
 
-struct Store::Impl {
-    Impl(FileSystem& files, StoreOptions options) : core(files, std::move(options)) {}
-    StoreCore core;
+struct SyncJob::Impl {
+    SyncWork work;
+};
+
+SyncJob::SyncJob() = default;
+SyncJob::SyncJob(SyncJob&&) noexcept = default;
+SyncJob& SyncJob::operator=(SyncJob&&) noexcept = default;
+SyncJob::~SyncJob() = default;
+bool SyncJob::empty() const {
+    return impl_ == nullptr;
+}
+
+// Holds the parts, each of which refers only to earlier ones, and routes commands to them.
+struct Store::Impl : LoadedStore {
+    using LoadedStore::LoadedStore;
+
+    Quota quota{files, options, groups, segments};
+    SampleReader reader{reporter, arrivals, groups, segments};
+    GroupHealth health{options, records, recent, reporter, lock, groups, segments};
+    SegmentWriter writer{files, options, groups, segments, quota, queue, health};
+    Committer committer{files,
+                        options,
+                        records,
+                        recent,
+                        reporter,
+                        lock,
+                        arrivals,
+                        groups,
+                        segments,
+                        health,
+                        writer};
+    Appender appender{
+        options, reporter, arrivals, groups, segments, quota, queue, evictor, writer, committer};
+    Compactor compactor{files, reporter, groups, segments, quota, queue, writer};
+    Retirement retirement{options, reporter, groups, segments, evictor, writer, committer};
+    Expiry expiry{arrivals, groups, segments, evictor, writer, retirement};
+    WriterChanges changes{groups, segments, evictor, writer, appender, retirement};
+    Migration migration{
+        files, options, reporter, lock, groups, segments, quota, health, writer, compactor};
+    GroupEditor editor{options, groups, segments, quota, queue, evictor, reader};
+    GroupLifecycle lifecycle{files,
+                             options,
+                             records,
+                             lock,
+                             arrivals,
+                             groups,
+                             segments,
+                             quota,
+                             retirement,
+                             changes,
+                             migration,
+                             recovery,
+                             editor};
+    GroupFiles chores{files,
+                      options,
+                      arrivals,
+                      groups,
+                      segments,
+                      quota,
+                      health,
+                      compactor,
+                      retirement,
+                      lifecycle};
+    WriteRetry retry{records,
+                     lock,
+                     groups,
+                     segments,
+                     quota,
+                     queue,
+                     health,
+                     writer,
+                     committer,
+                     compactor,
+                     chores};
+    SyncCycle cycle{records,
+                    lock,
+                    groups,
+                    segments,
+                    quota,
+                    health,
+                    writer,
+                    committer,
+                    compactor,
+                    migration,
+                    recovery,
+                    lifecycle,
+                    chores,
+                    retry};
+
+    void execute(const OpenGroup& command, Out& out) { lifecycle.open_group(command, out); }
+    void execute(const RemoveGroup& command, Out& out) { lifecycle.remove_group(command, out); }
+    void execute(const SetGroupType& command, Out& out) { editor.set_group_type(command, out); }
+    void execute(const PurgeSamples& command, Out& out) { editor.purge(command, out); }
+    void execute(const Append& command, Out& out) { changes.append(command.batch, out); }
+    void execute(const WriterGone& command, Out& out) { changes.gone(command, out); }
+    void execute(const ResumeWriter& command, Out& out) { changes.resume(command, out); }
+    void execute(const WriterRestarted& command, Out& out) { changes.restarted(command, out); }
+    void execute(const ListSamples& command, Out& out) { out.push_back(reader.list(command)); }
+    void execute(const ReadSamples& command, Out& out) { out.push_back(reader.read(command, out)); }
+    void execute(const ListInstances& command, Out& out) {
+        out.push_back(reader.list_instances(command, out));
+    }
+    void execute(const CompactGroup& command, Out& out) {
+        out.push_back(compactor.compact(command));
+    }
+    void execute(const QueryStatus& command, Out& out) {
+        out.push_back(StatusReport{command.ticket, status(command.totals_only)});
+    }
+    void execute(const QueryInventory& /*command*/, Out& out) {
+        out.push_back(inventory_of(segments, groups, records));
+    }
+    void execute(SaveRecord& command, Out& out) { committer.save_record(std::move(command), out); }
+    void execute(const EraseRecord& command, Out& /*out*/) {
+        // What a failure leaves behind is erased by the rewrite that every later change then tries.
+        std::ignore = records.erase(command.kind, command.key);
+    }
+    void execute(const Sweep& command, Out& out) {
+        reporter.set_time(command.now);
+        expiry.follow_clock(command, out);
+        quota.poll_disk();
+        // Dates are judged by what all of the store says about the clock.
+        if (recovery.is_loading()) return;
+        expiry.sweep(command, out);
+        queue.consider_all();
+        review_limits(out);
+        for (const auto& group : groups)
+            groups.note_possibly_empty(group->handle);
+    }
+    void execute(const Reconfigure& command, Out& out) {
+        options.limits = command.limits;
+        options.key_finders = command.key_finders;
+        recovery.restart_group();
+        editor.update_keys(command, out);
+        review_limits(out);
+    }
+
+    // Retries what a limit or a lack of space has prevented.
+    void review_limits(Out& out) {
+        compactor.reset_thresholds();
+        migration.consider_all();
+        quota.offer_space(out);
+    }
+    [[nodiscard]] StoreStatus status(bool totals_only) const {
+        StoreStatus result =
+            status_of(segments, groups, queue, committer.is_disk_stuck(), totals_only);
+        result.highest_use.raise_to(quota.highest_use());
+        result.disk_bytes += records.size() + recent.size();
+        result.failed_syncs = committer.failed_syncs();
+        result.compactions = compactor.compactions();
+        return result;
+    }
 };
 
 Store::Store(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -31,15 +179,14 @@ Result<std::unique_ptr<Store>> Store::open(FileSystem& files,
         return fail(Errc::invalid_argument, "open store: the disk and memory folders must differ");
     }
     auto impl = std::make_unique<Impl>(files, std::move(options));
-    StoreCore& core = impl->core;
-    core.wall = now;
-    if (auto done = core.take_leases(); !done) return tl::unexpected(std::move(done.error()));
-    if (auto done = core.recover(progress, out); !done)
+    impl->reporter.set_time(now);
+    if (auto done = impl->lock.lock_both(); !done) return tl::unexpected(std::move(done.error()));
+    if (auto done = impl->recovery.recover(progress, out); !done)
         return tl::unexpected(std::move(done.error()));
     // On disk before the first of them is given out, unless the disk is full: then the next job
     // tries again.
-    core.reserve_arrivals(0);
-    std::ignore = core.records.sync();
+    impl->arrivals.reserve(0);
+    std::ignore = impl->records.sync();
     return std::unique_ptr<Store>(new Store(std::move(impl)));
 }
 
@@ -49,230 +196,86 @@ std::vector<OpenedGroup> Store::groups() const {
 
 std::vector<Record> Store::records(RecordKind kind) const {
     std::vector<Record> result;
-    for (const auto& [key, value] : impl_->core.records.table()) {
+    for (const auto& [key, value] : impl_->records.table()) {
         if (key.first == kind) result.push_back({key.first, key.second, value});
     }
     return result;
 }
 
 Inventory Store::inventory() const {
-    return impl_->core.inventory();
+    return inventory_of(impl_->segments, impl_->groups, impl_->records);
 }
 
 StoreStatus Store::status() const {
-    return impl_->core.status();
+    return impl_->status(false);
 }
 
 void Store::settle(std::vector<Completion>& out) {
-    impl_->core.settle(out);
+    impl_->cycle.settle(out);
 }
 
 SyncJob Store::begin_sync(std::vector<Completion>& out, bool interval_due) {
     SyncJob job;
-    job.impl_ = impl_->core.begin_sync(out, interval_due);
+    if (auto work = impl_->cycle.begin_sync(out, interval_due))
+        job.impl_ = std::make_unique<SyncJob::Impl>(SyncJob::Impl{std::move(*work)});
     return job;
 }
 
 void Store::run(SyncJob& job) {
-    if (job.impl_) StoreCore::run(*job.impl_);
+    if (job.impl_) run_sync(job.impl_->work);
 }
 
 void Store::end_sync(SyncJob job, std::vector<Completion>& out) {
-    if (job.impl_) impl_->core.end_sync(*job.impl_, out);
+    if (job.impl_) impl_->cycle.end_sync(job.impl_->work, out);
 }
 
 bool Store::degraded() const {
-    const StoreCore& core = impl_->core;
-    return core.lost || core.records.on_hold() || !core.degraded_groups.empty();
+    return impl_->lock.is_lost() || impl_->records.on_hold() ||
+           !impl_->health.degraded_groups().empty();
 }
 
 void Store::retry(std::vector<Completion>& out) {
-    StoreCore& core = impl_->core;
-    if (core.lost) return;
-    core.records.try_again();
-    core.heal_all(StorageKind::memory, out);
-    core.heal_due = true;
+    impl_->retry.request(out);
 }
 
 bool Store::work_due() const {
-    return impl_->core.work_due();
+    return !impl_->lock.is_lost() && (impl_->recovery.is_loading() || impl_->compactor.work_due());
 }
 bool Store::is_crowded() const {
-    return impl_->core.is_crowded();
+    return !impl_->recovery.is_loading() && impl_->compactor.is_crowded();
 }
 void Store::do_slice(std::vector<Completion>& out) {
-    impl_->core.compact_slice(out);
+    if (!work_due()) return;
+    if (!impl_->recovery.is_loading()) return impl_->compactor.do_slice(out);
+    if (Group* const loaded = impl_->recovery.load_slice(out))
+        impl_->lifecycle.answer_waiting(*loaded, out);
 }
 void Store::idle(std::vector<Completion>& out) {
-    impl_->core.vouch_for_touched(out);
+    impl_->writer.write_commit_frames(out);
 }
 void Store::on_slow_disk(bool report, std::vector<Completion>& out) {
-    impl_->core.on_slow_disk(report, out);
+    impl_->committer.on_slow_disk(report, out);
 }
 Status Store::close(std::vector<Completion>& out) {
-    StoreCore& core = impl_->core;
-    core.flush_batch(out);
-    if (core.move) core.give_up_move(out);
-    core.misplaced.clear();
-    // From now on each log is synced itself.
-    core.options.logs_to_back_up = unlimited;
-    core.recent.close();
-    retry(out);
-    core.mark_all_dirty();
-    // A job may leave work for the next.
-    constexpr int most_rounds = 4;
-    for (int round = 0; round < most_rounds; ++round) {
-        SyncJob job = begin_sync(out, true);
-        if (job.empty()) break;
-        run(job);
-        end_sync(std::move(job), out);
-    }
-    return core.close(out);
+    return impl_->cycle.close(out);
 }
-
-namespace {
-
-// The limit at which the history rejects samples now; empty when there is none.
-std::string_view limit_reached(const Group& group, const History& history) {
-    const auto known = group.by_guid.find(history.rejection.writer());
-    const SourceWriter* const writer =
-        known == group.by_guid.end() ? nullptr : &group.writers[known->second];
-    const bool has_ended = writer == nullptr || writer->retired;
-    if (has_ended && group.meta.contract.scope != ContractScope::topic) return {};
-    const Contract contract =
-        has_ended ? group.meta.contract : writer->policies.contract(group.meta);
-    return reason_of(history.rejection.retry(
-        history.index, group.meta.key.keyed, contract, history.newest.arrival));
-}
-
-// One command, one answer.
-struct Executor {
-    StoreCore& core;
-    StoreCore::Out& out;
-
-    void operator()(OpenGroup& command) { core.open_group(command, out); }
-    void operator()(RemoveGroup& command) { core.remove_group(command, out); }
-    void operator()(SetGroupType& command) { core.set_group_type(command, out); }
-    void operator()(Append& command) { core.append(command.batch, out); }
-    void operator()(ListSamples& command) { out.push_back(core.list(command)); }
-    void operator()(ReadSamples& command) {
-        auto answer = core.read(command, out);
-        out.push_back(std::move(answer));
-    }
-    void operator()(WriterGone& command) { WriterChanges(core, out).gone(command); }
-    void operator()(ResumeWriter& command) { WriterChanges(core, out).resume(command); }
-    void operator()(WriterRestarted& command) { WriterChanges(core, out).restarted(command); }
-    void operator()(SaveRecord& command) {
-        Status done =
-            core.records.set(command.kind, std::move(command.key), std::move(command.value));
-        const bool refused = !done && done.error().code == Errc::invalid_argument;
-        // Else the table has the value now; the next job sees to the file, whatever it took.
-        if (command.sync && !refused) {
-            core.record_tickets.insert(command.ticket);
-            return;
-        }
-        out.push_back(RecordSaved{command.ticket, std::move(done)});
-    }
-    void operator()(EraseRecord& command) {
-        // What a failure leaves behind is erased by the rewrite that every later change then tries.
-        std::ignore = core.records.erase(command.kind, command.key);
-    }
-    void operator()(Sweep& command) { core.sweep(command, out); }
-    void operator()(PurgeSamples& command) { core.purge(command, out); }
-    void operator()(CompactGroup& command) { out.push_back(core.compact(command)); }
-    void operator()(ListInstances& command) {
-        auto answer = core.list_instances(command, out);
-        out.push_back(std::move(answer));
-    }
-    void operator()(Reconfigure& command) { core.reconfigure(command, out); }
-    void operator()(QueryStatus& command) {
-        out.push_back(StatusReport{command.ticket, core.status(command.totals_only)});
-    }
-    void operator()(QueryInventory& /*command*/) { out.push_back(core.inventory()); }
-};
-
-}  // namespace
 
 void Store::execute(Command command, std::vector<Completion>& out) {
-    std::visit(Executor{impl_->core, out}, command);
+    std::visit([&](auto& one) { impl_->execute(one, out); }, command);
 }
 
-Inventory StoreCore::inventory() const {
-    Inventory inventory;
-    inventory.groups.reserve(groups.end_of_handles());
-    for (const auto& group : groups)
-        inventory.groups.push_back(describe(*group));
-    for (const auto& [key, value] : records.table()) {
-        if (key.first != RecordKind::store)
-            inventory.records.push_back({key.first, key.second, value});
-    }
-    return inventory;
-}
-
-StoreUse StoreCore::use() const {
-    return {total_samples,
-            disk_usage.live,
-            memory_usage.live,
-            retired_writers,
-            open_logs.size(),
-            unsafe_bytes};
-}
-
-StoreStatus StoreCore::status(bool totals_only) const {
-    StoreStatus result;
-    for (const auto& group : groups) {
-        if (totals_only) break;
-        if (!group->loaded) continue;
-        GroupStatus& one = result.groups.emplace_back();
-        one.handle = group->handle;
-        one.meta = group->meta;
-        one.meta.storage = group->place;
-        one.stays = group->stays;
-        for (const auto& history : group->histories) {
-            one.retained += history->index.size();
-            one.instances += history->index.instance_count();
-            if (one.full_at.empty()) one.full_at = limit_reached(*group, *history);
-        }
-        for (const SourceWriter& writer : group->writers) {
-            if (!writer.in_use) continue;
-            for (const LogId id : writer.logs) {
-                const Log& log = *logs[id];
-                one.disk_bytes += log.file.size();
-                one.dead_bytes += log.dead_bytes();
-                one.damaged_files += log.unreadable ? 1U : 0U;
-                if (log.due || log.doomed || (rewrite && rewrite->log == id)) ++one.compacting;
-            }
-            if (is_leaving(writer)) continue;
-            one.writers.push_back({writer.guid,
-                                   writer.retained,
-                                   writer.payload_bytes,
-                                   writer.known.greatest(),
-                                   group->on_disk() ? writer.synced : writer.known.greatest(),
-                                   writer.retired,
-                                   writer.expires,
-                                   writer.rejected});
-            one.payload_bytes += writer.payload_bytes;
-        }
-        one.appended = group->appended;
-        one.duplicates = group->duplicates;
-        one.evicted = group->evicted;
-        for (const auto& [limit, samples] : group->refused)
-            one.refused.push_back({std::string(limit), samples});
-        one.trouble = group->trouble;
-        if (one.trouble.empty() && disk_stuck && group->on_disk())
-            one.trouble = "the disk is silent";
-        one.degraded = !one.trouble.empty();
-        one.damaged_files += group->damaged_files;
-        one.forbidden = group->forbidden;
-    }
-    result.use = use();
-    result.highest_use = highest_use;
-    result.highest_use.raise_to(result.use);
-    result.disk_bytes = disk_usage.files + records.size() + recent.size();
-    result.memory_bytes = memory_usage.files;
-    result.failed_syncs = failed_syncs;
-    result.compactions = compactions;
-    return result;
+void Store::check_invariants() const {
+    impl_->groups.check_invariants();
+    impl_->segments.check_invariants();
+    impl_->quota.check_invariants();
+    impl_->evictor.check_invariants();
+    impl_->health.check_invariants();
+    impl_->writer.check_invariants();
+    impl_->committer.check_invariants();
+    impl_->appender.check_invariants();
+    impl_->compactor.check_invariants();
+    impl_->migration.check_invariants();
+    impl_->recovery.check_invariants();
 }
 
 }  // namespace durability::store

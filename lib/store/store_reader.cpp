@@ -1,6 +1,8 @@
 #include "store/store_reader.hpp"
 
-#include "store/store_core.hpp"
+#include "store/read/describe.hpp"
+#include "store/read/sample_reader.hpp"
+#include "store/recovery/loaded_store.hpp"
 
 namespace durability::store {
 namespace {
@@ -10,9 +12,9 @@ constexpr std::size_t bytes_at_once = 1U << 20U;
 
 }  // namespace
 
-struct StoreReader::Impl {
-    Impl(FileSystem& files, StoreOptions options) : core(files, std::move(options)) {}
-    StoreCore core;
+struct StoreReader::Impl : LoadedStore {
+    using LoadedStore::LoadedStore;
+    SampleReader reader{reporter, arrivals, groups, segments};
 };
 
 StoreReader::StoreReader(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -30,24 +32,24 @@ Result<std::unique_ptr<StoreReader>> StoreReader::open(FileSystem& files,
     options.limits = limits;
     options.key_finders = std::move(key_finders);
     auto impl = std::make_unique<Impl>(files, std::move(options));
-    impl->core.read_only = true;
-    if (auto done = impl->core.recover({}, out); !done)
+    impl->segments.set_read_only();
+    if (auto done = impl->recovery.recover({}, out); !done)
         return tl::unexpected(std::move(done.error()));
     return std::unique_ptr<StoreReader>(new StoreReader(std::move(impl)));
 }
 
 StoreStatus StoreReader::status() const {
-    return impl_->core.status();
+    return status_of(impl_->segments, impl_->groups, impl_->queue, false, false);
 }
 
 std::vector<ListedSample> StoreReader::list(GroupHandle group) const {
     ListSamples command;
     command.group = group;
-    return impl_->core.list(command).samples;
+    return impl_->reader.list(command).samples;
 }
 
 InstancesListed StoreReader::instances(const ListInstances& command, std::vector<Completion>& out) {
-    return impl_->core.list_instances(command, out);
+    return impl_->reader.list_instances(command, out);
 }
 
 void StoreReader::for_each(GroupHandle group,
@@ -57,7 +59,7 @@ void StoreReader::for_each(GroupHandle group,
     page.group = group;
     page.max_entries = samples_at_once;
     for (bool more = true; more;) {
-        const SamplesListed listed = impl_->core.list(page);
+        const SamplesListed listed = impl_->reader.list(page);
         more = listed.more && !listed.samples.empty();
         if (more) page.from = listed.samples.back().arrival + 1;
         for (std::size_t next = 0; next < listed.samples.size();) {
@@ -66,7 +68,7 @@ void StoreReader::for_each(GroupHandle group,
             command.max_octets = bytes_at_once;
             for (std::size_t i = next; i < listed.samples.size(); ++i)
                 command.arrivals.push_back(listed.samples[i].arrival);
-            const SamplesRead answer = impl_->core.read(command, out);
+            const SamplesRead answer = impl_->reader.read(command, out);
             next += answer.samples.size();
             for (const ReadSample& sample : answer.samples) {
                 if (sample.retained && !visit(sample)) return;

@@ -98,20 +98,38 @@ struct GroupWork {
     bool make_folder{false};  // it was made, and has to last
     bool checkpoint{false};
     bool meta{false};
-    bool put_away{false};       // logs that were set aside: what they hold was purged
-    bool remove{false};         // the group itself goes, and its folder
-    std::vector<LogId> doomed;  // logs to be removed
+    bool put_away{false};         // logs that were set aside: what they hold was purged
+    bool remove{false};           // the group itself goes, and its folder
+    std::vector<LogId> obsolete;  // logs to be removed
     std::vector<Expired> expired;
     std::vector<Answer> answers;  // to whom asked for it
 };
 
+// How far a group is on its way to the other storage.
+enum class MoveStage : std::uint8_t {
+    none,
+    copying,
+    deciding,  // everything is there: the next job puts one folder in the place of the other
+    clearing,  // the group goes on; the folder that it does not need is removed
+};
+
 struct Group {
+    enum class Phase : std::uint8_t {
+        loading,  // found at the start; its segments are still to be read
+        open,
+        leaving,  // its folder is being removed
+    };
+    enum class Health : std::uint8_t {
+        healthy,
+        degraded,  // its files take no writes, and new samples wait in memory
+        healing,   // degraded, but written again: the next job decides
+    };
     GroupHandle handle{0};
     GroupMeta meta;
     GroupHash hash{};
     KeyFinder keys;                        // empty: keys are known as received only
     StorageKind place{StorageKind::disk};  // where it is; meta.storage is where it belongs
-    std::string stays;                     // why it cannot go there; see moving.cpp
+    std::string stays;                     // why it cannot go there; see Migration
     std::string folder;
     std::vector<std::unique_ptr<History>> histories;
     std::vector<SourceWriter> writers;
@@ -126,20 +144,16 @@ struct Group {
     std::vector<Committed::Mark> waiting;  // marks of appends that are not known to be safe
     std::vector<Event> reports;            // given with the marks
     GroupWork work;
-    bool has_work{false};            // is on the list of groups with work
-    bool folder_dirty{false};        // is on the list of groups with new names in their folder
-    bool has_folder{false};          // made with the first log; until then nothing is on disk
-    bool loaded{true};               // false: found at the start, its logs are still to be read
-    bool leaving{false};             // nobody needs it: its folder is being removed
-    std::vector<OpenGroup> opening;  // who waits for one of both
-    bool degraded{false};            // its files take nothing, and what arrives waits in memory
+    bool has_folder{false};  // made with the first log; until then nothing is on disk
+    Phase phase{Phase::open};
+    std::vector<OpenGroup> opening;  // commands that wait while it is loading or leaving
+    MoveStage move_stage{MoveStage::none};
+    Health health{Health::healthy};
     std::string trouble;             // why; empty: it is being moved
     std::uint64_t damaged_files{0};  // that await repair, as they were found at the start
     std::uint64_t set_aside{0};      // of these: logs that have another name now
     std::string forbidden;           // why one of these may not be read; empty: all may
-    bool healing{false};             // degraded, and the next job decides
-    bool backlog_told{false};
-    std::uint64_t unsafe_bytes{0};  // of LogFile::pending()
+    std::uint64_t unsafe_bytes{0};   // of LogFile::pending()
     std::uint64_t appended{0};
     std::uint64_t duplicates{0};
     std::uint64_t evicted{0};
@@ -149,15 +163,24 @@ struct Group {
     std::string_view reject_reason;
     WriterIndex last_writer{0};  // samples of one writer come in rows
     [[nodiscard]] bool on_disk() const { return place == StorageKind::disk; }
+    [[nodiscard]] bool is_loaded() const { return phase != Phase::loading; }
+    [[nodiscard]] bool is_leaving() const { return phase == Phase::leaving; }
+    [[nodiscard]] bool is_degraded() const { return health != Health::healthy; }
+    [[nodiscard]] bool is_healing() const { return health == Health::healing; }
 };
 
-struct Log {
-    Log(LogFile log_file, GroupHandle of_group, WriterIndex of_writer, std::uint64_t its_serial)
-        : file(std::move(log_file)), group(of_group), writer(of_writer), serial(its_serial) {}
+struct Segment {
+    Segment(LogFile log_file, GroupHandle of_group, WriterIndex of_writer, std::uint64_t its_serial)
+        : file(std::move(log_file)),
+          group(of_group),
+          writer(of_writer),
+          generation(its_serial),
+          serial(its_serial) {}
     LogFile file;
     GroupHandle group;
     WriterIndex writer;
-    std::uint64_t serial;           // tells it from another that has its id later
+    std::uint64_t generation;       // tells it from another that has its id later
+    std::uint64_t serial;           // changes also when its file is replaced
     std::uint64_t sample_bytes{0};  // frames of all samples in it
     std::uint64_t live_bytes{0};    // of those that are retained
     std::uint64_t live_frames{0};
@@ -167,87 +190,11 @@ struct Log {
         return std::ranges::binary_search(
             copies, arrival, {}, [](const auto& copy) { return copy.first; });
     }
-    bool in_batch{false};    // on the list of logs to be written at the end of the batch
-    bool touched{false};     // on the list of logs appended to since the last idle moment
-    bool dirty{false};       // on the list of logs to be synced
-    bool due{false};         // on the list of logs to be compacted
-    bool settling{false};    // sealed a moment ago: usually dies by itself
     bool wanted{false};      // to be compacted whatever its size: something in it was purged
     bool unreadable{false};  // compaction failed on damage: left alone
-    bool doomed{false};      // waits to be removed: on the list of the group's work
+    bool obsolete{false};    // waits to be removed: on the list of the group's work
     bool in_job{false};      // a job that runs syncs it
     [[nodiscard]] std::uint64_t dead_bytes() const { return sample_bytes - live_bytes; }
-};
-
-// What a folder takes, in octets.
-struct Usage {
-    std::uint64_t files{0};  // logs, whatever is in them
-    std::uint64_t live{0};   // frames of samples that are retained
-    std::uint64_t dead{0};   // and of those that are not any more
-    // Dead frames are looked at again when they take more than this: after a look that could give
-    // back less than it should.
-    std::uint64_t next_look{0};
-};
-
-// By how much the store would grow.
-struct Need {
-    std::uint64_t samples{0};  // 0: it replaces others
-    std::uint64_t octets{0};
-    // What is replaced goes later. 0: it is taken without regard to the file system.
-    std::uint64_t written{0};
-};
-// A transport writer that delivered what a limit over all topics leaves no room for. Nothing of it
-// is stored until it begins again (AppendBatch::begin_again()): an acknowledgement covers all that
-// came before.
-using HeldUpName = std::pair<GroupHandle, Guid>;
-struct HeldUp {
-    Need need;
-    bool was_told{false};  // that there is room again
-};
-
-// A group on its way to the other storage.
-struct Move {
-    enum class Stage : std::uint8_t {
-        copying,
-        deciding,  // everything is there: the next job puts one folder in the place of the other
-        clearing,  // the group goes on; the folder that it does not need is removed
-    };
-    GroupHandle group{0};
-    Stage stage{Stage::copying};
-    std::string target;
-    std::shared_ptr<FolderCopy> copy;
-    std::string not_needed;
-    bool waits{false};  // that folder cannot be removed now
-};
-
-// A compaction in progress: frames of one sealed log that are copied to a file beside it.
-struct Rewrite {
-    enum class Stage : std::uint8_t {
-        copying,
-        syncing,    // a slice waits for the disk, so that the last sync has little left to do
-        finishing,  // everything is copied; the group's work swaps it in
-    };
-    LogId log{0};
-    Stage stage{Stage::copying};
-    std::shared_ptr<File> source;  // stays readable when the new file has its name
-    std::shared_ptr<File> target;
-    std::string target_path;
-    std::uint32_t salt{0};  // of the target
-    std::uint64_t size{0};
-    std::uint64_t copied{0};  // of these, frames of samples
-    Arrival cursor{0};
-    struct Moved {
-        Arrival arrival;
-        std::uint64_t offset;
-    };
-    std::vector<Moved> moved;
-};
-
-// A step of the wall clock, seen by comparing it with the monotonic clock.
-struct ClockWatch {
-    std::optional<Now> last;
-    MonoTime started{};
-    bool has_started{false};
 };
 
 }  // namespace durability::store

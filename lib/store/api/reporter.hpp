@@ -1,0 +1,30 @@
+// Makes the store's events. The store has no clock, so events carry the latest time that a
+// command gave.
+#pragma once
+
+#include "store/commands.hpp"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace durability::store {
+
+using Out = std::vector<Completion>;
+using Fields = std::vector<std::pair<std::string_view, std::string>>;
+
+class Reporter {
+  public:
+    [[nodiscard]] Event event_of(EventKind kind, Fields fields) const;
+    void report(Out& out, EventKind kind, Fields fields) const;
+    [[nodiscard]] WallTime now() const { return now_; }
+    void set_time(WallTime now) { now_ = now; }
+    void advance_to(WallTime now) { now_ = std::max(now_, now); }
+
+  private:
+    WallTime now_{};
+};
+
+}  // namespace durability::store

@@ -1,0 +1,38 @@
+// The options of a store.
+#pragma once
+
+#include "durability/config.hpp"
+#include "store/key_finder.hpp"
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+namespace durability::store {
+
+// The greatest that limits.sample_size can be.
+inline constexpr std::uint64_t largest_sample = 1ULL << 30U;
+
+struct StoreOptions {
+    // The domain's own folders; made when missing (their parents too). They must differ.
+    std::string disk_directory;
+    std::string memory_directory;
+    SyncPolicy sync{SyncPolicy::commit};
+    Limits limits;  // sample_size, total_*, retired_writers, open_files are the store's
+    // A log is continued in a new file beyond this size; at most 16 GiB.
+    std::uint64_t segment_bytes{64ULL << 20U};
+    // A log is rewritten when its dead bytes exceed this and outweigh its live ones.
+    std::uint64_t compaction_floor{1ULL << 20U};
+    // So many logs that wait for the disk together are not synced one by one (recent_file.hpp).
+    std::size_t logs_to_back_up{4};
+    // open() reads metadata only; do_slice() reads the groups, log by log, those first for which an
+    // OpenGroup waits. Topics can be served as they are loaded.
+    bool load_later{false};
+    // Empty: keys are known as received only.
+    KeyFinders key_finders{};
+};
+
+// Called while open() makes progress: a sentence for a status line. May be empty.
+using Progress = std::function<void(std::string_view)>;
+
+}  // namespace durability::store

@@ -1,0 +1,289 @@
+#include "store/maintenance/compactor.hpp"
+
+#include "base/crc32c.hpp"
+
+#include <tuple>
+
+namespace durability::store {
+
+namespace {
+
+// Dead frames may take so large a part of what live ones may take.
+constexpr std::uint64_t part_of_dead = 4;
+constexpr std::uint64_t slice_bytes = 1U << 20U;
+constexpr std::uint32_t slice_entries = 1U << 18U;
+constexpr std::uint64_t window_bytes = 256U << 10U;
+
+bool is_whole(ByteView bytes, std::uint32_t salt, Arrival arrival) {
+    FrameHeader header;
+    SampleFrame frame;
+    if (!decode_frame_header(bytes.data(), salt, header) || header.kind != FrameKind::sample ||
+        frame_size(header.payload_length) != bytes.size()) {
+        return false;
+    }
+    const ByteView body = bytes.subspan(frame_header_size, header.payload_length);
+    return crc32c(body) == header.body_crc && decode_sample(header.flags, body, frame) &&
+           frame.arrival == arrival;
+}
+
+}  // namespace
+
+CompactionBegun Compactor::compact(const CompactGroup& command) {
+    if (!groups_.contains(command.group))
+        return {command.ticket, command.group, no_such_group(command.group)};
+    std::uint64_t count = 0;
+    for (const SourceWriter& writer : groups_[command.group]->writers) {
+        for (const LogId id : writer.logs) {
+            Segment& segment = segments_[id];
+            const bool empty = segment.live_frames == 0 && id != writer.logs.back();
+            if (segment.obsolete || (segment.dead_bytes() == 0 && !empty)) continue;
+            queue_.request(id);
+            if (queue_.is_scheduled(id)) ++count;
+        }
+    }
+    return {command.ticket, command.group, count};
+}
+
+void Compactor::bound_dead_frames() {
+    bound_dead_frames(
+        segments_.disk_usage(), disk_threshold_, StorageKind::disk, quota_.disk_limit());
+    bound_dead_frames(
+        segments_.memory_usage(), memory_threshold_, StorageKind::memory, quota_.memory_limit());
+}
+
+bool Compactor::is_crowded() const {
+    return segments_.disk_usage().dead > quota_.disk_limit() / part_of_dead ||
+           segments_.memory_usage().dead > quota_.memory_limit() / part_of_dead;
+}
+
+bool Compactor::work_due() const {
+    return rewrite_ ? rewrite_->stage == Rewrite::Stage::copying : !queue_.empty();
+}
+
+void Compactor::do_slice(Out& out) {
+    if (!work_due()) return;
+    if (rewrite_) return continue_rewrite(out);
+    if (const auto id = queue_.pop()) begin_compaction(*id, out);
+}
+
+void Compactor::add_slice_sync(SyncWork& job) {
+    if (!rewrite_ || rewrite_->stage != Rewrite::Stage::syncing) return;
+    Chore chore;
+    chore.steps.emplace_back(Chore::Sync{rewrite_->target});
+    chore.done = [this](const Status& outcome, Out& /*out*/) {
+        if (!rewrite_ || rewrite_->stage != Rewrite::Stage::syncing) return;
+        rewrite_->stage = Rewrite::Stage::copying;
+        if (!outcome) abandon_rewrite();
+    };
+    job.chores.push_back(std::move(chore));
+}
+
+const Rewrite* Compactor::finished_rewrite(const Group& group) {
+    if (!rewrite_ || rewrite_->stage != Rewrite::Stage::finishing ||
+        segments_[rewrite_->log].group != group.handle)
+        return nullptr;
+    if (!segments_[rewrite_->log].obsolete) return &*rewrite_;
+    abandon_rewrite();
+    return nullptr;
+}
+
+void Compactor::swap_in() {
+    Rewrite& job = *rewrite_;
+    Segment& segment = segments_[job.log];
+    Group& group = *groups_[segment.group];
+    SourceWriter& writer = group.writers[segment.writer];
+
+    segments_.adopt_file(job.log, job.target, job.salt, job.size);
+    segments_.change_frames(segment, [&] { segment.sample_bytes = job.copied; });
+    SampleIndex& index = history_of(group, writer).index;
+    auto at = job.moved.empty() ? index.end_position() : index.lower_bound(job.moved[0].arrival);
+    for (const Rewrite::Moved& moved : job.moved) {
+        while (at != index.end_position() && index.at(at).arrival < moved.arrival)
+            ++at;
+        if (at == index.end_position()) break;
+        SampleIndex::Entry& entry = index.at(at);
+        if (entry.arrival == moved.arrival &&
+            invariant(entry.log == job.log, "what is rewritten stands in its log still"))
+            entry.offset8 = static_cast<std::uint32_t>(moved.offset / 8);
+    }
+    segment.copies = {};  // the same job has synced the older segments
+    ++compactions_;
+    const LogId id = job.log;
+    rewrite_.reset();
+    segments_.unpin();
+    queue_.consider(id);
+}
+
+void Compactor::on_removed(LogId id) {
+    if (segments_.is_being_rewritten(id)) abandon_rewrite();
+    segments_.release(id);
+    ++compactions_;
+}
+
+void Compactor::abandon_rewrite() {
+    if (!rewrite_) return;
+    const std::string path = rewrite_->target_path;
+    segments_[rewrite_->log].wanted = true;
+    rewrite_.reset();
+    segments_.unpin();
+    std::ignore = files_.remove(path);  // else the next start does
+}
+
+void Compactor::abandon_rewrite_of(const Group& group) {
+    if (rewrite_ && segments_[rewrite_->log].group == group.handle) abandon_rewrite();
+}
+
+void Compactor::check_invariants() const {
+    for (LogId id = 0; id < segments_.end_of_ids(); ++id) {
+        invariant(segments_.is_being_rewritten(id) == (rewrite_ && id == rewrite_->log),
+                  "exactly the segment that is being rewritten is pinned");
+    }
+}
+
+void Compactor::bound_dead_frames(const Usage& usage,
+                                  std::uint64_t& threshold,
+                                  StorageKind storage,
+                                  std::uint64_t limit) {
+    const std::uint64_t bound = limit / part_of_dead;
+    if (usage.dead <= std::max(bound, threshold)) return;
+    std::vector<LogId> candidates;
+    for (LogId id = 0; id < segments_.end_of_ids(); ++id) {
+        if (segments_.find(id) && groups_[segments_[id].group]->place == storage &&
+            segments_[id].dead_bytes() > 0)
+            candidates.push_back(id);
+    }
+    // Those first that give back most.
+    std::ranges::sort(
+        candidates, std::greater{}, [this](LogId id) { return segments_[id].dead_bytes(); });
+    std::uint64_t left = usage.dead;
+    for (const LogId id : candidates) {
+        if (left <= bound / 2) break;
+        queue_.request(id);
+        if (queue_.is_scheduled(id)) left -= segments_[id].dead_bytes();
+    }
+    threshold = left + bound / 2;
+}
+
+void Compactor::begin_compaction(LogId id, Out& out) {
+    Segment& segment = segments_[id];
+    Group& group = *groups_[segment.group];
+    // The next sweep considers it again.
+    if (group.is_degraded() || segment.obsolete || segment.file.failed()) return;
+    SourceWriter& writer = group.writers[segment.writer];
+    const bool newest = writer.logs.back() == id;
+    if (newest && writer.has_active && !segment.wanted) {
+        // What is appended from now on goes to a new segment. When only the newest samples are
+        // kept, it replaces everything in this one before long, and there is nothing to copy.
+        writer_.flush(out);
+        writer.has_active = false;
+        return queue_.postpone(id);
+    }
+    if (newest) writer.has_active = false;
+    // Its numbers are in the marks of a newer segment.
+    if (!newest && segment.live_frames == 0) return segments_.mark_obsolete(id);
+    writer_.flush(out);
+    if (auto opened = segments_.open(segment); !opened || segment.file.failed()) return;
+
+    Rewrite next;
+    next.log = id;
+    next.target_path = segment.file.path() + std::string(layout::temporary_suffix);
+    auto target = files_.open(next.target_path, OpenMode::create);
+    if (!target) return;
+    next.target = std::move(*target);
+    next.salt = new_salt();
+    const Buffer front = segment_front(group, segment.file.name(), writer.policies, next.salt);
+    next.size = front.size();
+    rewrite_ = std::move(next);
+    segments_.pin(id);
+    segment.wanted = false;  // what is purged from now on may be copied before
+    if (auto done = rewrite_->target->write(0, front); !done) abandon_rewrite();
+}
+
+void Compactor::continue_rewrite(Out& out) {
+    Rewrite& job = *rewrite_;
+    Segment& segment = segments_[job.log];
+    Group& group = *groups_[segment.group];
+    if (group.is_degraded() || segment.obsolete || segment.file.failed()) return abandon_rewrite();
+    const SampleIndex& index = history_of(group, group.writers[segment.writer]).index;
+    if (auto opened = segments_.open(segment); !opened) return abandon_rewrite();
+
+    std::string failure = "found while compacting";
+    Buffer bytes;
+    bytes.reserve(slice_bytes);
+    Buffer window;
+    std::uint64_t window_at = 0;
+    std::uint32_t seen = 0;
+    auto at = index.lower_bound(job.cursor);
+    for (; at != index.end_position() && bytes.size() < slice_bytes && seen < slice_entries;
+         ++at, ++seen) {
+        const SampleIndex::Entry& entry = index.at(at);
+        job.cursor = entry.arrival + 1;
+        if (entry.dead || entry.log != job.log) continue;
+        const std::uint64_t size = sample_frame_size(entry.flags, entry.payload_size);
+        // Neighbours are mostly kept together, and a call for each would take most of the time.
+        if (entry.offset() < window_at || entry.offset() + size > window_at + window.size()) {
+            window_at = entry.offset();
+            window.resize(std::max(size, window_bytes));
+            const auto got = segment.file.read(window_at, window);
+            window.resize(got ? *got : 0);
+            if (!got) failure = got.error().text();
+        }
+        const std::uint64_t skip = entry.offset() - window_at;
+        if (skip + size > window.size() ||
+            !is_whole(ByteView(window).subspan(skip, size), segment.file.salt(), entry.arrival)) {
+            // Copying damage would hide it. The file stays as it is, for `verify` and `repair`.
+            reporter_.report(out,
+                             EventKind::CorruptLog,
+                             {{"file", segment.file.path()},
+                              {"offset", std::to_string(entry.offset())},
+                              {"reason", failure},
+                              {"topic", group.meta.key.topic}});
+            segment.unreadable = true;
+            return abandon_rewrite();
+        }
+        job.moved.push_back({entry.arrival, job.size + bytes.size()});
+        const auto begin = window.begin() + static_cast<std::ptrdiff_t>(skip);
+        bytes.insert(bytes.end(), begin, begin + static_cast<std::ptrdiff_t>(size));
+    }
+    salt_frames(bytes, segment.file.salt() ^ job.salt);
+    const bool complete = at == index.end_position();
+    write_slice(group, bytes, complete);
+}
+
+void Compactor::write_slice(const Group& group, const Buffer& bytes, bool complete) {
+    Rewrite& job = *rewrite_;
+    if (!bytes.empty()) {
+        if (auto done = job.target->write(job.size, bytes); !done) return abandon_rewrite();
+        job.size += bytes.size();
+        job.copied += bytes.size();
+    }
+    if (complete) {
+        if (auto done = end_copying(); !done) abandon_rewrite();
+    } else if (group.on_disk()) {
+        job.stage = Rewrite::Stage::syncing;
+    }
+}
+
+Status Compactor::end_copying() {
+    Rewrite& job = *rewrite_;
+    Segment& segment = segments_[job.log];
+    Group& group = *groups_[segment.group];
+    SourceWriter& writer = group.writers[segment.writer];
+    Buffer back;
+    if (writer.logs.back() == job.log) {
+        encode_marks(writer.known, back);
+        // An older segment may say otherwise.
+        if (writer.retired || writer.logs.size() > 1)
+            encode_expiry({writer.retired, writer.expires, writer.delay}, back);
+    }
+    // It vouches for what is synced together with it: both become the segment by one rename.
+    encode_commit({job.size + back.size(), job.size + back.size()}, back);
+    salt_frames(back, job.salt);
+    if (auto done = job.target->write(job.size, back); !done) return done;
+    job.size += back.size();
+    job.stage = Rewrite::Stage::finishing;
+    groups_.schedule_work(group);
+    return {};
+}
+
+}  // namespace durability::store

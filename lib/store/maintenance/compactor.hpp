@@ -1,0 +1,101 @@
+// Reclaims the space of dead frames. A segment without live frames is removed; one with few is
+// rewritten to a temporary file, a megabyte at a time, and swapped in. The checkpoint is
+// written before a frame leaves the disk, and sync jobs do all that waits for the disk. A crash
+// leaves the old or the new file whole; the next start removes the temporary file.
+#pragma once
+
+#include "store/write/segment_writer.hpp"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace durability::store {
+
+// A compaction in progress: frames of one sealed log that are copied to a file beside it.
+struct Rewrite {
+    enum class Stage : std::uint8_t {
+        copying,
+        syncing,    // a slice waits for the disk, so that the last sync has little left to do
+        finishing,  // everything is copied; the group's work swaps it in
+    };
+    LogId log{0};
+    Stage stage{Stage::copying};
+    std::shared_ptr<File> target;
+    std::string target_path;
+    std::uint32_t salt{0};  // of the target
+    std::uint64_t size{0};
+    std::uint64_t copied{0};  // of these, frames of samples
+    Arrival cursor{0};
+    struct Moved {
+        Arrival arrival;
+        std::uint64_t offset;
+    };
+    std::vector<Moved> moved;
+};
+
+class Compactor {
+  public:
+    Compactor(FileSystem& files,
+              const Reporter& reporter,
+              GroupTable& groups,
+              SegmentTable& segments,
+              Quota& quota,
+              CompactionQueue& queue,
+              SegmentWriter& writer)
+        : files_(files),
+          reporter_(reporter),
+          groups_(groups),
+          segments_(segments),
+          quota_(quota),
+          queue_(queue),
+          writer_(writer) {}
+
+    [[nodiscard]] CompactionBegun compact(const CompactGroup& command);
+    // Queues segments of any size while dead frames exceed their bound, which a nearly full disk
+    // lowers.
+    void bound_dead_frames();
+    void reset_thresholds() { disk_threshold_ = memory_threshold_ = 0; }
+    // Whether dead frames exceed their bound.
+    [[nodiscard]] bool is_crowded() const;
+    [[nodiscard]] bool work_due() const;
+    void do_slice(Out& out);
+    void add_slice_sync(SyncWork& job);
+    // The group's rewrite that is ready to be renamed, or null. Abandons that of an obsolete
+    // segment.
+    [[nodiscard]] const Rewrite* finished_rewrite(const Group& group);
+    // Points the index to the rewritten file, after the rename.
+    void swap_in();
+    // Releases an obsolete segment after the removal of its file.
+    void on_removed(LogId id);
+    void abandon_rewrite();
+    void abandon_rewrite_of(const Group& group);
+    [[nodiscard]] std::uint64_t compactions() const { return compactions_; }
+    void check_invariants() const;
+
+  private:
+    void bound_dead_frames(const Usage& usage,
+                           std::uint64_t& threshold,
+                           StorageKind storage,
+                           std::uint64_t limit);
+    void begin_compaction(LogId id, Out& out);
+    void continue_rewrite(Out& out);
+    void write_slice(const Group& group, const Buffer& bytes, bool complete);
+    Status end_copying();
+
+    FileSystem& files_;
+    const Reporter& reporter_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Quota& quota_;
+    CompactionQueue& queue_;
+    SegmentWriter& writer_;
+    std::optional<Rewrite> rewrite_;
+    // Dead bytes above which the segments are searched again, after a search that found too little.
+    std::uint64_t disk_threshold_{0};
+    std::uint64_t memory_threshold_{0};
+    std::uint64_t compactions_{0};
+};
+
+}  // namespace durability::store

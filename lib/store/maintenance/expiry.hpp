@@ -1,0 +1,58 @@
+// Finds the writers, instances and samples that have expired.
+//
+// Dates are wall-clock dates, because they outlive the process, and the wall clock of a robot may
+// be wrong. So: a date this process computed is moved along when the clock is seen to step
+// (Sweep::mono). A date found in a file says nothing when its delay began before there were stores.
+// One further away than its delay is shortened to it, by a clock that is not before the newest time
+// stamp found in the store. Each is also reached when this process has run for the whole delay, so
+// that nothing is kept for ever.
+#pragma once
+
+#include "store/maintenance/retirement.hpp"
+
+#include <optional>
+
+namespace durability::store {
+
+class Expiry {
+  public:
+    Expiry(const ArrivalCounter& arrivals,
+           GroupTable& groups,
+           SegmentTable& segments,
+           Evictor& evictor,
+           SegmentWriter& writer,
+           Retirement& retirement)
+        : arrivals_(arrivals),
+          groups_(groups),
+          segments_(segments),
+          evictor_(evictor),
+          writer_(writer),
+          retirement_(retirement) {}
+
+    // Detects a step of the wall clock, and moves the dates of this run along.
+    void follow_clock(const Sweep& command, Out& out);
+    void sweep(const Sweep& command, Out& out);
+
+  private:
+    void expire_due_writers(Group& group, const Sweep& command);
+    [[nodiscard]] bool is_due(SourceWriter& writer, const Sweep& command);
+    // `delay` has passed since a date of this run (see Ending::this_run) or of an earlier one.
+    [[nodiscard]] bool has_passed(WallTime since,
+                                  Duration delay,
+                                  bool this_run,
+                                  const Sweep& command) const;
+    [[nodiscard]] bool purge_ended_instances(Group& group, History& history, const Sweep& command);
+    [[nodiscard]] bool purge_lifespan(Group& group, WallTime now);
+    [[nodiscard]] bool purge_aged(Group& group, History& history, const Sweep& command);
+
+    const ArrivalCounter& arrivals_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Evictor& evictor_;
+    SegmentWriter& writer_;
+    Retirement& retirement_;
+    std::optional<Now> last_sweep_;
+    MonoTime first_sweep_{};  // valid once last_sweep_ is set
+};
+
+}  // namespace durability::store

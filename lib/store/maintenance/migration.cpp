@@ -1,0 +1,170 @@
+#include "store/maintenance/migration.hpp"
+
+#include "store/log/folders.hpp"
+
+#include <fmt/format.h>
+
+namespace durability::store {
+
+void Migration::consider_all() {
+    if (move_) move_->waits = false;
+    for (const auto& group : groups_) {
+        if (group->is_loaded() && group->place != group->meta.storage)
+            misplaced_.insert(group->handle);
+    }
+}
+
+void Migration::begin(Out& out) {
+    if (lock_.is_lost() || misplaced_.empty()) return;
+    writer_.flush(out);
+    for (auto at = misplaced_.begin(); at != misplaced_.end() && !move_;) {
+        const GroupHandle handle = *at;
+        Group* const group = groups_.contains(handle) ? groups_[handle].get() : nullptr;
+        if (group != nullptr && (group->is_degraded() || groups_.has_work(*group))) {
+            ++at;  // its files are not as they will be
+            continue;
+        }
+        at = misplaced_.erase(at);
+        if (group == nullptr) continue;
+        try_move(*group, out);
+    }
+}
+
+std::optional<Chore> Migration::next_step() const {
+    if (!move_ || move_->waits || lock_.is_lost()) return std::nullopt;
+    const Group& group = *groups_[move_->group];
+    Chore chore;
+    switch (group.move_stage) {
+        case MoveStage::none:
+            break;
+        case MoveStage::copying:
+            chore.group = group.handle;
+            chore.steps.emplace_back(Chore::Copy{move_->copy});
+            break;
+        case MoveStage::deciding:
+            chore.group = group.handle;
+            if (!group.on_disk())
+                chore.steps.emplace_back(Chore::SyncDirectory{options_.disk_directory});
+            chore.steps.emplace_back(Chore::Remove{join(move_->target, layout::incomplete)});
+            if (group.on_disk())
+                chore.steps.emplace_back(
+                    Chore::Write{join(group.folder, layout::incomplete), {}, false});
+            break;
+        case MoveStage::clearing:
+            chore.steps.emplace_back(Chore::RemoveAll{move_->not_needed});
+            break;
+    }
+    return chore;
+}
+
+Group* Migration::finish_step(const Status& outcome, Out& out) {
+    if (!move_) return nullptr;
+    Group& group = *groups_[move_->group];
+    if (lock_.is_lost() || (group.move_stage == MoveStage::clearing && outcome)) {
+        group.move_stage = MoveStage::none;
+        move_.reset();
+        return nullptr;
+    }
+    if (group.move_stage == MoveStage::clearing) {
+        move_->waits = true;
+        return nullptr;
+    }
+    if (!outcome) {
+        report_blocked(group,
+                       EventKind::StoreDegraded,
+                       outcome.error().text(),
+                       {{"folder", move_->target}, {"reason", outcome.error().text()}},
+                       out);
+        return cancel(group);
+    }
+    if (group.move_stage == MoveStage::deciding) {
+        change_place(group);
+        return &group;
+    }
+    // It may belong here again, or its files may have failed meanwhile.
+    if (group.place == group.meta.storage || !group.trouble.empty()) return cancel(group);
+    if (move_->copy->is_complete()) group.move_stage = MoveStage::deciding;
+    return nullptr;
+}
+
+Group* Migration::stop() {
+    return move_ ? cancel(*groups_[move_->group]) : nullptr;
+}
+
+void Migration::check_invariants() const {
+    for (const auto& group : groups_) {
+        invariant(
+            (group->move_stage != MoveStage::none) == (move_ && move_->group == group->handle),
+            "one group migrates at a time");
+        invariant(!is_being_copied(*group) || group->is_degraded(),
+                  "a folder takes no writes while it is copied");
+    }
+}
+
+void Migration::try_move(Group& group, Out& out) {
+    if (group.place == group.meta.storage) {
+        group.stays.clear();
+        return;
+    }
+    const std::string target = folder_of(options_, group.hash, group.meta.storage);
+    if (!group.has_folder) {
+        // It begins there. Where something lies in its way it goes with its first samples.
+        const auto there = files_.list(target);
+        if (there || there.error().code != Errc::not_found) return;
+        group.place = group.meta.storage;
+        groups_.set_folder(group, target);
+        return;
+    }
+    const std::string_view limit = quota_.exceeded_limit_after_move(group);
+    if (!limit.empty()) {
+        report_blocked(group,
+                       EventKind::ResourceLimit,
+                       fmt::format("{} is reached", limit),
+                       {{"limit", std::string(limit)}},
+                       out);
+        return;
+    }
+    compactor_.abandon_rewrite_of(group);
+    for (SourceWriter& writer : group.writers)
+        writer.has_active = false;
+    health_.suspend(group);
+    group.move_stage = MoveStage::copying;
+    move_ = Move{group.handle,
+                 target,
+                 std::make_shared<FolderCopy>(group.folder, target, !group.on_disk()),
+                 target};
+}
+
+Group* Migration::cancel(Group& group) {
+    if (!is_being_copied(group)) return nullptr;
+    group.move_stage = MoveStage::clearing;
+    return &group;
+}
+
+void Migration::change_place(Group& group) {
+    move_->not_needed = group.folder;
+    groups_.set_folder(group, move_->target);
+    group.move_stage = MoveStage::clearing;
+    group.stays.clear();
+    segments_.switch_storage(group);
+    for (SourceWriter& writer : group.writers)
+        writer.synced = std::min(writer.known.greatest(), segments_.last_durable(writer));
+    if (group.place != group.meta.storage) misplaced_.insert(group.handle);
+    // Its name is to last, and what its metadata say is to be true.
+    group.work.make_folder = group.work.meta = true;
+    groups_.schedule_work(group);
+    writer_.mark_folder_dirty(group);
+}
+
+void Migration::report_blocked(
+    Group& group, EventKind kind, std::string reason, Fields fields, Out& out) {
+    // Said once, however often it is tried.
+    if (!std::exchange(group.stays, std::move(reason)).empty()) return;
+    fields.emplace_back("topic", group.meta.key.topic);
+    fields.emplace_back(
+        "effect",
+        fmt::format("it stays {}, and is tried again", group.on_disk() ? "on disk" : "in memory"));
+    reporter_.report(out, kind, std::move(fields));
+}
+
+}  // namespace durability::store

@@ -1,0 +1,82 @@
+// Moves a group whose rule names the other storage. Jobs copy its folder there, a part each, while
+// what arrives for it waits in memory and is not acknowledged, as with files that take nothing
+// (GroupHealth). Then the group goes on there as it was: the same handle, writers and arrival
+// numbers. One group at a time.
+//
+// Whatever happens, one complete folder counts (LOG-FORMAT.md, section 6): the one on disk, if
+// there is one that is complete. So what is done to that one decides, and is a single step.
+#pragma once
+
+#include "store/maintenance/compactor.hpp"
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace durability::store {
+
+class Migration {
+  public:
+    Migration(FileSystem& files,
+              const StoreOptions& options,
+              const Reporter& reporter,
+              const DirectoryLock& lock,
+              GroupTable& groups,
+              SegmentTable& segments,
+              Quota& quota,
+              GroupHealth& health,
+              SegmentWriter& writer,
+              Compactor& compactor)
+        : files_(files),
+          options_(options),
+          reporter_(reporter),
+          lock_(lock),
+          groups_(groups),
+          segments_(segments),
+          quota_(quota),
+          health_(health),
+          writer_(writer),
+          compactor_(compactor) {}
+
+    void consider(GroupHandle handle) { misplaced_.insert(handle); }
+    void consider_all();
+    void begin(Out& out);
+    // The file operations for the next job, if any. Their outcome goes to finish_step().
+    [[nodiscard]] std::optional<Chore> next_step() const;
+    // Returns the group if it may be written again, else null. The caller then retries its pending
+    // writes.
+    [[nodiscard]] Group* finish_step(const Status& outcome, Out& out);
+    // Cancels the running migration. Returns the same as finish_step().
+    [[nodiscard]] Group* stop();
+    void drop_candidates() { misplaced_.clear(); }
+    void check_invariants() const;
+
+  private:
+    struct Move {
+        GroupHandle group{0};
+        std::string target;
+        std::shared_ptr<FolderCopy> copy;
+        std::string not_needed;  // the folder to remove at the end
+        bool waits{false};       // its removal has failed, and waits for the next sweep
+    };
+    void try_move(Group& group, Out& out);
+    [[nodiscard]] static Group* cancel(Group& group);
+    void change_place(Group& group);
+    void report_blocked(Group& group, EventKind kind, std::string reason, Fields fields, Out& out);
+
+    FileSystem& files_;
+    const StoreOptions& options_;
+    const Reporter& reporter_;
+    const DirectoryLock& lock_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Quota& quota_;
+    GroupHealth& health_;
+    SegmentWriter& writer_;
+    Compactor& compactor_;
+    std::set<GroupHandle> misplaced_;  // may belong in the other storage
+    std::optional<Move> move_;
+};
+
+}  // namespace durability::store

@@ -1,0 +1,46 @@
+// Changes what an open group retains: a new contract, a type that becomes known, or a purge.
+#pragma once
+
+#include "store/read/sample_reader.hpp"
+#include "store/tables/evictor.hpp"
+#include "store/tables/quota.hpp"
+
+namespace durability::store {
+
+class GroupEditor {
+  public:
+    GroupEditor(const StoreOptions& options,
+                GroupTable& groups,
+                SegmentTable& segments,
+                Quota& quota,
+                CompactionQueue& queue,
+                Evictor& evictor,
+                SampleReader& reader)
+        : options_(options),
+          groups_(groups),
+          segments_(segments),
+          quota_(quota),
+          queue_(queue),
+          evictor_(evictor),
+          reader_(reader) {}
+
+    // False if the contract is unchanged, and nothing has to be saved.
+    [[nodiscard]] bool apply_contract(Group& group, const GroupMeta& meta);
+    void set_group_type(const SetGroupType& command, Out& out);
+    void update_keys(const Reconfigure& command, Out& out);
+    void purge(const PurgeSamples& command, Out& out);
+
+  private:
+    void find_missing_keys(Group& group, Out& out);
+    void save_purge(Group& group, const SamplesPurged& answer, bool put_away, Out& out);
+
+    const StoreOptions& options_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Quota& quota_;
+    CompactionQueue& queue_;
+    Evictor& evictor_;
+    SampleReader& reader_;
+};
+
+}  // namespace durability::store

@@ -1,0 +1,130 @@
+#include "store/operations/group_files.hpp"
+
+#include "store/group_meta.hpp"
+
+#include <tuple>
+
+namespace durability::store {
+
+Chore GroupFiles::plan(Group& group) {
+    GroupWork work = groups_.take_work(group);
+    const bool durable = group.on_disk();
+    const Rewrite* const finished = compactor_.finished_rewrite(group);
+    const bool swap = finished != nullptr;
+    Chore chore;
+    chore.group = group.handle;
+    std::vector<Chore::Step>& steps = chore.steps;
+    // What has changed before its first sample came is written with that.
+    if (!group.has_folder) work.meta = false;
+    const bool remove_folder = work.remove && group.has_folder;
+    if (work.make_folder && durable)
+        steps.emplace_back(Chore::SyncDirectory{options_.disk_directory});
+    if (swap && durable) steps.emplace_back(Chore::Sync{finished->target});
+    // The checkpoint before the metadata: what an old contract had evicted must not come back under
+    // a larger one. And before anything is removed: else what that had replaced could come back.
+    add_checkpoint(steps, group, work, swap);
+    if (work.put_away) steps.emplace_back(Chore::PutAway{group.folder});
+    if (work.meta) {
+        add_replacement(
+            steps, group.folder, layout::meta, encode_meta_file(group.meta, group.hash), durable);
+    }
+    if (swap) {
+        steps.emplace_back(
+            Chore::Rename{finished->target_path, segments_[finished->log].file.path()});
+    }
+    for (const LogId id : work.obsolete) {
+        if (segments_[id].file.exists())
+            steps.emplace_back(Chore::Remove{segments_[id].file.path()});
+    }
+    if (remove_folder) {
+        // The checkpoint last of what has content, as ever; a folder without segments and metadata
+        // is nobody's.
+        if (durable && !work.obsolete.empty())
+            steps.emplace_back(Chore::SyncDirectory{group.folder});
+        steps.emplace_back(Chore::Remove{join(group.folder, layout::checkpoint)});
+        steps.emplace_back(Chore::Remove{join(group.folder, layout::meta)});
+    }
+    if (!steps.empty() && durable) steps.emplace_back(Chore::SyncDirectory{group.folder});
+    if (remove_folder) steps.emplace_back(Chore::RemoveFolder{group.folder});
+    chore.done = [this, &group, work = std::move(work), swap](const Status& outcome, Out& out) {
+        finish(group, work, swap, outcome, out);
+    };
+    return chore;
+}
+
+bool GroupFiles::run_now(Group& group, Out& out) {
+    const Chore chore = plan(group);
+    const Status outcome = carry_out(files_, chore.steps);
+    chore.done(outcome, out);
+    return outcome.has_value();
+}
+
+void GroupFiles::run_memory_work(Out& out) {
+    std::vector<GroupHandle> disk_work;
+    for (const GroupHandle handle : groups_.take_work_order()) {
+        Group& group = *groups_[handle];
+        if (!groups_.has_work(group)) continue;
+        if (group.on_disk() || group.is_degraded()) {
+            disk_work.push_back(handle);
+            continue;
+        }
+        std::ignore = run_now(group, out);
+    }
+    groups_.requeue_work(disk_work);
+}
+
+Buffer GroupFiles::checkpoint_of(const Group& group) const {
+    Checkpoint checkpoint;
+    checkpoint.as_of = arrivals_.next() - 1;
+    visit_retained(group, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
+        checkpoint.retained.push_back(entry.arrival);
+    });
+    if (group.histories.size() > 1) {
+        std::sort(checkpoint.retained.begin(), checkpoint.retained.end());
+    }
+    return encode_checkpoint(checkpoint, group.hash);
+}
+
+void GroupFiles::add_checkpoint(std::vector<Chore::Step>& steps,
+                                const Group& group,
+                                const GroupWork& work,
+                                bool swap) const {
+    const bool durable = group.on_disk();
+    if (group.has_folder && (work.checkpoint || swap || !work.obsolete.empty())) {
+        add_replacement(steps, group.folder, layout::checkpoint, checkpoint_of(group), durable);
+        // Not every file system keeps the order of two names.
+        const bool relied_upon = work.meta || swap || !work.obsolete.empty();
+        if (durable && relied_upon) steps.emplace_back(Chore::SyncDirectory{group.folder});
+    }
+}
+
+void GroupFiles::finish(Group& group, GroupWork work, bool swap, const Status& outcome, Out& out) {
+    const std::vector<GroupWork::Answer> answers = std::exchange(work.answers, {});
+    if (outcome) {
+        if (work.remove) removed_groups_.push_back(group.handle);
+        if (swap) compactor_.swap_in();
+        if (work.put_away) group.damaged_files -= std::exchange(group.set_aside, 0);
+        for (const LogId id : work.obsolete) {
+            compactor_.on_removed(id);
+        }
+        if (!work.obsolete.empty()) quota_.offer_space(out);
+        for (const GroupWork::Expired& expired : work.expired)
+            retirement_.finish_expiry(group, expired, out);
+    } else {
+        if (swap) compactor_.abandon_rewrite();
+        if (work.remove) {
+            // Its metadata may be gone already.
+            group.phase = Group::Phase::open;
+            work.meta = work.checkpoint = true;
+            out.push_back(GroupKept{group.meta});
+        }
+        // Once the group is healed it is all done again, with what has come to it meanwhile.
+        groups_.restore_work(group, work);
+        health_.degrade(group, outcome.error(), out);
+    }
+    for (const GroupWork::Answer& answer : answers)
+        answer(outcome, out);
+    lifecycle_.answer_waiting(group, out);
+}
+
+}  // namespace durability::store

@@ -1,0 +1,68 @@
+// Turns a group's deferred work into ordered file operations (checkpoint, metadata, rename,
+// removals), and applies their outcome.
+#pragma once
+
+#include "store/operations/group_lifecycle.hpp"
+
+#include <utility>
+#include <vector>
+
+namespace durability::store {
+
+class GroupFiles {
+  public:
+    GroupFiles(FileSystem& files,
+               const StoreOptions& options,
+               const ArrivalCounter& arrivals,
+               GroupTable& groups,
+               SegmentTable& segments,
+               Quota& quota,
+               GroupHealth& health,
+               Compactor& compactor,
+               Retirement& retirement,
+               GroupLifecycle& lifecycle)
+        : files_(files),
+          options_(options),
+          arrivals_(arrivals),
+          groups_(groups),
+          segments_(segments),
+          quota_(quota),
+          health_(health),
+          compactor_(compactor),
+          retirement_(retirement),
+          lifecycle_(lifecycle) {}
+
+    [[nodiscard]] Chore plan(Group& group);
+    // For a memory group, which needs no sync job. False after an I/O error.
+    [[nodiscard]] bool run_now(Group& group, Out& out);
+    void run_memory_work(Out& out);
+    // The groups whose folders were removed since the last call.
+    [[nodiscard]] std::vector<GroupHandle> take_removed_groups() {
+        return std::exchange(removed_groups_, {});
+    }
+
+  private:
+    // What is retained now. To be saved together with everything that was appended so far: a list
+    // must not name a sample that a power cut could still take, nor leave out one that such a
+    // sample replaced.
+    [[nodiscard]] Buffer checkpoint_of(const Group& group) const;
+    void add_checkpoint(std::vector<Chore::Step>& steps,
+                        const Group& group,
+                        const GroupWork& work,
+                        bool swap) const;
+    void finish(Group& group, GroupWork work, bool swap, const Status& outcome, Out& out);
+
+    FileSystem& files_;
+    const StoreOptions& options_;
+    const ArrivalCounter& arrivals_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Quota& quota_;
+    GroupHealth& health_;
+    Compactor& compactor_;
+    Retirement& retirement_;
+    GroupLifecycle& lifecycle_;
+    std::vector<GroupHandle> removed_groups_;
+};
+
+}  // namespace durability::store

@@ -1,0 +1,79 @@
+// Writes the pending frames of degraded groups to new segments.
+#pragma once
+
+#include "store/operations/group_files.hpp"
+
+#include <unordered_map>
+#include <vector>
+
+namespace durability::store {
+
+class WriteRetry {
+  public:
+    WriteRetry(RecordFile& records,
+               const DirectoryLock& lock,
+               GroupTable& groups,
+               SegmentTable& segments,
+               Quota& quota,
+               CompactionQueue& queue,
+               GroupHealth& health,
+               SegmentWriter& writer,
+               Committer& committer,
+               Compactor& compactor,
+               GroupFiles& chores)
+        : records_(records),
+          lock_(lock),
+          groups_(groups),
+          segments_(segments),
+          quota_(quota),
+          queue_(queue),
+          health_(health),
+          writer_(writer),
+          committer_(committer),
+          compactor_(compactor),
+          chores_(chores) {}
+
+    // Retries memory groups now, and disk groups before the next job.
+    void request(Out& out);
+    void retry_disk_groups(Out& out);
+    // Truncates segments, so it must not be called while a job syncs them.
+    void retry_group(Group& group, Out& out);
+    void add_retried_groups(SyncWork& job, Out& out);
+    // Ends the degradation of the job's retried groups, unless they failed again meanwhile.
+    void finish_job(const SyncWork& work, Out& out);
+
+  private:
+    struct Place {
+        LogId log{0};
+        std::uint64_t offset{0};
+    };
+    using Places = std::unordered_map<Arrival, Place>;
+    // What could not be written to these logs, and where it stands now.
+    struct Moved {
+        std::vector<LogId> from;
+        Places places;
+    };
+
+    void retry_all(StorageKind storage, Out& out);
+    void finish_retry(Group& group, Out& out);
+    // Copies one writer's pending frames. An error changes nothing.
+    Status move_pending(Group& group, WriterIndex index, Moved& moved);
+    // Updates the index, and truncates the old segments of all writers.
+    void finish_move(Group& group, const Moved& moved);
+    void relocate(Group& group, const Moved& moved);
+
+    RecordFile& records_;
+    const DirectoryLock& lock_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Quota& quota_;
+    CompactionQueue& queue_;
+    GroupHealth& health_;
+    SegmentWriter& writer_;
+    Committer& committer_;
+    Compactor& compactor_;
+    GroupFiles& chores_;
+    bool disk_retry_due_{false};
+};
+
+}  // namespace durability::store

@@ -1,0 +1,24 @@
+// Status and inventory, computed from the tables.
+#pragma once
+
+#include "store/record_file.hpp"
+#include "store/tables/compaction_queue.hpp"
+
+namespace durability::store {
+
+[[nodiscard]] KnownWriter describe(const SegmentTable& segments, const SourceWriter& writer);
+[[nodiscard]] OpenedGroup describe(const SegmentTable& segments, const Group& group);
+[[nodiscard]] Inventory inventory_of(const SegmentTable& segments,
+                                     const GroupTable& groups,
+                                     const RecordFile& records);
+[[nodiscard]] GroupStatus status_of(const SegmentTable& segments,
+                                    const Group& group,
+                                    const CompactionQueue& queue,
+                                    bool disk_stuck);
+[[nodiscard]] StoreStatus status_of(const SegmentTable& segments,
+                                    const GroupTable& groups,
+                                    const CompactionQueue& queue,
+                                    bool disk_stuck,
+                                    bool totals_only);
+
+}  // namespace durability::store

@@ -1,0 +1,380 @@
+#include "store/read/sample_reader.hpp"
+
+#include "base/crc32c.hpp"
+
+namespace durability::store {
+
+// A frame to be read, and the place of its sample in the answer.
+struct Wanted {
+    SampleIndex::Entry entry;
+    std::size_t result;
+    const SampleIndex* index;
+    [[nodiscard]] std::uint64_t begin() const { return entry.offset(); }
+    [[nodiscard]] std::uint64_t end() const {
+        return begin() + sample_frame_size(entry.flags, entry.payload_size);
+    }
+};
+
+namespace {
+
+// Samples without a key whose payloads are read at once when the type becomes known; of more than
+// that the keys are found at the next start.
+constexpr std::size_t most_found_at_once = 100'000;
+constexpr std::size_t read_octets = 4U << 20U;
+
+// Bytes between two wanted frames that are read along rather than skipped by another call.
+constexpr std::uint64_t max_hole = 4U << 10U;
+constexpr std::uint64_t max_read = 1U << 20U;
+// Twenty nodes that start together and want the same map.
+constexpr std::uint64_t large_sample = 1U << 20U;
+
+// An operation that came without its key.
+bool lacks_key(const SampleMeta& meta) {
+    return meta.lifecycle != Lifecycle::data && meta.payload_kind == PayloadKind::none;
+}
+
+ListedSample listed(const SampleIndex& index,
+                    bool keyed,
+                    const SampleIndex::Entry& entry,
+                    const Guid& writer) {
+    ListedSample sample;
+    sample.arrival = entry.arrival;
+    sample.id = {writer, entry.number};
+    sample.source_timestamp = entry.source_timestamp;
+    sample.payload_size = entry.payload_size;
+    sample.lifecycle = static_cast<Lifecycle>(entry.flags & sample_flag::lifecycle_mask);
+    if (entry.instance != SampleIndex::none) {
+        sample.instance = keyed ? number_of(index.instance(entry.instance).key) : unkeyed_instance;
+    }
+    return sample;
+}
+
+// A dispose outlasts its LIFESPAN while a value that it has ended is still served.
+bool ends_lasting_value(const SegmentTable& segments,
+                        const Group& group,
+                        const SampleIndex& index,
+                        const SampleIndex::Entry& entry,
+                        WallTime now) {
+    if (!disposes(entry.flags) || entry.instance == SampleIndex::none) return false;
+    const auto samples = samples_of_instance(group, index.instance(entry.instance).key);
+    return std::ranges::any_of(samples, [&](const SampleIndex::Entry& other) {
+        return other.arrival < entry.arrival && holds_value(other.flags) &&
+               !is_expired(segments, group, other, now);
+    });
+}
+
+// How many of the arrivals asked for are answered; `wanted` are those that are retained.
+std::size_t fitting(const std::vector<Wanted>& wanted, const ReadSamples& command) {
+    std::size_t all = 0;
+    for (const Wanted& one : wanted)
+        all += one.entry.payload_size;
+    if (all <= command.max_octets) return command.arrivals.size();
+    std::vector<std::size_t> sizes(command.arrivals.size(), 0);
+    for (const Wanted& one : wanted)
+        sizes[one.result] = one.entry.payload_size;
+    std::size_t octets = 0;
+    std::size_t count = 0;
+    while (count < sizes.size() && (count == 0 || octets + sizes[count] <= command.max_octets))
+        octets += sizes[count++];
+    return count;
+}
+
+// The frame at `bytes`, if it is the sample the index speaks of and undamaged.
+bool decode_wanted(ByteView bytes, std::uint32_t salt, const Wanted& wanted, SampleFrame& frame) {
+    FrameHeader header;
+    if (bytes.size() < frame_header_size || !decode_frame_header(bytes.data(), salt, header))
+        return false;
+    if (header.kind != FrameKind::sample ||
+        header.payload_length > bytes.size() - frame_header_size) {
+        return false;
+    }
+    const ByteView body = bytes.subspan(frame_header_size, header.payload_length);
+    return crc32c(body) == header.body_crc && decode_sample(header.flags, body, frame) &&
+           frame.arrival == wanted.entry.arrival;
+}
+
+std::vector<Wanted> find_wanted(const Group& group, const ReadSamples& command) {
+    std::vector<Wanted> wanted;
+    wanted.reserve(command.arrivals.size());
+    // Both lists ascend, and either may be long while the other has little of it: what is not in
+    // the other one is leapt over.
+    const std::vector<Arrival>& arrivals = command.arrivals;
+    for (const auto& history : group.histories) {
+        const SampleIndex& index = history->index;
+        for (std::size_t i = 0; i < arrivals.size();) {
+            auto at = index.lower_bound(arrivals[i]);
+            if (at == index.end_position()) break;
+            const auto next = std::lower_bound(arrivals.begin() + static_cast<std::ptrdiff_t>(i),
+                                               arrivals.end(),
+                                               index.at(at).arrival);
+            i = static_cast<std::size_t>(next - arrivals.begin());
+            // Neighbours are mostly asked for together.
+            for (; i < arrivals.size() && at != index.end_position() &&
+                   index.at(at).arrival == arrivals[i];
+                 ++at, ++i) {
+                if (!index.at(at).dead) wanted.push_back({index.at(at), i, &index});
+            }
+        }
+    }
+    return wanted;
+}
+
+std::string read_failure(const Status& opened, const Result<std::size_t>& got) {
+    return !opened ? opened.error().text() : !got ? got.error().text() : "the frame is damaged";
+}
+
+}  // namespace
+
+SamplesListed SampleReader::list(const ListSamples& command) {
+    SamplesListed answer{command.ticket, command.group, {}, false, arrivals_.next() - 1};
+    if (!groups_.contains(command.group)) return answer;
+    Group& group = *groups_[command.group];
+    std::unordered_map<std::uint64_t, Holders> holders;  // of instances with operations
+    for (const auto& history : group.histories) {
+        const SampleIndex& index = history->index;
+        std::size_t taken = 0;
+        auto at = index.lower_bound(command.from);
+        if (at != index.end_position()) {
+            answer.samples.reserve(answer.samples.size() +
+                                   std::min(command.max_entries, index.size()));
+        }
+        for (; at != index.end_position(); ++at) {
+            const SampleIndex::Entry& entry = index.at(at);
+            if (entry.arrival > command.to) break;
+            if (entry.dead) continue;
+            if (taken++ >= command.max_entries) {
+                answer.more = true;
+                break;
+            }
+            add_listed(group, index, entry, command.now, holders, answer);
+        }
+    }
+    if (group.histories.size() > 1) {
+        std::sort(
+            answer.samples.begin(),
+            answer.samples.end(),
+            [](const ListedSample& a, const ListedSample& b) { return a.arrival < b.arrival; });
+        if (answer.samples.size() > command.max_entries) {
+            answer.samples.resize(command.max_entries);
+            answer.more = true;
+        }
+    }
+    return answer;
+}
+
+SamplesRead SampleReader::read(const ReadSamples& command, Out& out) {
+    SamplesRead answer{command.ticket, command.group, {}, nullptr};
+    auto buffers = std::make_shared<std::vector<Buffer>>();
+    answer.samples.resize(command.arrivals.size());
+    for (std::size_t i = 0; i < command.arrivals.size(); ++i) {
+        answer.samples[i].arrival = command.arrivals[i];
+    }
+    answer.bytes = buffers;
+    if (!groups_.contains(command.group)) return answer;
+    Group& group = *groups_[command.group];
+
+    std::vector<Wanted> wanted = find_wanted(group, command);
+    if (const std::size_t answered = fitting(wanted, command); answered < answer.samples.size()) {
+        answer.samples.resize(answered);
+        std::erase_if(wanted, [&](const Wanted& one) { return one.result >= answered; });
+    }
+    const bool is_large = answer.samples.size() == 1 && wanted.size() == 1 &&
+                          wanted.front().entry.payload_size >= large_sample;
+    const auto shared = last_large_bytes_.lock();
+    if (is_large && shared != nullptr && last_large_.arrival == command.arrivals.front()) {
+        answer.samples.front() = last_large_;
+        answer.bytes = shared;
+    } else {
+        read_frames(group, wanted, answer.samples, *buffers, out);
+        read_siblings(group, wanted, answer.samples, *buffers, out);
+        if (is_large && answer.samples.front().retained) {
+            last_large_ = answer.samples.front();
+            last_large_bytes_ = answer.bytes;
+        }
+    }
+    return answer;
+}
+
+InstancesListed SampleReader::list_instances(const ListInstances& command, Out& out) {
+    InstancesListed answer{command.ticket, command.group, std::vector<ListedInstance>{}, 0};
+    if (!groups_.contains(command.group)) return answer;
+    const Group& group = *groups_[command.group];
+    if (!group.meta.key.keyed) return answer;
+    std::set<InstanceKey> seen;
+    for (const auto& history : group.histories) {
+        const SampleIndex& index = history->index;
+        for (auto at = index.begin_position(); at != index.end_position(); ++at) {
+            const SampleIndex::Entry& entry = index.at(at);
+            if (entry.dead || entry.instance == SampleIndex::none) continue;
+            const SampleIndex::Instance& instance = index.instance(entry.instance);
+            if (instance.newest != at || !seen.insert(instance.key).second) continue;
+            if (answer.instances->size() >= command.max_instances) continue;
+            ListedInstance& listed =
+                answer.instances->emplace_back(describe_instance(group, instance.key));
+            read_instance(group, command.max_payload, listed, out);
+        }
+    }
+    answer.total = seen.size();
+    return answer;
+}
+
+FoundKeys SampleReader::read_missing_keys(const Group& group, Out& out) {
+    FoundKeys found;
+    ReadSamples next{0, group.handle, {}, read_octets};
+    visit_retained(group, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
+        if (entry.instance == SampleIndex::none) next.arrivals.push_back(entry.arrival);
+    });
+    if (next.arrivals.size() > most_found_at_once) return found;
+    std::sort(next.arrivals.begin(), next.arrivals.end());
+    while (!next.arrivals.empty()) {
+        const SamplesRead read_now = read(next, out);
+        if (read_now.samples.empty()) break;
+        for (const ReadSample& sample : read_now.samples) {
+            if (!sample.retained) continue;
+            if (const auto key = key_of(group, sample.meta, sample.payload))
+                found.emplace(sample.arrival, FoundKey{*key, sample.received});
+        }
+        next.arrivals.erase(next.arrivals.begin(),
+                            next.arrivals.begin() + std::ssize(read_now.samples));
+    }
+    return found;
+}
+
+void SampleReader::add_listed(const Group& group,
+                              const SampleIndex& index,
+                              const SampleIndex::Entry& entry,
+                              WallTime now,
+                              std::unordered_map<std::uint64_t, Holders>& holders,
+                              SamplesListed& answer) const {
+    ListedSample& sample = answer.samples.emplace_back(listed(
+        index, group.meta.key.keyed, entry, group.writers[segments_[entry.log].writer].guid));
+    sample.is_expired = is_expired(segments_, group, entry, now) &&
+                        !ends_lasting_value(segments_, group, index, entry, now);
+    const bool may_be_left = group.meta.key.keyed && entry.instance != SampleIndex::none &&
+                             index.count_of(entry.instance) > index.values_of(entry.instance);
+    if (!may_be_left) return;
+    const auto [known, is_new] = holders.try_emplace(sample.instance);
+    if (is_new) known->second = holders_of(segments_, group, index.instance(entry.instance).key);
+    sample.is_left = known->second.has_left(segments_[entry.log].writer, entry.arrival);
+    sample.is_held = sample.lifecycle == Lifecycle::unregister && known->second.is_held();
+}
+
+void SampleReader::read_frames(Group& group,
+                               std::vector<Wanted>& wanted,
+                               std::vector<ReadSample>& samples,
+                               std::vector<Buffer>& buffers,
+                               Out& out) {
+    std::sort(wanted.begin(), wanted.end(), [](const Wanted& a, const Wanted& b) {
+        return std::pair(a.entry.log, a.entry.offset8) < std::pair(b.entry.log, b.entry.offset8);
+    });
+
+    for (std::size_t begin = 0; begin < wanted.size();) {
+        Segment& segment = segments_[wanted[begin].entry.log];
+        std::size_t end = begin + 1;
+        // A failed segment is partly in its file and partly in memory; frame by frame finds each.
+        while (!segment.file.failed() && end < wanted.size() &&
+               wanted[end].entry.log == wanted[begin].entry.log &&
+               wanted[end].begin() <= wanted[end - 1].end() + max_hole &&
+               wanted[end].end() - wanted[begin].begin() <= max_read) {
+            ++end;
+        }
+        const std::uint64_t from = wanted[begin].begin();
+        Buffer& buffer = buffers.emplace_back(wanted[end - 1].end() - from);
+        const Status opened = segment.file.exists() ? segments_.open(segment) : Status{};
+        const auto got = opened ? segment.file.read(from, buffer) : Result<std::size_t>(0);
+        for (; begin < end; ++begin) {
+            const Wanted& one = wanted[begin];
+            ReadSample& result = samples[one.result];
+            const std::uint64_t skip = one.begin() - from;
+            const std::uint64_t size = one.end() - one.begin();
+            SampleFrame frame;
+            if (got && skip + size <= *got &&
+                decode_wanted(
+                    ByteView(buffer).subspan(skip, size), segment.file.salt(), one, frame)) {
+                result.retained = true;
+                result.meta = meta_of(frame, group.writers[segment.writer].guid);
+                if (group.meta.key.keyed && one.entry.instance != SampleIndex::none)
+                    result.meta.key = one.index->instance(one.entry.instance).key;
+                result.received = frame.received;
+                result.payload = frame.payload;
+                continue;
+            }
+            const std::string reason = read_failure(opened, got);
+            reporter_.report(out,
+                             EventKind::ReplayWriteFailed,
+                             {{"topic", group.meta.key.topic},
+                              {"file", segment.file.path()},
+                              {"offset", std::to_string(one.begin())},
+                              {"reason", reason}});
+        }
+    }
+}
+
+// For operations that came without their key: what else of the instance tells it.
+void SampleReader::read_siblings(Group& group,
+                                 const std::vector<Wanted>& read_already,
+                                 std::vector<ReadSample>& samples,
+                                 std::vector<Buffer>& buffers,
+                                 Out& out) {
+    if (!group.meta.key.keyed) return;
+    std::vector<Wanted> wanted;
+    std::vector<std::size_t> of;
+    for (const Wanted& one : read_already) {
+        const ReadSample& sample = samples[one.result];
+        if (!sample.retained || !lacks_key(sample.meta)) continue;
+        if (one.entry.instance == SampleIndex::none) continue;
+        const SampleIndex::Entry* const bearer = key_bearer(*one.index, one.entry.instance);
+        if (bearer == nullptr) continue;
+        wanted.push_back({*bearer, of.size(), one.index});
+        of.push_back(one.result);
+    }
+    std::vector<ReadSample> siblings(of.size());
+    read_frames(group, wanted, siblings, buffers, out);
+    for (std::size_t i = 0; i < of.size(); ++i) {
+        samples[of[i]].sibling = siblings[i].payload;
+        samples[of[i]].sibling_kind = siblings[i].meta.payload_kind;
+    }
+}
+
+ListedInstance SampleReader::describe_instance(const Group& group, const InstanceKey& key) const {
+    const std::vector<SampleIndex::Entry> samples = samples_of_instance(group, key);
+    ListedInstance listed;
+    listed.key = key;
+    if (is_disposed(samples)) {
+        listed.state = InstanceState::disposed;
+    } else if (!holders_of(segments_, group, samples).is_held()) {
+        listed.state = InstanceState::no_writers;
+    }
+    for (const SampleIndex::Entry& entry : samples) {
+        ++(holds_value(entry.flags) ? listed.values : listed.operations);
+        const Guid& writer = group.writers[segments_[entry.log].writer].guid;
+        if (std::ranges::find(listed.writers, writer) == listed.writers.end())
+            listed.writers.push_back(writer);
+    }
+    return listed;
+}
+
+// What the payloads say: when the newest was received, and one that tells the key.
+void SampleReader::read_instance(const Group& group,
+                                 std::size_t max_payload,
+                                 ListedInstance& listed,
+                                 Out& out) {
+    const std::vector<SampleIndex::Entry> samples = samples_of_instance(group, *listed.key);
+    ReadSamples wanted{0, group.handle, {samples.back().arrival}};
+    const SampleIndex::Entry* bearer = nullptr;
+    for (const SampleIndex::Entry& entry : samples) {
+        if (entry.payload_size > 0 && (bearer == nullptr || holds_value(entry.flags)))
+            bearer = &entry;
+    }
+    const bool with_payload = bearer != nullptr && bearer->payload_size <= max_payload;
+    if (with_payload && bearer->arrival != samples.back().arrival)
+        wanted.arrivals.insert(wanted.arrivals.begin(), bearer->arrival);
+    const SamplesRead answer = read(wanted, out);
+    listed.received = answer.samples.back().received;
+    if (!with_payload) return;
+    const ReadSample& sample = answer.samples.front();
+    listed.payload_kind = sample.meta.payload_kind;
+    listed.payload.assign(sample.payload.begin(), sample.payload.end());
+}
+
+}  // namespace durability::store

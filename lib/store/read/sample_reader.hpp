@@ -1,0 +1,64 @@
+// Lists and reads retained samples, and changes no index. Neighbouring frames are read with one
+// call.
+#pragma once
+
+#include "store/tables/arrival_counter.hpp"
+#include "store/tables/instances.hpp"
+
+#include <memory>
+#include <unordered_map>
+#include <vector>
+
+namespace durability::store {
+
+struct Wanted;
+
+class SampleReader {
+  public:
+    SampleReader(const Reporter& reporter,
+                 const ArrivalCounter& arrivals,
+                 GroupTable& groups,
+                 SegmentTable& segments)
+        : reporter_(reporter), arrivals_(arrivals), groups_(groups), segments_(segments) {}
+
+    [[nodiscard]] SamplesListed list(const ListSamples& command);
+    [[nodiscard]] SamplesRead read(const ReadSamples& command, Out& out);
+    [[nodiscard]] InstancesListed list_instances(const ListInstances& command, Out& out);
+    // Extracts the keys of samples that were stored before their type was known.
+    [[nodiscard]] FoundKeys read_missing_keys(const Group& group, Out& out);
+
+  private:
+    void add_listed(const Group& group,
+                    const SampleIndex& index,
+                    const SampleIndex::Entry& entry,
+                    WallTime now,
+                    std::unordered_map<std::uint64_t, Holders>& holders,
+                    SamplesListed& answer) const;
+    void read_frames(Group& group,
+                     std::vector<Wanted>& wanted,
+                     std::vector<ReadSample>& samples,
+                     std::vector<Buffer>& buffers,
+                     Out& out);
+    void read_siblings(Group& group,
+                       const std::vector<Wanted>& read_already,
+                       std::vector<ReadSample>& samples,
+                       std::vector<Buffer>& buffers,
+                       Out& out);
+    [[nodiscard]] ListedInstance describe_instance(const Group& group,
+                                                   const InstanceKey& key) const;
+    void read_instance(const Group& group,
+                       std::size_t max_payload,
+                       ListedInstance& listed,
+                       Out& out);
+
+    const Reporter& reporter_;
+    const ArrivalCounter& arrivals_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    // The large sample that was read last. Readers share its bytes while one of them still holds
+    // them.
+    ReadSample last_large_;
+    std::weak_ptr<const std::vector<Buffer>> last_large_bytes_;
+};
+
+}  // namespace durability::store

@@ -1,0 +1,31 @@
+// Constructs the parts that loading a store needs. Store, StoreReader and repair each own one;
+// no part refers to it.
+#pragma once
+
+#include "store/log/directory_lock.hpp"
+#include "store/recovery/recovery.hpp"
+
+namespace durability::store {
+
+struct LoadedStore {
+    LoadedStore(FileSystem& file_system, StoreOptions store_options)
+        : files(file_system), options(std::move(store_options)) {}
+    LoadedStore(const LoadedStore&) = delete;
+    LoadedStore& operator=(const LoadedStore&) = delete;
+
+    FileSystem& files;
+    StoreOptions options;
+    DirectoryLock lock{files, options};
+    RecordFile records;
+    RecentFile recent;
+    Reporter reporter;
+    ArrivalCounter arrivals{records};
+    GroupTable groups;
+    SegmentTable segments{files, options, groups};
+    CompactionQueue queue{options, groups, segments};
+    Evictor evictor{groups, segments, queue};
+    Recovery recovery{
+        files, options, records, recent, reporter, arrivals, groups, segments, queue, evictor};
+};
+
+}  // namespace durability::store

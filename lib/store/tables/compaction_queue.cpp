@@ -1,0 +1,50 @@
+#include "store/tables/compaction_queue.hpp"
+
+namespace durability::store {
+
+void CompactionQueue::consider(LogId id) {
+    const Segment& segment = segments_[id];
+    const SourceWriter& writer = groups_[segment.group]->writers[segment.writer];
+    const bool newest = !writer.logs.empty() && writer.logs.back() == id;
+    const bool heavy = segment.dead_bytes() > options_.compaction_floor &&
+                       segment.dead_bytes() > segment.live_bytes;
+    const bool empty = !newest && segment.live_frames == 0;
+    if (!heavy && !empty && !segment.wanted) return;
+    if (is_scheduled(id) || postponed_.contains(id) || segments_.is_read_only() ||
+        !segment.file.exists() || segment.unreadable || segment.file.failed())
+        return;
+    due_.insert(id);
+}
+
+void CompactionQueue::consider_group(const Group& group) {
+    for (const SourceWriter& writer : group.writers) {
+        for (const LogId id : writer.logs)
+            consider(id);
+    }
+}
+
+void CompactionQueue::consider_all() {
+    for (const LogId id : postponed_.take_order()) {
+        if (postponed_.take(id) != nullptr) consider(id);
+    }
+    for (LogId id = 0; id < segments_.end_of_ids(); ++id) {
+        if (segments_.find(id)) consider(id);
+    }
+}
+
+void CompactionQueue::request(LogId id) {
+    if (segments_.is_being_rewritten(id)) return;
+    segments_[id].wanted = true;
+    postponed_.take(id);
+    consider(id);
+}
+
+void CompactionQueue::postpone(LogId id) {
+    constexpr std::size_t max_postponed = 4;
+    postponed_.prune();
+    postponed_.insert(id);
+    if (postponed_.order().size() <= max_postponed) return;
+    if (const auto oldest = postponed_.pop()) consider(*oldest);
+}
+
+}  // namespace durability::store

@@ -1,0 +1,73 @@
+#include "store/tables/evictor.hpp"
+
+#include "store/tables/instances.hpp"
+
+namespace durability::store {
+
+void Evictor::account(Group& group) {
+    for (const SampleIndex::Entry& entry : pending_) {
+        Segment& segment = segments_[entry.log];
+        SourceWriter& writer = group.writers[segment.writer];
+        --writer.retained;
+        writer.payload_bytes -= entry.payload_size;
+        --segment.live_frames;
+        segments_.change_frames(segment, [&] {
+            segment.live_bytes -= sample_frame_size(entry.flags, entry.payload_size);
+        });
+        queue_.consider(entry.log);
+    }
+    groups_.remove_samples(pending_.size());
+    group.evicted += pending_.size();
+    pending_.clear();
+}
+
+bool Evictor::evict_if(Group& group, const std::function<bool(const SampleIndex::Entry&)>& goes) {
+    // Disposes that go, by their instances.
+    std::set<InstanceKey> ended;
+    visit_retained(group, [&](const SampleIndex::Entry& entry, const SampleIndex& index) {
+        if (entry.instance != SampleIndex::none && disposes(entry.flags) && goes(entry))
+            ended.insert(index.instance(entry.instance).key);
+    });
+    std::erase_if(ended, [&](const InstanceKey& key) {
+        std::vector<SampleIndex::Entry> samples = samples_of_instance(group, key);
+        if (!is_disposed(samples)) return true;
+        std::erase_if(samples, goes);
+        return is_disposed(samples);
+    });
+    const std::size_t before = pending_.size();
+    for (const auto& history : group.histories) {
+        SampleIndex& index = history->index;
+        const auto is_ended = [&](const SampleIndex::Entry& entry) {
+            return !ended.empty() && entry.instance != SampleIndex::none &&
+                   ended.contains(index.instance(entry.instance).key);
+        };
+        index.remove_if(
+            [&](const SampleIndex::Entry& entry) { return goes(entry) || is_ended(entry); },
+            [&](const SampleIndex::Entry& entry) {
+                // What lies in the segment of another writer leaves the disk too.
+                segments_[entry.log].wanted = true;
+                pending_.push_back(entry);
+            });
+    }
+    return pending_.size() > before;
+}
+
+bool Evictor::trim_histories(Group& group) {
+    const auto reach = [](const Contract& contract) {
+        return std::pair(contract.history == ContractHistory::keep_all, contract.depth);
+    };
+    std::map<std::uint32_t, Contract> deepest;
+    for (const SourceWriter& writer : group.writers) {
+        if (writer.retained == 0) continue;
+        const Contract own = writer.policies.contract(group.meta);
+        Contract& known = deepest.try_emplace(writer.history, own).first->second;
+        if (reach(own) > reach(known)) known = own;
+    }
+    for (const auto& [history, contract] : deepest)
+        trim(group.histories[history]->index, contract, pending_);
+    const bool trimmed = !pending_.empty();
+    account(group);
+    return trimmed;
+}
+
+}  // namespace durability::store

@@ -1,0 +1,36 @@
+// Removes samples from histories, and subtracts them from the totals of writers and segments.
+#pragma once
+
+#include "store/tables/compaction_queue.hpp"
+
+#include <functional>
+#include <vector>
+
+namespace durability::store {
+
+class Evictor {
+  public:
+    Evictor(GroupTable& groups, SegmentTable& segments, CompactionQueue& queue)
+        : groups_(groups), segments_(segments), queue_(queue) {}
+
+    // The retention rule adds evicted entries here; account() must follow.
+    [[nodiscard]] std::vector<SampleIndex::Entry>& pending() { return pending_; }
+    void account(Group& group);
+    // Evicts the samples for which `goes` holds; account() must follow. A disposed instance that
+    // would be alive without them is evicted whole. False if there were none.
+    bool evict_if(Group& group, const std::function<bool(const SampleIndex::Entry&)>& goes);
+    // Trims each history to its contract, and a shared one to the deepest among its writers. False
+    // if nothing was evicted.
+    bool trim_histories(Group& group);
+    void check_invariants() const {
+        invariant(pending_.empty(), "evicted samples are accounted for");
+    }
+
+  private:
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    CompactionQueue& queue_;
+    std::vector<SampleIndex::Entry> pending_;
+};
+
+}  // namespace durability::store

@@ -1,0 +1,123 @@
+#include "store/tables/group_table.hpp"
+
+#include "base/invariant.hpp"
+
+#include <fmt/format.h>
+
+namespace durability::store {
+
+SourceWriter* find_writer(Group& group, const Guid& guid) {
+    const auto found = group.by_guid.find(guid);
+    return found == group.by_guid.end() ? nullptr : &group.writers[found->second];
+}
+
+bool is_abandoned(const Group& group) {
+    return std::ranges::all_of(group.writers, [](const SourceWriter& writer) {
+        return !writer.in_use || (writer.retired && writer.retained == 0);
+    });
+}
+
+bool is_removable(const Group& group) {
+    // What waits for an answer, and files that are not served and that an operator may repair, keep
+    // it.
+    const bool is_moving = group.move_stage != MoveStage::none;
+    const bool is_quiet = group.is_loaded() && !group.is_leaving() && !group.is_degraded() &&
+                          !is_moving && group.opening.empty() && group.work.answers.empty() &&
+                          group.waiting.empty() && group.reports.empty() &&
+                          group.taken_segments.empty();
+    return is_quiet && is_abandoned(group);
+}
+
+tl::unexpected<Error> no_such_group(GroupHandle handle) {
+    return fail(Errc::not_found, fmt::format("group {}: there is none", handle));
+}
+
+WriterIndex obtain_writer(Group& group, const Guid& guid) {
+    if (group.last_writer < group.writers.size()) {
+        const SourceWriter& last = group.writers[group.last_writer];
+        if (last.in_use && last.guid == guid) return group.last_writer;
+    }
+    const auto [at, added] = group.by_guid.try_emplace(guid, 0);
+    if (added) {
+        if (group.free_writers.empty()) {
+            at->second = static_cast<WriterIndex>(group.writers.size());
+            group.writers.emplace_back();
+        } else {
+            at->second = group.free_writers.back();
+            group.free_writers.pop_back();
+        }
+        SourceWriter& writer = group.writers[at->second];
+        const std::uint32_t own_history = writer.history;
+        writer = SourceWriter{};
+        writer.guid = guid;
+        const auto live = group.live_writers.find(guid);
+        if (live != group.live_writers.end() && live->second.qos)
+            writer.policies.set(*live->second.qos, {});
+        if (const auto taken = group.taken_segments.find(guid); taken != group.taken_segments.end())
+            writer.next_segment = taken->second;
+        if (group.meta.contract.scope != ContractScope::topic) {
+            // A free place keeps its (empty) history; a new place gets a new one.
+            if (at->second < group.histories.size()) {
+                writer.history = own_history;
+            } else {
+                writer.history = static_cast<std::uint32_t>(group.histories.size());
+                group.histories.push_back(std::make_unique<History>(group.meta.key.keyed));
+            }
+        }
+    }
+    group.last_writer = at->second;
+    return at->second;
+}
+
+void GroupTable::forget_writer(Group& group, WriterIndex index) {
+    SourceWriter& writer = group.writers[index];
+    if (writer.retired) --retired_writers_;
+    group.by_guid.erase(writer.guid);
+    const std::uint32_t history = writer.history;
+    writer = SourceWriter{};
+    writer.history = history;
+    writer.in_use = false;
+    group.free_writers.push_back(index);
+}
+
+void GroupTable::restore_work(Group& group, const GroupWork& work) {
+    GroupWork& again = group.work;
+    again.make_folder = again.make_folder || work.make_folder;
+    again.checkpoint = again.checkpoint || work.checkpoint;
+    again.meta = again.meta || work.meta;
+    again.put_away = again.put_away || work.put_away;
+    again.obsolete.insert(again.obsolete.begin(), work.obsolete.begin(), work.obsolete.end());
+    again.expired.insert(again.expired.begin(), work.expired.begin(), work.expired.end());
+    schedule_work(group);
+}
+
+void GroupTable::report_empty(Out& out) {
+    EmptyGroups empty;
+    for (auto at = possibly_empty_.begin(); at != possibly_empty_.end();) {
+        const Group* const group = contains(*at) ? places_[*at].get() : nullptr;
+        const bool is_told = group != nullptr && is_removable(*group);
+        if (is_told) empty.keys.push_back(group->meta.key);
+        // Something of it is still under way; it is looked at again.
+        const bool may_become_empty = group != nullptr && !is_told && is_abandoned(*group);
+        at = may_become_empty ? std::next(at) : possibly_empty_.erase(at);
+    }
+    if (!empty.keys.empty()) out.push_back(std::move(empty));
+}
+
+void GroupTable::check_invariants() const {
+    std::uint64_t samples = 0;
+    for (const auto& group : *this) {
+        for (const auto& history : group->histories)
+            samples += history->index.size();
+    }
+    invariant(samples == total_samples_, "the total of samples is that of the groups");
+    std::uint64_t retired = 0;
+    for (const auto& group : *this) {
+        if (!group->is_loaded()) continue;
+        for (const SourceWriter& writer : group->writers)
+            retired += writer.retired ? 1U : 0U;
+    }
+    invariant(retired == retired_writers_, "the total of retired writers is that of the groups");
+}
+
+}  // namespace durability::store

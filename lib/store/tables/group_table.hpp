@@ -1,0 +1,177 @@
+// The groups of a store, by handle and by key, with their writers. A handle is not reused while
+// the store is open, so a stale handle never names another group.
+#pragma once
+
+#include "store/api/reporter.hpp"
+#include "store/store_tables.hpp"
+#include "store/tables/id_set.hpp"
+
+#include <iterator>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <unordered_set>
+#include <utility>
+#include <vector>
+
+namespace durability::store {
+
+// Null if the group does not know the writer.
+[[nodiscard]] SourceWriter* find_writer(Group& group, const Guid& guid);
+// Whether all writers of the group are retired and have no samples.
+[[nodiscard]] bool is_abandoned(const Group& group);
+// Whether the group is abandoned and no operation on it is in progress.
+[[nodiscard]] bool is_removable(const Group& group);
+[[nodiscard]] tl::unexpected<Error> no_such_group(GroupHandle handle);
+[[nodiscard]] inline History& history_of(Group& group, const SourceWriter& writer) {
+    return *group.histories[writer.history];
+}
+// Whether a migration is copying the group's folder, which must not change meanwhile.
+[[nodiscard]] inline bool is_being_copied(const Group& group) {
+    return group.move_stage == MoveStage::copying || group.move_stage == MoveStage::deciding;
+}
+// Finds the writer, or adds it.
+[[nodiscard]] WriterIndex obtain_writer(Group& group, const Guid& guid);
+template <class Visit>
+void visit_retained(const Group& group, Visit visit) {
+    for (const auto& history : group.histories) {
+        const SampleIndex& index = history->index;
+        for (auto at = index.begin_position(); at != index.end_position(); ++at) {
+            if (!index.at(at).dead) visit(index.at(at), index);
+        }
+    }
+}
+
+class GroupTable {
+  public:
+    using Places = std::vector<std::unique_ptr<Group>>;  // null: removed
+    // Over those that are there, in the order of their handles.
+    class Iterator {
+      public:
+        using iterator_category = std::forward_iterator_tag;
+        using value_type = std::unique_ptr<Group>;
+        using difference_type = std::ptrdiff_t;
+        using pointer = const value_type*;
+        using reference = const value_type&;
+
+        Iterator() = default;
+        Iterator(Places::const_iterator at, Places::const_iterator end) : at_(at), end_(end) {
+            skip();
+        }
+        reference operator*() const { return *at_; }
+        pointer operator->() const { return &*at_; }
+        Iterator& operator++() {
+            ++at_;
+            skip();
+            return *this;
+        }
+        Iterator operator++(int) { return std::exchange(*this, Iterator(std::next(at_), end_)); }
+        friend bool operator==(const Iterator& a, const Iterator& b) { return a.at_ == b.at_; }
+
+      private:
+        void skip() {
+            while (at_ != end_ && !*at_)
+                ++at_;
+        }
+        Places::const_iterator at_;
+        Places::const_iterator end_;
+    };
+    [[nodiscard]] Iterator begin() const { return {places_.begin(), places_.end()}; }
+    [[nodiscard]] Iterator end() const { return {places_.end(), places_.end()}; }
+
+    // And is not about to go.
+    [[nodiscard]] bool contains(GroupHandle handle) const {
+        return handle < places_.size() && places_[handle] && !places_[handle]->is_leaving();
+    }
+    // It must be there.
+    [[nodiscard]] const std::unique_ptr<Group>& operator[](GroupHandle handle) const {
+        return places_[handle];
+    }
+    [[nodiscard]] Group* find(const GroupKey& key) const {
+        const auto known = by_key_.find(key);
+        return known == by_key_.end() ? nullptr : places_[known->second].get();
+    }
+    // The folder is that of a group.
+    [[nodiscard]] bool is_taken(const std::string& folder) const {
+        return folders_.contains(folder);
+    }
+    // Above every handle so far.
+    [[nodiscard]] std::size_t end_of_handles() const { return places_.size(); }
+
+    // Gives it its handle. None of its key is there.
+    Group& add(std::unique_ptr<Group> group) {
+        group->handle = static_cast<GroupHandle>(places_.size());
+        by_key_.emplace(group->meta.key, group->handle);
+        folders_.insert(group->folder);
+        return *places_.emplace_back(std::move(group));
+    }
+    void remove(GroupHandle handle) {
+        forget(*places_[handle]);
+        places_[handle].reset();
+        with_work_.remove(handle);
+    }
+    void set_folder(Group& group, std::string folder) {
+        folders_.erase(group.folder);
+        group.folder = std::move(folder);
+        folders_.insert(group.folder);
+    }
+    // The group added last, of which nobody has heard: its handle is given out again.
+    void take_back() {
+        forget(*places_.back());
+        places_.pop_back();
+    }
+
+    void forget_writer(Group& group, WriterIndex index);
+    void set_retired(SourceWriter& writer, bool retired) {
+        if (writer.retired) --retired_writers_;
+        writer.retired = retired;
+        count_if_retired(writer);
+    }
+    // For a writer whose state was read from its segments.
+    void count_if_retired(const SourceWriter& writer) {
+        if (writer.retired) ++retired_writers_;
+    }
+    [[nodiscard]] std::uint64_t retired_writers() const { return retired_writers_; }
+    void add_samples(std::uint64_t count) { total_samples_ += count; }
+    void remove_samples(std::uint64_t count) { total_samples_ -= count; }
+    [[nodiscard]] std::uint64_t total_samples() const { return total_samples_; }
+
+    // Schedules the deferred file operations in Group::work.
+    void schedule_work(const Group& group) { with_work_.insert(group.handle); }
+    [[nodiscard]] bool has_work(const Group& group) const {
+        return with_work_.contains(group.handle);
+    }
+    // The caller takes the work of each group, or requeues the group.
+    [[nodiscard]] std::vector<GroupHandle> take_work_order() { return with_work_.take_order(); }
+    void requeue_work(const std::vector<GroupHandle>& handles) {
+        for (const GroupHandle handle : handles)
+            with_work_.requeue(handle);
+    }
+    [[nodiscard]] GroupWork take_work(Group& group) {
+        with_work_.erase(group.handle);
+        return std::exchange(group.work, {});
+    }
+    // Schedules failed work again, ahead of the group's newer work.
+    void restore_work(Group& group, const GroupWork& work);
+
+    void note_possibly_empty(GroupHandle handle) { possibly_empty_.insert(handle); }
+    void report_empty(Out& out);
+    void check_invariants() const;
+
+  private:
+    void forget(const Group& group) {
+        by_key_.erase(group.meta.key);
+        folders_.erase(group.folder);
+    }
+
+    Places places_;
+    std::map<GroupKey, GroupHandle> by_key_;
+    std::unordered_set<std::string> folders_;
+    IdSet with_work_;
+    std::set<GroupHandle> possibly_empty_;
+    std::uint64_t total_samples_{0};
+    std::uint64_t retired_writers_{0};
+};
+
+}  // namespace durability::store

@@ -1,0 +1,226 @@
+#include "store/tables/instances.hpp"
+
+#include <cstring>
+
+namespace durability::store {
+
+namespace {
+
+// A retained sample on its way into a new history.
+struct Moving {
+    SampleIndex::Entry entry;
+    std::optional<InstanceKey> key;
+    std::optional<History::Ending> ending;
+};
+
+void collect_retained(const History& history,
+                      bool keyed,
+                      const FoundKeys& found,
+                      std::vector<Moving>& all) {
+    auto ending = history.endings.begin();
+    for (auto at = history.index.begin_position(); at != history.index.end_position(); ++at) {
+        const SampleIndex::Entry& entry = history.index.at(at);
+        if (entry.dead) continue;
+        Moving moving{entry, std::nullopt, std::nullopt};
+        if (keyed && entry.instance != SampleIndex::none) {
+            moving.key = history.index.instance(entry.instance).key;
+        }
+        const auto late = found.find(entry.arrival);
+        if (late != found.end()) moving.key = late->second.key;
+        if (late != found.end() && (entry.flags & sample_flag::lifecycle_mask) != 0) {
+            moving.ending =
+                History::Ending{SampleIndex::none, entry.arrival, late->second.received, false};
+        }
+        // Both are in arrival order.
+        while (ending != history.endings.end() && ending->arrival < entry.arrival)
+            ++ending;
+        if (ending != history.endings.end() && ending->arrival == entry.arrival)
+            moving.ending = *ending;
+        all.push_back(moving);
+    }
+}
+
+}  // namespace
+
+const InstanceKey* usable(const SampleIndex& index, const std::optional<InstanceKey>& key) {
+    return key && !index.is_ambiguous(*key) ? &*key : nullptr;
+}
+
+std::vector<SampleIndex::Entry> samples_of(const SampleIndex& index, SampleIndex::InstanceId id) {
+    std::vector<SampleIndex::Entry> samples;
+    if (id == SampleIndex::none) return samples;
+    samples.reserve(index.count_of(id));
+    for (auto at = index.instance(id).oldest; at != SampleIndex::none; at = index.at(at).next)
+        samples.push_back(index.at(at));
+    return samples;
+}
+
+bool is_disposed(const std::vector<SampleIndex::Entry>& samples) {
+    for (auto at = samples.rbegin(); at != samples.rend(); ++at) {
+        if (disposes(at->flags)) return true;
+        if (holds_value(at->flags)) return false;
+    }
+    return false;
+}
+
+const SampleIndex::Entry* key_bearer(const SampleIndex& index, SampleIndex::InstanceId id) {
+    const SampleIndex::Instance& instance = index.instance(id);
+    if (instance.newest_value != SampleIndex::none) return &index.at(instance.newest_value);
+    for (auto at = instance.oldest; at != SampleIndex::none; at = index.at(at).next) {
+        if (index.at(at).payload_size > 0) return &index.at(at);
+    }
+    return nullptr;
+}
+
+std::optional<InstanceKey> key_of(const Group& group, const SampleMeta& meta, ByteView payload) {
+    if (!group.meta.key.keyed) return std::nullopt;
+    return group.keys ? group.keys(meta, payload) : meta.key;
+}
+
+std::optional<InstanceKey> key_of(const Group& group,
+                                  const SampleFrame& frame,
+                                  const Guid& writer) {
+    // What was found when it arrived stands in the frame.
+    if (frame.key || !group.keys) return frame.key;
+    return key_of(group, meta_of(frame, writer), frame.payload);
+}
+
+Holders holders_of(const SegmentTable& segments,
+                   const Group& group,
+                   const std::vector<SampleIndex::Entry>& samples) {
+    Holders holders;
+    for (const SampleIndex::Entry& entry : samples) {
+        const WriterIndex writer = segments[entry.log].writer;
+        // The last thing each writer did with the instance counts.
+        Holder& holder = holders.writers[writer];
+        holder.retired = group.writers[writer].retired;
+        holder.unregistered = (entry.flags & static_cast<std::uint8_t>(Lifecycle::unregister)) != 0;
+        if (holder.unregistered) holder.left_at = entry.arrival;
+    }
+    return holders;
+}
+
+Holders holders_of(const SegmentTable& segments, const Group& group, const InstanceKey& key) {
+    return holders_of(segments, group, samples_of_instance(group, key));
+}
+
+bool is_retained(const Group& group, const InstanceKey& key) {
+    return std::ranges::any_of(group.histories, [&](const auto& history) {
+        return history->index.find_instance(key) != SampleIndex::none;
+    });
+}
+
+bool ends_elsewhere(const Group& group, const SampleIndex::Entry& entry, const InstanceKey* key) {
+    return key != nullptr && !holds_value(entry.flags) && group.histories.size() > 1 &&
+           is_retained(group, *key);
+}
+
+std::vector<SampleIndex::Entry> samples_of_instance(const Group& group, const InstanceKey& key) {
+    std::vector<SampleIndex::Entry> samples;
+    for (const auto& history : group.histories) {
+        const auto some = samples_of(history->index, history->index.find_instance(key));
+        samples.insert(samples.end(), some.begin(), some.end());
+    }
+    if (group.histories.size() > 1) std::ranges::sort(samples, {}, &SampleIndex::Entry::arrival);
+    return samples;
+}
+
+bool is_expired(const SegmentTable& segments,
+                const Group& group,
+                const SampleIndex::Entry& entry,
+                WallTime now) {
+    const WriterPolicies& policies = group.writers[segments[entry.log].writer].policies;
+    return policies.is_expired(group.meta, entry.arrival, entry.source_timestamp, now);
+}
+
+void make_histories(const SegmentTable& segments, Group& group, const FoundKeys& found) {
+    const bool keyed = group.meta.key.keyed;
+    std::vector<Moving> all;
+    for (const auto& history : group.histories) {
+        collect_retained(*history, keyed, found, all);
+    }
+    std::sort(all.begin(), all.end(), [](const Moving& a, const Moving& b) {
+        return a.entry.arrival < b.entry.arrival;
+    });
+    const bool per_writer = group.meta.contract.scope != ContractScope::topic;
+    group.histories.clear();
+    for (std::size_t i = 0; i < (per_writer ? group.writers.size() : 1); ++i) {
+        group.histories.push_back(std::make_unique<History>(keyed));
+    }
+    for (std::size_t i = 0; i < group.writers.size(); ++i) {
+        group.writers[i].history = per_writer ? static_cast<std::uint32_t>(i) : 0;
+    }
+    for (Moving& moving : all) {
+        History& history = history_of(group, group.writers[segments[moving.entry.log].writer]);
+        const InstanceKey* const key = usable(history.index, moving.key);
+        history.index.append(moving.entry, key);
+        if (moving.ending && key != nullptr) {
+            moving.ending->instance = history.index.find_instance(*key);
+            history.add_ending(*moving.ending);
+        }
+    }
+}
+
+std::string_view name(InstanceState state) {
+    switch (state) {
+        case InstanceState::alive:
+            return "alive";
+        case InstanceState::disposed:
+            return "disposed";
+        case InstanceState::no_writers:
+            return "no writers";
+    }
+    return "?";
+}
+
+std::uint64_t number_of(const InstanceKey& key) {
+    std::uint64_t low = 0;
+    std::uint64_t high = 0;
+    std::memcpy(&low, key.hash.data(), 8);
+    std::memcpy(&high, key.hash.data() + 8, 8);
+    // Odd factors keep plain keys apart whichever half they differ in; MD5 and tag are mixed
+    // already.
+    std::uint64_t mixed = low * 0xff51afd7ed558ccdULL ^ (high * 0xc4ceb9fe1a85ec53ULL + key.tag);
+    mixed ^= mixed >> 31U;
+    return std::max<std::uint64_t>(1, mixed * 0x9e3779b97f4a7c15ULL);
+}
+
+void History::note_ending(const InstanceKey& key, Arrival arrival, WallTime since, bool this_run) {
+    const SampleIndex::InstanceId id = index.find_instance(key);
+    if (id != SampleIndex::none) add_ending({id, arrival, since, this_run});
+}
+
+void History::add_ending(const Ending& ending) {
+    invariant(endings.empty() || endings.back().arrival < ending.arrival,
+              "endings are kept in arrival order");
+    endings.push_back(ending);
+}
+
+void History::note_received(Arrival arrival, WallTime received, Duration max_age, bool this_run) {
+    // A sample is kept longer than its age by at most this part of it.
+    constexpr int divisions = 64;
+    if (max_age != infinite_duration && newest.arrival != 0) {
+        const bool due = ages.empty() || received < ages.back().since ||
+                         received - ages.back().since >= max_age / divisions;
+        if (due) ages.push_back(newest);
+    }
+    newest = {arrival + 1, received, this_run};
+}
+
+bool Holders::is_held() const {
+    return std::ranges::any_of(writers, [](const auto& entry) {
+        return !entry.second.unregistered && !entry.second.retired;
+    });
+}
+
+bool Holders::have_all_left() const {
+    return std::ranges::all_of(writers,
+                               [](const auto& entry) { return entry.second.unregistered; });
+}
+
+bool Holders::has_left(WriterIndex writer, Arrival arrival) const {
+    const auto known = writers.find(writer);
+    return known != writers.end() && arrival <= known->second.left_at;
+}
+
+}  // namespace durability::store

@@ -1,0 +1,75 @@
+// Instances: how samples find theirs, and what the retained samples say about their state.
+#pragma once
+
+#include "store/tables/segment_table.hpp"
+
+#include <map>
+#include <optional>
+#include <unordered_map>
+#include <vector>
+
+namespace durability::store {
+
+// Who wrote an instance, by what is retained of it, and who still does.
+struct Holder {
+    bool unregistered{false};  // and did not write it since
+    bool retired{false};
+    Arrival left_at{0};  // when it last unregistered
+};
+struct Holders {
+    std::map<WriterIndex, Holder> writers;
+    [[nodiscard]] bool is_held() const;
+    [[nodiscard]] bool have_all_left() const;
+    // The writer has unregistered the instance since what arrived then, or with it.
+    [[nodiscard]] bool has_left(WriterIndex writer, Arrival arrival) const;
+};
+// Keys that were found after their samples had been stored.
+struct FoundKey {
+    InstanceKey key;
+    WallTime received{};
+};
+
+using FoundKeys = std::unordered_map<Arrival, FoundKey>;
+
+// The key, unless the index cannot tell which of several instances it means; null for none.
+[[nodiscard]] const InstanceKey* usable(const SampleIndex& index,
+                                        const std::optional<InstanceKey>& key);
+// What is retained of an instance, oldest first.
+[[nodiscard]] std::vector<SampleIndex::Entry> samples_of(const SampleIndex& index,
+                                                         SampleIndex::InstanceId id);
+// The newest value was disposed with, or an operation since says so.
+[[nodiscard]] bool is_disposed(const std::vector<SampleIndex::Entry>& samples);
+// The newest sample of the instance whose payload tells the key; null when none has a payload.
+[[nodiscard]] const SampleIndex::Entry* key_bearer(const SampleIndex& index,
+                                                   SampleIndex::InstanceId id);
+// The instance of a sample that arrives, or of one that is read from a segment.
+[[nodiscard]] std::optional<InstanceKey> key_of(const Group& group,
+                                                const SampleMeta& meta,
+                                                ByteView payload);
+[[nodiscard]] std::optional<InstanceKey> key_of(const Group& group,
+                                                const SampleFrame& frame,
+                                                const Guid& writer);
+[[nodiscard]] Holders holders_of(const SegmentTable& segments,
+                                 const Group& group,
+                                 const std::vector<SampleIndex::Entry>& samples);
+[[nodiscard]] Holders holders_of(const SegmentTable& segments,
+                                 const Group& group,
+                                 const InstanceKey& key);
+// Whether any history of the group has the instance.
+[[nodiscard]] bool is_retained(const Group& group, const InstanceKey& key);
+// An operation on an instance that may be retained in another history than its own.
+[[nodiscard]] bool ends_elsewhere(const Group& group,
+                                  const SampleIndex::Entry& entry,
+                                  const InstanceKey* key);
+// The instance's samples in all histories of the group, in arrival order.
+[[nodiscard]] std::vector<SampleIndex::Entry> samples_of_instance(const Group& group,
+                                                                  const InstanceKey& key);
+// Whether the sample's LIFESPAN has ended.
+[[nodiscard]] bool is_expired(const SegmentTable& segments,
+                              const Group& group,
+                              const SampleIndex::Entry& entry,
+                              WallTime now);
+// Sorts what is retained into histories anew, by the contract's scope.
+void make_histories(const SegmentTable& segments, Group& group, const FoundKeys& found = {});
+
+}  // namespace durability::store

@@ -1,0 +1,193 @@
+#include "store/tables/quota.hpp"
+
+#include <fmt/format.h>
+
+#include <cerrno>
+
+namespace durability::store {
+
+namespace {
+
+// Topics that keep the last value stay current in a full store, also with values that grow.
+constexpr std::uint64_t part_of_growth = 8;
+
+std::uint64_t space_below(std::uint64_t limit, std::uint64_t used) {
+    return limit - std::min(limit, used);
+}
+
+bool fits_below(std::uint64_t limit, std::uint64_t used, const Cost& cost) {
+    const std::uint64_t beyond = cost.samples == 0 ? limit / part_of_growth : 0;
+    return cost.octets <= space_below(limit, used - std::min(used, beyond));
+}
+
+}  // namespace
+
+std::string_view Quota::exceeded_limit(const Group& group, const Cost& cost) {
+    if (cost.samples > space_below(options_.limits.total_samples, groups_.total_samples()))
+        return "limits.total_samples";
+    if (!fits_below(byte_limit(group), segments_.usage_of(group).live, cost))
+        return group.on_disk() ? "limits.total_bytes_disk" : "limits.total_bytes_memory";
+    if (!group.on_disk() && cost.written > 0 && !fits_in_memory(cost))
+        return "the size of store.runtime_directory";
+    return "";
+}
+
+std::string_view Quota::exceeded_limit_after_move(const Group& group) {
+    Usage of_group;
+    for (const SourceWriter& writer : group.writers) {
+        for (const LogId id : writer.logs) {
+            of_group.files += segments_[id].file.size();
+            of_group.live += segments_[id].live_bytes;
+        }
+    }
+    const auto is_above = [&](std::uint64_t limit, const Usage& usage) {
+        return usage.live > limit || of_group.live > limit - usage.live;
+    };
+    if (group.on_disk()) {
+        poll_memory();
+        if (is_above(options_.limits.total_bytes_memory, segments_.memory_usage()))
+            return "limits.total_bytes_memory";
+        if (is_above(memory_quota_, segments_.memory_usage()) ||
+            of_group.files > free_memory_space())
+            return "the size of store.runtime_directory";
+        return "";
+    }
+    if (is_above(options_.limits.total_bytes_disk, segments_.disk_usage()))
+        return "limits.total_bytes_disk";
+    return of_group.files > free_disk_space() ? "limits.reserve_disk" : "";
+}
+
+bool Quota::reserve_space(const Group& group, std::uint64_t size) {
+    std::uint64_t& room = group.on_disk() ? disk_budget_ : memory_budget_;
+    if (size > room) {
+        if (group.on_disk()) {
+            poll_disk();
+        } else {
+            poll_memory();
+        }
+    }
+    if (size > room) return false;
+    room -= size;
+    return true;
+}
+
+Error Quota::no_space_error(const Group& group) const {
+    if (!group.on_disk())
+        return {Errc::io, ENOSPC, fmt::format("write to {}: too little is free", group.folder)};
+    return {Errc::io,
+            ENOSPC,
+            fmt::format("write to {}: no more than limits.reserve_disk ({} bytes) is free",
+                        options_.disk_directory,
+                        options_.limits.reserve_disk)};
+}
+
+void Quota::poll_disk() {
+    const std::uint64_t free = free_disk_space();
+    disk_budget_ = std::min(free, bytes_between_polls());
+    disk_quota_ = free / 3 * 2 + segments_.disk_usage().files / 3 * 2;
+}
+
+std::uint64_t Quota::free_disk_space() const {
+    const auto free = files_.free_bytes(options_.disk_directory);
+    // What is not to be had is left to the writes to find out.
+    if (!free) return unlimited;
+    return *free - std::min(*free, options_.limits.reserve_disk);
+}
+
+std::uint64_t Quota::free_memory_space() const {
+    const auto free = files_.free_bytes(options_.memory_directory);
+    if (!free) return unlimited;
+    // It is small: a part of it is left to others.
+    constexpr std::uint64_t part = 16;
+    const std::uint64_t reserve = (*free + segments_.memory_usage().files) / part;
+    return *free - std::min({*free, reserve, options_.limits.reserve_disk});
+}
+
+bool Quota::pause(Group& group,
+                  const AppendBatch::Entry& entry,
+                  const Cost& cost,
+                  std::string_view limit,
+                  Out& out) {
+    if (entry.comes_once || is_above_limit(group, cost)) return false;
+    paused_.emplace(TransportWriter{group.handle, entry.transport_writer}, Paused{cost});
+    out.push_back(
+        WriterRoom{group.handle, entry.transport_writer, false, entry.transport_number, limit});
+    return true;
+}
+
+void Quota::offer_space(Out& out) {
+    std::uint64_t samples = 0;
+    Cost on_disk;
+    Cost in_memory;
+    std::erase_if(paused_, [this](const auto& one) { return !groups_.contains(one.first.first); });
+    for (auto& [name, writer] : paused_) {
+        if (writer.was_told) continue;
+        const Group& group = *groups_[name.first];
+        Cost& before = group.on_disk() ? on_disk : in_memory;
+        const Cost together{samples + writer.cost.samples,
+                            before.octets + writer.cost.octets,
+                            before.written + writer.cost.written};
+        // A limit that is lower than its sample alone by now will refuse it for good.
+        if (!is_above_limit(group, writer.cost) && !exceeded_limit(group, together).empty())
+            continue;
+        samples = together.samples;
+        before = together;
+        writer.was_told = true;
+        out.push_back(WriterRoom{group.handle, name.second, true, {}, {}});
+    }
+}
+
+void Quota::report_backlog(Group& group, Out& out) {
+    if (backlogged_.contains(group.handle) || group.unsafe_bytes == 0) return;
+    if (segments_.pending_bytes() <= options_.limits.uncommitted_bytes) return;
+    backlogged_.insert(group.handle);
+    out.push_back(GroupBacklog{group.handle, true});
+}
+
+void Quota::end_backlog(Out& out) {
+    if (backlogged_.empty() || segments_.pending_bytes() > options_.limits.uncommitted_bytes / 2)
+        return;
+    for (const GroupHandle handle : backlogged_.take_order()) {
+        backlogged_.erase(handle);
+        out.push_back(GroupBacklog{handle, false});
+    }
+}
+
+void Quota::check_invariants() const {
+    for (const GroupHandle handle : backlogged_.order())
+        invariant(groups_[handle] != nullptr, "a group under backpressure exists");
+}
+
+std::uint64_t Quota::byte_limit(const Group& group) const {
+    return group.on_disk() ? options_.limits.total_bytes_disk : options_.limits.total_bytes_memory;
+}
+
+bool Quota::fits_in_memory(const Cost& cost) {
+    const auto has_room = [&] {
+        return cost.written <= memory_budget_ &&
+               fits_below(memory_quota_, segments_.memory_usage().live, cost);
+    };
+    if (has_room()) return true;
+    poll_memory();
+    return has_room();
+}
+
+bool Quota::is_above_limit(const Group& group, const Cost& cost) const {
+    return cost.samples > options_.limits.total_samples || cost.octets > byte_limit(group);
+}
+
+std::uint64_t Quota::bytes_between_polls() const {
+    // Others write to the file system too, so the answer is good for a part of it only; at least
+    // for the largest sample, where there is space for it.
+    constexpr std::uint64_t least = 16U << 20U;
+    return std::max(least, 2 * options_.limits.sample_size);
+}
+
+void Quota::poll_memory() {
+    const std::uint64_t free = free_memory_space();
+    memory_budget_ = std::min(free, bytes_between_polls());
+    // The rest is for samples that replace others: these go when the new ones are there.
+    memory_quota_ = free / 3 * 2 + segments_.memory_usage().files / 3 * 2;
+}
+
+}  // namespace durability::store

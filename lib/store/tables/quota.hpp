@@ -1,0 +1,106 @@
+// Applies the limits over all topics of a domain. Frames of retained samples count against
+// them; a sample that replaces others may go a little beyond. A sample that does not fit is
+// neither stored nor acknowledged, so its writer sends it again. Memory topics share a small
+// file system with other programs, and take only a part of it whatever the limit says.
+#pragma once
+
+#include "store/tables/segment_table.hpp"
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+#include <utility>
+
+namespace durability::store {
+
+// By how much the store would grow.
+struct Cost {
+    std::uint64_t samples{0};  // 0: it replaces others
+    std::uint64_t octets{0};
+    // What is replaced goes later. 0: it is taken without regard to the file system.
+    std::uint64_t written{0};
+};
+
+using TransportWriter = std::pair<GroupHandle, Guid>;
+
+class Quota {
+  public:
+    Quota(FileSystem& files,
+          const StoreOptions& options,
+          const GroupTable& groups,
+          const SegmentTable& segments)
+        : files_(files), options_(options), groups_(groups), segments_(segments) {}
+
+    // The name of the limit that `cost` would exceed; empty if it fits.
+    [[nodiscard]] std::string_view exceeded_limit(const Group& group, const Cost& cost);
+    // The same for moving the whole group to the other storage.
+    [[nodiscard]] std::string_view exceeded_limit_after_move(const Group& group);
+    // False if `size` more bytes would use up the file system's reserve.
+    [[nodiscard]] bool reserve_space(const Group& group, std::uint64_t size);
+    [[nodiscard]] Error no_space_error(const Group& group) const;
+    void poll_disk();
+    [[nodiscard]] std::uint64_t free_disk_space() const;
+    [[nodiscard]] std::uint64_t free_memory_space() const;
+    [[nodiscard]] std::uint64_t disk_limit() const {
+        return std::min(options_.limits.total_bytes_disk, disk_quota_);
+    }
+    [[nodiscard]] std::uint64_t memory_limit() const {
+        return std::min(options_.limits.total_bytes_memory, memory_quota_);
+    }
+
+    // Applies backpressure to the entry's writer. False if waiting cannot help, and the sample must
+    // be rejected.
+    [[nodiscard]] bool pause(Group& group,
+                             const AppendBatch::Entry& entry,
+                             const Cost& cost,
+                             std::string_view limit,
+                             Out& out);
+    // Nothing of a paused writer is stored until AppendBatch::begin_again(), because an
+    // acknowledgement covers all earlier samples.
+    [[nodiscard]] bool is_paused(const TransportWriter& writer) const {
+        return !paused_.empty() && paused_.contains(writer);
+    }
+    void resume(const TransportWriter& writer) { paused_.erase(writer); }
+    // Notifies the paused writers whose samples fit now.
+    void offer_space(Out& out);
+    // Backpressure on a group begins above limits.uncommitted_bytes, and ends at half of it.
+    void report_backlog(Group& group, Out& out);
+    void end_backlog(Out& out);
+    [[nodiscard]] bool has_backlog(GroupHandle handle) const {
+        return backlogged_.contains(handle);
+    }
+    void forget_group(GroupHandle handle) { backlogged_.remove(handle); }
+
+    void note_use() { highest_use_.raise_to(segments_.use()); }
+    [[nodiscard]] const StoreUse& highest_use() const { return highest_use_; }
+    void check_invariants() const;
+
+  private:
+    struct Paused {
+        Cost cost;
+        bool was_told{false};  // that its sample fits now
+    };
+    [[nodiscard]] std::uint64_t byte_limit(const Group& group) const;
+    [[nodiscard]] bool fits_in_memory(const Cost& cost);
+    // Whether `cost` would not even fit into an empty store.
+    [[nodiscard]] bool is_above_limit(const Group& group, const Cost& cost) const;
+    [[nodiscard]] std::uint64_t bytes_between_polls() const;
+    void poll_memory();
+
+    FileSystem& files_;
+    const StoreOptions& options_;
+    const GroupTable& groups_;
+    const SegmentTable& segments_;
+    // Bytes that may be written before the file system is polled again.
+    std::uint64_t disk_budget_{0};
+    std::uint64_t memory_budget_{0};
+    // Two thirds of the bytes available to the store. They bound dead frames, and retained samples
+    // in memory.
+    std::uint64_t disk_quota_{unlimited};
+    std::uint64_t memory_quota_{unlimited};
+    std::map<TransportWriter, Paused> paused_;
+    IdSet backlogged_;
+    StoreUse highest_use_;
+};
+
+}  // namespace durability::store

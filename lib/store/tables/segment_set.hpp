@@ -1,0 +1,61 @@
+// A set of segments in the order of insertion. A released segment ceases to be a member, even
+// if its id is reused, so SegmentTable need not know the sets.
+#pragma once
+
+#include "store/tables/segment_table.hpp"
+
+#include <deque>
+#include <optional>
+#include <vector>
+
+namespace durability::store {
+
+class SegmentSet {
+  public:
+    explicit SegmentSet(const SegmentTable& segments) : segments_(segments) {}
+
+    [[nodiscard]] bool contains(LogId id) const {
+        const Segment* const segment = segments_.find(id);
+        return segment != nullptr && id < members_.size() && members_[id] == segment->generation;
+    }
+    void insert(LogId id) {
+        if (contains(id)) return;
+        if (id >= members_.size()) members_.resize(segments_.end_of_ids());
+        members_[id] = segments_[id].generation;
+        order_.push_back(id);
+    }
+    // Ends the membership. Null if the segment was no member.
+    Segment* take(LogId id) {
+        if (!contains(id)) return nullptr;
+        members_[id] = 0;
+        return segments_.find(id);
+    }
+    // Takes the first id of order(), which must exist. Empty if it was no member.
+    [[nodiscard]] std::optional<LogId> pop() {
+        const LogId id = order_.front();
+        order_.pop_front();
+        return take(id) != nullptr ? std::optional(id) : std::nullopt;
+    }
+    // Includes former members until prune().
+    [[nodiscard]] const std::deque<LogId>& order() const { return order_; }
+    void prune() {
+        std::erase_if(order_, [this](LogId id) { return !contains(id); });
+    }
+    // The caller calls take() for each id.
+    [[nodiscard]] std::vector<LogId> take_order() {
+        std::vector<LogId> ids(order_.begin(), order_.end());
+        order_.clear();
+        return ids;
+    }
+    void clear() {
+        members_.clear();
+        order_.clear();
+    }
+
+  private:
+    const SegmentTable& segments_;
+    std::vector<std::uint64_t> members_;  // Segment::generation by id; 0: no member
+    std::deque<LogId> order_;
+};
+
+}  // namespace durability::store

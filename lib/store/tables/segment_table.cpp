@@ -1,0 +1,283 @@
+#include "store/tables/segment_table.hpp"
+
+namespace durability::store {
+
+LogId SegmentTable::add(Group& group, WriterIndex writer, LogFile file) {
+    if (free_.empty()) {
+        free_.push_back(end_of_ids());
+        slots_.emplace_back();
+    }
+    const LogId id = free_.back();
+    free_.pop_back();
+    mutable_usage(group).files += file.size();
+    group.unsafe_bytes += file.pending_bytes();
+    pending_bytes_ += file.pending_bytes();
+    if (file.file) {
+        file.last_used = ++use_counter_;
+        open_.push_back(id);
+    }
+    slots_[id] = std::make_unique<Segment>(std::move(file), group.handle, writer, next_serial_++);
+    group.writers[writer].logs.push_back(id);
+    return id;
+}
+
+void SegmentTable::release(LogId id) {
+    Segment& segment = *slots_[id];
+    Group& group = *groups_[segment.group];
+    invariant(!is_being_rewritten(id), "a rewrite ends before its segment is released");
+    std::erase(open_, id);
+    std::erase(group.writers[segment.writer].logs, id);
+    group.unsafe_bytes -= segment.file.pending_bytes();
+    pending_bytes_ -= segment.file.pending_bytes();
+    mutable_usage(group).files -= segment.file.size();
+    change_frames(segment, [&] { segment.live_bytes = segment.sample_bytes = 0; });
+    slots_[id].reset();
+    free_.push_back(id);
+}
+
+Status SegmentTable::remove_file(LogId id) {
+    Segment& segment = *slots_[id];
+    if (segment.file.exists()) {
+        auto done = files_.remove(segment.file.path());
+        if (!done && done.error().code != Errc::not_found) return done;
+    }
+    release(id);
+    return {};
+}
+
+void SegmentTable::mark_obsolete(LogId id) {
+    Group& group = *groups_[slots_[id]->group];
+    slots_[id]->obsolete = true;
+    group.work.obsolete.push_back(id);
+    groups_.schedule_work(group);
+}
+
+void SegmentTable::adopt_file(LogId id,
+                              std::shared_ptr<File> file,
+                              std::uint32_t salt,
+                              std::uint64_t size) {
+    Segment& segment = *slots_[id];
+    change_file(segment, [&] { segment.file.adopt_synced(salt, size, size); });
+    segment.serial = next_serial_++;
+    keep_open(id, std::move(file));
+}
+
+void SegmentTable::switch_storage(Group& group) {
+    std::vector<LogId> all;
+    for (const SourceWriter& writer : group.writers)
+        all.insert(all.end(), writer.logs.begin(), writer.logs.end());
+    const auto count = [&](auto change) {
+        Usage& usage = mutable_usage(group);
+        for (const LogId id : all) {
+            change(usage.files, slots_[id]->file.size());
+            change(usage.live, slots_[id]->live_bytes);
+            change(usage.dead, slots_[id]->dead_bytes());
+        }
+    };
+    count([](std::uint64_t& sum, std::uint64_t part) { sum -= part; });
+    group.place = group.on_disk() ? StorageKind::memory : StorageKind::disk;
+    count([](std::uint64_t& sum, std::uint64_t part) { sum += part; });
+    for (const LogId id : all) {
+        Segment& segment = *slots_[id];
+        change_file(segment, [&] { segment.file.go_on_in(group.folder, safety_for(group)); });
+        segment.serial = next_serial_++;
+        segment.copies = {};
+    }
+    std::erase_if(open_, [this](LogId id) { return !slots_[id]->file.file; });
+}
+
+Status SegmentTable::open(Segment& segment) {
+    segment.file.last_used = ++use_counter_;
+    if (segment.file.file) return {};
+    if (!segment.file.exists())
+        return fail(Errc::internal, "open " + segment.file.path() + ": never made");
+    reserve_descriptor();
+    if (pinned_file_ && slots_[pinned_].get() == &segment) {
+        // Its name may lead to the new file already.
+        segment.file.file = pinned_file_;
+    } else {
+        auto file = files_.open(segment.file.path(),
+                                read_only_ ? OpenMode::read_only : OpenMode::read_write);
+        if (!file) return tl::unexpected(std::move(file.error()));
+        segment.file.file = std::move(*file);
+    }
+    const SourceWriter& writer = groups_[segment.group]->writers[segment.writer];
+    for (const LogId id : writer.logs) {
+        if (slots_[id].get() == &segment) open_.push_back(id);
+    }
+    return {};
+}
+
+void SegmentTable::reserve_descriptor() {
+    const std::size_t most = std::max<std::size_t>(8, options_.limits.open_files);
+    if (open_.size() < most / 2) return;
+    // One that is not synced has to stay open until it is, or a failure could go unnoticed.
+    const auto clean_ones = [this] {
+        return std::partition(open_.begin(), open_.end(), [this](LogId id) {
+            return slots_[id]->file.waits_for_sync();
+        });
+    };
+    auto clean = clean_ones();
+    if (clean == open_.end()) {
+        if (open_.size() < most) return;  // the next job syncs them
+        sync_least_used(most / 4);
+        clean = clean_ones();
+    }
+    // Every open segment was looked at, so a good part of them is closed.
+    const auto count = std::min(open_.end() - clean, static_cast<std::ptrdiff_t>(most / 8));
+    const auto kept = open_.end() - count;
+    std::ranges::nth_element(clean, kept, open_.end(), std::greater{}, [this](LogId id) {
+        return slots_[id]->file.last_used;
+    });
+    for (auto id = kept; id != open_.end(); ++id)
+        slots_[*id]->file.file.reset();
+    open_.erase(kept, open_.end());
+}
+
+void SegmentTable::keep_open(LogId id, std::shared_ptr<File> file) {
+    slots_[id]->file.file = std::move(file);
+    if (std::ranges::find(open_, id) == open_.end()) open_.push_back(id);
+}
+
+StoreUse SegmentTable::use() const {
+    return {groups_.total_samples(),
+            disk_usage_.live,
+            memory_usage_.live,
+            groups_.retired_writers(),
+            open_count(),
+            pending_bytes_};
+}
+
+Safety SegmentTable::safety_for(const Group& group) const {
+    if (!group.on_disk()) return Safety::written;
+    return options_.sync == SyncPolicy::none ? Safety::none : Safety::synced;
+}
+
+bool SegmentTable::has_failed(const SourceWriter& writer) const {
+    return std::ranges::any_of(writer.logs, [this](LogId id) {
+        return slots_[id]->file.failed() && !slots_[id]->obsolete;
+    });
+}
+
+bool SegmentTable::is_leaving(const SourceWriter& writer) const {
+    return writer.leaving &&
+           std::ranges::all_of(writer.logs, [this](LogId id) { return slots_[id]->obsolete; });
+}
+
+std::vector<PendingFrame> SegmentTable::pending_frames(const std::vector<LogId>& of,
+                                                       Lacking lacking) const {
+    std::vector<PendingFrame> frames;
+    for (const LogId id : of) {
+        if (slots_[id]->obsolete) continue;
+        const LogFile& file = slots_[id]->file;
+        const auto parts = lacking == Lacking::any_copy ? file.unbacked() : file.pending();
+        for (const LogFile::Pending& part : parts) {
+            const std::uint32_t salt = file.salt();
+            ByteView rest = part.bytes;
+            std::uint64_t lead = 0;
+            FrameHeader header;
+            while (rest.size() >= lead + frame_header_size &&
+                   decode_frame_header(rest.data() + lead, salt, header)) {
+                const std::uint64_t size = lead + frame_size(header.payload_length);
+                if (header.kind == FrameKind::set) {
+                    lead = size;
+                    continue;
+                }
+                SampleFrame sample;
+                const ByteView body = rest.subspan(lead + frame_header_size, header.payload_length);
+                if (header.kind == FrameKind::sample && decode_sample(header.flags, body, sample)) {
+                    frames.push_back({sample.arrival,
+                                      SequenceNumber{sample.number},
+                                      rest.first(size),
+                                      salt,
+                                      lead,
+                                      slots_[id]->has_copy_of(sample.arrival)});
+                }
+                rest = rest.subspan(size);
+                lead = 0;
+            }
+        }
+    }
+    // Segments come in order: the original comes before its copy.
+    std::ranges::stable_sort(frames, {}, &PendingFrame::arrival);
+    // Not std::ranges::unique: clang 14 cannot compile what libstdc++ 12 returns from it.
+    const auto twice = std::unique(frames.begin(), frames.end(), [](const auto& a, const auto& b) {
+        return a.arrival == b.arrival;
+    });
+    frames.erase(twice, frames.end());
+    return frames;
+}
+
+std::vector<PendingFrame> SegmentTable::pending_originals(const std::vector<LogId>& of,
+                                                          Lacking lacking) const {
+    std::vector<PendingFrame> frames = pending_frames(of, lacking);
+    std::erase_if(frames, [](const PendingFrame& frame) { return frame.is_copy; });
+    return frames;
+}
+
+SequenceNumber SegmentTable::last_durable(const SourceWriter& writer) const {
+    // Under the other policies what is written is acknowledged, and only what could not be written
+    // is not.
+    const bool waits_for_sync = options_.sync == SyncPolicy::commit;
+    std::vector<LogId> unsafe;
+    std::ranges::copy_if(writer.logs, std::back_inserter(unsafe), [&](LogId id) {
+        return waits_for_sync || slots_[id]->file.failed();
+    });
+    SequenceNumber last = std::max(writer.known.settled(), writer.passed);
+    for (const PendingFrame& frame : pending_originals(unsafe, Lacking::any_copy))
+        last = std::min(last, previous(frame.number));
+    return last;
+}
+
+void SegmentTable::check_invariants() const {
+    Usage on_disk;
+    Usage in_memory;
+    std::uint64_t pending = 0;
+    for (const auto& segment : slots_) {
+        if (!segment) continue;
+        Usage& usage = groups_[segment->group]->on_disk() ? on_disk : in_memory;
+        usage.files += segment->file.size();
+        usage.live += segment->live_bytes;
+        usage.dead += segment->dead_bytes();
+        pending += segment->file.pending_bytes();
+    }
+    const auto same = [](const Usage& a, const Usage& b) {
+        return a.files == b.files && a.live == b.live && a.dead == b.dead;
+    };
+    invariant(
+        same(on_disk, disk_usage_) && same(in_memory, memory_usage_) && pending == pending_bytes_,
+        "octets in use are those of the logs");
+    for (const LogId id : open_)
+        invariant(slots_[id] != nullptr, "an open segment is in the table");
+}
+
+// Of the open segments that wait for a sync, those that were used longest ago. The store waits for
+// them, so they are synced at the same time.
+void SegmentTable::sync_least_used(std::size_t count) {
+    std::vector<LogId> waiting;
+    std::ranges::copy_if(open_, std::back_inserter(waiting), [this](LogId id) {
+        // Of two syncs of a file only the first says that it failed.
+        return slots_[id]->file.waits_for_sync() && !slots_[id]->in_job;
+    });
+    std::ranges::sort(waiting, {}, [this](LogId id) { return slots_[id]->file.last_used; });
+    waiting.resize(std::min(count, waiting.size()));
+    std::vector<Status> outcomes(waiting.size());
+    files_.for_each(waiting.size(), [&](std::size_t i) {
+        const LogFile& segment = slots_[waiting[i]]->file;
+        outcomes[i] = segment.file->sync();
+        if (outcomes[i] && !segment.is_named())
+            outcomes[i] = files_.sync_directory(segment.folder());
+    });
+    for (std::size_t i = 0; i < waiting.size(); ++i) {
+        Segment& segment = *slots_[waiting[i]];
+        if (outcomes[i]) {
+            change_file(segment, [&] { segment.file.on_synced(segment.file.size()); });
+            segment.file.set_named();
+        } else {
+            segment.file.on_sync_failed();
+            failures_.emplace_back(segment.group, std::move(outcomes[i].error()));
+        }
+    }
+}
+
+}  // namespace durability::store

@@ -1,0 +1,153 @@
+// The segment files of a store: which exist, which are open, and how many of their bytes are
+// live.
+#pragma once
+
+#include "base/invariant.hpp"
+#include "store/api/store_options.hpp"
+#include "store/tables/group_table.hpp"
+
+#include <memory>
+#include <span>
+#include <utility>
+#include <vector>
+
+namespace durability::store {
+
+// The bytes that the segments of one storage kind take.
+struct Usage {
+    std::uint64_t files{0};  // whole files
+    std::uint64_t live{0};   // frames of retained samples
+    std::uint64_t dead{0};   // frames of evicted samples
+};
+// The frame of a sample that is not known to be safe; in front of the first sample of a
+// coherent set the frame that says so.
+struct PendingFrame {
+    Arrival arrival{0};
+    SequenceNumber number;
+    ByteView bytes;
+    std::uint32_t salt{0};
+    std::uint64_t lead{0};  // octets before the sample's own frame
+    // It stands in an older segment too, which is not among those asked for or has it safe.
+    bool is_copy{false};
+};
+// Which frames are asked for.
+enum class Lacking : std::uint8_t {
+    own_sync,  // their log was not synced since
+    any_copy,  // and recent.log has none of them: a power cut takes them
+};
+
+class SegmentTable {
+  public:
+    SegmentTable(FileSystem& files, const StoreOptions& options, GroupTable& groups)
+        : files_(files), options_(options), groups_(groups) {}
+
+    // A tool is inspecting the store: no file may be truncated, renamed or removed.
+    void set_read_only() { read_only_ = true; }
+    [[nodiscard]] bool is_read_only() const { return read_only_; }
+    [[nodiscard]] Segment& operator[](LogId id) const { return *slots_[id]; }
+    // Null if the id is free.
+    [[nodiscard]] Segment* find(LogId id) const { return slots_[id].get(); }
+    [[nodiscard]] std::span<const std::unique_ptr<Segment>> slots() const { return slots_; }
+    [[nodiscard]] LogId end_of_ids() const { return static_cast<LogId>(slots_.size()); }
+    // Adds the newest segment of a writer.
+    [[nodiscard]] LogId add(Group& group, WriterIndex writer, LogFile file);
+    // Frees the id, and leaves the file alone.
+    void release(LogId id);
+    Status remove_file(LogId id);
+    // Schedules the removal of the segment's file.
+    void mark_obsolete(LogId id);
+    // Continues the segment in a rewritten, synced file of `size` bytes.
+    void adopt_file(LogId id, std::shared_ptr<File> file, std::uint32_t salt, std::uint64_t size);
+    // Continues the group's segments in the other storage, after they were copied to Group::folder.
+    void switch_storage(Group& group);
+
+    // Opens the file if necessary, and closes others to stay within limits.open_files.
+    Status open(Segment& segment);
+    void reserve_descriptor();
+    void keep_open(LogId id, std::shared_ptr<File> file);
+    [[nodiscard]] std::size_t open_count() const { return open_.size(); }
+    // Keeps the open file of a segment readable while a rewritten file takes its name.
+    void pin(LogId id) {
+        pinned_ = id;
+        pinned_file_ = slots_[id]->file.file;
+    }
+    void unpin() { pinned_file_.reset(); }
+    [[nodiscard]] bool is_being_rewritten(LogId id) const { return pinned_file_ && pinned_ == id; }
+    // The errors of syncs that were needed to close files.
+    [[nodiscard]] auto take_failures() { return std::exchange(failures_, {}); }
+    void forget_group(GroupHandle handle) {
+        std::erase_if(failures_, [&](const auto& failure) { return failure.first == handle; });
+    }
+
+    // Calls `change`, which may alter the file's size and pending bytes, and updates the totals.
+    template <class Change>
+    void change_file(Segment& segment, Change change) {
+        const std::uint64_t size = segment.file.size();
+        const std::uint64_t pending = segment.file.pending_bytes();
+        change();
+        Group& group = *groups_[segment.group];
+        mutable_usage(group).files += segment.file.size() - size;
+        group.unsafe_bytes += segment.file.pending_bytes() - pending;
+        pending_bytes_ += segment.file.pending_bytes() - pending;
+    }
+    // Calls `change`, which may alter the live and dead bytes, and updates the totals.
+    template <class Change>
+    void change_frames(Segment& segment, Change change) {
+        Usage& usage = mutable_usage(*groups_[segment.group]);
+        usage.live -= segment.live_bytes;
+        usage.dead -= segment.dead_bytes();
+        change();
+        invariant(segment.live_bytes <= segment.sample_bytes,
+                  "what is retained of a segment stands in it");
+        usage.live += segment.live_bytes;
+        usage.dead += segment.dead_bytes();
+    }
+    [[nodiscard]] const Usage& disk_usage() const { return disk_usage_; }
+    [[nodiscard]] const Usage& memory_usage() const { return memory_usage_; }
+    [[nodiscard]] const Usage& usage_of(const Group& group) const {
+        return group.on_disk() ? disk_usage_ : memory_usage_;
+    }
+    // Bytes that are kept in memory until they are durable.
+    [[nodiscard]] std::uint64_t pending_bytes() const { return pending_bytes_; }
+    [[nodiscard]] StoreUse use() const;
+
+    [[nodiscard]] Safety safety_for(const Group& group) const;
+    // Whether a segment of the writer takes no writes, and holds frames to be written elsewhere.
+    [[nodiscard]] bool has_failed(const SourceWriter& writer) const;
+    // Whether the writer has expired and all its segments are obsolete. It then counts as unknown.
+    [[nodiscard]] bool is_leaving(const SourceWriter& writer) const;
+    // The frames of these segments that are not durable, each arrival once, in order.
+    [[nodiscard]] std::vector<PendingFrame> pending_frames(const std::vector<LogId>& of,
+                                                           Lacking lacking) const;
+    // The pending frames that are durable in no other segment either.
+    [[nodiscard]] std::vector<PendingFrame> pending_originals(const std::vector<LogId>& of,
+                                                              Lacking lacking) const;
+    // See KnownWriter::last_safe.
+    [[nodiscard]] SequenceNumber last_durable(const SourceWriter& writer) const;
+    // That the sums are those of the tables.
+    void check_invariants() const;
+
+  private:
+    Usage& mutable_usage(const Group& group) {
+        return group.on_disk() ? disk_usage_ : memory_usage_;
+    }
+    void sync_least_used(std::size_t count);
+
+    FileSystem& files_;
+    const StoreOptions& options_;
+    GroupTable& groups_;
+    bool read_only_{false};
+    std::vector<std::unique_ptr<Segment>> slots_;  // by id; null: free
+    std::vector<LogId> free_;
+    std::vector<LogId> open_;
+    std::uint64_t next_serial_{1};
+    std::uint64_t use_counter_{0};
+    Usage disk_usage_;
+    Usage memory_usage_;
+    std::uint64_t pending_bytes_{0};
+    LogId pinned_{0};
+    std::shared_ptr<File> pinned_file_;  // null: no segment is pinned
+    std::vector<std::pair<GroupHandle, Error>> failures_;
+};
+
+}  // namespace durability::store

@@ -1,0 +1,426 @@
+#include "store/write/appender.hpp"
+
+#include "store/tables/instances.hpp"
+
+namespace durability::store {
+
+namespace {
+
+// The writer itself has delivered the sample. One with a persistence GUID does so under another
+// GUID.
+bool is_first_hand(const Group& group, const AppendBatch::Entry& entry) {
+    if (entry.must_be_newest || entry.transport_number != entry.meta.id.number) return false;
+    if (entry.transport_writer == entry.meta.id.writer) return true;
+    const auto live = group.live_writers.find(entry.meta.id.writer);
+    return live != group.live_writers.end() && live->second.is_matched;
+}
+
+}  // namespace
+
+struct Appender::Incoming {
+    const AppendBatch::Entry* entry{nullptr};
+    WriterIndex writer{0};
+    SampleMeta meta;
+    SampleIndex::Entry indexed;
+    std::uint64_t size{0};  // of its frame
+    Ruling ruling{Ruling::accept};
+    [[nodiscard]] Arbiter::Candidate candidate(const Group& group) const {
+        const SampleIndex& index = group.histories[group.writers[writer].history]->index;
+        return {writer, &indexed, usable(index, meta.key), entry->received, entry->must_be_newest};
+    }
+    [[nodiscard]] Contract contract(const Group& group) const {
+        return group.writers[writer].policies.contract(group.meta);
+    }
+};
+
+std::set<GroupHandle> Appender::append(const AppendBatch& batch, Out& out) {
+    arrivals_.reserve(batch.entries().size());
+    std::vector<GroupHandle> with_rejects;
+    std::set<GroupHandle> overfull;
+    const std::span<const AppendBatch::Entry> entries(batch.entries());
+    for (std::size_t i = 0; i < entries.size();) {
+        const std::size_t count = std::max<std::size_t>(1, entries[i].joined);
+        const auto some = entries.subspan(i, count);
+        i += count;
+        const GroupHandle handle = some.front().group;
+        if (!groups_.contains(handle)) continue;
+        const TransportWriter name{handle, some.front().transport_writer};
+        if (some.front().kind == AppendBatch::Kind::begin) {
+            quota_.resume(name);
+            continue;
+        }
+        if (quota_.is_paused(name)) continue;  // it comes again
+        Group& group = *groups_[handle];
+        const bool had_rejects = group.rejected_in_batch > 0;
+        if (!take(group, some, out)) {
+            if (group.deferred.bytes() > options_.limits.uncommitted_bytes / 4)
+                overfull.insert(handle);
+            continue;
+        }
+        if (!had_rejects && group.rejected_in_batch > 0) with_rejects.push_back(handle);
+        committer_.add_watermark(group, name.second, some.back().transport_number);
+    }
+    write_due_marks(out);
+    writer_.flush(out);
+    std::sort(with_rejects.begin(), with_rejects.end());
+    with_rejects.erase(std::unique(with_rejects.begin(), with_rejects.end()), with_rejects.end());
+    for (const GroupHandle handle : with_rejects) {
+        Group& group = *groups_[handle];
+        reporter_.report(out,
+                         EventKind::SampleRejected,
+                         {{"topic", group.meta.key.topic},
+                          {"count", std::to_string(group.rejected_in_batch)},
+                          {"limit", std::string(group.reject_reason)}});
+        group.rejected_in_batch = 0;
+    }
+    return overfull;
+}
+
+bool Appender::take(Group& group, std::span<const AppendBatch::Entry> entries, Out& out) {
+    if (!group.deferred.empty()) {
+        group.deferred.add(entries);
+        return false;
+    }
+    const AppendBatch::Entry& entry = entries.back();
+    if (entry.kind == AppendBatch::Kind::mark) {
+        const auto known = group.by_guid.find(entry.transport_writer);
+        if (known == group.by_guid.end()) return true;
+        SourceWriter& writer = group.writers[known->second];
+        writer.passed = std::max(writer.passed, entry.transport_number);
+        settle_number(group, known->second, entry.transport_number);
+        return true;
+    }
+    const SequenceNumber number = entry.meta.id.number;
+    const bool is_set = entries.size() > 1;
+    if (!is_set && (number.value < 1 || number > max_sequence_number)) return true;
+    const WriterIndex index = obtain_writer(group, entry.meta.id.writer);
+    if (!(is_set ? store_set(group, index, entries, out) : store_sample(group, index, entry, out)))
+        return false;
+    if (group.writers[index].known.has_open_holes() && is_first_hand(group, entry))
+        settle_number(group, index, number);
+    return true;
+}
+
+bool Appender::store_sample(Group& group,
+                            WriterIndex index,
+                            const AppendBatch::Entry& entry,
+                            Out& out) {
+    const SequenceNumber number = entry.meta.id.number;
+    if (group.writers[index].known.contains(number)) {
+        ++group.duplicates;
+        return true;
+    }
+    note_detour(group, index, entry, out);
+    if (entry.payload.size() > options_.limits.sample_size) {
+        reject(group, index, number, "limits.sample_size");
+        return true;
+    }
+    Incoming sample = prepare(group, index, entry, out);
+    if (arbitrate(group, sample) == Ruling::defer) {
+        group.deferred.add({&entry, 1});
+        return false;
+    }
+    if (sample.ruling == Ruling::discard) {
+        discard(group, sample);
+        return true;
+    }
+    if (!quota_.exceeded_limit(group, {1, sample.size, sample.size}).empty()) {
+        const Cost cost = cost_of(group, sample);
+        const std::string_view limit = quota_.exceeded_limit(group, cost);
+        if (!limit.empty()) return handle_over_quota(group, sample, cost, limit, out);
+    }
+
+    History& history = history_of(group, group.writers[index]);
+    const Arriving arriving{&sample.indexed, usable(history.index, sample.meta.key)};
+    const Admission admission = admit(
+        history.index, group.meta.key.keyed, sample.contract(group), sample.indexed, arriving.key);
+    if (admission != Admission::admitted) {
+        history.rejection.set(entry.meta.id.writer, {&arriving, 1});
+        reject(group, index, number, reason_of(admission));
+        return true;
+    }
+    write_sample(group, writer_.segment_for(group, index, sample.size, out), sample);
+    return true;
+}
+
+bool Appender::store_set(Group& group,
+                         WriterIndex index,
+                         std::span<const AppendBatch::Entry> entries,
+                         Out& out) {
+    std::vector<Incoming> samples;
+    std::vector<Incoming> losers;
+    for (const AppendBatch::Entry& entry : entries) {
+        const SequenceNumber number = entry.meta.id.number;
+        if (number.value < 1 || number > max_sequence_number) continue;
+        const bool twice = !samples.empty() && number <= samples.back().meta.id.number;
+        if (twice || group.writers[index].known.contains(number)) {
+            ++group.duplicates;
+            continue;
+        }
+        note_detour(group, index, entry, out);
+        Incoming sample = prepare(group, index, entry, out);
+        if (arbitrate(group, sample) == Ruling::defer) {
+            group.deferred.add(entries);
+            return false;
+        }
+        (sample.ruling == Ruling::discard ? losers : samples).push_back(sample);
+    }
+    if (!samples.empty() && !store_together(group, entries.front(), samples, out)) return false;
+    for (const Incoming& sample : losers)
+        discard(group, sample);
+    return true;
+}
+
+bool Appender::store_together(Group& group,
+                              const AppendBatch::Entry& first,
+                              std::span<Incoming> samples,
+                              Out& out) {
+    const WriterIndex index = samples.front().writer;
+    std::uint64_t length = 0;
+    for (const Incoming& sample : samples)
+        length += sample.size;
+    const std::uint64_t size = length + (samples.size() > 1 ? set_frame_size : 0);
+    std::string_view refusal = refusal_of(group, samples);
+    if (refusal.empty()) {
+        Cost cost;
+        for (const Incoming& sample : samples) {
+            const Cost one = cost_of(group, sample);
+            cost = {
+                cost.samples + one.samples, cost.octets + one.octets, cost.written + one.written};
+        }
+        refusal = quota_.exceeded_limit(group, cost);
+        if (!refusal.empty() && pause_writer(group, first, cost, refusal, out)) return false;
+    }
+    if (!refusal.empty()) {
+        for (const Incoming& sample : samples)
+            reject(group, index, sample.meta.id.number, refusal);
+        return true;
+    }
+    const LogId id = writer_.segment_for(group, index, size, out);
+    if (samples.size() > 1)
+        encode_set({length, static_cast<std::uint32_t>(samples.size())},
+                   segments_[id].file.batch());
+    for (Incoming& sample : samples)
+        write_sample(group, id, sample);
+    return true;
+}
+
+Appender::Incoming Appender::prepare(Group& group,
+                                     WriterIndex index,
+                                     const AppendBatch::Entry& entry,
+                                     Out& out) {
+    Incoming sample;
+    sample.entry = &entry;
+    sample.writer = index;
+    sample.meta = entry.meta;
+    sample.meta.key = key_of(group, entry.meta, entry.payload);
+    const std::uint8_t flags = sample_flags(sample.meta);
+    sample.indexed.arrival = arrivals_.next();
+    sample.indexed.number = entry.meta.id.number;
+    sample.indexed.source_timestamp = entry.meta.source_timestamp;
+    sample.indexed.payload_size = static_cast<std::uint32_t>(entry.payload.size());
+    sample.indexed.writer = static_cast<std::uint16_t>(index);
+    sample.indexed.flags = flags;
+    sample.size = sample_frame_size(flags, entry.payload.size());
+    const SampleIndex& known = history_of(group, group.writers[index]).index;
+    if (group.meta.key.keyed && usable(known, sample.meta.key) == nullptr)
+        report_unresolved(group, sample.meta, out);
+    return sample;
+}
+
+Ruling Appender::arbitrate(Group& group, Incoming& sample) {
+    if (!Arbiter::is_needed(group, group.writers[sample.writer], *sample.entry))
+        return Ruling::accept;
+    sample.ruling = Arbiter(group, segments_.slots()).rule(sample.candidate(group));
+    if (sample.ruling == Ruling::unregister_only) {
+        sample.meta.lifecycle = Lifecycle::unregister;
+        sample.indexed.flags = sample_flags(sample.meta);
+    }
+    return sample.ruling;
+}
+
+void Appender::discard(Group& group, const Incoming& sample) {
+    // The writer itself may still deliver what is not taken from another daemon.
+    if (sample.entry->must_be_newest) return;
+    Arbiter(group, segments_.slots()).record(sample.candidate(group), sample.ruling);
+    note_number(group.writers[sample.writer], sample);
+    // Else the sample would be asked for again after a restart, when the owner may be gone.
+    due_marks_.emplace(group.handle, sample.writer);
+}
+
+void Appender::note_detour(Group& group,
+                           WriterIndex index,
+                           const AppendBatch::Entry& entry,
+                           Out& out) {
+    SourceWriter& writer = group.writers[index];
+    if (is_first_hand(group, entry) || writer.known.has_open_holes()) return;
+    const SequenceNumber settled =
+        std::min(std::max(writer.known.greatest(), writer.passed), max_sequence_number);
+    if (previous(entry.meta.id.number) <= settled) return;
+    writer.known.open_holes_above(settled);
+    writer_.write_marks(group, index, out);
+}
+
+void Appender::settle_number(Group& group, WriterIndex index, SequenceNumber number) {
+    NumberSet& known = group.writers[index].known;
+    if (!known.has_open_holes()) return;
+    known.settle(number);
+    if (!known.has_open_holes()) due_marks_.emplace(group.handle, index);
+}
+
+void Appender::write_due_marks(Out& out) {
+    for (const auto& [handle, index] : due_marks_) {
+        Group& group = *groups_[handle];
+        Buffer marks;
+        encode_marks(group.writers[index].known, marks);
+        const LogId id = writer_.segment_for(group, index, marks.size(), out);
+        Segment& segment = segments_[id];
+        Buffer& frames = segment.file.batch();
+        frames.insert(frames.end(), marks.begin(), marks.end());
+        // Counted as dead, so that the segment of a writer that always loses is compacted too.
+        segments_.change_frames(segment, [&] { segment.sample_bytes += marks.size(); });
+        queue_.consider(id);
+    }
+    due_marks_.clear();
+}
+
+void Appender::note_number(SourceWriter& writer, const Incoming& sample) {
+    const SequenceNumber number = sample.meta.id.number;
+    writer.known.insert(number);
+    if (is_unregister(sample.indexed.flags))
+        writer.last_unregister = std::max(writer.last_unregister, number);
+}
+
+void Appender::reject(Group& group,
+                      WriterIndex index,
+                      SequenceNumber number,
+                      std::string_view reason) {
+    group.writers[index].known.insert(number);
+    ++group.writers[index].rejected;
+    ++group.rejected_in_batch;
+    group.reject_reason = reason;
+    const auto known = std::ranges::find(
+        group.refused, reason, &std::pair<std::string_view, std::uint64_t>::first);
+    if (known != group.refused.end()) {
+        ++known->second;
+    } else {
+        group.refused.emplace_back(reason, 1);
+    }
+}
+
+std::string_view Appender::refusal_of(Group& group, std::span<const Incoming> samples) {
+    History& history = history_of(group, group.writers[samples.front().writer]);
+    const SampleIndex& known = history.index;
+    std::vector<Arriving> arriving;
+    for (const Incoming& sample : samples) {
+        if (sample.entry->payload.size() > options_.limits.sample_size) return "limits.sample_size";
+        arriving.push_back({&sample.indexed, usable(known, sample.meta.key)});
+    }
+    const Admission admission =
+        admit_all(known, group.meta.key.keyed, samples.front().contract(group), arriving);
+    if (admission != Admission::admitted)
+        history.rejection.set(samples.front().meta.id.writer, arriving);
+    return reason_of(admission);
+}
+
+Cost Appender::cost_of(Group& group, const Incoming& sample) {
+    SampleIndex& known = history_of(group, group.writers[sample.writer]).index;
+    const InstanceKey* const key = usable(known, sample.meta.key);
+    const std::uint64_t written = sample.entry->comes_once ? 0 : sample.size;
+    if (key != nullptr && known.is_operation(sample.indexed)) {
+        // One on what is retained makes space before long.
+        if (is_retained(group, *key)) return {};
+        return {1, sample.size, written};
+    }
+    const Replaced old =
+        replaced_by(known, group.meta.key.keyed, sample.contract(group), sample.indexed, key);
+    return {old.samples > 0 ? 0U : 1U, sample.size - std::min(sample.size, old.octets), written};
+}
+
+bool Appender::handle_over_quota(
+    Group& group, const Incoming& sample, const Cost& cost, std::string_view limit, Out& out) {
+    const WriterIndex index = sample.writer;
+    const SequenceNumber number = sample.meta.id.number;
+    const SampleIndex& known = history_of(group, group.writers[index]).index;
+    if (usable(known, sample.meta.key) != nullptr && known.is_operation(sample.indexed)) {
+        // Of an instance that is not retained it need not be known that it has ended.
+        Arbiter(group, segments_.slots()).record(sample.candidate(group), sample.ruling);
+        note_number(group.writers[index], sample);
+        return true;
+    }
+    const std::string_view by_contract = refusal_of(group, {&sample, 1});
+    if (by_contract.empty() && pause_writer(group, *sample.entry, cost, limit, out)) return false;
+    reject(group, index, number, by_contract.empty() ? limit : by_contract);
+    return true;
+}
+
+bool Appender::pause_writer(Group& group,
+                            const AppendBatch::Entry& entry,
+                            const Cost& cost,
+                            std::string_view limit,
+                            Out& out) {
+    if (!quota_.pause(group, entry, cost, limit, out)) return false;
+    // A writer of which nothing was taken is not known.
+    if (SourceWriter* const writer = find_writer(group, entry.meta.id.writer);
+        writer != nullptr && !writer->leaving && writer->logs.empty() &&
+        writer->known.ranges().empty() && writer->passed == SequenceNumber{}) {
+        groups_.forget_writer(group, static_cast<WriterIndex>(writer - group.writers.data()));
+    }
+    return true;
+}
+
+void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
+    Segment& segment = segments_[id];
+    SourceWriter& writer = group.writers[segment.writer];
+    History& history = history_of(group, writer);
+    const InstanceKey* const key = usable(history.index, sample.meta.key);
+    Buffer& frames = segment.file.batch();
+    sample.indexed.arrival = arrivals_.next();
+    sample.indexed.log = id;
+    sample.indexed.offset8 = static_cast<std::uint32_t>(segment.file.end() / 8);
+    if (is_exclusive(group))
+        Arbiter(group, segments_.slots()).record(sample.candidate(group), sample.ruling);
+    retain(history.index,
+           group.meta.key.keyed,
+           sample.contract(group),
+           sample.indexed,
+           key,
+           evictor_.pending(),
+           ends_elsewhere(group, sample.indexed, key));
+
+    const WallTime received = sample.entry->received;
+    encode_sample(sample.meta, arrivals_.take(), received, sample.entry->payload, frames);
+    reporter_.advance_to(received);
+    history.note_received(sample.indexed.arrival, received, group.meta.contract.max_age, true);
+    if (sample.meta.lifecycle != Lifecycle::data && key != nullptr) {
+        history.note_ending(*key, sample.indexed.arrival, received, true);
+    }
+    note_number(writer, sample);
+    ++writer.retained;
+    writer.payload_bytes += sample.entry->payload.size();
+    ++segment.live_frames;
+    segments_.change_frames(segment, [&] {
+        segment.live_bytes += sample.size;
+        segment.sample_bytes += sample.size;
+    });
+    groups_.add_samples(1);
+    ++group.appended;
+    if (!evictor_.pending().empty()) evictor_.account(group);
+}
+
+void Appender::report_unresolved(Group& group, const SampleMeta& meta, Out& out) {
+    // Without a type it is the service that knows whether one is still to come.
+    if (!group.keys || std::exchange(group.key_unresolved_told, true)) return;
+    reporter_.report(
+        out,
+        EventKind::KeyUnresolved,
+        {{"topic", group.meta.key.topic},
+         {"type", group.meta.key.type},
+         {"writer", to_string(meta.id.writer)},
+         {"number", std::to_string(meta.id.number.value)},
+         {"reason",
+          meta.key ? "several instances have this key hash" : "no key in the payload by its type"},
+         {"effect", "the sample is kept; only limits of the whole topic apply"}});
+}
+
+}  // namespace durability::store

@@ -1,0 +1,109 @@
+// Turns a batch into frames: drops duplicates, and applies ownership, quota and retention.
+#pragma once
+
+#include "store/arbiter.hpp"
+#include "store/tables/evictor.hpp"
+#include "store/write/committer.hpp"
+
+#include <set>
+#include <span>
+#include <string_view>
+#include <utility>
+
+namespace durability::store {
+
+class Appender {
+  public:
+    Appender(const StoreOptions& options,
+             Reporter& reporter,
+             ArrivalCounter& arrivals,
+             GroupTable& groups,
+             SegmentTable& segments,
+             Quota& quota,
+             CompactionQueue& queue,
+             Evictor& evictor,
+             SegmentWriter& writer,
+             Committer& committer)
+        : options_(options),
+          reporter_(reporter),
+          arrivals_(arrivals),
+          groups_(groups),
+          segments_(segments),
+          quota_(quota),
+          queue_(queue),
+          evictor_(evictor),
+          writer_(writer),
+          committer_(committer) {}
+
+    // Returns the groups whose deferred input has outgrown its bound.
+    [[nodiscard]] std::set<GroupHandle> append(const AppendBatch& batch, Out& out);
+    void check_invariants() const {
+        invariant(due_marks_.empty(), "a batch writes its marks frames");
+    }
+
+  private:
+    struct Incoming;  // a sample as it would be stored
+    // Takes one entry or one coherent set. These four return false if the entries must come again:
+    // nothing is then stored or acknowledged.
+    [[nodiscard]] bool take(Group& group, std::span<const AppendBatch::Entry> entries, Out& out);
+    [[nodiscard]] bool store_sample(Group& group,
+                                    WriterIndex index,
+                                    const AppendBatch::Entry& entry,
+                                    Out& out);
+    // All of them, or none.
+    [[nodiscard]] bool store_set(Group& group,
+                                 WriterIndex index,
+                                 std::span<const AppendBatch::Entry> entries,
+                                 Out& out);
+    [[nodiscard]] bool store_together(Group& group,
+                                      const AppendBatch::Entry& first,
+                                      std::span<Incoming> samples,
+                                      Out& out);
+    [[nodiscard]] Incoming prepare(Group& group,
+                                   WriterIndex index,
+                                   const AppendBatch::Entry& entry,
+                                   Out& out);
+    // Asks the Arbiter, and takes the dispose out of a sample that may only unregister.
+    [[nodiscard]] Ruling arbitrate(Group& group, Incoming& sample);
+    // The sample has lost: it is acknowledged, and only its number is stored.
+    void discard(Group& group, const Incoming& sample);
+    // Before a number becomes known: see NumberSet::has_open_holes().
+    void note_detour(Group& group, WriterIndex index, const AppendBatch::Entry& entry, Out& out);
+    void settle_number(Group& group, WriterIndex index, SequenceNumber number);
+    void write_due_marks(Out& out);
+    static void note_number(SourceWriter& writer, const Incoming& sample);
+    // A rejected number counts as known, so it is not requested again.
+    static void reject(Group& group,
+                       WriterIndex index,
+                       SequenceNumber number,
+                       std::string_view reason);
+    // Why the contract, or the largest size of a sample, forbids one of them for good; empty when
+    // nothing does.
+    [[nodiscard]] std::string_view refusal_of(Group& group, std::span<const Incoming> samples);
+    // The sample's cost beyond the samples that it replaces.
+    [[nodiscard]] Cost cost_of(Group& group, const Incoming& sample);
+    // False if the sample must come again.
+    [[nodiscard]] bool handle_over_quota(
+        Group& group, const Incoming& sample, const Cost& cost, std::string_view limit, Out& out);
+    [[nodiscard]] bool pause_writer(Group& group,
+                                    const AppendBatch::Entry& entry,
+                                    const Cost& cost,
+                                    std::string_view limit,
+                                    Out& out);
+    void write_sample(Group& group, LogId id, Incoming& sample);
+    void report_unresolved(Group& group, const SampleMeta& meta, Out& out);
+
+    const StoreOptions& options_;
+    Reporter& reporter_;
+    ArrivalCounter& arrivals_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Quota& quota_;
+    CompactionQueue& queue_;
+    Evictor& evictor_;
+    SegmentWriter& writer_;
+    Committer& committer_;
+    std::set<std::pair<GroupHandle, WriterIndex>> due_marks_;  // written at the end of the batch
+};
+
+}  // namespace durability::store

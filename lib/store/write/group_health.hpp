@@ -1,0 +1,59 @@
+// Tracks the degraded groups. Their files take no writes, so new samples wait in memory,
+// unacknowledged.
+#pragma once
+
+#include "store/log/directory_lock.hpp"
+#include "store/recent_file.hpp"
+#include "store/record_file.hpp"
+#include "store/tables/segment_table.hpp"
+
+#include <string>
+#include <vector>
+
+namespace durability::store {
+
+class GroupHealth {
+  public:
+    GroupHealth(const StoreOptions& options,
+                RecordFile& records,
+                RecentFile& recent,
+                const Reporter& reporter,
+                DirectoryLock& lock,
+                GroupTable& groups,
+                SegmentTable& segments)
+        : options_(options),
+          records_(records),
+          recent_(recent),
+          reporter_(reporter),
+          lock_(lock),
+          groups_(groups),
+          segments_(segments) {}
+
+    void degrade(Group& group, const Error& error, Out& out);
+    // Degrades the group without an error or an event.
+    void suspend(Group& group);
+    // The pending frames of a degraded group were written again, and the next job syncs them.
+    static void set_healing(Group& group) { group.health = Group::Health::healing; }
+    void set_healthy(Group& group, Out& out);
+    // Degrades the groups of SegmentTable::take_failures().
+    void report_failures(Out& out);
+    // Calls lose() if a directory or records.log is no longer in place.
+    void check_folders(Out& out);
+    // Degrades all groups for good, and reports StoreLost.
+    void lose(const std::string& folder, const std::string& reason, Out& out);
+    [[nodiscard]] const std::vector<GroupHandle>& degraded_groups() const { return degraded_; }
+    void forget_group(GroupHandle handle) { std::erase(degraded_, handle); }
+    void check_invariants() const;
+
+  private:
+    const StoreOptions& options_;
+    RecordFile& records_;
+    RecentFile& recent_;
+    const Reporter& reporter_;
+    DirectoryLock& lock_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    std::vector<GroupHandle> degraded_;
+};
+
+}  // namespace durability::store

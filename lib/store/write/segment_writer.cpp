@@ -1,0 +1,258 @@
+#include "store/write/segment_writer.hpp"
+
+#include "store/group_meta.hpp"
+
+#include <tuple>
+
+namespace durability::store {
+
+Buffer segment_front(const Group& group,
+                     const LogName& name,
+                     const WriterPolicies& policies,
+                     std::uint32_t salt) {
+    Buffer front;
+    FileHeader header;
+    header.writer = name.writer;
+    header.group = group.hash;
+    header.segment = name.segment;
+    header.salt = salt;
+    encode_file_header(header, front);
+    encode_group_frame(group.meta, front);
+    policies.encode(front);
+    salt_frames(std::span(front).subspan(file_header_size), salt);
+    return front;
+}
+
+LogId SegmentWriter::active_segment(Group& group, WriterIndex index, Out& out, std::uint64_t size) {
+    SourceWriter& writer = group.writers[index];
+    if (writer.has_active) {
+        const LogId id = writer.logs.back();
+        const Segment& segment = segments_[id];
+        // One that repeats older ones goes on until these are synced: the next would repeat it all
+        // again.
+        const std::uint64_t end = segment.file.end() + (group.on_disk() ? 0 : size);
+        if (segment.file.failed() || end < segment_bytes(group) || !segment.copies.empty())
+            return id;
+        // What the next one's marks speak about is in a file.
+        flush(out);
+        if (segment.file.failed()) return id;
+        writer.has_active = false;
+        queue_.consider(id);
+    }
+    // While a topic is healed its files take what is written, as far as known.
+    if (!group.is_degraded() || group.is_healing()) {
+        // The next segment's marks must not be on disk before the samples they speak about: what is
+        // not yet durable stands in both, and counts once (LOG-FORMAT.md, section 6).
+        const std::vector<PendingFrame> unsafe =
+            segments_.pending_originals(writer.logs, Lacking::own_sync);
+        std::uint64_t offset = 0;
+        auto made = create_segment(group, index, unsafe, offset);
+        if (made) {
+            Segment& segment = segments_[*made];
+            for (const PendingFrame& frame : unsafe) {
+                segment.copies.emplace_back(frame.arrival, offset + frame.lead);
+                segments_.change_frames(
+                    segment, [&] { segment.sample_bytes += frame.bytes.size() - frame.lead; });
+                offset += frame.bytes.size();
+            }
+            return *made;
+        }
+        health_.degrade(group, made.error(), out);
+    }
+    // What arrives waits in memory until the group is healed.
+    LogFile file(group.folder, {writer.guid, writer.next_segment++}, segments_.safety_for(group));
+    file.fail_from_start();
+    writer.has_active = true;
+    return segments_.add(group, index, std::move(file));
+}
+
+LogId SegmentWriter::segment_for(Group& group, WriterIndex index, std::uint64_t size, Out& out) {
+    const LogId id = active_segment(group, index, out, size);
+    if (!quota_.reserve_space(group, size)) {
+        // As if the write had failed: it waits in memory, and is not acknowledged.
+        segments_[id].file.on_sync_failed();
+        health_.degrade(group, quota_.no_space_error(group), out);
+    }
+    add_to_batch(id);
+    return id;
+}
+
+Result<LogId> SegmentWriter::create_segment(Group& group,
+                                            WriterIndex index,
+                                            const std::vector<PendingFrame>& content,
+                                            std::uint64_t& content_offset) {
+    SourceWriter& writer = group.writers[index];
+    LogFile file(group.folder, {writer.guid, writer.next_segment}, segments_.safety_for(group));
+    const std::uint32_t salt = new_salt();
+    Buffer front = segment_front(group, file.name(), writer.policies, salt);
+    if (writer.known.has_open_holes() && !content.empty()) {
+        // A power cut may leave the content without the marks behind it.
+        const std::size_t at = front.size();
+        const PendingFrame lowest = std::ranges::min(content, {}, &PendingFrame::number);
+        encode_marks(writer.known.below(lowest.number), front);
+        salt_frames(std::span(front).subspan(at), salt);
+    }
+    content_offset = front.size();
+    // Behind the content: whoever reads that a number is known has read the sample too.
+    Buffer frames;
+    for (const PendingFrame& frame : content) {
+        const std::size_t at = frames.size();
+        frames.insert(frames.end(), frame.bytes.begin(), frame.bytes.end());
+        salt_frames(std::span(frames).subspan(at), frame.salt);
+    }
+    encode_marks(writer.known, frames);
+    // An older segment may say otherwise.
+    if (!writer.logs.empty()) encode_expiry({writer.retired, writer.expires, writer.delay}, frames);
+    salt_frames(frames, salt);
+
+    if (auto made = make_folder(group); !made) return tl::unexpected(std::move(made.error()));
+    segments_.reserve_descriptor();
+    auto handle = files_.open(file.path(), OpenMode::create);
+    if (!handle) return tl::unexpected(std::move(handle.error()));
+    Status done = (*handle)->write(0, front);
+    if (done) done = (*handle)->write(front.size(), frames);
+    if (!done) {
+        std::ignore = files_.remove(file.path());
+        return tl::unexpected(std::move(done.error()));
+    }
+
+    // Nothing below can fail. Older segments are only given up by work that first syncs this one,
+    // because it says what they knew.
+    file.adopt_written(salt, front.size(), std::move(frames));
+    file.file = std::move(*handle);
+    const LogId id = segments_.add(group, index, std::move(file));
+    ++writer.next_segment;
+    writer.has_active = true;
+    mark_dirty(id);
+    mark_folder_dirty(group);
+    return id;
+}
+
+void SegmentWriter::add_to_batch(LogId id) {
+    if (batch_.insert(id)) touched_.insert(id);
+}
+
+void SegmentWriter::write_expiry(Group& group, WriterIndex index, Out& out) {
+    const LogId id = active_segment(group, index, out);
+    const SourceWriter& writer = group.writers[index];
+    add_to_batch(id);
+    encode_expiry({writer.retired, writer.expires, writer.delay}, segments_[id].file.batch());
+}
+
+void SegmentWriter::write_marks(Group& group, WriterIndex index, Out& out) {
+    const LogId id = active_segment(group, index, out);
+    add_to_batch(id);
+    encode_marks(group.writers[index].known, segments_[id].file.batch());
+}
+
+void SegmentWriter::forget_numbers(Group& group, WriterIndex index, Out& out) {
+    SourceWriter& writer = group.writers[index];
+    writer.known.clear();
+    writer.synced = writer.last_unregister = writer.passed = {};
+    write_marks(group, index, out);
+}
+
+void SegmentWriter::flush(Out& out) {
+    for (const LogId id : batch_.order()) {
+        Segment* const listed = segments_.find(id);
+        if (listed == nullptr) continue;
+        Segment& segment = *listed;
+        Group& group = *groups_[segment.group];
+        Status ready = segment.file.failed() ? Status{} : segments_.open(segment);
+        if (!ready) segment.file.on_sync_failed();
+        Status done{};
+        segments_.change_file(segment, [&] { done = segment.file.write_batch(); });
+        if (!ready) done = ready;
+        if (!done) health_.degrade(group, done.error(), out);
+        mark_dirty(id);
+        quota_.report_backlog(group, out);
+    }
+    batch_.clear();
+    health_.report_failures(out);
+}
+
+void SegmentWriter::write_commit_frames(Out& out) {
+    for (const LogId id : touched_.take_order()) {
+        Segment* const segment = touched_.take(id);
+        if (segment == nullptr) continue;
+        if (segment->file.is_backed() || is_being_copied(*groups_[segment->group])) {
+            // There is more to vouch for when it is synced itself, and a copy would lack this.
+            touched_.insert(id);
+            continue;
+        }
+        if (segment->file.add_commit_frame()) batch_.insert(id);
+    }
+    flush(out);
+}
+
+void SegmentWriter::write_final_commit_frames(Out& out) {
+    // Every segment, not only those touched: one more look costs nothing compared with the sync.
+    touched_.clear();
+    for (LogId id = 0; id < segments_.end_of_ids(); ++id) {
+        if (!segments_.find(id) || segments_[id].unreadable || segments_[id].obsolete) continue;
+        touched_.insert(id);
+    }
+    write_commit_frames(out);
+}
+
+void SegmentWriter::mark_all_dirty() {
+    for (LogId id = 0; id < segments_.end_of_ids(); ++id) {
+        if (segments_.find(id) && segments_[id].file.needs_sync()) dirty_.insert(id);
+    }
+}
+
+void SegmentWriter::mark_folder_dirty(Group& group) {
+    if (group.on_disk()) dirty_folders_.insert(group.handle);
+}
+
+std::vector<LogId> SegmentWriter::take_dirty_segments() {
+    std::vector<LogId> ids;
+    for (const LogId id : dirty_.take_order()) {
+        if (dirty_.take(id) != nullptr) ids.push_back(id);
+    }
+    return ids;
+}
+
+void SegmentWriter::add_dirty_folders(SyncWork& job, bool all) {
+    for (const GroupHandle handle : dirty_folders_.take_order()) {
+        Group& group = *groups_[handle];
+        // Together with its segments: one whose name may be lost is as good as not synced.
+        if (!job.has_group[handle] && (!all || group.is_degraded())) {
+            dirty_folders_.requeue(handle);
+            continue;
+        }
+        dirty_folders_.erase(handle);
+        job.has_group[handle] = true;
+        job.folders.push_back({handle, group.folder});
+    }
+}
+
+void SegmentWriter::check_invariants() const {
+    invariant(batch_.empty(), "each command writes its batch");
+    for (const GroupHandle handle : dirty_folders_.order())
+        invariant(groups_[handle] != nullptr, "a folder to be synced belongs to a group");
+}
+
+std::uint64_t SegmentWriter::segment_bytes(const Group& group) const {
+    if (group.on_disk()) return options_.segment_bytes;
+    // There is little space: what is replaced is to go with its whole segment, without a copy.
+    constexpr std::uint64_t part_of_log = 32;
+    return std::min(options_.segment_bytes,
+                    std::max(options_.compaction_floor, quota_.memory_limit() / part_of_log));
+}
+
+// With the first segment. What is acknowledged waits for the metadata too: both are of the next
+// job.
+Status SegmentWriter::make_folder(Group& group) {
+    if (group.has_folder) return {};
+    if (auto made = files_.make_directory(group.folder); !made) return made;
+    group.has_folder = group.work.make_folder = group.work.meta = true;
+    groups_.schedule_work(group);
+    return {};
+}
+
+void SegmentWriter::mark_dirty(LogId id) {
+    if (segments_[id].file.waits_for_sync()) dirty_.insert(id);
+}
+
+}  // namespace durability::store

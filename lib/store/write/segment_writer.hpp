@@ -1,0 +1,86 @@
+// Creates segments, writes their batches, and remembers which files and folders need a sync.
+#pragma once
+
+#include "store/tables/compaction_queue.hpp"
+#include "store/tables/quota.hpp"
+#include "store/write/group_health.hpp"
+#include "store/write/sync_work.hpp"
+
+#include <vector>
+
+namespace durability::store {
+
+// The file header and metadata frames with which every segment begins.
+[[nodiscard]] Buffer segment_front(const Group& group,
+                                   const LogName& name,
+                                   const WriterPolicies& policies,
+                                   std::uint32_t salt);
+
+class SegmentWriter {
+  public:
+    SegmentWriter(FileSystem& files,
+                  const StoreOptions& options,
+                  GroupTable& groups,
+                  SegmentTable& segments,
+                  Quota& quota,
+                  CompactionQueue& queue,
+                  GroupHealth& health)
+        : files_(files),
+          options_(options),
+          groups_(groups),
+          segments_(segments),
+          quota_(quota),
+          queue_(queue),
+          health_(health) {}
+
+    // The segment that takes the writer's next `size` bytes; begins a new one if necessary.
+    [[nodiscard]] LogId active_segment(Group& group,
+                                       WriterIndex index,
+                                       Out& out,
+                                       std::uint64_t size = 0);
+    // The same, with the space reserved and the segment added to the batch. Without free space the
+    // bytes wait in memory.
+    [[nodiscard]] LogId segment_for(Group& group, WriterIndex index, std::uint64_t size, Out& out);
+    // Makes the next segment of the writer's log: header, metadata, `content`, marks. Written; the
+    // next job syncs it and the folder.
+    Result<LogId> create_segment(Group& group,
+                                 WriterIndex index,
+                                 const std::vector<PendingFrame>& content,
+                                 std::uint64_t& content_offset);
+    void add_to_batch(LogId id);
+    void write_expiry(Group& group, WriterIndex index, Out& out);
+    void write_marks(Group& group, WriterIndex index, Out& out);
+    // Forgets the writer's sequence numbers, on disk too, so that its next samples count as new.
+    void forget_numbers(Group& group, WriterIndex index, Out& out);
+    void flush(Out& out);
+    void write_commit_frames(Out& out);
+    void write_final_commit_frames(Out& out);
+
+    // Includes the segments of topics that do not wait for the disk.
+    void mark_all_dirty();
+    void mark_folder_dirty(Group& group);
+    [[nodiscard]] std::vector<LogId> take_dirty_segments();
+    // Adds the folders of the job's groups; with `all`, those of all healthy groups too.
+    void add_dirty_folders(SyncWork& job, bool all);
+    void forget_group(GroupHandle handle) { dirty_folders_.remove(handle); }
+    void check_invariants() const;
+
+  private:
+    [[nodiscard]] std::uint64_t segment_bytes(const Group& group) const;
+    Status make_folder(Group& group);
+    void mark_dirty(LogId id);
+
+    FileSystem& files_;
+    const StoreOptions& options_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Quota& quota_;
+    CompactionQueue& queue_;
+    GroupHealth& health_;
+    IdSet batch_;                    // segments with encoded frames to be written
+    SegmentSet touched_{segments_};  // appended to since the store was last idle
+    SegmentSet dirty_{segments_};
+    IdSet dirty_folders_;  // groups with file names that are not durable
+};
+
+}  // namespace durability::store
