@@ -52,6 +52,7 @@ class Schedule {
         start();
         for (int step = 0; step < 300 && wrong_.empty(); ++step) {
             take_step();
+            if (world_.store) world_.store->check_invariants();
             note();
             if (wrong_.empty() && below(8) == 0) {
                 files_.fail_at(0, 0);

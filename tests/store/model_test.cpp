@@ -64,6 +64,7 @@ class Trial {
             } else {
                 crash();
             }
+            world_.store->check_invariants();
             REQUIRE(kept() == expected(models_));
         }
     }
