@@ -17,6 +17,18 @@
 
 namespace durability::service {
 
+// The life cycle of a domain's service. It only moves forward, and may skip phases.
+enum class Phase : std::uint8_t {
+    created,
+    loading,    // the store opens groups; peers have heard nothing yet
+    announced,  // the store is slow, so the participants run with the groups that are open
+    serving,    // the store has answered for every stored or configured group
+    ended,
+};
+[[nodiscard]] constexpr bool is_announced(Phase phase) {
+    return phase == Phase::announced || phase == Phase::serving;
+}
+
 struct Context {
     const Config& config;
     std::uint32_t domain{0};

@@ -23,6 +23,10 @@ namespace durability::service {
                                          std::string_view topic,
                                          std::string_view type,
                                          std::span<const std::string> partitions);
+[[nodiscard]] inline const TopicRule* find_rule(std::span<const TopicRule> rules,
+                                                const GroupKey& key) {
+    return find_rule(rules, key.topic, key.type, key.partitions);
+}
 
 enum class ServeVerdict : std::uint8_t {
     serve,
@@ -90,6 +94,11 @@ void for_each_field(Visit visit) {
 struct ResolvedContract {
     Contract contract;
     ContractSource source{ContractSource::daemon_default};
+
+    void apply_to(GroupMeta& meta) const {
+        meta.contract = contract;
+        meta.contract_source = source;
+    }
 };
 
 // Per group of fields: rule, else announced, else daemon default. An announced policy equal to the

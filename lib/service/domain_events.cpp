@@ -1,159 +1,241 @@
-// What is reported of messages and announcements that could not be used, or not wholly.
+// The part of DomainService that routes datagrams, participant events, store completions and time.
 #include "service/domain_service.hpp"
+#include "service/ingest/ingest.hpp"
+#include "service/peers/unusable_input.hpp"
 #include "service/replay/replay.hpp"
-#include "wire/parameter_id.hpp"
-#include "wire/qos_parameters.hpp"
+#include "service/topics/topic_manager.hpp"
 
-#include <fmt/format.h>
-
-#include <string>
+#include <algorithm>
+#include <set>
 #include <utility>
 
 namespace durability::service {
-namespace {
 
-// The option whose limit the value of a parameter is beyond; empty: none can be set.
-std::string_view limit_of(const discovery::MalformedAnnouncement& announcement) {
-    if (announcement.error != wire::DecodeError::over_limit) return "";
-    switch (announcement.parameter) {
-        case 0:
-            return announcement.endpoint.entity.is_writer() ? "limits.remote_writers"
-                                                            : "limits.remote_readers";
-        case wire::pid::partition:
-            return "limits.partitions_per_endpoint, or 256 bytes of a name";
-        default:
-            return "";
+void DomainService::receive(
+    Side side, ByteView datagram, const Locator& from, Now now, std::uint32_t at) {
+    if (phase_ == Phase::ended || !gate_.admits(from, now)) return;
+    participants_[side]->receive(datagram, from, now.mono, at);
+    // Samples borrow from the datagram, so they are taken before it goes; events first, because a
+    // writer is known before its samples.
+    drain_events(side, now);
+    if (side == Side::ingest) take_samples(now);
+}
+
+void DomainService::unreachable(Side side, const Locator& locator, Now now) {
+    participants_[side]->unreachable(locator);
+    drain_events(side, now);
+}
+
+void DomainService::take_samples(Now now) {
+    ingest_->take_samples(now);
+    for (const LiveSample& live : ingest_->recorder().take_live())
+        replay_->on_live(live, now);
+}
+
+void DomainService::settle_publishers(Now now) {
+    for (const Guid& endpoint : graph_->take_news())
+        ingest_->writers().on_described(endpoint);
+    // While the store takes no more, a successor's samples have not been submitted.
+    if (context_.store_blocked) return;
+    const PublisherTable::Changes changes = publishers_->settle();
+    for (const Guid& writer : changes.probes)
+        participants_[Side::ingest]->probe_writer(writer, now.mono);
+    for (const std::string& topic : changes.topics)
+        replay_->on_publishers_changed(topic);
+}
+
+void DomainService::send_probes(Now now) {
+    std::set<Guid> probed;
+    for (const ProbeWriter& probe : replay_->take_probes()) {
+        if (probed.insert(probe.writer).second)
+            participants_[Side::ingest]->probe_writer(probe.writer, now.mono);
+        if (probe.delays_acknowledgements)
+            ingest_->gate().delay_for_late_reader(probe.writer, now.mono);
     }
 }
 
-std::string_view role_of(const Guid& endpoint) {
-    return endpoint.entity.is_writer() ? "writer" : "reader";
+void DomainService::complete(store::Completion completion, Now now) {
+    // Of what the store still has to say only events concern more than these participants.
+    if (phase_ == Phase::ended && !std::holds_alternative<store::StoreEvent>(completion)) return;
+    if (auto* committed = std::get_if<store::Committed>(&completion)) {
+        replay_->on_committed(*committed, now);
+        ingest_->on_committed(*committed, now);
+    } else if (const auto* resumed = std::get_if<store::WriterResumed>(&completion)) {
+        // Late readers may wait for its answer.
+        if (const auto* writer = ingest_->writers().on_resumed(*resumed, now))
+            replay_->on_writer_found(writer->guid, now);
+    } else if (auto* listed = std::get_if<store::SamplesListed>(&completion)) {
+        replay_->on_listed(*listed, now);
+    } else if (auto* read = std::get_if<store::SamplesRead>(&completion)) {
+        replay_->on_read(*read, now);
+    } else if (auto* saved = std::get_if<store::RecordSaved>(&completion)) {
+        replay_->on_record_saved(*saved, now);
+    } else if (auto* opened = std::get_if<store::GroupOpened>(&completion)) {
+        topics_->on_group_opened(*opened, now);
+    } else if (auto* empty = std::get_if<store::EmptyGroups>(&completion)) {
+        topics_->remove_unneeded(*empty, now);
+    } else if (const auto* forgotten = std::get_if<store::WriterForgotten>(&completion)) {
+        ingest_->writers().on_forgotten(*forgotten);
+    } else if (auto* kept = std::get_if<store::GroupKept>(&completion)) {
+        topics_->on_group_kept(*kept, now);
+    } else if (auto* backlog = std::get_if<store::GroupBacklog>(&completion)) {
+        ingest_->on_backlog(*backlog, now);
+    } else if (auto* room = std::get_if<store::WriterRoom>(&completion)) {
+        ingest_->on_room(*room, now);
+    } else if (auto* event = std::get_if<store::StoreEvent>(&completion)) {
+        const EventKind kind = event->event.kind;
+        ++store_events_;
+        // What is found wrong with the files at the start is named file by file.
+        if (!serving()) return context_.events.report_always(std::move(event->event), now);
+        context_.report(std::move(event->event), name(kind), now);
+    }
 }
 
-}  // namespace
+void DomainService::drain_events(Side side, Now now) {
+    participant::Participant& participant = *participants_[side];
+    while (const auto event = participant.next_event()) {
+        on_common_event(*event, side, now);
+        if (side == Side::ingest) {
+            on_ingest_event(*event, now);
+        } else {
+            on_replay_event(*event, now);
+        }
+    }
+}
 
 void DomainService::on_common_event(const participant::ParticipantEvent& event,
                                     Side side,
                                     Now now) {
     if (const auto* types = std::get_if<discovery::TypesReceived>(&event)) {
         types_->on_received(*types, now);
-        announce_settled(now);
+        topics_->announce_settled(now);
         replay_->wake_waiting();
     } else if (const auto* missing = std::get_if<discovery::TypesUnavailable>(&event)) {
         types_->on_unavailable(*missing, now);
-        announce_settled(now);
+        topics_->announce_settled(now);
         replay_->wake_waiting();
-    } else if (const auto* datagram = std::get_if<participant::MalformedDatagram>(&event)) {
-        context_.report(make_event(EventKind::MalformedMessage,
-                                   {{"domain", std::to_string(options_.domain)},
-                                    {"participant", std::string(name(side))},
-                                    {"source", to_string(datagram->source)},
-                                    {"reason", std::string(wire::name(datagram->error))}}),
-                        to_string(datagram->source),
-                        now);
-    } else if (const auto* peer = std::get_if<discovery::ParticipantFound>(&event)) {
-        if (!peer->returning) remember_peer(side, peer->data.guid.prefix);
-    } else if (const auto* moved = std::get_if<discovery::ParticipantChanged>(&event)) {
-        remember_peer(side, moved->data.guid.prefix);
-    } else if (const auto* reached = std::get_if<discovery::ParticipantReachesUs>(&event)) {
-        remember_peer(side, reached->prefix);
-    } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
-        forget_peer(gone->prefix);
     } else if (const auto* found = std::get_if<discovery::TwinFound>(&event)) {
         twin_ = found->at;
-    } else if (const auto* announcement = std::get_if<discovery::MalformedAnnouncement>(&event)) {
-        on_unusable_announcement(*announcement, side, now);
-    } else if (const auto* limit = std::get_if<discovery::LimitReached>(&event)) {
-        const std::string option = fmt::format("limits.{}", discovery::name(limit->limit));
-        Event refusal = make_event(EventKind::ResourceLimit,
-                                   {{"domain", std::to_string(options_.domain)},
-                                    {"limit", option},
-                                    {"refused", to_string(limit->refused)}});
-        // Both participants hear the same announcements; each refusal counts once.
-        const bool is_counted =
-            side == (limit->limit == discovery::DiscoveryLimit::remote_readers ? Side::replay
-                                                                               : Side::ingest);
-        if (is_counted) context_.limits.note(refusal);
-        context_.events.report(std::move(refusal), option, now);
+    }
+    peers_.on_event(event, side);
+    report_unusable(context_, event, side, now);
+}
+
+void DomainService::on_ingest_event(const participant::ParticipantEvent& event, Now now) {
+    if (const auto* found = std::get_if<discovery::WriterFound>(&event)) {
+        report_ignored_policies(context_, found->data, now);
+        graph_->on_writer_found(found->data, now);
+        ingest_->on_writer_found(found->data, now);
+        topics_->retract_if_refused(found->data);
+        topics_->note_writer_type(found->data, now);
+        replay_->on_writer_found(found->data.guid, now);
+    } else if (const auto* changed = std::get_if<discovery::WriterChanged>(&event)) {
+        report_ignored_policies(context_, changed->data, now);
+        ingest_->on_writer_changed(changed->data, now);
+        topics_->note_writer_type(changed->data, now);
+    } else if (const auto* lost = std::get_if<discovery::WriterLost>(&event)) {
+        if (const auto ended = ingest_->on_writer_lost(*lost, now))
+            replay_->on_writer_ended(*ended, now);
+    } else if (const auto* reader = std::get_if<discovery::ReaderFound>(&event)) {
+        graph_->on_reader_found(reader->data, now);
+    } else if (const auto* answered = std::get_if<participant::WriterAnswered>(&event)) {
+        ingest_->writers().on_answered(answered->writer);
+        replay_->on_writer_answered(answered->writer, answered->held, now);
+    } else if (const auto* silent = std::get_if<participant::WriterSilent>(&event)) {
+        if (const auto ended = ingest_->writers().on_port_closed(silent->writer))
+            replay_->on_writer_ended(*ended, now);
+    } else if (const auto* restarted = std::get_if<participant::NumberingRestarted>(&event)) {
+        take_samples(now);
+        ingest_->writers().on_numbering_restarted(restarted->writer, now);
+    } else if (const auto* peer = std::get_if<discovery::ParticipantFound>(&event)) {
+        secured_->on_participant_found(peer->data, now);
+    } else if (const auto* moved = std::get_if<discovery::ParticipantChanged>(&event)) {
+        ingest_->on_participant_changed(moved->data.guid.prefix, now);
+    } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
+        ingest_->on_participant_lost(*gone);
+        replay_->wake_waiting();
+        graph_->on_participant_lost(gone->prefix);
+        secured_->on_participant_lost(gone->prefix);
     }
 }
 
-void DomainService::on_unusable_announcement(const discovery::MalformedAnnouncement& announcement,
-                                             Side side,
-                                             Now now) {
-    const Guid& endpoint = announcement.endpoint;
-    const bool is_known = endpoint != Guid{};
-    // Both participants hear of it; one of them would have served it.
-    if (is_known && endpoint.entity.is_writer() != (side == Side::ingest)) return;
-    const std::string subject =
-        is_known ? to_string(endpoint) : to_string(announcement.writer.prefix);
-    if (const std::string_view limit = limit_of(announcement); !limit.empty()) {
-        context_.report(make_event(EventKind::ResourceLimit,
-                                   {{"limit", std::string(limit)},
-                                    {"domain", std::to_string(options_.domain)},
-                                    {"topic", announcement.topic},
-                                    {"refused", subject}}),
-                        subject,
-                        now);
-        return;
+void DomainService::on_replay_event(const participant::ParticipantEvent& event, Now now) {
+    if (const auto* found = std::get_if<discovery::ReaderFound>(&event)) {
+        topics_->note_reader_type(found->data, now);
+    } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
+        services_->on_participant_lost(gone->prefix, gone->reason, now);
+    } else if (const auto* peer = std::get_if<discovery::ParticipantFound>(&event)) {
+        services_->on_participant(peer->data, now);
+    } else if (const auto* moved = std::get_if<discovery::ParticipantChanged>(&event)) {
+        services_->on_participant(moved->data, now);
+    } else if (std::holds_alternative<discovery::ParticipantReachesUs>(event)) {
+        services_->on_acquaintance(now);
+    } else if (const auto* writer = std::get_if<discovery::WriterFound>(&event)) {
+        services_->on_writer_found(writer->data);
+    } else if (const auto* ended = std::get_if<discovery::WriterLost>(&event)) {
+        services_->on_writer_lost(ended->guid);
     }
-    Event event = make_event(EventKind::MalformedMessage,
-                             {{"domain", std::to_string(options_.domain)},
-                              {"participant", std::string(name(side))},
-                              {"source", to_string(announcement.writer)},
-                              {"reason", std::string(wire::name(announcement.error))}});
-    if (is_known) {
-        event.fields.emplace_back("topic", announcement.topic);
-        event.fields.emplace_back(role_of(endpoint), to_string(endpoint));
-    }
-    if (const auto policy = wire::policy_name(announcement.parameter); !policy.empty())
-        event.fields.emplace_back("policy", policy);
-    context_.report(std::move(event), subject, now);
+    replay_->on_event(event, now);
+    send_probes(now);
 }
 
-void DomainService::report_ignored_policies(const discovery::EndpointData& writer, Now now) {
-    for (const std::uint16_t parameter : writer.ignored_policies) {
-        const std::string policy(wire::policy_name(parameter));
-        const std::string guid = to_string(writer.guid);
-        context_.report(make_event(EventKind::PolicyIgnored,
-                                   {{"domain", std::to_string(options_.domain)},
-                                    {"topic", writer.topic},
-                                    {"writer", guid},
-                                    {"policy", policy}}),
-                        guid + policy,
-                        now);
+void DomainService::turn(Now now) {
+    if (phase_ == Phase::ended) return;
+    if ((phase_ == Phase::loading || phase_ == Phase::announced) && !topics_->is_loading()) {
+        topics_->retract_unowned(now);
+        if (phase_ == Phase::loading) announce(now);
+        phase_ = Phase::serving;
     }
+    if (now.mono >= announce_due_) announce(now);
+    for (const Side side : {Side::ingest, Side::replay}) {
+        participant::Participant& participant = *participants_[side];
+        if (!announced()) continue;
+        if (participant.next_deadline() <= now.mono) participant.tick(now.mono);
+        drain_events(side, now);
+    }
+    take_samples(now);
+    topics_->on_writers_admitted(ingest_->admit_waiting(now), now);
+    for (const auto& [group, writer] : ingest_->recorder().take_keyless())
+        types_->on_keyless_sample(*group, writer, now);
+    ingest_->flush(now);
+    for (const CopiedSource& copied : ingest_->recorder().take_copied()) {
+        if (const ServedGroup* group = groups_.find(copied.group))
+            ingest_->writers().retire(*group, copied.source, now);
+        replay_->on_copied(copied);
+    }
+    if (ingest_->opener().tick(now)) topics_->serve_all(now);
+    graph_->tick(now);
+    if (now.mono >= types_->next_deadline()) replay_->wake_waiting();
+    types_->tick(now);
+    topics_->announce_settled(now);
+    ingest_->send_delayed_acknowledgements(now);
+    topics_->tick(now);
+    settle_publishers(now);
+    if (services_->tick(now)) replay_->wake_waiting();
+    secured_->tick(now);
+    replay_->tick(now);
+    send_probes(now);
+    drain_events(Side::ingest, now);
+    drain_events(Side::replay, now);
+    if (phase_ != Phase::created) numbers_.extend(participants_);
+    context_.limits.note(limit_uses(view()));
+    ingest_->report_full_buffers(now);
+    if constexpr (costly_invariants) topics_->check_invariants();
 }
 
-// What keeps endpoints of the topic from being known, or from being taken at their word.
-void DomainService::remark_unusable(TopicExplanation& result) const {
-    const auto remark = [&](const discovery::Sedp& sedp, bool writers) {
-        for (const auto& [guid, endpoint] : sedp.unusable()) {
-            if (endpoint.topic != result.topic || guid.entity.is_writer() != writers) continue;
-            const discovery::MalformedAnnouncement announcement{
-                guid, endpoint.error, endpoint.parameter, guid};
-            const std::string_view policy = wire::policy_name(endpoint.parameter);
-            const std::string_view limit = limit_of(announcement);
-            result.remarks.push_back(fmt::format(
-                "the {} {} is not known: its {} {}",
-                role_of(guid),
-                to_string(guid),
-                policy.empty() ? "announcement" : policy,
-                limit.empty() ? fmt::format("cannot be read ({})", wire::name(endpoint.error))
-                              : fmt::format("is beyond {}", limit)));
-        }
-    };
-    remark(participants_[Side::ingest]->sedp(), true);
-    remark(participants_[Side::replay]->sedp(), false);
-    for (const auto& [guid, writer] : participants_[Side::ingest]->sedp().writers()) {
-        if (writer.topic != result.topic) continue;
-        for (const std::uint16_t parameter : writer.ignored_policies) {
-            result.remarks.push_back(
-                fmt::format("the writer {} announces a {} without meaning, which counts as not set",
-                            to_string(guid),
-                            wire::policy_name(parameter)));
-        }
-    }
+MonoTime DomainService::next_deadline() const {
+    if (!announced()) return announce_due_;
+    if (publishers_->is_unsettled() && !context_.store_blocked) return MonoTime::min();
+    MonoTime due = std::min({ingest_->next_deadline(),
+                             graph_->next_deadline(),
+                             replay_->next_deadline(),
+                             types_->next_deadline(),
+                             services_->next_deadline(),
+                             secured_->next_deadline(),
+                             topics_->next_deadline()});
+    for (const auto& participant : participants_)
+        due = std::min(due, participant->next_deadline());
+    return due;
 }
 
 }  // namespace durability::service

@@ -5,6 +5,7 @@
 #include "base/bytes.hpp"
 #include "model/guid.hpp"
 #include "service/identity.hpp"
+#include "store/commands.hpp"
 
 #include <map>
 #include <string>
@@ -16,6 +17,8 @@ class EntityIds {
   public:
     // An id given out by an earlier run.
     void restore(Side side, const std::string& description, EntityId id);
+    // The same from its record. False: the record is of another kind.
+    bool restore(const store::Record& record);
 
     struct Given {
         EntityId id;

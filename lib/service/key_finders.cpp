@@ -10,7 +10,7 @@ namespace durability::service {
 namespace {
 
 std::vector<std::string> layout_of(const std::vector<TopicRule>& rules, const GroupKey& key) {
-    const TopicRule* rule = find_rule(rules, key.topic, key.type, key.partitions);
+    const TopicRule* rule = find_rule(rules, key);
     return rule == nullptr ? std::vector<std::string>{} : rule->key;
 }
 

@@ -20,11 +20,6 @@ bool ServedGroup::has_writer_of(const Guid& source) const {
                                [&](const auto& entry) { return entry.second.source == source; });
 }
 
-std::optional<types::TypeId> ServedGroup::type_id() const {
-    const auto information = types::decode_type_information(meta.qos.type_information);
-    return information ? information->minimal : std::nullopt;
-}
-
 ServedGroup* ServedGroups::find(const GroupKey& key) {
     const auto found = groups_.find(key);
     return found == groups_.end() ? nullptr : found->second.get();

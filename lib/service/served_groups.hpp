@@ -134,8 +134,6 @@ struct ServedGroup {
     }
     // A writer that is there has sent samples of that source.
     [[nodiscard]] bool is_relayed(const Guid& source) const;
-    // The minimal id of its type, as its first writer that has one announced it.
-    [[nodiscard]] std::optional<types::TypeId> type_id() const;
 };
 
 class ServedGroups {

@@ -41,6 +41,7 @@ class TopicSchedule {
         for (int step = 0; step < steps; ++step) {
             act();
             world_.run(Duration{static_cast<std::int64_t>(below(1'500'000'000))});
+            if (world_.has_daemon()) world_.daemon().service().check_invariants();
             if (!world_.has_daemon() && world_.now().mono - ended_ > longest_absence)
                 start_daemon();
         }

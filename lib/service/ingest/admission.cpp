@@ -66,7 +66,7 @@ GroupKey Admission::key_for(const discovery::EndpointData& writer) const {
 
 Admission::Candidate Admission::judge(const discovery::EndpointData& writer) const {
     const GroupKey key = group_key(writer);
-    const TopicRule* rule = find_rule(context_.config.topics, key.topic, key.type, key.partitions);
+    const TopicRule* rule = find_rule(context_.config.topics, key);
     Candidate result{
         writer, judge_qos(rule, key, writer.qos), rule, spdp_.location_of(writer.guid.prefix)};
     if (result.verdict == ServeVerdict::serve && result.location.is_confined &&

@@ -42,10 +42,7 @@ void GroupOpener::open(GroupMeta meta, ServedGroup::Origin origin, Now now) {
     }
     ServedGroup& group = context_.groups.add(std::move(meta));
     group.origin = origin;
-    group.rule = find_rule(context_.config.topics,
-                           group.meta.key.topic,
-                           group.meta.key.type,
-                           group.meta.key.partitions);
+    group.rule = find_rule(context_.config.topics, group.meta.key);
     ask_store(group, group.meta);
 }
 
@@ -55,12 +52,9 @@ ServedGroup* GroupOpener::open_for(const discovery::EndpointData& writer,
                                    Now now) {
     if (ServedGroup* group = context_.groups.find(key)) return group;
     report_mismatch(key, writer.guid, now);
-    const ResolvedContract contract =
-        resolve(rule, writer.qos.durability_service, context_.config.default_contract);
     GroupMeta meta;
     meta.qos = writer.qos;
-    meta.contract = contract.contract;
-    meta.contract_source = contract.source;
+    resolve(rule, writer.qos.durability_service, context_.config.default_contract).apply_to(meta);
     meta.storage = resolve_storage(rule, writer.qos.durability);
     meta.key = key;
     open(std::move(meta), ServedGroup::Origin::writer, now);
@@ -69,8 +63,7 @@ ServedGroup* GroupOpener::open_for(const discovery::EndpointData& writer,
 
 void GroupOpener::change_contract(ServedGroup& group, const ResolvedContract& contract) {
     GroupMeta meta = group.meta;
-    meta.contract = contract.contract;
-    meta.contract_source = contract.source;
+    contract.apply_to(meta);
     // An open group goes by the old one until the store has answered.
     if (group.state != ServedGroup::State::open) group.meta = meta;
     ask_store(group, std::move(meta));

@@ -79,15 +79,19 @@ void Ingest::on_participant_changed(const GuidPrefix& participant, Now now) {
     }
 }
 
-std::optional<EndedWriter> Ingest::on_writer_lost(const Guid& writer,
-                                                  Publisher::End end,
-                                                  MonoTime last_heard,
-                                                  Now now) {
+std::optional<EndedWriter> Ingest::on_writer_lost(const discovery::WriterLost& lost, Now now) {
+    using discovery::LossReason;
+    const bool has_exited =
+        lost.reason == LossReason::disposed || lost.reason == LossReason::participant_disposed;
+    const bool has_expired =
+        lost.reason == LossReason::lease_expired && lost.guid.prefix == last_lost_.prefix;
+    const auto end = has_exited ? Publisher::End::exit : Publisher::End::crash;
     take_samples(now);
-    const auto refused = admission_.forget(writer);
+    const auto refused = admission_.forget(lost.guid);
     if (refused && refused->data.qos.durability != DurabilityKind::volatile_)
         publishers_.on_unrecorded_writer(refused->data.topic, refused->location);
-    const auto ended = writers_.remove(writer, end, last_heard, now);
+    const auto ended =
+        writers_.remove(lost.guid, end, has_expired ? last_lost_.heard : now.mono, now);
     if (ended) ++changes_;
     return ended;
 }
@@ -125,6 +129,15 @@ void Ingest::read_daemons(const std::string& topic, Now now) {
         const discovery::EndpointData* writer = participant_.sedp().find_writer(guid);
         if (writer != nullptr && is_service(participant_, guid.prefix, ServiceRole::replay))
             read_daemon(*writer, now);
+    }
+}
+
+void Ingest::probe_covered(Now now) {
+    for (const auto& [key, group] : context_.groups.all()) {
+        for (const auto& [guid, writer] : group->writers) {
+            if (is_crash_cover(*group) && writer.location.is_local)
+                participant_.probe_writer(guid, now.mono);
+        }
     }
 }
 
@@ -234,6 +247,20 @@ void Ingest::on_room(const store::WriterRoom& room, Now now) {
     }
     recorder_.rewind_set(group->writers.at(room.writer));
     participant_.pause_writer(room.writer, gate_.is_paused(room.group, room.writer));
+}
+
+void Ingest::report_full_buffers(Now now) {
+    const rtps::ReceiveMemory& memory = participant_.receive_memory();
+    const std::uint64_t refused = memory.fragments.refused() + memory.held.refused;
+    if (refused == refused_by_buffers_) return;
+    context_.report(make_event(EventKind::ResourceLimit,
+                               {{"domain", std::to_string(context_.domain)},
+                                {"limit", "limits.buffers"},
+                                {"count", std::to_string(refused - refused_by_buffers_)},
+                                {"effect", "what has no room is asked for again"}}),
+                    "buffers",
+                    now);
+    refused_by_buffers_ = refused;
 }
 
 MonoTime Ingest::next_deadline() const {

@@ -27,10 +27,10 @@ class Ingest {
     // The participant's location may have changed.
     void on_participant_changed(const GuidPrefix& participant, Now now);
     // Nothing: the writer was not recorded.
-    std::optional<EndedWriter> on_writer_lost(const Guid& writer,
-                                              Publisher::End end,
-                                              MonoTime last_heard,
-                                              Now now);
+    std::optional<EndedWriter> on_writer_lost(const discovery::WriterLost& lost, Now now);
+    void on_participant_lost(const discovery::ParticipantLost& lost) { last_lost_ = lost; }
+    // Probes the local writers under crash cover.
+    void probe_covered(Now now);
     // Both judge refused writers again, and return those that are recorded now: all of them after
     // the rules have changed, or those that waited for a node name or a local publisher.
     std::vector<discovery::EndpointData> follow_rules(Now now);
@@ -53,15 +53,19 @@ class Ingest {
     void send_delayed_acknowledgements(Now now);
     void on_backlog(const store::GroupBacklog& backlog, Now now);
     void on_room(const store::WriterRoom& room, Now now);
+    // Reports what limits.buffers has refused since the last call.
+    void report_full_buffers(Now now);
     [[nodiscard]] MonoTime next_deadline() const;
     // Grows with each sample, and with each writer and group that comes or goes.
     [[nodiscard]] std::uint64_t activity() const { return recorder_.samples_taken() + changes_; }
 
     [[nodiscard]] const Admission& admission() const { return admission_; }
     [[nodiscard]] AckGate& gate() { return gate_; }
+    [[nodiscard]] const AckGate& gate() const { return gate_; }
     [[nodiscard]] GroupOpener& opener() { return opener_; }
     [[nodiscard]] ReaderTable& readers() { return readers_; }
     [[nodiscard]] Recorder& recorder() { return recorder_; }
+    [[nodiscard]] const Recorder& recorder() const { return recorder_; }
     [[nodiscard]] WriterTable& writers() { return writers_; }
 
   private:
@@ -81,6 +85,8 @@ class Ingest {
     Recorder recorder_;
     WriterTable writers_;
     std::uint64_t changes_{0};
+    std::uint64_t refused_by_buffers_{0};   // reported so far
+    discovery::ParticipantLost last_lost_;  // the losses of its writers follow
 };
 
 }  // namespace durability::service

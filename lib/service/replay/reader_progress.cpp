@@ -7,13 +7,19 @@
 
 namespace durability::service {
 
-void ReaderProgress::restore(ProcessCovered process, MonoTime now) {
-    lost_.emplace(process.process, now);
-    processes_[{process.replay_writer, process.process}].readers = std::move(process.readers);
-}
-
-void ReaderProgress::restore(ProcessNumbers numbers) {
-    processes_[{numbers.replay_writer, numbers.process}].restored = std::move(numbers.numbers);
+bool ReaderProgress::restore(const store::Record& record, bool is_new_participant, MonoTime now) {
+    if (record.kind != store::RecordKind::readers) return false;
+    if (auto given = decode_numbers(record.key, record.value)) {
+        if (is_new_participant) {
+            context_.erase(record.kind, record.key);
+        } else {
+            processes_[{given->replay_writer, given->process}].restored = std::move(given->numbers);
+        }
+    } else if (auto stored = decode_covered(record.key, record.value)) {
+        lost_.emplace(stored->process, now);
+        processes_[{stored->replay_writer, stored->process}].readers = std::move(stored->readers);
+    }
+    return true;
 }
 
 void ReaderProgress::migrate(std::span<const store::Record> records, MonoTime now) {

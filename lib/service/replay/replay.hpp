@@ -71,6 +71,7 @@ class Replay {
     [[nodiscard]] const DeliveryTable& deliveries() const { return deliveries_; }
     [[nodiscard]] DomainFacts& facts() { return facts_; }
     [[nodiscard]] ReaderProgress& progress() { return progress_; }
+    [[nodiscard]] const ReaderProgress& progress() const { return progress_; }
     [[nodiscard]] ReplayWriters& writers() { return writers_; }
 
   private:

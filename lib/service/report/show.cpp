@@ -6,7 +6,7 @@
 #include "model/group_values.hpp"
 #include "service/contract_origin.hpp"
 #include "service/contract_resolver.hpp"
-#include "service/domain_service.hpp"
+#include "service/report/report.hpp"
 
 #include <fmt/format.h>
 
@@ -67,8 +67,7 @@ ShownValue keyed_value(const GroupMeta& meta, const TopicRule* rule) {
 
 // How its instances are told apart.
 ShownValue key_value(const GroupMeta& meta, const ServedGroup* served, const Config& config) {
-    const TopicRule* rule =
-        find_rule(config.topics, meta.key.topic, meta.key.type, meta.key.partitions);
+    const TopicRule* rule = find_rule(config.topics, meta.key);
     const bool by_rule = meta.key.keyed && rule != nullptr && !rule->key.empty() &&
                          !types::described_type(meta).has_value();
     ShownValue value{"key", {}, ValueOrigin::writer, {}};
@@ -109,10 +108,7 @@ ShownGroup show_group(const GroupMeta& meta,
                       TopicStatus topic) {
     ShownGroup result;
     result.topic = std::move(topic);
-    const TopicRule* rule =
-        served != nullptr
-            ? served->rule
-            : find_rule(config.topics, meta.key.topic, meta.key.type, meta.key.partitions);
+    const TopicRule* rule = served != nullptr ? served->rule : find_rule(config.topics, meta.key);
     result.values = {serve_value(rule), storage_value(meta, result.topic.storage, rule)};
     const auto append = [&result](std::vector<ShownValue> more) {
         std::move(more.begin(), more.end(), std::back_inserter(result.values));
@@ -130,18 +126,20 @@ ShownGroup show_group(const GroupMeta& meta,
 
 }  // namespace
 
-ShownTopic DomainService::show(const std::string& topic,
-                               const store::StoreStatus& store,
-                               Now now) const {
+ShownTopic show_topic(const DomainView& domain,
+                      const std::string& topic,
+                      const store::StoreStatus& store,
+                      Now now) {
     ShownTopic result;
-    result.domain = options_.domain;
+    result.domain = domain.options.domain;
     result.topic = topic;
-    for (const ServedGroup* group : groups_.of_topic(topic))
-        result.groups.push_back(
-            show_group(group->meta, group, options_.config, status_of(*group, store, now)));
+    for (const ServedGroup* group : domain.groups.of_topic(topic))
+        result.groups.push_back(show_group(
+            group->meta, group, domain.options.config, status_of(domain, *group, store, now)));
     for (const store::GroupStatus& group : store.groups) {
-        if (group.meta.key.topic != topic || groups_.all().contains(group.meta.key)) continue;
-        result.groups.push_back(show_group(group.meta, nullptr, options_.config, status_of(group)));
+        if (group.meta.key.topic != topic || domain.groups.all().contains(group.meta.key)) continue;
+        result.groups.push_back(
+            show_group(group.meta, nullptr, domain.options.config, status_of(domain, group)));
     }
     return result;
 }

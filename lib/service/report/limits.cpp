@@ -1,9 +1,9 @@
 // How much of each limit is used. The options of the configuration are the list of limits; what
 // bounds one thing and not all together has no use.
 #include "config/schema.hpp"
-#include "service/domain_service.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/replay/replay.hpp"
+#include "service/report/report.hpp"
 
 #include <algorithm>
 #include <array>
@@ -30,43 +30,28 @@ std::size_t place_of(std::string_view limit, const std::array<LimitUse, size>& u
 
 }  // namespace
 
-LimitUses DomainService::limit_uses() const {
-    const participant::Participant& ingest = *participants_[Side::ingest];
+LimitUses limit_uses(const DomainView& domain) {
+    const participant::Participant& ingest = domain.ingest_side;
     const rtps::ReceiveMemory& memory = ingest.receive_memory();
     const auto taken =
-        memory.fragments.bytes() + memory.held.used + ingest_->recorder().sets().bytes();
+        memory.fragments.bytes() + memory.held.used + domain.ingest.recorder().sets().bytes();
     return {{{"limits.remote_participants", ingest.spdp().participants().size()},
              {"limits.remote_writers", ingest.sedp().writers().size()},
-             {"limits.remote_readers", participants_[Side::replay]->sedp().readers().size()},
-             {"limits.served_groups", groups_.size()},
-             {"limits.matches", replay_->deliveries().matches()},
+             {"limits.remote_readers", domain.replay_side.sedp().readers().size()},
+             {"limits.served_groups", domain.groups.size()},
+             {"limits.matches", domain.replay.deliveries().matches()},
              {"limits.buffers", taken},
-             {"limits.coherent_sets", ingest_->recorder().sets().in_progress()},
-             {"limits.lost_processes", replay_->progress().lost_processes()},
+             {"limits.coherent_sets", domain.ingest.recorder().sets().in_progress()},
+             {"limits.lost_processes", domain.replay.progress().lost_processes()},
              {"limits.type_lookups", ingest.type_lookup().pending()}}};
 }
 
-void DomainService::note_limits(Now now) {
-    context_.limits.note(limit_uses());
-    const rtps::ReceiveMemory& memory = participants_[Side::ingest]->receive_memory();
-    const std::uint64_t refused = memory.fragments.refused() + memory.held.refused;
-    if (refused == refused_by_buffers_) return;
-    context_.report(make_event(EventKind::ResourceLimit,
-                               {{"domain", std::to_string(options_.domain)},
-                                {"limit", "limits.buffers"},
-                                {"count", std::to_string(refused - refused_by_buffers_)},
-                                {"effect", "what has no room is asked for again"}}),
-                    "buffers",
-                    now);
-    refused_by_buffers_ = refused;
-}
-
-std::vector<LimitStatus> DomainService::limits(const store::StoreStatus& store) const {
-    const LimitUses own = limit_uses();
+std::vector<LimitStatus> limit_status(const DomainView& domain, const store::StoreStatus& store) {
+    const LimitUses own = limit_uses(domain);
     const auto stored = uses_of(store.use);
     const auto highest_stored = uses_of(store.highest_use);
     Config config;
-    config.limits = options_.config.limits;
+    config.limits = domain.options.config.limits;
     TopicRule rule;
     std::vector<LimitStatus> result;
     for (const config::Option& option : config::options()) {
@@ -74,9 +59,9 @@ std::vector<LimitStatus> DomainService::limits(const store::StoreStatus& store) 
         LimitStatus& row = result.emplace_back();
         row.limit = option.path;
         row.allowed = *std::get<std::uint64_t*>(option.slot({&config, &rule}));
-        row.refused = context_.limits.refused(option.path);
+        row.refused = domain.limits.refused(option.path);
         if (const auto at = place_of(option.path, own); at < own.size()) {
-            row.use = {own[at].used, std::max(own[at].used, context_.limits.highest(at))};
+            row.use = {own[at].used, std::max(own[at].used, domain.limits.highest(at))};
         } else if (const auto place = place_of(option.path, stored); place < stored.size()) {
             row.use = {stored[place].used, highest_stored[place].used};
         }

@@ -1,0 +1,62 @@
+// What a domain's service starts from, and the options of its two participants.
+#pragma once
+
+#include "durability/config.hpp"
+#include "participant/participant.hpp"
+#include "service/identity.hpp"
+#include "service/limit_book.hpp"
+#include "store/store.hpp"
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace durability::service {
+
+// A type's description, as the topic's metadata holds one.
+struct TypeGiven {
+    std::string type;
+    Buffer information;
+    std::vector<Buffer> objects;
+};
+
+struct DomainOptions {
+    std::uint32_t domain{0};
+    Config config;
+    struct SideOptions {
+        ParticipantIdentity identity;
+        // Another one than that of an earlier run: what that one told peers is nothing to them.
+        bool is_new{false};
+        // Where this participant can be reached, with its ports.
+        std::vector<Locator> metatraffic;
+        std::vector<Locator> user;
+    };
+    PerSide<SideOptions> sides;
+    // Multicast group and configured peers, with ports.
+    std::vector<Locator> announce_to;
+    std::vector<std::uint32_t> broadcasts;     // see discovery::SpdpOptions
+    std::vector<std::uint32_t> own_addresses;  // of this machine: see AccessGate
+    std::string host_name;
+    // What is on disk is from before the machine was started.
+    bool is_first_of_boot{false};
+    // What the store holds.
+    std::vector<store::OpenedGroup> groups;
+    std::vector<store::Record> records;  // of all kinds
+    // From participants before these in the same run: the store may still answer what they asked.
+    std::uint64_t last_ticket{0};
+    std::map<std::string, std::vector<TypeGiven>> given_types;  // by topic
+    LimitBook limits;
+};
+
+using Participants = PerSide<std::unique_ptr<participant::Participant>>;
+
+[[nodiscard]] wire::StringLimits string_limits(const Limits& limits);
+// `reserved`: the numbers that earlier runs may have used. `access` must outlive the participant.
+[[nodiscard]] participant::ParticipantOptions participant_options(const DomainOptions& domain,
+                                                                  Side side,
+                                                                  const Reserved& reserved,
+                                                                  discovery::Properties properties,
+                                                                  const AccessList& access);
+
+}  // namespace durability::service

@@ -1,0 +1,339 @@
+// What `durabilityctl explain` says of a topic. Decides nothing: it asks those who do (judge,
+// find_rule, match, Replay) and puts their answers into words.
+#include "types/topic_keys.hpp"
+
+#include "base/text.hpp"
+#include "discovery/mismatch.hpp"
+#include "discovery/peer_facts.hpp"
+#include "model/ros_names.hpp"
+#include "service/access_gate.hpp"
+#include "service/contract_resolver.hpp"
+#include "service/ingest/ingest.hpp"
+#include "service/peers/unusable_input.hpp"
+#include "service/replay/replay.hpp"
+#include "service/report/report.hpp"
+#include "service/secured_peers.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+#include <string_view>
+#include <utility>
+
+namespace durability::service {
+namespace {
+
+using discovery::EndpointData;
+
+constexpr std::size_t most_near_names = 3;
+
+std::string_view state_of(const GroupType& type) {
+    switch (type.state) {
+        case GroupType::State::untold:
+            return "untold";
+        case GroupType::State::asked:
+            return "asked";
+        case GroupType::State::known:
+            return "known";
+        case GroupType::State::unavailable:
+            return "unavailable";
+    }
+    return "?";
+}
+
+GroupExplanation explain_served(const ServedGroup& group, TopicStatus topic) {
+    GroupExplanation result;
+    result.topic = std::move(topic);
+    result.type_description = state_of(group.types);
+    result.key = key_source(group);
+    return result;
+}
+
+void describe(const EndpointData& data, EndpointExplanation& result) {
+    result.guid = data.guid;
+    result.vendor = discovery::vendor_name(data.vendor);
+    result.type = data.type;
+    result.durability = data.qos.durability;
+    result.reliable = data.qos.reliability == ReliabilityKind::reliable;
+    result.partitions = data.qos.partitions;
+}
+
+std::string text_of(const discovery::Mismatch& mismatch) {
+    return fmt::format("{}: offered {}, requested {}",
+                       name(mismatch.reason),
+                       mismatch.offered,
+                       mismatch.requested);
+}
+
+// Where nothing is served, what there is between a reader and a writer still tells something.
+std::string without_group(const EndpointData& reader,
+                          const std::vector<const EndpointData*>& writers) {
+    if (writers.empty()) return "nothing of the topic is kept, and nobody writes it";
+    std::string text = "no writer of the topic is served";
+    for (const EndpointData* writer : writers) {
+        const auto mismatch = discovery::explain_mismatch(*writer, reader);
+        if (mismatch.reason == discovery::MismatchReason::none)
+            return text + "; the reader has what is written from now on, and nothing from before";
+    }
+    const auto mismatch = discovery::explain_mismatch(*writers.front(), reader);
+    return fmt::format("{}; nor does it match the writer {} itself ({})",
+                       text,
+                       to_string(writers.front()->guid),
+                       text_of(mismatch));
+}
+
+void explain_reach(participant::Participant::Reach reach, EndpointExplanation& result) {
+    using Reach = participant::Participant::Reach;
+    switch (reach) {
+        case Reach::reachable:
+            return;
+        case Reach::unknown_participant:
+            result.reason = "its participant is not known";
+            return;
+        case Reach::no_address:
+            result.reason = "its participant announces no UDP address that can be used";
+            result.cure = "give it a UDP transport beside shared memory or TCP";
+            return;
+    }
+}
+
+std::string text_of(const discovery::HiddenParticipant& hidden) {
+    return fmt::format("the participant {} ({}{}{})",
+                       to_string(hidden.guid.prefix),
+                       discovery::vendor_name(hidden.vendor),
+                       hidden.name.empty() ? "" : ", ",
+                       printable(hidden.name));
+}
+
+// Those that are served stand first, in the order of `domain.groups.of_topic()`: others refer to
+// them by their place.
+void explain_groups(const DomainView& domain,
+                    const store::StoreStatus& store,
+                    Now now,
+                    TopicExplanation& result) {
+    for (const ServedGroup* group : domain.groups.of_topic(result.topic))
+        result.groups.push_back(explain_served(*group, status_of(domain, *group, store, now)));
+    for (const store::GroupStatus& group : store.groups) {
+        const GroupKey& key = group.meta.key;
+        if (key.topic != result.topic || domain.groups.all().contains(key)) continue;
+        result.groups.emplace_back().topic = status_of(domain, group);
+    }
+}
+
+void explain_writers(const DomainView& domain,
+                     const std::vector<ServedGroup*>& groups,
+                     Now now,
+                     TopicExplanation& result) {
+    const auto& unserved = domain.ingest.admission().refused();
+    for (const auto& [guid, data] : domain.ingest_side.sedp().writers()) {
+        if (data.topic != result.topic) continue;
+        WriterExplanation& writer = result.writers.emplace_back();
+        describe(data, writer);
+        writer.owner = owner_of(domain, Side::ingest, guid, now);
+        explain_reach(domain.ingest_side.reach(data), writer);
+        if (is_service(domain.ingest_side, guid.prefix, ServiceRole::replay)) {
+            writer.reason = "it replays what another daemon keeps";
+            continue;
+        }
+        const auto group = std::ranges::find_if(
+            groups, [&, id = guid](const ServedGroup* one) { return one->writers.contains(id); });
+        if (group != groups.end()) {
+            writer.group = static_cast<std::size_t>(group - groups.begin());
+            const std::string_view limit = domain.ingest.gate().exhausted_limit(guid);
+            if (limit.empty()) continue;
+            writer.reason = fmt::format("{} leaves no room for what it sends", limit);
+            writer.cure = "raise the limit, or purge what is not needed";
+            continue;
+        }
+        const auto refused = unserved.find(guid);
+        if (refused == unserved.end()) continue;
+        const auto& [copy, verdict, rule, location] = refused->second;
+        const ServeReason reason = explain(verdict, rule, data.topic, data.qos.durability);
+        writer.reason = reason.text;
+        writer.cure = reason.cure;
+    }
+}
+
+// Why an open group does not serve the reader.
+void explain_unmatched(const DomainView& domain,
+                       const ServedGroup& group,
+                       const EndpointData& data,
+                       ReaderExplanation& reader,
+                       ReaderMatch& match) {
+    const auto mismatch = discovery::explain_mismatch(group.replay, data);
+    const bool fits = mismatch.reason == discovery::MismatchReason::none;
+    if (fits && domain.replay.deliveries().refused().contains(data.guid)) {
+        reader.reason = "limits.matches is reached";
+        reader.cure = "raise the limit, or serve fewer topics";
+    }
+    if (fits) return;
+    match.policy = discovery::name(mismatch.reason);
+    match.offered = mismatch.offered;
+    match.requested = mismatch.requested;
+    match.cure = discovery::cure(mismatch.reason);
+}
+
+void explain_readers(const DomainView& domain,
+                     const std::vector<ServedGroup*>& groups,
+                     Now now,
+                     TopicExplanation& result) {
+    const std::vector<LateReaderView> late = domain.replay.readers(now);
+    std::vector<const EndpointData*> writers;
+    for (const auto& [guid, data] : domain.ingest_side.sedp().writers()) {
+        if (data.topic == result.topic) writers.push_back(&data);
+    }
+    for (const auto& [guid, data] : domain.replay_side.sedp().readers()) {
+        if (data.topic != result.topic) continue;
+        ReaderExplanation& reader = result.readers.emplace_back();
+        describe(data, reader);
+        reader.owner = owner_of(domain, Side::replay, guid, now);
+        explain_reach(domain.replay_side.reach(data), reader);
+        if (is_service(domain.replay_side, guid.prefix, ServiceRole::ingest)) {
+            reader.reason = "it records for another daemon";
+            continue;
+        }
+        if (groups.empty() && reader.reason.empty()) reader.reason = without_group(data, writers);
+        for (std::size_t i = 0; i < groups.size(); ++i) {
+            ReaderMatch& match = reader.groups.emplace_back();
+            match.group = i;
+            const auto view = std::ranges::find_if(late, [&, id = guid](const auto& one) {
+                return one.reader == id && one.group == groups[i];
+            });
+            if (view != late.end()) {
+                match.served = reader_status(*view);
+                ++result.groups[i].topic.readers;
+            } else if (groups[i]->state == ServedGroup::State::open) {
+                explain_unmatched(domain, *groups[i], data, reader, match);
+            }
+        }
+    }
+}
+
+std::string addresses_text(const DomainView& domain) {
+    return fmt::format("{}", fmt::join(addresses(domain), ", "));
+}
+
+// One sentence for each reason why the access rules keep processes out.
+std::vector<std::string> kept_out(const DomainView& domain, Now now) {
+    std::vector<std::string> remarks = domain.gate.remarks(now.mono);
+    const discovery::Spdp& spdp = domain.ingest_side.spdp();
+    const auto named = [](const std::string& tag) {
+        return tag.empty() ? std::string("no domain tag")
+                           : fmt::format("the domain tag '{}'", printable(tag));
+    };
+    std::set<std::string> tags;
+    for (const auto& one : spdp.hidden(now.mono)) {
+        // One of each tag stands for all of them.
+        if (!one.other_tag || !tags.insert(*one.other_tag).second) continue;
+        remarks.push_back(
+            fmt::format("{} has {}, and the daemon has {}: participants with different tags do not "
+                        "meet; change access[].tag or the tag of the participant",
+                        text_of(one),
+                        named(*one.other_tag),
+                        named(spdp.own().domain_tag)));
+    }
+    return remarks;
+}
+
+// What keeps endpoints from being known at all.
+void remark_hidden(const DomainView& domain, Now now, TopicExplanation& result) {
+    result.remarks = hidden_processes(domain, now);
+    if (!domain.ingest_side.spdp().participants().empty())
+        std::ranges::move(kept_out(domain, now), std::back_inserter(result.remarks));
+    remark_unusable(domain.ingest_side.sedp(), domain.replay_side.sedp(), result);
+    const Limits& limits = domain.options.config.limits;
+    const auto remark = [&](std::size_t known, std::uint64_t limit, std::string_view name) {
+        if (known < limit) return;
+        result.remarks.push_back(
+            fmt::format("limits.{} ({}) is reached: others are not known", name, limit));
+    };
+    remark(domain.ingest_side.spdp().participants().size(),
+           limits.remote_participants,
+           "remote_participants");
+    remark(domain.ingest_side.sedp().writers().size(), limits.remote_writers, "remote_writers");
+    remark(domain.replay_side.sedp().readers().size(), limits.remote_readers, "remote_readers");
+    const bool is_somebody_missing = result.writers.empty() || result.readers.empty();
+    if (is_somebody_missing && !result.is_unknown() && result.remarks.empty())
+        result.remarks.push_back("others reach the daemon at " + addresses_text(domain));
+}
+
+}  // namespace
+
+std::string key_source(const ServedGroup& group) {
+    const GroupType& type = group.types;
+    if (!group.meta.key.keyed) return "it has no key";
+    if (type.key_plan) {
+        const bool described = types::described_type(group.meta).has_value();
+        return described ? "the description of its type" : "the key layout of the rule";
+    }
+    if (!type.saw_keyless) return "the key hashes that its writers send";
+    return fmt::format(
+        "nothing ({}); only limits of the whole topic apply. Name the key in a "
+        "rule: topics[].key",
+        type.problem);
+}
+
+std::vector<std::string> topics_like(const DomainView& domain, const std::string& topic) {
+    std::set<std::string_view> names;
+    for (const auto& [guid, writer] : domain.ingest_side.sedp().writers())
+        names.insert(writer.topic);
+    for (const auto& [guid, reader] : domain.replay_side.sedp().readers())
+        names.insert(reader.topic);
+    for (const auto& [key, group] : domain.groups.all())
+        names.insert(key.topic);
+    std::vector<std::string_view> left(names.begin(), names.end());
+    std::vector<std::string> near;
+    while (near.size() < most_near_names) {
+        auto closest = closest_match(topic, left);
+        if (!closest && topic.starts_with('/'))
+            closest = closest_match(dds_topic_of_ros(topic), left);
+        if (!closest) break;
+        near.emplace_back(*closest);
+        std::erase(left, std::string_view(near.back()));
+    }
+    return near;
+}
+
+TopicExplanation explain_topic(const DomainView& domain,
+                               const std::string& topic,
+                               const store::StoreStatus& store,
+                               Now now) {
+    TopicExplanation result;
+    result.domain = domain.options.domain;
+    result.topic = topic;
+    const std::vector<ServedGroup*>& groups = domain.groups.of_topic(topic);
+    explain_groups(domain, store, now, result);
+    explain_writers(domain, groups, now, result);
+    explain_readers(domain, groups, now, result);
+    remark_hidden(domain, now, result);
+    return result;
+}
+
+std::vector<std::string> hidden_processes(const DomainView& domain, Now now) {
+    std::vector<std::string> remarks = domain.secured.remarks(now);
+    const discovery::Spdp& spdp = domain.ingest_side.spdp();
+    for (const auto& one : spdp.hidden(now.mono)) {
+        if (one.other_tag) continue;
+        remarks.push_back(
+            fmt::format("{} announces no UDP address that can be used, so its writers and readers "
+                        "are not known; give it a UDP transport beside shared memory or TCP",
+                        text_of(one)));
+    }
+    // With others around, those that are kept out are what the configuration is for.
+    if (spdp.participants().empty())
+        std::ranges::move(kept_out(domain, now), std::back_inserter(remarks));
+    if (remarks.empty() && spdp.participants().empty()) {
+        remarks.push_back(fmt::format(
+            "no other process is heard at {}; others may use another interface (name it in "
+            "network.interfaces), another domain (ROS_DOMAIN_ID), a network without multicast "
+            "(name their machine in network.peers), a discovery server, shared memory alone, or "
+            "rmw_zenoh",
+            addresses_text(domain)));
+    }
+    return remarks;
+}
+
+}  // namespace durability::service

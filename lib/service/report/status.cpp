@@ -1,0 +1,323 @@
+// What durabilityctl shows of a domain.
+#include "discovery/peer_facts.hpp"
+#include "service/core/crash_cover.hpp"
+#include "service/ingest/ingest.hpp"
+#include "service/replay/replay.hpp"
+#include "service/report/report.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace durability::service {
+namespace {
+
+std::string_view state_of(const LateReader& reader) {
+    if (reader.state == LateReader::State::sending) return "replaying";
+    if (reader.state != LateReader::State::done) return "waiting";
+    return reader.reason.empty() ? "complete" : "unserved";
+}
+
+std::string_view cure_of(Wait wait) {
+    if (wait == Wait::announcement)
+        return "should this last, see what keeps the daemon's datagrams from its process";
+    if (wait == Wait::agreement)
+        return "should this last, build writer and reader from the same type definition";
+    return "";
+}
+
+void put_state(TopicStatus& topic, TopicState state, std::string reason, std::string cure = {}) {
+    topic.state = state;
+    topic.reason = std::move(reason);
+    topic.cure = std::move(cure);
+}
+
+std::string origin_of(const TopicRule* rule) {
+    return rule == nullptr ? std::string() : rule->origin;
+}
+
+std::string address_text(const Locator& locator) {
+    const std::string text = to_string(locator);
+    return text.substr(0, text.find(':'));
+}
+
+const store::GroupStatus* find(const store::StoreStatus& store, const GroupKey& key) {
+    const auto found = std::ranges::find_if(
+        store.groups, [&](const store::GroupStatus& one) { return one.meta.key == key; });
+    return found == store.groups.end() ? nullptr : &*found;
+}
+
+// What the store found counts after what keeps samples out, and before what is as it should be.
+void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus& topic) {
+    const auto waiting = std::ranges::find_if(group.writers, [&](const auto& entry) {
+        return !domain.ingest.gate().exhausted_limit(entry.first).empty();
+    });
+    if (!group.problem.empty()) {
+        topic.degraded = true;
+        return put_state(topic,
+                         TopicState::failed,
+                         "the store cannot open it: " + group.problem,
+                         "remove the cause; the daemon tries again every 2 s");
+    }
+    if (waiting != group.writers.end()) {
+        const std::string limit(domain.ingest.gate().exhausted_limit(waiting->first));
+        return put_state(topic,
+                         TopicState::full,
+                         limit + " is reached: what its publisher sends has no room",
+                         fmt::format("raise {}, or purge what nobody needs", limit));
+    }
+    if (group.lacks_newest) {
+        return put_state(topic,
+                         TopicState::full,
+                         "its newest message is larger than limits.sample_size, and is not kept",
+                         "raise limits.sample_size, restart the daemon, and publish again");
+    }
+    if (topic.state != TopicState::ok) return;
+    if (group.state != ServedGroup::State::open)
+        return put_state(topic, TopicState::opening, "the store has not opened it yet");
+    if (const std::string owner = domain.services.owner_of(topic.topic);
+        !owner.empty() && !topic.crash_cover)
+        return put_state(topic, TopicState::left, "late readers are served by " + owner);
+    if (topic.publishers > 0 || topic.retained_samples == 0 || !group.returning.empty()) return;
+    const std::string_view reason =
+        topic.crash_cover ? domain.publishers.why_all_withheld(group) : "";
+    topic.withheld = !reason.empty();
+    put_state(topic, TopicState::gone, std::string(reason));
+}
+
+// `stored`: null where the store does not list the group.
+TopicStatus status_of(const DomainView& domain,
+                      const ServedGroup& group,
+                      const store::GroupStatus* stored,
+                      Now now) {
+    store::GroupStatus nothing;
+    nothing.meta = group.meta;
+    TopicStatus topic = store::topic_status(stored != nullptr ? *stored : nothing);
+    topic.rule = origin_of(group.rule);
+    topic.replayed = group.replayed;
+    topic.resent = group.resent;
+    topic.crash_cover = is_crash_cover(group);
+    topic.publishers = group.writers.size();
+    if (topic.publishers == 0 && group.unpublished_since)
+        topic.unpublished = now.mono - *group.unpublished_since;
+    judge_state(domain, group, topic);
+    return topic;
+}
+
+WriterStatus status_of(const DomainView& domain,
+                       const store::GroupStatus& stored,
+                       const store::WriterStatus& known,
+                       const ServedGroup* group,
+                       Now now) {
+    WriterStatus writer = store::writer_status(stored, known);
+    writer.owner.node = domain.publishers.of(known.source_writer).node;
+    if (group == nullptr) return writer;
+    if (const auto found = group->oversized.find(known.source_writer);
+        found != group->oversized.end())
+        writer.rejected += found->second.samples;
+    for (const auto& [guid, source] : group->writers) {
+        if (source.source != known.source_writer) continue;
+        writer.alive = true;
+        writer.owner = owner_of(domain, Side::ingest, guid, now);
+        if (const auto live = domain.ingest_side.writer_status(guid)) {
+            writer.received = std::max(writer.received, live->received.value);
+            writer.committed = std::max(writer.committed, live->committed.value);
+            writer.lost = live->lost + source.lost_in_sets;
+        }
+    }
+    return writer;
+}
+
+// By topic; what means nothing to a late reader is left out.
+std::vector<TopicStatus> not_kept(const DomainView& domain) {
+    constexpr std::size_t most = 200;
+    std::map<std::string, TopicStatus> topics;
+    for (const auto& [guid, unserved] : domain.ingest.admission().refused()) {
+        const auto& [data, verdict, rule, location] = unserved;
+        if (verdict == ServeVerdict::volatile_writer || verdict == ServeVerdict::internal_topic ||
+            data.qos.durability == DurabilityKind::volatile_ ||
+            is_service(domain.ingest_side, guid.prefix, ServiceRole::replay))
+            continue;
+        auto known = topics.find(data.topic);
+        if (known == topics.end()) {
+            if (topics.size() >= most) continue;
+            known = topics.try_emplace(data.topic).first;
+            TopicStatus& topic = known->second;
+            topic.topic = data.topic;
+            topic.type = data.type;
+            topic.durability = data.qos.durability;
+            topic.rule = origin_of(rule);
+            const ServeReason reason = explain(verdict, rule, data.topic, data.qos.durability);
+            put_state(topic, TopicState::not_kept, reason.text, reason.cure);
+        }
+        ++known->second.publishers;
+    }
+    std::vector<TopicStatus> result;
+    if (topics.empty()) return result;
+    for (const auto& [guid, reader] : domain.replay_side.sedp().readers()) {
+        const auto known = topics.find(reader.topic);
+        if (known != topics.end() &&
+            !is_service(domain.replay_side, guid.prefix, ServiceRole::ingest))
+            ++known->second.readers;
+    }
+    for (auto& [name, topic] : topics)
+        result.push_back(std::move(topic));
+    return result;
+}
+
+}  // namespace
+
+ReaderStatus reader_status(const LateReaderView& view) {
+    const LateReader& late = *view.late;
+    ReaderStatus reader;
+    reader.topic = late.data.topic;
+    reader.type = late.data.type;
+    reader.guid = view.reader;
+    reader.vendor = discovery::vendor_name(late.data.vendor);
+    reader.durability = late.data.qos.durability;
+    reader.reliable = late.data.qos.reliability == ReliabilityKind::reliable;
+    reader.sent = view.sent;
+    reader.acknowledged = view.acknowledged;
+    for (std::size_t i = 0; i < verdict_count; ++i) {
+        const auto verdict = static_cast<Verdict>(i);
+        const std::uint64_t count = late.decision.counts[i];
+        if (verdict == Verdict::owed) {
+            reader.owed = count;
+        } else if (count > 0) {
+            reader.not_owed.push_back({std::string(name(verdict)), count});
+        }
+    }
+    reader.resent = late.resent;
+    if (late.resent > 0) reader.resend_reason = late.resend_reason;
+    reader.state = state_of(late);
+    reader.reason = late.reason.empty() ? std::string(name(view.wait)) : late.reason;
+    reader.cure = view.wait == Wait::nothing ? late.cure : std::string(cure_of(view.wait));
+    return reader;
+}
+
+TopicStatus status_of(const DomainView& domain,
+                      const ServedGroup& group,
+                      const store::StoreStatus& store,
+                      Now now) {
+    return status_of(domain, group, find(store, group.meta.key), now);
+}
+
+TopicStatus status_of(const DomainView& domain, const store::GroupStatus& stored) {
+    TopicStatus topic = store::topic_status(stored);
+    const GroupKey& key = stored.meta.key;
+    const TopicRule* rule = find_rule(domain.options.config.topics, key);
+    const ServeVerdict verdict = judge_qos(rule, key, stored.meta.qos);
+    const bool lacks_room = verdict == ServeVerdict::serve;
+    const ServeReason reason =
+        explain(lacks_room ? ServeVerdict::no_room : verdict, rule, key.topic, key.durability);
+    topic.rule = origin_of(rule);
+    put_state(topic,
+              TopicState::stored,
+              lacks_room ? reason.text : "of its writers: " + reason.text,
+              reason.cure);
+    return topic;
+}
+
+EndpointOwner owner_of(const DomainView& domain, Side side, const Guid& endpoint, Now now) {
+    EndpointOwner owner;
+    owner.node = domain.publishers.of(endpoint).node;
+    if (owner.node.empty()) owner.node = domain.graph.node_of(endpoint);
+    const auto& own = side == Side::ingest ? domain.ingest_side : domain.replay_side;
+    const discovery::RemoteParticipant* remote = own.spdp().find(endpoint.prefix);
+    if (remote == nullptr) return owner;
+    owner.program = program_of(remote->data);
+    owner.host = host_of(remote->data);
+    if (owner.host.empty() && !remote->user->locators.empty())
+        owner.host = address_text(remote->user->locators.front());
+    owner.silence = now.mono - remote->heard;
+    return owner;
+}
+
+std::map<Guid, SequenceNumber> latched(const DomainView& domain, const std::string& topic) {
+    std::map<Guid, SequenceNumber> result;
+    for (const ServedGroup* group : domain.groups.of_topic(topic)) {
+        for (const auto& [guid, source] : group->writers) {
+            const auto live = domain.ingest_side.writer_status(guid);
+            if (live && live->heartbeat_seen) result.emplace(source.source, live->announced_first);
+        }
+    }
+    return result;
+}
+
+std::vector<std::string> addresses(const DomainView& domain) {
+    std::vector<std::string> result;
+    for (const Locator& locator : domain.ingest_side.spdp().own().default_unicast)
+        result.push_back(address_text(locator));
+    return result;
+}
+
+DomainStatus domain_status(const DomainView& domain, const store::StoreStatus& store, Now now) {
+    DomainStatus result;
+    result.domain = domain.options.domain;
+    result.ingest_prefix = domain.options.sides[Side::ingest].identity.prefix;
+    result.replay_prefix = domain.options.sides[Side::replay].identity.prefix;
+    result.participants = domain.ingest_side.spdp().participants().size();
+    result.hidden = hidden_processes(domain, now);
+    result.addresses = addresses(domain);
+    result.disk_bytes = store.disk_bytes;
+    result.memory_bytes = store.memory_bytes;
+    result.open_files = store.use.open_files;
+    result.failed_syncs = store.failed_syncs;
+    result.compactions = store.compactions;
+    for (const auto* participant : {&domain.ingest_side, &domain.replay_side}) {
+        result.datagrams_received += participant->counters().datagrams;
+        result.malformed += participant->counters().malformed;
+    }
+    const auto late_readers = domain.replay.readers(now);
+    const auto add = [&](const ServedGroup& group, const store::GroupStatus* stored) {
+        TopicStatus& topic = result.topics.emplace_back(status_of(domain, group, stored, now));
+        topic.readers = static_cast<std::uint64_t>(std::ranges::count_if(
+            late_readers, [&](const auto& reader) { return reader.group == &group; }));
+    };
+    for (const store::GroupStatus& stored : store.groups) {
+        const auto group = domain.groups.all().find(stored.meta.key);
+        const ServedGroup* served =
+            group == domain.groups.all().end() ? nullptr : group->second.get();
+        if (served != nullptr) add(*served, &stored);
+        if (served == nullptr) result.topics.push_back(status_of(domain, stored));
+        for (const store::WriterStatus& known : stored.writers)
+            result.writers.push_back(status_of(domain, stored, known, served, now));
+    }
+    // The store says nothing of what it cannot open.
+    for (const auto& [key, group] : domain.groups.all()) {
+        if (!group->problem.empty() && find(store, key) == nullptr) add(*group, nullptr);
+    }
+    result.not_kept = not_kept(domain);
+    result.limits = limit_status(domain, store);
+    for (const LateReaderView& late : late_readers) {
+        result.readers.push_back(reader_status(late));
+        result.readers.back().owner = owner_of(domain, Side::replay, late.reader, now);
+    }
+    return result;
+}
+
+std::vector<LeftOut> stored_and_left_out(const std::map<GroupKey, GroupMeta>& dormant,
+                                         const std::string& topic) {
+    std::vector<LeftOut> result;
+    for (const auto& [key, meta] : dormant) {
+        if (key.topic != topic) continue;
+        std::optional<Contract> contract;
+        if (meta.contract_source == ContractSource::rule) contract = meta.contract;
+        result.push_back({key.type, key.keyed, key.durability, contract});
+    }
+    return result;
+}
+
+std::vector<LeftOut> written_and_left_out(const DomainView& domain, const std::string& topic) {
+    std::vector<LeftOut> result;
+    for (const auto& [guid, writer] : domain.ingest.admission().refused()) {
+        if (writer.data.topic == topic)
+            result.push_back(
+                {writer.data.type, writer.data.is_keyed(), writer.data.qos.durability, {}});
+    }
+    return result;
+}
+
+}  // namespace durability::service

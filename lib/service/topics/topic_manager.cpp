@@ -1,0 +1,286 @@
+#include "service/topics/topic_manager.hpp"
+
+#include "types/topic_keys.hpp"
+
+#include "discovery/matching.hpp"
+#include "service/core/crash_cover.hpp"
+#include "service/ingest/ingest.hpp"
+#include "service/key_finders.hpp"
+#include "service/replay/replay.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace durability::service {
+namespace {
+
+bool is_exact(const TopicRule& rule) {
+    return rule.keyed != KeyedChoice::automatic && rule.serve != ServeKind::never &&
+           !discovery::is_pattern(rule.topic) && !discovery::is_pattern(rule.type);
+}
+
+// The group that such a rule names.
+GroupKey key_of(const TopicRule& rule) {
+    GroupKey key;
+    key.topic = rule.topic;
+    key.type = rule.type;
+    key.keyed = rule.keyed == KeyedChoice::yes;
+    if (!rule.partition.empty() && !discovery::is_pattern(rule.partition))
+        key.partitions = {rule.partition};
+    key.durability = weakest_served(&rule);
+    return key;
+}
+
+}  // namespace
+
+TopicManager::TopicManager(Context& context,
+                           DomainOptions& options,
+                           const Phase& phase,
+                           const participant::Participant& replay_participant,
+                           Ingest& ingest,
+                           Replay& replay,
+                           GroupTypes& types)
+    : context_(context),
+      phase_(phase),
+      replay_participant_(replay_participant),
+      ingest_(ingest),
+      replay_(replay),
+      types_(types),
+      is_successor_(options.last_ticket != 0),
+      given_types_(std::move(options.given_types)) {}
+
+void TopicManager::start(std::vector<store::OpenedGroup> stored, bool has_records, Now now) {
+    // Without an earlier run, no writer can return.
+    if (has_records || !stored.empty())
+        absent_due_ = after(now.mono, context_.config.network_lease);
+    for (store::OpenedGroup& group : stored)
+        dormant_.emplace(group.meta.key, std::move(group.meta));
+    open_dormant(now);
+    open_exact_rules(now);
+}
+
+void TopicManager::open_dormant(Now now) {
+    for (auto at = dormant_.begin(); at != dormant_.end();) {
+        const auto one = at++;
+        const TopicRule* rule = find_rule(context_.config.topics, one->first);
+        if (judge_qos(rule, one->first, one->second.qos) != ServeVerdict::serve) continue;
+        // A changed rule wins over the stored contract (semantics.md, section 3).
+        GroupMeta meta = one->second;
+        resolve(rule, meta.qos.durability_service, context_.config.default_contract).apply_to(meta);
+        meta.storage = storage_of_stored(rule, meta);
+        ingest_.opener().open(std::move(meta), ServedGroup::Origin::store, now);
+        // At limits.served_groups the group stays dormant.
+        if (context_.groups.find(one->first) != nullptr) dormant_.erase(one);
+    }
+}
+
+void TopicManager::open_exact_rules(Now now) {
+    for (const TopicRule& rule : context_.config.topics) {
+        if (!is_exact(rule)) continue;
+        GroupMeta meta;
+        meta.key = key_of(rule);
+        meta.qos.durability = meta.key.durability;
+        meta.qos.reliability = ReliabilityKind::reliable;
+        resolve(&rule, std::nullopt, context_.config.default_contract).apply_to(meta);
+        meta.storage = resolve_storage(&rule, meta.key.durability);
+        ingest_.opener().open(std::move(meta), ServedGroup::Origin::rule, now);
+    }
+}
+
+bool TopicManager::has_exact_rule(const GroupKey& key) const {
+    return std::ranges::any_of(context_.config.topics, [&](const TopicRule& rule) {
+        return is_exact(rule) && key_of(rule) == key;
+    });
+}
+
+void TopicManager::serve_all(Now now) {
+    open_dormant(now);
+    on_writers_admitted(ingest_.follow_rules(now), now);
+    open_exact_rules(now);
+}
+
+bool TopicManager::is_loading() const {
+    return std::ranges::any_of(context_.groups.all(), [](const auto& entry) {
+        const ServedGroup& group = *entry.second;
+        return group.state == ServedGroup::State::opening &&
+               group.origin != ServedGroup::Origin::writer;
+    });
+}
+
+void TopicManager::on_group_opened(const store::GroupOpened& opened, Now now) {
+    if (opened.result) replay_.progress().note_arrivals(opened.last_arrival, now.mono);
+    if (ServedGroup* group = ingest_.on_group_opened(opened, now)) {
+        const bool is_inherited = is_successor_ && phase_ != Phase::serving &&
+                                  group->origin == ServedGroup::Origin::store;
+        if (!is_inherited) ingest_.opener().report_served(*group, now);
+        give_type(*group);
+        dormant_.erase(group->meta.key);
+        // The group's stored writers get one lease to return.
+        if (!opened.result->writers.empty())
+            absent_due_ = after(now.mono, context_.config.network_lease);
+        if (group->meta.key.ownership == OwnershipKind::exclusive) owners_due_ = now.mono;
+        replay_.open(*group, now);
+        types_.on_group_opened(*group, now);
+    }
+    announce_settled(now);
+}
+
+std::vector<TopicEffect> TopicManager::reload(const Config& before, Now now) {
+    std::vector<TopicEffect> effects;
+    const auto note = [&](const GroupKey& key, TopicEffect::Kind kind) {
+        effects.push_back({context_.domain, key.topic, key.type, kind});
+    };
+    reconfigure_store(before);
+    std::set<GroupKey> known;
+    std::vector<ServedGroup*> groups;
+    for (const auto& [key, group] : context_.groups.all()) {
+        known.insert(key);
+        groups.push_back(group.get());
+    }
+    std::vector<ServedGroup*> cover_changed;
+    bool is_any_withdrawn = false;
+    std::vector<discovery::EndpointData> not_served;
+    for (ServedGroup* group : groups) {
+        const GroupKey key = group->meta.key;
+        const TopicRule* rule = find_rule(context_.config.topics, key);
+        const ServeVerdict verdict = judge_qos(rule, key, group->meta.qos);
+        if (verdict != ServeVerdict::serve) {
+            is_any_withdrawn = true;
+            auto writers = withdraw(*group, rule, verdict, now);
+            std::move(writers.begin(), writers.end(), std::back_inserter(not_served));
+            note(key, TopicEffect::Kind::not_served);
+            continue;
+        }
+        if (is_crash_cover(*group) != is_crash_cover(rule, key.durability))
+            cover_changed.push_back(group);
+        for (const TopicEffect::Kind change : apply_rule(*group, rule))
+            note(key, change);
+    }
+    open_dormant(now);
+    if (is_any_withdrawn) retract_unowned(now);
+    for (const discovery::EndpointData& writer : not_served)
+        ingest_.readers().attach_echoes(writer);
+    serve_all(now);
+    for (ServedGroup* group : cover_changed) {
+        if (group->types.settled) replay_.announce(*group, now);
+    }
+    replay_.retry_refused(now);
+    replay_.wake_waiting();
+    for (const auto& [key, group] : context_.groups.all()) {
+        if (!known.contains(key)) note(key, TopicEffect::Kind::served);
+    }
+    return effects;
+}
+
+// Before any group is opened under the new rules.
+void TopicManager::reconfigure_store(const Config& before) {
+    store::Reconfigure command{context_.config.limits, key_finders(context_.config), {}};
+    for (const auto& [key, group] : context_.groups.all()) {
+        if (key_layout(before, key) == key_layout(context_.config, key)) continue;
+        if (group->state == ServedGroup::State::open) types_.on_layout_changed(*group);
+        command.keys_changed.push_back(key);
+    }
+    context_.commands.emplace_back(std::move(command));
+}
+
+std::vector<TopicEffect::Kind> TopicManager::apply_rule(ServedGroup& group, const TopicRule* rule) {
+    using Kind = TopicEffect::Kind;
+    std::vector<Kind> changes;
+    StorageKind storage = resolve_storage(rule, group.meta.key.durability);
+    // An unchanged storage setting does not move a group that the start left in place.
+    if (storage == resolve_storage(group.rule, group.meta.key.durability))
+        storage = storage_of_stored(rule, group.meta);
+    const bool moves = std::exchange(group.meta.storage, storage) != storage;
+    if (moves) changes.push_back(storage == StorageKind::disk ? Kind::to_disk : Kind::to_memory);
+    group.rule = rule;
+    const ResolvedContract wanted =
+        resolve(group.rule, group.meta.qos.durability_service, context_.config.default_contract);
+    // A pending request to the store may carry another contract.
+    const bool is_same = group.ticket == 0 && wanted.contract == group.meta.contract &&
+                         wanted.source == group.meta.contract_source;
+    if (wanted.contract != group.meta.contract) changes.push_back(Kind::contract);
+    if (!is_same || moves) ingest_.opener().change_contract(group, wanted);
+    for (const auto& [guid, writer] : group.writers)
+        ingest_.writers().update_qos(group, writer, wanted.contract);
+    return changes;
+}
+
+std::vector<discovery::EndpointData> TopicManager::withdraw(ServedGroup& group,
+                                                            const TopicRule* rule,
+                                                            ServeVerdict verdict,
+                                                            Now now) {
+    replay_.withdraw(group, now);
+    types_.forget(group);
+    auto writers = ingest_.withdraw(group, rule, verdict, now);
+    GroupMeta meta = group.meta;
+    // What a writer brought and the store could not open is not stored.
+    const bool is_stored =
+        group.state != ServedGroup::State::failed || group.origin == ServedGroup::Origin::store;
+    context_.groups.remove(group);
+    if (is_stored) dormant_.insert_or_assign(meta.key, std::move(meta));
+    return writers;
+}
+
+void TopicManager::describe_type(const std::string& topic, TypeGiven given) {
+    std::vector<TypeGiven>& types = given_types_[topic];
+    std::erase_if(types, [&](const TypeGiven& other) { return other.type == given.type; });
+    types.push_back(std::move(given));
+    for (ServedGroup* group : context_.groups.of_topic(topic)) {
+        if (group->state == ServedGroup::State::open) give_type(*group);
+    }
+}
+
+// A given type applies only to a group without a description. A group with a type hash was split
+// off because its writers describe another type.
+void TopicManager::give_type(ServedGroup& group) {
+    const auto topic = given_types_.find(group.meta.key.topic);
+    if (topic == given_types_.end() || !group.meta.key.type_hash.empty()) return;
+    if (types::described_type(group.meta)) return;
+    const auto given = std::ranges::find(topic->second, group.meta.key.type, &TypeGiven::type);
+    if (given != topic->second.end()) types_.describe(group, given->information, given->objects);
+    replay_.wake_waiting();
+}
+
+void TopicManager::note_writer_type(const discovery::EndpointData& writer, Now now) {
+    ServedGroup* group = context_.groups.of_writer(writer.guid);
+    if (group == nullptr || group->state != ServedGroup::State::open) return;
+    types_.on_writer_found(*group, writer, now);
+    announce_settled(now);
+}
+
+void TopicManager::note_reader_type(const discovery::EndpointData& reader, Now now) {
+    for (ServedGroup* group : context_.groups.of_topic(reader.topic)) {
+        if (group->state == ServedGroup::State::open &&
+            !is_service(replay_participant_, reader.guid.prefix, ServiceRole::ingest) &&
+            replay_.facts().matches(*group, reader))
+            types_.on_reader_found(*group, reader, now);
+    }
+}
+
+void TopicManager::on_writers_admitted(const std::vector<discovery::EndpointData>& writers,
+                                       Now now) {
+    for (const discovery::EndpointData& writer : writers) {
+        note_writer_type(writer, now);
+        replay_.on_writer_found(writer.guid, now);
+    }
+}
+
+void TopicManager::announce_settled(Now now) {
+    while (const auto handle = types_.next_settled()) {
+        if (ServedGroup* group = context_.groups.find(*handle)) replay_.announce(*group, now);
+    }
+}
+
+void TopicManager::check_invariants() const {
+    for (const auto& [key, group] : context_.groups.all()) {
+        invariant(group->state != ServedGroup::State::opening || group->ticket != 0,
+                  "a group that is being opened has a pending request to the store");
+        if (group->state != ServedGroup::State::open) continue;
+        invariant(replay_participant_.replay_writer(group->replay.guid.entity) != nullptr,
+                  "a group that is open has its replay writer");
+        invariant(!dormant_.contains(key), "a group that is open is not dormant");
+    }
+}
+
+}  // namespace durability::service

@@ -1,0 +1,95 @@
+// Decides which groups are served. Opens stored and configured groups, applies reloaded rules, and
+// removes groups and endpoints that are no longer needed. No I/O; belongs to the loop.
+#pragma once
+
+#include "model/reload.hpp"
+#include "service/contract_resolver.hpp"
+#include "service/core/domain_options.hpp"
+#include "service/group_types.hpp"
+
+#include <map>
+#include <string>
+#include <vector>
+
+namespace durability::service {
+
+class Ingest;
+class Replay;
+
+class TopicManager {
+  public:
+    // Takes the given types out of `options`.
+    TopicManager(Context& context,
+                 DomainOptions& options,
+                 const Phase& phase,
+                 const participant::Participant& replay_participant,
+                 Ingest& ingest,
+                 Replay& replay,
+                 GroupTypes& types);
+
+    void start(std::vector<store::OpenedGroup> stored, bool has_records, Now now);
+    // The store has not yet answered for some stored or configured group.
+    [[nodiscard]] bool is_loading() const;
+    void on_group_opened(const store::GroupOpened& opened, Now now);
+    // Opens every group that the rules serve, as far as limits.served_groups allows.
+    void serve_all(Now now);
+    // Applies the context's new rules as a restart would (semantics.md, section 3). Until then, the
+    // groups point to the rules of `before`.
+    [[nodiscard]] std::vector<TopicEffect> reload(const Config& before, Now now);
+
+    // --- types: a group is announced once its type is known or no longer awaited
+    void describe_type(const std::string& topic, TypeGiven given);
+    void note_writer_type(const discovery::EndpointData& writer, Now now);
+    void note_reader_type(const discovery::EndpointData& reader, Now now);
+    void on_writers_admitted(const std::vector<discovery::EndpointData>& writers, Now now);
+    void announce_settled(Now now);
+
+    // --- topic_cleanup.cpp
+    void on_announced(Now now);
+    // Retires the stored writers that have not returned in time.
+    void tick(Now now);
+    [[nodiscard]] MonoTime next_deadline() const;
+    void remove_unneeded(const store::EmptyGroups& empty, Now now);
+    // The store has refused a removal.
+    void on_group_kept(const store::GroupKept& kept, Now now);
+    // Disposes the endpoints, also of an earlier run, that belong to no group.
+    void retract_unowned(Now now);
+    // Disposes the readers that an earlier run had for the writer, so that it does not await them.
+    void retract_if_refused(const discovery::EndpointData& writer);
+
+    [[nodiscard]] const auto& dormant() const { return dormant_; }
+    [[nodiscard]] const auto& given_types() const { return given_types_; }
+    void check_invariants() const;
+
+  private:
+    void open_dormant(Now now);
+    void open_exact_rules(Now now);
+    [[nodiscard]] bool has_exact_rule(const GroupKey& key) const;
+    void give_type(ServedGroup& group);
+    void reconfigure_store(const Config& before);
+    // Returns what changes for the group: its storage, its contract, both or nothing.
+    [[nodiscard]] std::vector<TopicEffect::Kind> apply_rule(ServedGroup& group,
+                                                            const TopicRule* rule);
+    // Destroys `group`, and returns its writers.
+    std::vector<discovery::EndpointData> withdraw(ServedGroup& group,
+                                                  const TopicRule* rule,
+                                                  ServeVerdict verdict,
+                                                  Now now);
+    void retire_absent_owners(Now now);
+    [[nodiscard]] bool writers_may_return() const;
+    [[nodiscard]] bool is_needed(const ServedGroup& group) const;
+
+    Context& context_;
+    const Phase& phase_;
+    const participant::Participant& replay_participant_;
+    Ingest& ingest_;
+    Replay& replay_;
+    GroupTypes& types_;
+    bool is_successor_;                      // these participants replace others of the same run
+    std::map<GroupKey, GroupMeta> dormant_;  // stored, but not served
+    std::map<std::string, std::vector<TypeGiven>> given_types_;  // by topic
+    MonoTime absent_due_{MonoTime::max()};  // stored writers that are not back count as ended
+    MonoTime owners_due_{MonoTime::max()};  // the same under EXCLUSIVE ownership
+};
+
+}  // namespace durability::service
