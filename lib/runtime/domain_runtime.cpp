@@ -4,7 +4,7 @@
 #include "discovery/named_address.hpp"
 #include "runtime/boot_marker.hpp"
 #include "service/key_finders.hpp"
-#include "store/posix_file_system.hpp"
+#include "store/fs/posix_file_system.hpp"
 
 #include <fmt/format.h>
 

@@ -8,7 +8,7 @@
 #include "durability/error.hpp"
 #include "model/sample.hpp"
 #include "model/status.hpp"
-#include "store/commands.hpp"
+#include "store/api/commands.hpp"
 
 #include <cstdint>
 #include <functional>

@@ -7,7 +7,7 @@
 #include "service/event_log.hpp"
 #include "service/limit_book.hpp"
 #include "service/served_groups.hpp"
-#include "store/commands.hpp"
+#include "store/api/commands.hpp"
 
 #include <cstdint>
 #include <deque>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "model/sample.hpp"
-#include "store/commands.hpp"
+#include "store/api/commands.hpp"
 
 #include <vector>
 

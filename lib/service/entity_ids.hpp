@@ -5,7 +5,7 @@
 #include "base/bytes.hpp"
 #include "model/guid.hpp"
 #include "service/identity.hpp"
-#include "store/commands.hpp"
+#include "store/api/commands.hpp"
 
 #include <map>
 #include <string>

@@ -3,7 +3,7 @@
 #include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
 #include "discovery/parameter_walk.hpp"
-#include "store/commands.hpp"
+#include "store/api/commands.hpp"
 
 namespace durability::service {
 namespace {

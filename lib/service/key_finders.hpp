@@ -1,8 +1,8 @@
-// What the store is given to find keys with (store/key_finder.hpp): types and rules in force.
+// What the store is given to find keys with (store/api/key_finder.hpp): types and rules in force.
 #pragma once
 
 #include "durability/config.hpp"
-#include "store/key_finder.hpp"
+#include "store/api/key_finder.hpp"
 
 #include <string>
 #include <vector>

@@ -1,6 +1,6 @@
 #include "service/newer_live.hpp"
 
-#include "store/commands.hpp"
+#include "store/api/commands.hpp"
 
 namespace durability::service {
 

@@ -12,7 +12,7 @@
 #include "model/group.hpp"
 #include "service/coherent_sets.hpp"
 #include "service/relayed_samples.hpp"
-#include "store/commands.hpp"
+#include "store/api/commands.hpp"
 
 #include <cstdint>
 #include <map>

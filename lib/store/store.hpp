@@ -15,10 +15,10 @@
 // was lost.
 #pragma once
 
+#include "store/api/commands.hpp"
+#include "store/api/key_finder.hpp"
 #include "store/api/store_options.hpp"
-#include "store/commands.hpp"
-#include "store/file_system.hpp"
-#include "store/key_finder.hpp"
+#include "store/fs/file_system.hpp"
 
 #include <functional>
 #include <memory>

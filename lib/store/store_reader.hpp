@@ -4,9 +4,9 @@
 #pragma once
 
 #include "durability/config.hpp"
-#include "store/commands.hpp"
-#include "store/file_system.hpp"
-#include "store/key_finder.hpp"
+#include "store/api/commands.hpp"
+#include "store/api/key_finder.hpp"
+#include "store/fs/file_system.hpp"
 
 #include <functional>
 #include <memory>

@@ -33,7 +33,7 @@ namespace durability::types {
                                                   const SampleMeta& meta,
                                                   ByteView payload);
 
-// find_key() with the plan for a topic, as a store wants it (store/key_finder.hpp); empty where
+// find_key() with the plan for a topic, as a store wants it (store/api/key_finder.hpp); empty where
 // there is no plan.
 [[nodiscard]] std::function<std::optional<InstanceKey>(const SampleMeta& meta, ByteView payload)>
 key_finder(const GroupMeta& meta, const std::vector<std::string>& layout);

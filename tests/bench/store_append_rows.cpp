@@ -2,7 +2,7 @@
 #include "store_bench.hpp"
 
 #include "base/crc32c.hpp"
-#include "store/log_format.hpp"
+#include "store/log/log_format.hpp"
 
 #include <algorithm>
 #include <array>

@@ -5,8 +5,8 @@
 #include "store_bench.hpp"
 
 #include "base/crc32c.hpp"
-#include "store/retention.hpp"
-#include "store/sample_index.hpp"
+#include "store/index/retention.hpp"
+#include "store/index/sample_index.hpp"
 
 #include <algorithm>
 #include <cstdio>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "model/group.hpp"
-#include "store/posix_file_system.hpp"
+#include "store/fs/posix_file_system.hpp"
 #include "store/store.hpp"
 
 #include <chrono>

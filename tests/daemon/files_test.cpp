@@ -1,7 +1,7 @@
 // Files that are taken away from a running daemon, and files that are none.
 #include "house.hpp"
 
-#include "store/layout.hpp"
+#include "store/log/layout.hpp"
 #include "support/prepared_store.hpp"
 #include "support/wait_until.hpp"
 

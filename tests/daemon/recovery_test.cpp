@@ -1,8 +1,8 @@
 // The start on a store that holds something, as a service manager and an operator see it.
 #include "house.hpp"
 
-#include "store/layout.hpp"
-#include "store/log_format.hpp"
+#include "store/log/layout.hpp"
+#include "store/log/log_format.hpp"
 #include "support/file_content.hpp"
 #include "support/notify_socket.hpp"
 #include "support/prepared_store.hpp"

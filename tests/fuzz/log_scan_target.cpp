@@ -7,11 +7,11 @@
 // It is scanned, then found by a store that starts, and by that store once more: what was recovered
 // must be the same, and the second start has nothing left to complain about.
 #include "base/byte_reader.hpp"
-#include "store/group_meta.hpp"
-#include "store/log_scan.hpp"
-#include "store/recent_file.hpp"
+#include "store/log/group_meta.hpp"
+#include "store/log/log_scan.hpp"
+#include "store/log/recent_file.hpp"
+#include "store/repair/verify.hpp"
 #include "store/store.hpp"
-#include "store/verify.hpp"
 #include "support/faulty_file_system.hpp"
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 #include "service/entity_ids.hpp"
 #include "service/identity.hpp"
 #include "service/served_groups.hpp"
-#include "store/commands.hpp"
+#include "store/api/commands.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -2,7 +2,7 @@
 #include "store_world.hpp"
 
 #include "base/sha256.hpp"
-#include "store/posix_file_system.hpp"
+#include "store/fs/posix_file_system.hpp"
 #include "support/places.hpp"
 #include "support/process.hpp"
 #include "support/scratch_folder.hpp"

@@ -2,7 +2,7 @@
 // finds its way to the disk, whatever goes on meanwhile.
 #include "store_world.hpp"
 
-#include "store/log_format.hpp"
+#include "store/log/log_format.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,9 +1,9 @@
 // Damage, exhaustively: a small log cut at every length and with every bit flipped.
 #include "store_world.hpp"
 
-#include "store/layout.hpp"
-#include "store/log_format.hpp"
-#include "store/store_status.hpp"
+#include "store/api/store_status.hpp"
+#include "store/log/layout.hpp"
+#include "store/log/log_format.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,12 +1,12 @@
 // The format, held against the page that describes it.
-#include "store/log_format.hpp"
+#include "store/log/log_format.hpp"
 
 #include "store_world.hpp"
 
-#include "store/group_meta.hpp"
-#include "store/log_scan.hpp"
+#include "store/log/group_meta.hpp"
+#include "store/log/log_scan.hpp"
+#include "store/repair/verify.hpp"
 #include "store/store_reader.hpp"
-#include "store/verify.hpp"
 #include "support/places.hpp"
 
 #include <catch2/catch.hpp>

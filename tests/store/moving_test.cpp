@@ -1,7 +1,7 @@
 // A topic whose rule names the other storage: it goes there as it is, and nobody notices.
 #include "store_world.hpp"
 
-#include "store/store_status.hpp"
+#include "store/api/store_status.hpp"
 
 #include <catch2/catch.hpp>
 

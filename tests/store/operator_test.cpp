@@ -1,7 +1,7 @@
 // What an operator asks of a store: purge and compact.
 #include "store_world.hpp"
 
-#include "store/repair.hpp"
+#include "store/repair/repair.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,8 +1,8 @@
 // recent.log: what was appended to many logs is made safe by one sync.
 #include "store_world.hpp"
 
-#include "store/log_format.hpp"
-#include "store/verify.hpp"
+#include "store/log/log_format.hpp"
+#include "store/repair/verify.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,11 +1,11 @@
 // Repair: damage of every kind, then start, repair, start. What was whole is served once and in
 // order, and nothing else is.
-#include "store/repair.hpp"
+#include "store/repair/repair.hpp"
 
 #include "store_world.hpp"
 
-#include "store/salvage.hpp"
-#include "store/verify.hpp"
+#include "store/repair/salvage.hpp"
+#include "store/repair/verify.hpp"
 
 #include <catch2/catch.hpp>
 

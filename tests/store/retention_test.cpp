@@ -1,10 +1,10 @@
 // The retention rule against a plain model of it, for random contracts and samples.
-#include "store/retention.hpp"
+#include "store/index/retention.hpp"
 
 #include "retention_model.hpp"
 #include "store_world.hpp"
 
-#include "store/dedup.hpp"
+#include "store/log/dedup.hpp"
 
 #include <catch2/catch.hpp>
 

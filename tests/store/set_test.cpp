@@ -1,10 +1,10 @@
 // Coherent sets in the store: all of a set or nothing, whatever refuses, cuts or damages it.
 #include "store_world.hpp"
 
-#include "store/layout.hpp"
-#include "store/log_format.hpp"
-#include "store/repair.hpp"
-#include "store/verify.hpp"
+#include "store/log/layout.hpp"
+#include "store/log/log_format.hpp"
+#include "store/repair/repair.hpp"
+#include "store/repair/verify.hpp"
 
 #include <catch2/catch.hpp>
 

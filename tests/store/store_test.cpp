@@ -1,7 +1,7 @@
 #include "store_world.hpp"
 
 #include "base/crc32c.hpp"
-#include "store/log_format.hpp"
+#include "store/log/log_format.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -3,7 +3,7 @@
 
 #include "store_world.hpp"
 
-#include "store/posix_file_system.hpp"
+#include "store/fs/posix_file_system.hpp"
 #include "support/scratch_folder.hpp"
 
 #include <catch2/catch.hpp>

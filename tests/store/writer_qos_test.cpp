@@ -1,9 +1,9 @@
 // Rules H4 and H5 of durabilityd-guarantees(7) in the store, and samples that come by a detour.
 #include "store_world.hpp"
 
-#include "store/dedup.hpp"
-#include "store/repair.hpp"
-#include "store/verify.hpp"
+#include "store/log/dedup.hpp"
+#include "store/repair/repair.hpp"
+#include "store/repair/verify.hpp"
 
 #include <catch2/catch.hpp>
 

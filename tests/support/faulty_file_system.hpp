@@ -2,7 +2,7 @@
 // power: then everything is gone that was not synced, or, worse, only some of it.
 #pragma once
 
-#include "store/file_system.hpp"
+#include "store/fs/file_system.hpp"
 
 #include <cstdint>
 #include <functional>

@@ -1,7 +1,7 @@
 #include "support/prepared_store.hpp"
 
 #include "base/clock.hpp"
-#include "store/posix_file_system.hpp"
+#include "store/fs/posix_file_system.hpp"
 #include "store/store.hpp"
 #include "support/hex.hpp"
 

@@ -2,7 +2,7 @@
 // of them may leave.
 #pragma once
 
-#include "store/file_system.hpp"
+#include "store/fs/file_system.hpp"
 
 #include <cstdint>
 #include <map>

@@ -1,5 +1,5 @@
 // purge and compact on a store at rest.
-#include "store/posix_file_system.hpp"
+#include "store/fs/posix_file_system.hpp"
 #include "support/prepared_store.hpp"
 #include "support/run_tool.hpp"
 #include "support/scratch_folder.hpp"

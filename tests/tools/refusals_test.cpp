@@ -2,7 +2,7 @@
 // that is in use, damaged, missing, or not to be read.
 #include "durabilityctl/command.hpp"
 
-#include "store/posix_file_system.hpp"
+#include "store/fs/posix_file_system.hpp"
 #include "support/fake_daemon.hpp"
 #include "support/places.hpp"
 #include "support/prepared_store.hpp"

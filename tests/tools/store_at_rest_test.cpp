@@ -2,7 +2,7 @@
 #include "durabilityctl/store_at_rest.hpp"
 
 #include "base/clock.hpp"
-#include "store/posix_file_system.hpp"
+#include "store/fs/posix_file_system.hpp"
 #include "store/store.hpp"
 #include "support/file_content.hpp"
 #include "support/run_tool.hpp"

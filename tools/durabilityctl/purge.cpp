@@ -8,7 +8,7 @@
 #include "base/act_as_owner.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
-#include "store/posix_file_system.hpp"
+#include "store/fs/posix_file_system.hpp"
 
 #include <fmt/format.h>
 

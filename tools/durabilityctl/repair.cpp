@@ -1,5 +1,5 @@
 // durabilityctl repair
-#include "store/repair.hpp"
+#include "store/repair/repair.hpp"
 
 #include "durabilityctl/output.hpp"
 #include "durabilityctl/progress.hpp"
@@ -8,7 +8,7 @@
 
 #include "base/act_as_owner.hpp"
 #include "base/text.hpp"
-#include "store/posix_file_system.hpp"
+#include "store/fs/posix_file_system.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

@@ -8,7 +8,7 @@
 
 #include "base/text.hpp"
 #include "model/group_values.hpp"
-#include "store/posix_file_system.hpp"
+#include "store/fs/posix_file_system.hpp"
 
 #include <fmt/format.h>
 

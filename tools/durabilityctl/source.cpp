@@ -7,7 +7,7 @@
 #include "config/loader.hpp"
 #include "durability/version.hpp"
 #include "model/ros_names.hpp"
-#include "store/posix_file_system.hpp"
+#include "store/fs/posix_file_system.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -2,7 +2,7 @@
 
 #include "types/topic_keys.hpp"
 
-#include "store/layout.hpp"
+#include "store/log/layout.hpp"
 #include "store/store.hpp"
 #include "store/store_reader.hpp"
 

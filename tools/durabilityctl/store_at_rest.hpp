@@ -3,9 +3,9 @@
 #pragma once
 
 #include "model/status.hpp"
-#include "store/commands.hpp"
-#include "store/file_system.hpp"
-#include "store/key_finder.hpp"
+#include "store/api/commands.hpp"
+#include "store/api/key_finder.hpp"
+#include "store/fs/file_system.hpp"
 
 #include <cstdint>
 #include <functional>

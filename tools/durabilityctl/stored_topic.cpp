@@ -3,8 +3,8 @@
 #include "durabilityctl/output.hpp"
 
 #include "base/text.hpp"
-#include "store/layout.hpp"
-#include "store/posix_file_system.hpp"
+#include "store/fs/posix_file_system.hpp"
+#include "store/log/layout.hpp"
 
 #include <nlohmann/json.hpp>
 

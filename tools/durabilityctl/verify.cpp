@@ -1,5 +1,5 @@
 // durabilityctl verify
-#include "store/verify.hpp"
+#include "store/repair/verify.hpp"
 
 #include "durabilityctl/output.hpp"
 #include "durabilityctl/progress.hpp"
@@ -7,7 +7,7 @@
 #include "durabilityctl/store_at_rest.hpp"
 
 #include "base/text.hpp"
-#include "store/posix_file_system.hpp"
+#include "store/fs/posix_file_system.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

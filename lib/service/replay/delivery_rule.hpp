@@ -8,7 +8,7 @@
 #include "model/sample.hpp"
 #include "service/newer_live.hpp"
 #include "service/replay/last_word.hpp"
-#include "store/commands.hpp"
+#include "store/api/commands.hpp"
 
 #include <array>
 #include <cstdint>

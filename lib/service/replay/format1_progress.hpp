@@ -3,7 +3,7 @@
 #pragma once
 
 #include "service/identity.hpp"
-#include "store/commands.hpp"
+#include "store/api/commands.hpp"
 
 #include <span>
 #include <vector>

@@ -2,7 +2,7 @@
 // command gave.
 #pragma once
 
-#include "store/commands.hpp"
+#include "store/api/commands.hpp"
 
 #include <algorithm>
 #include <string>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "durability/config.hpp"
-#include "store/key_finder.hpp"
+#include "store/api/key_finder.hpp"
 
 #include <functional>
 #include <string>

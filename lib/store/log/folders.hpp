@@ -2,8 +2,8 @@
 #pragma once
 
 #include "store/api/store_options.hpp"
-#include "store/file_system.hpp"
-#include "store/layout.hpp"
+#include "store/fs/file_system.hpp"
+#include "store/log/layout.hpp"
 
 #include <string>
 

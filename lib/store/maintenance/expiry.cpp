@@ -1,6 +1,6 @@
 #include "store/maintenance/expiry.hpp"
 
-#include "store/arbiter.hpp"
+#include "store/tables/arbiter.hpp"
 #include "store/tables/instances.hpp"
 
 namespace durability::store {

@@ -1,6 +1,6 @@
 #include "store/operations/group_files.hpp"
 
-#include "store/group_meta.hpp"
+#include "store/log/group_meta.hpp"
 
 #include <tuple>
 

@@ -1,7 +1,7 @@
 // Status and inventory, computed from the tables.
 #pragma once
 
-#include "store/record_file.hpp"
+#include "store/log/record_file.hpp"
 #include "store/tables/compaction_queue.hpp"
 
 namespace durability::store {

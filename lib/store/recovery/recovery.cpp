@@ -1,7 +1,7 @@
 #include "store/recovery/recovery.hpp"
 
-#include "store/group_meta.hpp"
 #include "store/log/folders.hpp"
+#include "store/log/group_meta.hpp"
 
 #include <fmt/format.h>
 

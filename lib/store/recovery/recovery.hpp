@@ -2,7 +2,7 @@
 // still to be loaded.
 #pragma once
 
-#include "store/catalog.hpp"
+#include "store/recovery/catalog.hpp"
 #include "store/tables/arrival_counter.hpp"
 #include "store/tables/evictor.hpp"
 

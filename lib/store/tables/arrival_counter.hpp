@@ -1,7 +1,7 @@
 // Gives out arrival numbers, which are never reused, not even after a restart.
 #pragma once
 
-#include "store/record_file.hpp"
+#include "store/log/record_file.hpp"
 
 #include <algorithm>
 

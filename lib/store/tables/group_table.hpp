@@ -3,8 +3,8 @@
 #pragma once
 
 #include "store/api/reporter.hpp"
-#include "store/store_tables.hpp"
 #include "store/tables/id_set.hpp"
+#include "store/tables/store_tables.hpp"
 
 #include <iterator>
 #include <map>

@@ -1,7 +1,7 @@
 // Turns a batch into frames: drops duplicates, and applies ownership, quota and retention.
 #pragma once
 
-#include "store/arbiter.hpp"
+#include "store/tables/arbiter.hpp"
 #include "store/tables/evictor.hpp"
 #include "store/write/committer.hpp"
 

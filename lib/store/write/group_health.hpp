@@ -3,8 +3,8 @@
 #pragma once
 
 #include "store/log/directory_lock.hpp"
-#include "store/recent_file.hpp"
-#include "store/record_file.hpp"
+#include "store/log/recent_file.hpp"
+#include "store/log/record_file.hpp"
 #include "store/tables/segment_table.hpp"
 
 #include <string>

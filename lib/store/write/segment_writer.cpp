@@ -1,6 +1,6 @@
 #include "store/write/segment_writer.hpp"
 
-#include "store/group_meta.hpp"
+#include "store/log/group_meta.hpp"
 
 #include <tuple>
 

@@ -2,9 +2,9 @@
 // wait for both.
 #pragma once
 
-#include "store/chore.hpp"
-#include "store/log_file.hpp"
-#include "store/recent_file.hpp"
+#include "store/log/chore.hpp"
+#include "store/log/log_file.hpp"
+#include "store/log/recent_file.hpp"
 
 #include <map>
 #include <memory>

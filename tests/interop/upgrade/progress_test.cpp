@@ -3,8 +3,8 @@
 
 #include "base/byte_writer.hpp"
 #include "service/replay/format1_progress.hpp"
-#include "store/posix_file_system.hpp"
-#include "store/record_file.hpp"
+#include "store/fs/posix_file_system.hpp"
+#include "store/log/record_file.hpp"
 #include "support/places.hpp"
 
 #include <catch2/catch.hpp>

@@ -1,0 +1,467 @@
+// What the service asks of the store, and what the store answers. Values only: they cross from the
+// loop to the store thread and back. Nothing here touches a file.
+//
+// Order: commands are carried out in the order they were submitted. Completions come in the order
+// of their commands, except Committed, which follows its Append as soon as the sync policy is
+// satisfied.
+#pragma once
+
+#include "durability/config.hpp"
+#include "durability/error.hpp"
+#include "durability/event.hpp"
+#include "model/group.hpp"
+#include "model/sample.hpp"
+#include "store/api/key_finder.hpp"
+#include "store/api/store_status.hpp"
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+namespace durability::store {
+
+inline constexpr Arrival max_arrival = std::numeric_limits<Arrival>::max();
+
+// Samples of any groups, in the order in which they count as arrived. Payload bytes live in the
+// batch's own chunks, whose addresses do not change when the batch is moved.
+class AppendBatch {
+  public:
+    enum class Kind : std::uint8_t {
+        sample,
+        mark,   // nothing to store, the mark alone moves
+        begin,  // made by begin_again()
+    };
+    struct Entry {
+        Kind kind{Kind::sample};
+        GroupHandle group{0};
+        // Who delivered it to us and under which number: what the commit mark is about. Differs
+        // from meta.id for a sample that carries PID_ORIGINAL_WRITER_INFO.
+        Guid transport_writer;
+        SequenceNumber transport_number;
+        SampleMeta meta;
+        WallTime received{};
+        ByteView payload;        // with its 4-octet encapsulation header; empty for none
+        bool comes_once{false};  // its writer repeats nothing
+        // Of another daemon: what is older than what is here of the instance would end above it.
+        bool must_be_newest{false};
+        // So many entries from this one on were joined; 0 for one that stands alone, and for those
+        // behind the first.
+        std::uint32_t joined{0};
+    };
+
+    AppendBatch() = default;
+    // A batch moved from is empty and may be filled again.
+    AppendBatch(AppendBatch&& other) noexcept { *this = std::move(other); }
+    AppendBatch& operator=(AppendBatch&& other) noexcept;
+    AppendBatch(const AppendBatch&) = delete;
+    AppendBatch& operator=(const AppendBatch&) = delete;
+    ~AppendBatch() = default;
+
+    // Copies borrowed payload bytes, adopts owned ones.
+    void add(GroupHandle group,
+             const Guid& transport_writer,
+             SequenceNumber transport_number,
+             const SampleMeta& meta,
+             WallTime received,
+             Payload payload,
+             bool comes_once = false);
+    // The sample added last is from another daemon: it is not stored above a newer value of its
+    // writer or of its KEEP_LAST history.
+    void keep_if_newest() { entries_.back().must_be_newest = true; }
+    // A number of that writer that needs no storing (a duplicate, a gap): only its mark moves, in
+    // order. For a run of numbers give the last one.
+    void mark(GroupHandle group, const Guid& transport_writer, SequenceNumber transport_number);
+    // The writer was told of in WriterRoom. What is added from here on is what it sends once more,
+    // or it sends no more.
+    void begin_again(GroupHandle group, const Guid& transport_writer);
+    // The `count` samples added last, all of one source writer and group, are a coherent set: all
+    // of them are stored, or none (but for duplicates of what is).
+    void join(std::size_t count);
+
+    // Payload bytes plus a fixed amount for each entry: the weight for a bounded queue.
+    [[nodiscard]] std::size_t bytes() const { return bytes_; }
+    [[nodiscard]] bool empty() const { return entries_.empty(); }
+    [[nodiscard]] const std::vector<Entry>& entries() const { return entries_; }
+
+  private:
+    ByteView copy(ByteView bytes);
+
+    std::vector<Entry> entries_;
+    std::vector<std::unique_ptr<std::uint8_t[]>> chunks_;
+    std::vector<Buffer> adopted_;
+    std::size_t chunk_free_{0};
+    std::uint8_t* chunk_next_{nullptr};
+    std::size_t bytes_{0};
+};
+
+// Small persistent key and value pairs that are not samples. The number is stored: never reuse one.
+enum class RecordKind : std::uint8_t {
+    identity = 1,  // GUID prefixes, ports, entity ids of the two participants
+    peer = 2,      // addresses of remembered peers
+    readers = 3,   // what late readers have had
+    counter = 4,   // numbers that must continue above the old ones
+    store = 15,    // the store's own; not to be used by others
+};
+// A larger value is refused.
+inline constexpr std::size_t max_record_value = 1'000'000;
+
+struct Record {
+    RecordKind kind{RecordKind::identity};
+    Buffer key;
+    Buffer value;
+    friend bool operator==(const Record&, const Record&) = default;
+};
+
+// Creates or re-opens a group. Nothing of it is on disk before its first sample. An error says why
+// it cannot be had; a later OpenGroup tries again. Which contract is then in force: the one given,
+// unless takes_effect() says that the stored one stays. A smaller one trims at once. To another
+// storage the group goes as it is, as soon as there is room (Migration): the answer does not wait
+// for that. Its QoS stays as stored.
+struct OpenGroup {
+    std::uint64_t ticket{0};
+    GroupMeta meta;
+};
+// The service needs the group no more (see EmptyGroups). When nothing has come to it meanwhile it
+// goes, and its folder with it; an OpenGroup behind this begins anew. Else the answer is GroupKept.
+struct RemoveGroup {
+    GroupKey key;
+};
+// The group's type is known now: kept with its metadata. Samples whose key was not known so far
+// find their instances, and what these retain beyond the contract goes.
+struct SetGroupType {
+    GroupHandle group{0};
+    Buffer type_information;
+    std::vector<Buffer> type_objects;
+};
+struct Append {
+    AppendBatch batch;
+};
+// The retained samples with from <= arrival <= to, in arrival order, at most max_entries of them.
+struct ListSamples {
+    std::uint64_t ticket{0};
+    GroupHandle group{0};
+    Arrival from{0};
+    Arrival to{max_arrival};
+    std::size_t max_entries{std::numeric_limits<std::size_t>::max()};
+    WallTime now{};  // for ListedSample::is_expired
+};
+// Payloads of the given samples, or of the first of them: as many as fit into max_octets, but one
+// at least.
+struct ReadSamples {
+    std::uint64_t ticket{0};
+    GroupHandle group{0};
+    std::vector<Arrival> arrivals;  // ascending
+    std::size_t max_octets{std::numeric_limits<std::size_t>::max()};
+};
+// The writer is gone (disposed, or its lease ran out): its history is kept for the contract's
+// cleanup_delay. WriterRetired is reported when the expiry marker is on disk.
+struct WriterGone {
+    GroupHandle group{0};
+    Guid source_writer;
+    WallTime now{};
+};
+// The QoS of one writer that decides what is retained of its samples.
+struct WriterQos {
+    QosDuration lifespan{infinite_qos_duration};
+    std::int32_t ownership_strength{0};
+    // The writer's own history, which replaces that of the contract. Empty: the contract's holds.
+    std::optional<History> history{};
+    friend bool operator==(const WriterQos&, const WriterQos&) = default;
+};
+// Somebody is there who sends samples of that writer: what is kept of it has no date any more.
+// Answered with WriterResumed: only the store knows which of its numbers need not be asked for.
+struct ResumeWriter {
+    std::uint64_t ticket{0};
+    GroupHandle group{0};
+    Guid source_writer;
+    // In force for the samples that follow. Empty: the stored QoS stays, or else the group's holds.
+    std::optional<WriterQos> qos{};
+};
+// The writer counts from the beginning again under the same GUID (an incarnation of its own): what
+// it sends from now on is newer than everything stored and not a duplicate of it. Nothing that it
+// delivered before is named in a Committed any more.
+struct WriterRestarted {
+    GroupHandle group{0};
+    Guid source_writer;
+    Guid transport_writer;
+};
+// Sets the value for (kind, key). With `sync` it is on disk before RecordSaved, else soon after. An
+// error says that it is not, or not yet: the value is set all the same, unless it was refused
+// (invalid_argument).
+struct SaveRecord {
+    std::uint64_t ticket{0};
+    RecordKind kind{RecordKind::identity};
+    Buffer key;
+    Buffer value;
+    bool sync{false};
+};
+struct EraseRecord {
+    RecordKind kind{RecordKind::identity};
+    Buffer key;
+};
+// Purges retired writers, ended instances and samples whose time is over, and starts compactions
+// that are due. `mono` lets the store tell a step of the wall clock from the passing of time; a
+// caller that never sets it has dates compared with `now` alone.
+struct Sweep {
+    WallTime now{};
+    MonoTime mono{};
+};
+// On an operator's word: takes samples out of what is retained, of one writer, of one instance, of
+// both at once (only samples that are of both), or all. Their numbers stay known, so writers that
+// live are not asked for them again. Answered when a power cut cannot bring them back any more.
+struct PurgeSamples {
+    std::uint64_t ticket{0};
+    GroupHandle group{0};
+    std::optional<Guid> source_writer;
+    std::optional<KeyHash> instance;  // all of that hash
+    // What publishers that are there hold themselves stays: by source, from that number on.
+    std::map<Guid, SequenceNumber> latched{};
+    bool dry_run{false};  // nothing is taken out
+};
+// On an operator's word: rewrites every log of the group that holds frames which are no longer
+// retained, however few. Answered at once; the work is done in slices (GroupStatus::compacting).
+struct CompactGroup {
+    std::uint64_t ticket{0};
+    GroupHandle group{0};
+};
+// Instances of which something is retained, in no particular order; at most max_instances of them.
+struct ListInstances {
+    std::uint64_t ticket{0};
+    GroupHandle group{0};
+    std::size_t max_instances{std::numeric_limits<std::size_t>::max()};
+    // With a payload that holds the key, where one is retained and not above this size.
+    std::size_t max_payload{0};
+};
+struct QueryStatus {
+    std::uint64_t ticket{0};
+    bool totals_only{false};  // no groups: costs nothing, however many there are
+};
+// For participants that begin: what those before them have left here. Everything that was submitted
+// before is in the answer.
+struct QueryInventory {};
+// The configuration was reloaded: these hold from now on. What a limit that is smaller now would
+// not have let in stays. Contracts come with OpenGroup.
+struct Reconfigure {
+    Limits limits;
+    KeyFinders key_finders;
+    // Groups whose keys may be found where they were not: their samples find their instances.
+    std::vector<GroupKey> keys_changed;
+};
+using Command = std::variant<OpenGroup,
+                             RemoveGroup,
+                             SetGroupType,
+                             Append,
+                             ListSamples,
+                             ReadSamples,
+                             WriterGone,
+                             ResumeWriter,
+                             WriterRestarted,
+                             SaveRecord,
+                             EraseRecord,
+                             Sweep,
+                             PurgeSamples,
+                             CompactGroup,
+                             ListInstances,
+                             Reconfigure,
+                             QueryStatus,
+                             QueryInventory>;
+
+struct KnownWriter {
+    Guid source_writer;
+    // Every number up to here that the store was ever given is safe under the sync policy: it is
+    // stored, or once was, or was refused and reported. 0: the store has nothing of that writer, or
+    // not any more. Nothing above it may be acknowledged.
+    SequenceNumber last_safe;
+    bool retired{false};
+    // The greatest number that was an unregister: some writers drop it with its instance.
+    SequenceNumber last_unregister{};
+};
+struct OpenedGroup {
+    GroupHandle handle{0};
+    GroupMeta meta;  // as in force
+    std::vector<KnownWriter> writers;
+};
+struct GroupOpened {
+    std::uint64_t ticket{0};
+    Result<OpenedGroup> result;
+    Arrival last_arrival{0};  // of the whole store, so far
+};
+// Found by a sweep: of these groups nothing is retained, and all their writers are gone. They stay
+// until RemoveGroup.
+struct EmptyGroups {
+    std::vector<GroupKey> keys;
+};
+// The store has nothing of the writer any more.
+struct WriterForgotten {
+    GroupHandle group{0};
+    Guid source_writer;
+};
+struct GroupKept {
+    GroupMeta meta;
+};
+struct WriterResumed {
+    std::uint64_t ticket{0};
+    KnownWriter writer;
+};
+// Everything this transport writer delivered for the group up to and including `through` is safe
+// under the sync policy, was a duplicate, or was refused for good and reported.
+struct Committed {
+    struct Mark {
+        GroupHandle group{0};
+        Guid transport_writer;
+        SequenceNumber through;
+    };
+    std::vector<Mark> marks;
+    Arrival last_arrival{0};  // the greatest arrival number given out so far
+};
+// Numbers of instances, equal exactly for samples of one instance of a topic: of one with key, and
+// of the only instance that a topic without key has.
+[[nodiscard]] std::uint64_t number_of(const InstanceKey& key);
+inline constexpr std::uint64_t unkeyed_instance = 1;
+struct ListedSample {
+    Arrival arrival{0};
+    SampleId id;
+    Timestamp source_timestamp{};
+    std::uint32_t payload_size{0};
+    Lifecycle lifecycle{Lifecycle::data};
+    // Of an unregister: another writer that is there still holds the instance.
+    bool is_held{false};
+    // Its writer has unregistered the instance since, or with it.
+    bool is_left{false};
+    bool is_expired{false};     // the LIFESPAN of the sample's writer is over
+    std::uint64_t instance{0};  // see number_of(); 0: not known
+};
+static_assert(sizeof(ListedSample) <= 64);
+struct SamplesListed {
+    std::uint64_t ticket{0};
+    GroupHandle group{0};
+    std::vector<ListedSample> samples;
+    bool more{false};         // max_entries was reached: go on from the last arrival + 1
+    Arrival last_arrival{0};  // the greatest arrival number given out so far, retained or not
+};
+struct ReadSample {
+    Arrival arrival{0};
+    bool retained{false};  // false: evicted meanwhile, or unreadable (then an event was given)
+    SampleMeta meta;
+    WallTime received{};
+    ByteView payload;  // lies in SamplesRead::bytes
+    // Of an operation without payload: the newest retained payload of its instance, which tells the
+    // key; empty when there is none.
+    ByteView sibling;
+    PayloadKind sibling_kind{PayloadKind::none};
+};
+struct SamplesRead {
+    std::uint64_t ticket{0};
+    GroupHandle group{0};
+    std::vector<ReadSample> samples;  // one for each arrival answered for, in that order
+    // Shared by whoever still sends from it: fragments of a sample may be in several queues.
+    std::shared_ptr<const std::vector<Buffer>> bytes;
+};
+struct RecordSaved {
+    std::uint64_t ticket{0};
+    Status status;
+};
+// Errors: invalid_argument (no such group), unavailable (the group is degraded), io.
+struct SamplesPurged {
+    std::uint64_t ticket{0};
+    GroupHandle group{0};
+    Result<std::uint64_t> samples;  // so many were taken out, or would be
+    std::uint64_t latched{0};       // so many stay because they are latched
+};
+// How an instance stands for a reader that was always there.
+enum class InstanceState : std::uint8_t {
+    alive,
+    disposed,
+    no_writers  // unregistered, or their writers are gone
+};
+[[nodiscard]] std::string_view name(InstanceState state);
+struct ListedInstance {
+    std::optional<InstanceKey> key;  // nothing: samples whose key is not known
+    InstanceState state{InstanceState::alive};
+    std::uint64_t values{0};
+    std::uint64_t operations{0};
+    std::vector<Guid> writers;  // of what is retained
+    WallTime received{};        // the newest
+    PayloadKind payload_kind{PayloadKind::none};
+    Buffer payload;
+};
+struct InstancesListed {
+    std::uint64_t ticket{0};
+    GroupHandle group{0};
+    Result<std::vector<ListedInstance>> instances;
+    std::uint64_t total{0};  // however many were asked for
+};
+struct CompactionBegun {
+    std::uint64_t ticket{0};
+    GroupHandle group{0};
+    Result<std::uint64_t> logs;  // so many will be rewritten or removed
+};
+// More of the group waits for the disk than limits.uncommitted_bytes allows (all groups together),
+// or no longer. While it does, nothing more should be received for it: what is not received is not
+// acknowledged, and not lost.
+struct GroupBacklog {
+    GroupHandle group{0};
+    bool full{false};
+};
+// A limit over all topics leaves no room for a sample of that writer, or there is room again. What
+// it delivered from that sample on is not stored and has no mark: it has to be received once more,
+// when there is room, behind AppendBatch::begin_again().
+struct WriterRoom {
+    GroupHandle group{0};
+    Guid writer;  // that delivers it
+    bool is_there{false};
+    SequenceNumber from;     // the sample that there is no room for
+    std::string_view limit;  // that was reached
+};
+struct StoreEvent {
+    Event event;
+};
+// How far the reading of groups found at the start has come (StoreOptions::load_later). An error
+// says that the store cannot be used, and why: version, io, permission; nothing more is loaded.
+struct LoadProgress {
+    std::size_t loaded{0};
+    std::size_t groups{0};
+    Status status;
+};
+// The files are not the store's any more: nothing is written or acknowledged from here on, and only
+// opening the folder again can say what there is.
+struct StoreLost {
+    Error error;
+};
+struct StatusReport {
+    std::uint64_t ticket{0};
+    StoreStatus status;
+};
+struct Inventory {
+    std::vector<OpenedGroup> groups;
+    std::vector<Record> records;  // of all kinds but the store's own
+};
+using Completion = std::variant<GroupOpened,
+                                EmptyGroups,
+                                WriterForgotten,
+                                GroupKept,
+                                WriterResumed,
+                                Committed,
+                                SamplesListed,
+                                SamplesRead,
+                                RecordSaved,
+                                SamplesPurged,
+                                CompactionBegun,
+                                InstancesListed,
+                                GroupBacklog,
+                                WriterRoom,
+                                LoadProgress,
+                                StoreLost,
+                                StoreEvent,
+                                StatusReport,
+                                Inventory>;
+
+}  // namespace durability::store

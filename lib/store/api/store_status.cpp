@@ -1,0 +1,108 @@
+#include "store/api/store_status.hpp"
+
+#include "base/text.hpp"
+#include "store/api/commands.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace durability::store {
+
+TopicStatus topic_status(const GroupStatus& group) {
+    TopicStatus topic;
+    topic.topic = group.meta.key.topic;
+    topic.type = group.meta.key.type;
+    topic.keyed = group.meta.key.keyed;
+    topic.partitions = group.meta.key.partitions;
+    topic.representation = group.meta.key.representation;
+    topic.durability = group.meta.key.durability;
+    topic.storage = group.meta.storage;
+    topic.contract = group.meta.contract;
+    topic.contract_source = group.meta.contract_source;
+    topic.retained_samples = group.retained;
+    topic.retained_bytes = group.payload_bytes;
+    topic.disk_bytes = group.disk_bytes;
+    topic.dead_bytes = group.dead_bytes;
+    topic.compacting = group.compacting;
+    topic.writers = group.writers.size();
+    topic.damaged_files = group.damaged_files;
+    topic.synced = std::ranges::any_of(group.writers, [](const WriterStatus& writer) {
+        return writer.retained > 0 && writer.synced.value > 0;
+    });
+    if (!group.full_at.empty()) {
+        topic.state = TopicState::full;
+        topic.reason =
+            fmt::format("contract.{} is reached: new samples are rejected", group.full_at);
+        topic.cure = fmt::format(
+            "raise contract.{} in a rule for the topic, or purge what nobody needs", group.full_at);
+    }
+    if (group.damaged_files > 0) {
+        topic.state = TopicState::damaged;
+        topic.reason = fmt::format("{} of it {} damaged and set aside; what they held is missing",
+                                   counted(group.damaged_files, "file"),
+                                   group.damaged_files == 1 ? "was" : "were");
+        topic.cure = "stop the daemon and run 'durabilityctl repair'";
+    }
+    if (!group.forbidden.empty()) {
+        topic.reason = "what a file of it holds is missing: " + group.forbidden;
+        topic.cure =
+            "give all files of the store to the user of the daemon (chown -R), then start "
+            "the daemon again";
+    }
+    if (!group.stays.empty()) {
+        const bool on_disk = group.meta.storage == StorageKind::disk;
+        topic.state = TopicState::full;
+        topic.reason = fmt::format("it belongs {}, and stays {}: {}",
+                                   on_disk ? "in memory" : "on disk",
+                                   on_disk ? "on disk" : "in memory",
+                                   group.stays);
+        topic.cure =
+            "make room, or raise the limit that is named; the daemon then moves it by itself";
+    }
+    if (group.degraded) {
+        topic.state = TopicState::degraded;
+        topic.reason = "the disk refuses the samples, and publishers wait: " + group.trouble;
+        topic.cure = "make room or mend the disk; the daemon goes on by itself";
+    }
+    topic.instances = group.instances;
+    topic.stored = group.appended;
+    topic.duplicates = group.duplicates;
+    topic.evicted = group.evicted;
+    topic.refused = group.refused;
+    topic.degraded = group.degraded;
+    return topic;
+}
+
+durability::WriterStatus writer_status(const GroupStatus& group, const WriterStatus& writer) {
+    durability::WriterStatus status;
+    status.topic = group.meta.key.topic;
+    status.type = group.meta.key.type;
+    status.guid = writer.source_writer;
+    status.retired = writer.retired;
+    status.received = status.appended = writer.appended.value;
+    status.synced = status.committed = writer.synced.value;
+    status.retained_samples = writer.retained;
+    status.retained_bytes = writer.payload_bytes;
+    status.rejected = writer.rejected;
+    return status;
+}
+
+InstanceStatus instance_status(const GroupMeta& meta,
+                               const ListedInstance& instance,
+                               std::string key) {
+    InstanceStatus status;
+    status.topic = meta.key.topic;
+    status.type = meta.key.type;
+    status.key = std::move(key);
+    if (instance.key) status.key_hash = to_hex(instance.key->hash);
+    status.state = name(instance.state);
+    status.samples = instance.values;
+    status.operations = instance.operations;
+    status.writers = instance.writers;
+    status.received_ns = instance.received.time_since_epoch().count();
+    return status;
+}
+
+}  // namespace durability::store

@@ -1,0 +1,22 @@
+// FileSystem on the operating system.
+#pragma once
+
+#include "store/fs/file_system.hpp"
+
+namespace durability::store {
+
+class PosixFileSystem final : public FileSystem {
+  public:
+    Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode) override;
+    Result<std::vector<DirectoryEntry>> list(const std::string& directory) override;
+    Status make_directory(const std::string& path) override;
+    Status rename(const std::string& from, const std::string& to) override;
+    Status remove(const std::string& path) override;
+    Status remove_directory(const std::string& path) override;
+    Status sync_directory(const std::string& path) override;
+    Result<std::uint64_t> free_bytes(const std::string& path) override;
+    Result<std::unique_ptr<Lease>> lock(const std::string& path) override;
+    void for_each(std::size_t count, const std::function<void(std::size_t)>& work) override;
+};
+
+}  // namespace durability::store

@@ -1,0 +1,83 @@
+#include "store/index/ownership.hpp"
+
+#include <algorithm>
+
+namespace durability::store {
+namespace {
+
+bool outranks(const Guid& one, const Guid& other, const Ownership::StrengthOf& strength_of) {
+    if (one == other) return false;
+    const std::int64_t lead = strength_of(one) - strength_of(other);
+    return lead == 0 ? one < other : lead > 0;
+}
+
+}  // namespace
+
+InstanceKey Ownership::known_key(const InstanceKey& instance) const {
+    const auto first = claims_.lower_bound({instance.hash, 0});
+    const bool matches = first != claims_.end() && first->first.hash == instance.hash &&
+                         (first->first.tag == 0 || instance.tag == 0);
+    return matches ? first->first : instance;
+}
+
+Ownership::Standing Ownership::standing(const InstanceKey& instance,
+                                        const Claim& claim,
+                                        Duration deadline,
+                                        const StrengthOf& strength_of) const {
+    Standing result = Standing::owner;
+    const auto found = claims_.find(known_key(instance));
+    if (found == claims_.end()) return result;
+    for (const Claim& other : found->second) {
+        if (deadline != infinite_duration && other.written < claim.written - deadline) continue;
+        if (!outranks(other.writer, claim.writer, strength_of)) continue;
+        if (!unconfirmed_.contains(other.writer)) return Standing::outranked;
+        result = Standing::undecided;
+    }
+    return result;
+}
+
+void Ownership::add(const InstanceKey& instance, const Claim& claim) {
+    std::vector<Claim>& claims = claims_[known_key(instance)];
+    const auto own = std::ranges::find(claims, claim.writer, &Claim::writer);
+    if (own == claims.end()) {
+        claims.push_back(claim);
+    } else {
+        *own = claim;
+    }
+}
+
+void Ownership::drop_claims(const InstanceKey& instance,
+                            const std::function<bool(const Claim&)>& lapsed) {
+    const auto found = claims_.find(known_key(instance));
+    if (found == claims_.end()) return;
+    std::erase_if(found->second, lapsed);
+    if (found->second.empty()) claims_.erase(found);
+}
+
+void Ownership::drop_stronger(const InstanceKey& instance,
+                              const Guid& owner,
+                              const StrengthOf& strength_of) {
+    drop_claims(instance,
+                [&](const Claim& claim) { return outranks(claim.writer, owner, strength_of); });
+}
+
+void Ownership::unregister(const InstanceKey& instance, const Guid& writer) {
+    drop_claims(instance, [&](const Claim& claim) { return claim.writer == writer; });
+}
+
+void Ownership::drop_writers(const std::function<bool(const Guid&)>& is_gone) {
+    for (auto& entry : claims_)
+        std::erase_if(entry.second, [&](const Claim& claim) { return is_gone(claim.writer); });
+    std::erase_if(claims_, [](const auto& entry) { return entry.second.empty(); });
+}
+
+void Ownership::drop_instances(const std::function<bool(const InstanceKey&)>& is_unused) {
+    std::erase_if(claims_, [&](const auto& entry) { return is_unused(entry.first); });
+}
+
+void Ownership::drop_unconfirmed() {
+    drop_writers([this](const Guid& writer) { return unconfirmed_.contains(writer); });
+    unconfirmed_.clear();
+}
+
+}  // namespace durability::store

@@ -1,0 +1,138 @@
+#include "store/tables/arbiter.hpp"
+
+#include <algorithm>
+#include <limits>
+
+namespace durability::store {
+namespace {
+
+// The claims on so many instances without retained samples are always kept.
+constexpr std::size_t spare_claims = 10'000;
+
+// Null when the index retains nothing of the instance.
+const SampleIndex::Instance* retained_instance(const SampleIndex& index, const InstanceKey* key) {
+    const auto id = key == nullptr ? SampleIndex::unkeyed : index.find_instance(*key);
+    return index.count_of(id) == 0 ? nullptr : &index.instance(id);
+}
+
+InstanceKey claimed_instance(const Arbiter::Candidate& sample) {
+    return sample.key != nullptr ? *sample.key : InstanceKey{};
+}
+
+}  // namespace
+
+Ownership::StrengthOf Arbiter::strengths(const Candidate& sample) const {
+    return [this, &sample](const Guid& guid) -> std::int64_t {
+        constexpr auto weakest = std::int64_t{std::numeric_limits<std::int32_t>::min()} - 1;
+        const auto found = group_.by_guid.find(guid);
+        if (found == group_.by_guid.end()) return weakest;
+        const WriterPolicies& policies = group_.writers[found->second].policies;
+        // Another daemon does not say how strong the writer was, so a live owner keeps its value.
+        if (sample.from_daemon && found->second == sample.writer && !policies.qos()) return weakest;
+        return policies.strength(group_.meta);
+    };
+}
+
+bool Arbiter::keeps_last(const Candidate& sample) const {
+    return group_.writers[sample.writer].policies.contract(group_.meta).history ==
+           ContractHistory::keep_last;
+}
+
+// A later sample of the same writer and instance came first, by another path.
+bool Arbiter::is_overtaken(const Candidate& sample) const {
+    const SourceWriter& writer = group_.writers[sample.writer];
+    if (sample.entry->number > writer.known.greatest()) return false;
+    if (!sample.from_daemon && !keeps_last(sample)) return false;
+    const SampleIndex& index = group_.histories[writer.history]->index;
+    const SampleIndex::Instance* const instance = retained_instance(index, sample.key);
+    if (instance == nullptr) return false;
+    for (auto at = instance->oldest; at != SampleIndex::none; at = index.at(at).next) {
+        const SampleIndex::Entry& stored = index.at(at);
+        if (logs_[stored.log]->writer == sample.writer && stored.number >= sample.entry->number)
+            return true;
+    }
+    return false;
+}
+
+bool Arbiter::outdates(const SampleIndex::Entry& stored, const Candidate& sample) const {
+    const Timestamp written = sample.entry->source_timestamp;
+    if (!stored.source_timestamp.valid() || !written.valid()) return false;
+    if (!holds_value(stored.flags) && !disposes(stored.flags)) return false;
+    const SourceWriter& writer = group_.writers[sample.writer];
+    const SourceWriter& other = group_.writers[logs_[stored.log]->writer];
+    if (sample.from_daemon) {
+        // Values compete only within one KEEP_LAST history. A dispose acts on all histories.
+        const bool competes = (other.history == writer.history && keeps_last(sample)) ||
+                              disposes(stored.flags) || disposes(sample.entry->flags);
+        if (!competes || &other == &writer) return false;
+    }
+    if (stored.source_timestamp != written) return stored.source_timestamp > written;
+    return is_by_source(group_) && other.guid < writer.guid;
+}
+
+// The newest value of the instance in some history, or a dispose after it, was written later.
+bool Arbiter::is_outdated(const Candidate& sample) const {
+    if (!sample.from_daemon && !is_by_source(group_)) return false;
+    for (const auto& history : group_.histories) {
+        const SampleIndex& index = history->index;
+        const SampleIndex::Instance* const instance = retained_instance(index, sample.key);
+        if (instance == nullptr) continue;
+        auto at = instance->values > 0 ? instance->newest_value : instance->oldest;
+        for (; at != SampleIndex::none; at = index.at(at).next) {
+            if (outdates(index.at(at), sample)) return true;
+        }
+    }
+    return false;
+}
+
+Ruling Arbiter::rule(const Candidate& sample) const {
+    const bool keyed = group_.meta.key.keyed;
+    if (keyed && sample.key == nullptr) return Ruling::accept;
+    if (is_overtaken(sample)) return Ruling::discard;
+    const std::uint8_t flags = sample.entry->flags;
+    const bool leaves = keyed && is_unregister(flags) && !holds_value(flags);
+    const Ruling lost = leaves ? Ruling::unregister_only : Ruling::discard;
+    if (is_outdated(sample)) return lost;
+    if (!is_exclusive(group_)) return Ruling::accept;
+    const auto standing =
+        group_.ownership.standing(claimed_instance(sample),
+                                  {group_.writers[sample.writer].guid, sample.received},
+                                  to_duration(group_.meta.qos.deadline),
+                                  strengths(sample));
+    if (standing == Ownership::Standing::undecided) return Ruling::defer;
+    return standing == Ownership::Standing::owner ? Ruling::accept : lost;
+}
+
+void Arbiter::record(const Candidate& sample, Ruling ruling) {
+    if (!is_exclusive(group_) || (group_.meta.key.keyed && sample.key == nullptr)) return;
+    const Guid& writer = group_.writers[sample.writer].guid;
+    const InstanceKey instance = claimed_instance(sample);
+    if (is_unregister(sample.entry->flags)) return group_.ownership.unregister(instance, writer);
+    if (sample.from_daemon && !group_.live_writers.contains(writer)) return;
+    group_.ownership.add(instance, {writer, sample.received});
+    if (ruling == Ruling::accept)
+        group_.ownership.drop_stronger(instance, writer, strengths(sample));
+}
+
+void Arbiter::finish_recovery() {
+    if (!is_exclusive(group_)) return;
+    group_.ownership.drop_writers(
+        [this](const Guid& guid) { return group_.writers[group_.by_guid.at(guid)].retired; });
+    for (const SourceWriter& writer : group_.writers) {
+        if (!writer.retired) group_.ownership.set_unconfirmed(writer.guid);
+    }
+}
+
+void Arbiter::prune() {
+    std::size_t retained = 0;
+    for (const auto& history : group_.histories)
+        retained += history->index.instance_count();
+    if (group_.ownership.instances() <= retained + spare_claims) return;
+    group_.ownership.drop_instances([this](const InstanceKey& key) {
+        return std::ranges::none_of(group_.histories, [&](const auto& history) {
+            return retained_instance(history->index, &key) != nullptr;
+        });
+    });
+}
+
+}  // namespace durability::store

@@ -1,0 +1,65 @@
+// Decides whether an always-present reader would accept a sample (rules H2 and H4 of
+// durabilityd-guarantees(7)): by OWNERSHIP, by DESTINATION_ORDER, and by age for a sample that took
+// a detour. A sample that loses is never written to a log, so recovery need not decide again.
+#pragma once
+
+#include "store/tables/store_tables.hpp"
+
+#include <memory>
+#include <span>
+
+namespace durability::store {
+
+enum class Ruling : std::uint8_t {
+    accept,
+    unregister_only,  // the sample loses, but its writer does leave the instance
+    discard,
+    defer,  // see DeferredInput
+};
+
+[[nodiscard]] inline bool is_exclusive(const Group& group) {
+    return group.meta.key.ownership == OwnershipKind::exclusive;
+}
+
+class Arbiter {
+  public:
+    Arbiter(Group& group, std::span<const std::unique_ptr<Segment>> logs)
+        : group_(group), logs_(logs) {}
+
+    // False when the ruling can only be `accept`, as for every sample of an ordinary topic.
+    [[nodiscard]] static bool is_needed(const Group& group,
+                                        const SourceWriter& writer,
+                                        const AppendBatch::Entry& entry) {
+        return is_exclusive(group) || is_by_source(group) || entry.must_be_newest ||
+               writer.known.has_open_holes();
+    }
+    struct Candidate {
+        WriterIndex writer{0};
+        const SampleIndex::Entry* entry{nullptr};
+        const InstanceKey* key{nullptr};  // null: not known, or the topic has no key
+        WallTime received{};
+        bool from_daemon{false};
+    };
+    [[nodiscard]] Ruling rule(const Candidate& sample) const;
+    // Updates the claims of ownership for a sample that was ruled on, or read from a log.
+    void record(const Candidate& sample, Ruling ruling);
+    // Ends recovery: retired writers own nothing, and all others are unconfirmed.
+    void finish_recovery();
+    // Bounds the memory of claims on instances of which nothing is retained.
+    void prune();
+
+  private:
+    [[nodiscard]] static bool is_by_source(const Group& group) {
+        return group.meta.qos.destination_order == DestinationOrderKind::by_source_timestamp;
+    }
+    [[nodiscard]] Ownership::StrengthOf strengths(const Candidate& sample) const;
+    [[nodiscard]] bool is_overtaken(const Candidate& sample) const;
+    [[nodiscard]] bool is_outdated(const Candidate& sample) const;
+    [[nodiscard]] bool outdates(const SampleIndex::Entry& stored, const Candidate& sample) const;
+    [[nodiscard]] bool keeps_last(const Candidate& sample) const;
+
+    Group& group_;
+    std::span<const std::unique_ptr<Segment>> logs_;
+};
+
+}  // namespace durability::store

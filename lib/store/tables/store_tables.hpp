@@ -1,0 +1,200 @@
+// The rows of the store's tables: histories, writers, groups, logs. Private to the store.
+#pragma once
+
+#include "base/time.hpp"
+#include "durability/event.hpp"
+#include "store/api/commands.hpp"
+#include "store/api/key_finder.hpp"
+#include "store/index/deferred_input.hpp"
+#include "store/index/last_rejection.hpp"
+#include "store/index/ownership.hpp"
+#include "store/index/sample_index.hpp"
+#include "store/log/dedup.hpp"
+#include "store/log/folder_copy.hpp"
+#include "store/log/layout.hpp"
+#include "store/log/log_file.hpp"
+#include "store/log/writer_policies.hpp"
+
+#include <algorithm>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+namespace durability::store {
+
+using WriterIndex = std::uint32_t;
+
+// What the limits count over: all writers of a group, or one of them (Contract::scope).
+struct History {
+    explicit History(bool keyed) : index(keyed) {}
+    // A stored dispose or unregister, from which an instance's delay counts while it is the newest
+    // sample of the instance.
+    struct Ending {
+        SampleIndex::InstanceId instance{0};
+        Arrival arrival{0};
+        WallTime since{};
+        bool this_run{false};  // stored by this process, so a step of the clock moves it
+    };
+    // What arrived before `arrival` was received at `since` or earlier. About a hundred of these
+    // divide Contract::max_age; without one there are none.
+    struct AgeMark {
+        Arrival arrival{0};
+        WallTime since{};
+        bool this_run{false};
+    };
+    void note_received(Arrival arrival, WallTime received, Duration max_age, bool this_run);
+    void note_ending(const InstanceKey& key, Arrival arrival, WallTime since, bool this_run);
+    void add_ending(const Ending& ending);
+
+    SampleIndex index;
+    std::vector<Ending> endings;  // by arrival
+    std::deque<AgeMark> ages;
+    AgeMark newest;  // the mark that the next sample may set
+    LastRejection rejection;
+};
+
+struct SourceWriter {
+    Guid guid;
+    NumberSet known;          // numbers that are, or once were, stored or refused
+    std::vector<LogId> logs;  // ascending segments
+    bool has_active{false};   // the last of logs takes appends
+    std::uint32_t next_segment{1};
+    std::uint32_t history{0};
+    bool in_use{true};    // false: a free place in the table
+    bool leaving{false};  // its history has expired; its logs wait to be removed
+    bool retired{false};
+    bool expiry_this_run{false};  // the date was computed by this process
+    WallTime expires{WallTime::max()};
+    Duration delay{};
+    std::uint64_t retained{0};
+    std::uint64_t payload_bytes{0};
+    SequenceNumber last_unregister;  // the greatest number of such an operation
+    SequenceNumber passed;           // the greatest that it sent and that needs no storing
+    SequenceNumber synced;           // everything known up to it was on disk together
+    WriterPolicies policies;
+    std::uint64_t rejected{0};  // samples, since the store was opened
+};
+
+// A writer between ResumeWriter and WriterGone. It becomes a SourceWriter with its first sample.
+struct LiveWriter {
+    std::optional<WriterQos> qos;  // for that SourceWriter to begin with
+    bool is_matched{false};        // the service reads the writer itself, not only a relay
+};
+
+// What has changed in a group without a file saying so yet: done by one Chore, in this order.
+struct GroupWork {
+    using Answer = std::function<void(const Status& outcome, std::vector<Completion>& out)>;
+    struct Expired {
+        WriterIndex writer{0};
+        Guid guid;
+        std::uint64_t samples{0};
+    };
+    bool make_folder{false};  // it was made, and has to last
+    bool checkpoint{false};
+    bool meta{false};
+    bool put_away{false};         // logs that were set aside: what they hold was purged
+    bool remove{false};           // the group itself goes, and its folder
+    std::vector<LogId> obsolete;  // logs to be removed
+    std::vector<Expired> expired;
+    std::vector<Answer> answers;  // to whom asked for it
+};
+
+// How far a group is on its way to the other storage.
+enum class MoveStage : std::uint8_t {
+    none,
+    copying,
+    deciding,  // everything is there: the next job puts one folder in the place of the other
+    clearing,  // the group goes on; the folder that it does not need is removed
+};
+
+struct Group {
+    enum class Phase : std::uint8_t {
+        loading,  // found at the start; its segments are still to be read
+        open,
+        leaving,  // its folder is being removed
+    };
+    enum class Health : std::uint8_t {
+        healthy,
+        degraded,  // its files take no writes, and new samples wait in memory
+        healing,   // degraded, but written again: the next job decides
+    };
+    GroupHandle handle{0};
+    GroupMeta meta;
+    GroupHash hash{};
+    KeyFinder keys;                        // empty: keys are known as received only
+    StorageKind place{StorageKind::disk};  // where it is; meta.storage is where it belongs
+    std::string stays;                     // why it cannot go there; see Migration
+    std::string folder;
+    std::vector<std::unique_ptr<History>> histories;
+    std::vector<SourceWriter> writers;
+    std::unordered_map<Guid, WriterIndex> by_guid;
+    std::vector<WriterIndex> free_writers;  // places in the table
+    std::unordered_map<Guid, LiveWriter> live_writers;
+    Ownership ownership;
+    DeferredInput deferred;
+    // Where writers go on that have files in the folder which are not served: these keep their
+    // names.
+    std::unordered_map<Guid, std::uint32_t> taken_segments;
+    std::vector<Committed::Mark> waiting;  // marks of appends that are not known to be safe
+    std::vector<Event> reports;            // given with the marks
+    GroupWork work;
+    bool has_folder{false};  // made with the first log; until then nothing is on disk
+    Phase phase{Phase::open};
+    std::vector<OpenGroup> opening;  // commands that wait while it is loading or leaving
+    MoveStage move_stage{MoveStage::none};
+    Health health{Health::healthy};
+    std::string trouble;             // why; empty: it is being moved
+    std::uint64_t damaged_files{0};  // that await repair, as they were found at the start
+    std::uint64_t set_aside{0};      // of these: logs that have another name now
+    std::string forbidden;           // why one of these may not be read; empty: all may
+    std::uint64_t unsafe_bytes{0};   // of LogFile::pending()
+    std::uint64_t appended{0};
+    std::uint64_t duplicates{0};
+    std::uint64_t evicted{0};
+    std::uint64_t rejected_in_batch{0};
+    std::vector<std::pair<std::string_view, std::uint64_t>> refused;  // by limit; few
+    bool key_unresolved_told{false};
+    std::string_view reject_reason;
+    WriterIndex last_writer{0};  // samples of one writer come in rows
+    [[nodiscard]] bool on_disk() const { return place == StorageKind::disk; }
+    [[nodiscard]] bool is_loaded() const { return phase != Phase::loading; }
+    [[nodiscard]] bool is_leaving() const { return phase == Phase::leaving; }
+    [[nodiscard]] bool is_degraded() const { return health != Health::healthy; }
+    [[nodiscard]] bool is_healing() const { return health == Health::healing; }
+};
+
+struct Segment {
+    Segment(LogFile log_file, GroupHandle of_group, WriterIndex of_writer, std::uint64_t its_serial)
+        : file(std::move(log_file)),
+          group(of_group),
+          writer(of_writer),
+          generation(its_serial),
+          serial(its_serial) {}
+    LogFile file;
+    GroupHandle group;
+    WriterIndex writer;
+    std::uint64_t generation;       // tells it from another that has its id later
+    std::uint64_t serial;           // changes also when its file is replaced
+    std::uint64_t sample_bytes{0};  // frames of all samples in it
+    std::uint64_t live_bytes{0};    // of those that are retained
+    std::uint64_t live_frames{0};
+    // Frames of older segments that stand in this one too, until those are known to be safe.
+    std::vector<std::pair<Arrival, std::uint64_t>> copies;  // by arrival
+    [[nodiscard]] bool has_copy_of(Arrival arrival) const {
+        return std::ranges::binary_search(
+            copies, arrival, {}, [](const auto& copy) { return copy.first; });
+    }
+    bool wanted{false};      // to be compacted whatever its size: something in it was purged
+    bool unreadable{false};  // compaction failed on damage: left alone
+    bool obsolete{false};    // waits to be removed: on the list of the group's work
+    bool in_job{false};      // a job that runs syncs it
+    [[nodiscard]] std::uint64_t dead_bytes() const { return sample_bytes - live_bytes; }
+};
+
+}  // namespace durability::store
