@@ -3,7 +3,7 @@
 
 #include "base/clock.hpp"
 #include "runtime/domain_runtime.hpp"
-#include "service/key_finders.hpp"
+#include "service/rules/key_finders.hpp"
 
 #include <utility>
 

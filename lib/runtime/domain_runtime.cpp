@@ -3,7 +3,7 @@
 #include "base/clock.hpp"
 #include "discovery/named_address.hpp"
 #include "runtime/boot_marker.hpp"
-#include "service/key_finders.hpp"
+#include "service/rules/key_finders.hpp"
 #include "store/fs/posix_file_system.hpp"
 
 #include <fmt/format.h>

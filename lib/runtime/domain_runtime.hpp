@@ -14,8 +14,8 @@
 #include "runtime/store_requests.hpp"
 #include "runtime/summary.hpp"
 #include "runtime/thread_settings.hpp"
+#include "service/core/event_log.hpp"
 #include "service/domain_service.hpp"
-#include "service/event_log.hpp"
 #include "store/store_thread.hpp"
 
 #include <atomic>

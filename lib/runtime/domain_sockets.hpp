@@ -8,7 +8,7 @@
 #include "model/locator.hpp"
 #include "net/interfaces.hpp"
 #include "net/udp_socket.hpp"
-#include "service/identity.hpp"
+#include "service/core/identity.hpp"
 
 #include <cstdint>
 #include <memory>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "net/interfaces.hpp"
-#include "service/identity.hpp"
+#include "service/core/identity.hpp"
 
 #include <cstdint>
 #include <span>

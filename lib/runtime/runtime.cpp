@@ -11,8 +11,8 @@
 #include "runtime/descriptor_limit.hpp"
 #include "runtime/domain_runtime.hpp"
 #include "runtime/thread_settings.hpp"
-#include "service/contract_resolver.hpp"
-#include "service/event_log.hpp"
+#include "service/core/event_log.hpp"
+#include "service/rules/contract_resolver.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

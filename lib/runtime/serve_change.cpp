@@ -3,7 +3,7 @@
 #include "types/type_check.hpp"
 
 #include "discovery/matching.hpp"
-#include "service/contract_resolver.hpp"
+#include "service/rules/contract_resolver.hpp"
 
 #include <fmt/format.h>
 

@@ -5,7 +5,7 @@
 #include "rtps/absent_ranges.hpp"
 #include "rtps/fragment_buffer.hpp"
 #include "rtps/held_samples.hpp"
-#include "service/coherent_sets.hpp"
+#include "service/core/coherent_sets.hpp"
 
 #include <fmt/format.h>
 

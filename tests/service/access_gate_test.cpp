@@ -1,4 +1,4 @@
-#include "service/access_gate.hpp"
+#include "service/peers/access_gate.hpp"
 
 #include "support/service_context.hpp"
 

@@ -1,5 +1,5 @@
 // Sets as they are gathered: whole, or not at all.
-#include "service/coherent_sets.hpp"
+#include "service/core/coherent_sets.hpp"
 
 #include <catch2/catch.hpp>
 

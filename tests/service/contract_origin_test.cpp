@@ -1,6 +1,6 @@
-#include "service/contract_origin.hpp"
+#include "service/rules/contract_origin.hpp"
 
-#include "service/contract_resolver.hpp"
+#include "service/rules/contract_resolver.hpp"
 
 #include <catch2/catch.hpp>
 

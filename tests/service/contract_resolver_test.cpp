@@ -1,4 +1,4 @@
-#include "service/contract_resolver.hpp"
+#include "service/rules/contract_resolver.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,4 +1,4 @@
-#include "service/event_log.hpp"
+#include "service/core/event_log.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,6 +1,6 @@
 // How a group comes to its type: stored, asked of writers, asked of a reader, or not at all; and
 // what hangs on it.
-#include "service/group_types.hpp"
+#include "service/rules/group_types.hpp"
 
 #include "types/type_id.hpp"
 

@@ -1,5 +1,5 @@
 // Which of several daemons serves a late reader: the decision as a table, and what they announce.
-#include "service/precedence.hpp"
+#include "service/peers/precedence.hpp"
 
 #include <catch2/catch.hpp>
 

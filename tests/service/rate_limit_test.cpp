@@ -1,4 +1,4 @@
-#include "service/rate_limit.hpp"
+#include "service/replay/rate_limit.hpp"
 
 #include "durability/config.hpp"
 

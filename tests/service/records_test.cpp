@@ -1,10 +1,10 @@
 // What survives a restart: encodings that come back as they were, and refuse everything else;
 // entity ids that stay what they are; which group a writer belongs to.
 #include "base/byte_writer.hpp"
-#include "service/arrival_clock.hpp"
-#include "service/entity_ids.hpp"
-#include "service/identity.hpp"
-#include "service/served_groups.hpp"
+#include "service/core/entity_ids.hpp"
+#include "service/core/identity.hpp"
+#include "service/core/served_groups.hpp"
+#include "service/replay/arrival_clock.hpp"
 #include "store/api/commands.hpp"
 
 #include <catch2/catch.hpp>

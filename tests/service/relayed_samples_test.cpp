@@ -1,5 +1,5 @@
 // What a writer sent in the name of others, and what of it a HEARTBEAT of its own names.
-#include "service/relayed_samples.hpp"
+#include "service/core/relayed_samples.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,5 +1,5 @@
 // What ROS 2 says of its nodes, as it comes from the wire.
-#include "service/ros_graph.hpp"
+#include "service/ros/ros_graph.hpp"
 
 #include "support/ros_graph.hpp"
 #include "support/service_context.hpp"

@@ -1,4 +1,4 @@
-#include "service/static_transforms.hpp"
+#include "service/ros/static_transforms.hpp"
 
 #include "support/ros_graph.hpp"
 

@@ -3,7 +3,7 @@
 #include "sim/world.hpp"
 
 #include "service/core/publisher.hpp"
-#include "service/ros_graph.hpp"
+#include "service/ros/ros_graph.hpp"
 #include "support/ros_graph.hpp"
 
 #include <catch2/catch.hpp>

@@ -1,6 +1,6 @@
 #include "sim/sim_daemon.hpp"
 
-#include "service/key_finders.hpp"
+#include "service/rules/key_finders.hpp"
 #include "support/sim_network.hpp"
 
 #include <catch2/catch.hpp>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/time.hpp"
-#include "service/context.hpp"
+#include "service/core/context.hpp"
 
 #include <chrono>
 #include <deque>

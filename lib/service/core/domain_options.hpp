@@ -3,8 +3,8 @@
 
 #include "durability/config.hpp"
 #include "participant/participant.hpp"
-#include "service/identity.hpp"
-#include "service/limit_book.hpp"
+#include "service/core/identity.hpp"
+#include "service/core/limit_book.hpp"
 #include "store/store.hpp"
 
 #include <map>

@@ -2,7 +2,7 @@
 // use. Peers ignore a run that does not start above the previous one, even if that was killed.
 #pragma once
 
-#include "service/context.hpp"
+#include "service/core/context.hpp"
 #include "service/core/domain_options.hpp"
 
 #include <span>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/time.hpp"
-#include "service/served_groups.hpp"
+#include "service/core/served_groups.hpp"
 
 #include <cstdint>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "participant/participant.hpp"
-#include "service/served_groups.hpp"
+#include "service/core/served_groups.hpp"
 
 #include <optional>
 

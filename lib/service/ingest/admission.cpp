@@ -3,7 +3,7 @@
 #include "types/type_information.hpp"
 
 #include "base/byte_writer.hpp"
-#include "service/core/crash_cover.hpp"
+#include "service/rules/crash_cover.hpp"
 
 #include <utility>
 

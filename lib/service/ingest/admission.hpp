@@ -3,9 +3,9 @@
 #pragma once
 
 #include "discovery/spdp.hpp"
-#include "service/context.hpp"
-#include "service/contract_resolver.hpp"
-#include "service/ros_graph.hpp"
+#include "service/core/context.hpp"
+#include "service/ros/ros_graph.hpp"
+#include "service/rules/contract_resolver.hpp"
 
 #include <map>
 #include <optional>

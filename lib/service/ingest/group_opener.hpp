@@ -1,9 +1,9 @@
 // Opens groups in the store, changes their contracts, and retries what failed. No I/O.
 #pragma once
 
-#include "service/context.hpp"
-#include "service/contract_resolver.hpp"
+#include "service/core/context.hpp"
 #include "service/ingest/reader_table.hpp"
+#include "service/rules/contract_resolver.hpp"
 
 #include <cstdint>
 #include <unordered_map>

@@ -1,7 +1,7 @@
 #include "service/ingest/ingest.hpp"
 
-#include "service/core/crash_cover.hpp"
-#include "service/peer_services.hpp"
+#include "service/peers/peer_services.hpp"
+#include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -2,9 +2,9 @@
 
 #include "discovery/matching.hpp"
 #include "model/ros_names.hpp"
-#include "service/core/crash_cover.hpp"
-#include "service/endpoint_names.hpp"
-#include "service/peer_services.hpp"
+#include "service/core/endpoint_names.hpp"
+#include "service/peers/peer_services.hpp"
+#include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
 #include <array>

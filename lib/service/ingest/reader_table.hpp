@@ -3,7 +3,7 @@
 #pragma once
 
 #include "participant/participant.hpp"
-#include "service/context.hpp"
+#include "service/core/context.hpp"
 
 #include <map>
 #include <string>

@@ -2,7 +2,7 @@
 
 #include "types/topic_keys.hpp"
 
-#include "service/newer_live.hpp"
+#include "service/core/newer_live.hpp"
 
 #include <algorithm>
 #include <tuple>

@@ -2,12 +2,12 @@
 #pragma once
 
 #include "participant/participant.hpp"
-#include "service/coherent_sets.hpp"
-#include "service/context.hpp"
-#include "service/core/publisher_table.hpp"
+#include "service/core/coherent_sets.hpp"
+#include "service/core/context.hpp"
 #include "service/core/writer_news.hpp"
 #include "service/ingest/relayed_sources.hpp"
 #include "service/ingest/sample_verdict.hpp"
+#include "service/ros/publisher_table.hpp"
 
 #include <cstdint>
 #include <map>

@@ -2,8 +2,8 @@
 // such a writer can lie behind a gap, so the writer is asked for everything when it is discovered.
 #pragma once
 
-#include "service/context.hpp"
-#include "service/identity.hpp"
+#include "service/core/context.hpp"
+#include "service/core/identity.hpp"
 
 #include <set>
 

@@ -3,7 +3,7 @@
 
 #include "model/group.hpp"
 #include "rtps/received_sample.hpp"
-#include "service/coherent_sets.hpp"
+#include "service/core/coherent_sets.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -1,8 +1,8 @@
 #include "service/ingest/writer_table.hpp"
 
 #include "discovery/peer_facts.hpp"
-#include "service/contract_resolver.hpp"
 #include "service/core/writer_view.hpp"
+#include "service/rules/contract_resolver.hpp"
 
 #include <algorithm>
 #include <limits>

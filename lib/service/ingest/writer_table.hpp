@@ -2,11 +2,11 @@
 // numbers of a writer it has, so a writer is matched when the store has answered. No I/O.
 #pragma once
 
-#include "service/core/publisher_table.hpp"
 #include "service/ingest/ack_gate.hpp"
 #include "service/ingest/reader_table.hpp"
 #include "service/ingest/recorder.hpp"
-#include "service/ros_graph.hpp"
+#include "service/ros/publisher_table.hpp"
+#include "service/ros/ros_graph.hpp"
 
 #include <cstdint>
 #include <map>

@@ -1,7 +1,7 @@
 // Stores the discovered participants, so that the next run contacts them at once. No I/O.
 #pragma once
 
-#include "service/context.hpp"
+#include "service/core/context.hpp"
 #include "service/core/domain_options.hpp"
 
 #include <span>

@@ -3,7 +3,7 @@
 
 #include "model/explanation.hpp"
 #include "participant/participant.hpp"
-#include "service/context.hpp"
+#include "service/core/context.hpp"
 
 namespace durability::service {
 

@@ -4,7 +4,7 @@
 #include "base/invariant.hpp"
 #include "base/text.hpp"
 #include "discovery/peer_facts.hpp"
-#include "service/core/crash_cover.hpp"
+#include "service/rules/crash_cover.hpp"
 
 #include <fmt/format.h>
 

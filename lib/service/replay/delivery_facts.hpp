@@ -2,7 +2,7 @@
 #pragma once
 
 #include "rtps/replay_writer.hpp"
-#include "service/precedence.hpp"
+#include "service/peers/precedence.hpp"
 #include "service/replay/late_reader.hpp"
 #include "service/replay/reader_progress.hpp"
 

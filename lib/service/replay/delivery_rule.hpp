@@ -6,7 +6,7 @@
 #include "base/time.hpp"
 #include "model/qos.hpp"
 #include "model/sample.hpp"
-#include "service/newer_live.hpp"
+#include "service/core/newer_live.hpp"
 #include "service/replay/last_word.hpp"
 #include "store/api/commands.hpp"
 

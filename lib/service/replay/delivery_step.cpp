@@ -1,7 +1,7 @@
 // The way of a reader from waiting to done.
 #include "discovery/peer_facts.hpp"
-#include "service/core/crash_cover.hpp"
 #include "service/replay/delivery.hpp"
+#include "service/rules/crash_cover.hpp"
 
 #include <fmt/format.h>
 

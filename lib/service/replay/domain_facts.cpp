@@ -2,8 +2,8 @@
 
 #include "discovery/matching.hpp"
 #include "discovery/peer_facts.hpp"
-#include "service/core/crash_cover.hpp"
 #include "service/replay/history_search.hpp"
+#include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
 

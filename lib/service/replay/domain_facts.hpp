@@ -3,12 +3,12 @@
 #pragma once
 
 #include "participant/participant.hpp"
-#include "service/core/publisher_table.hpp"
 #include "service/core/writer_news.hpp"
 #include "service/core/writer_view.hpp"
-#include "service/peer_services.hpp"
+#include "service/peers/peer_services.hpp"
 #include "service/replay/delivery_facts.hpp"
 #include "service/replay/reachability.hpp"
+#include "service/ros/publisher_table.hpp"
 
 #include <set>
 #include <string>

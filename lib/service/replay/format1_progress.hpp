@@ -2,7 +2,7 @@
 // (lib/store/LOG-FORMAT.md, section 10). Pure.
 #pragma once
 
-#include "service/identity.hpp"
+#include "service/core/identity.hpp"
 #include "store/api/commands.hpp"
 
 #include <span>

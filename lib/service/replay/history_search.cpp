@@ -1,8 +1,8 @@
 #include "service/replay/history_search.hpp"
 
 #include "discovery/peer_facts.hpp"
-#include "service/core/crash_cover.hpp"
-#include "service/static_transforms.hpp"
+#include "service/ros/static_transforms.hpp"
+#include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
 

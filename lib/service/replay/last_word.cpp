@@ -1,6 +1,6 @@
 #include "service/replay/last_word.hpp"
 
-#include "service/newer_live.hpp"
+#include "service/core/newer_live.hpp"
 
 namespace durability::service {
 

@@ -1,9 +1,9 @@
 #include "service/replay/payload_fetcher.hpp"
 
 #include "discovery/peer_facts.hpp"
-#include "service/core/crash_cover.hpp"
 #include "service/replay/replay_sample.hpp"
-#include "service/static_transforms.hpp"
+#include "service/ros/static_transforms.hpp"
+#include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -2,9 +2,9 @@
 // sample is acknowledged, a newer value can still take it out of the window. No I/O.
 #pragma once
 
-#include "service/rate_limit.hpp"
 #include "service/replay/delivery_table.hpp"
 #include "service/replay/domain_facts.hpp"
+#include "service/replay/rate_limit.hpp"
 
 #include <cstdint>
 #include <unordered_map>

@@ -2,9 +2,9 @@
 // vanishes is remembered for a day, so that it gets only what it missed. No I/O.
 #pragma once
 
-#include "service/arrival_clock.hpp"
-#include "service/context.hpp"
-#include "service/identity.hpp"
+#include "service/core/context.hpp"
+#include "service/core/identity.hpp"
+#include "service/replay/arrival_clock.hpp"
 
 #include <compare>
 #include <map>

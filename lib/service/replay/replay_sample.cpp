@@ -3,7 +3,7 @@
 #include "types/topic_keys.hpp"
 
 #include "discovery/peer_facts.hpp"
-#include "service/newer_live.hpp"
+#include "service/core/newer_live.hpp"
 #include "wire/inline_qos.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "rtps/replay_reader.hpp"
-#include "service/served_groups.hpp"
+#include "service/core/served_groups.hpp"
 
 #include <memory>
 #include <vector>

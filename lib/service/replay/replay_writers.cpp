@@ -1,8 +1,8 @@
 #include "service/replay/replay_writers.hpp"
 
-#include "service/core/crash_cover.hpp"
-#include "service/endpoint_names.hpp"
-#include "service/peer_services.hpp"
+#include "service/core/endpoint_names.hpp"
+#include "service/peers/peer_services.hpp"
+#include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -6,13 +6,13 @@
 #include "discovery/mismatch.hpp"
 #include "discovery/peer_facts.hpp"
 #include "model/ros_names.hpp"
-#include "service/access_gate.hpp"
-#include "service/contract_resolver.hpp"
 #include "service/ingest/ingest.hpp"
+#include "service/peers/access_gate.hpp"
+#include "service/peers/secured_peers.hpp"
 #include "service/peers/unusable_input.hpp"
 #include "service/replay/replay.hpp"
 #include "service/report/report.hpp"
-#include "service/secured_peers.hpp"
+#include "service/rules/contract_resolver.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

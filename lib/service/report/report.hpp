@@ -5,7 +5,7 @@
 #include "model/shown_topic.hpp"
 #include "model/status.hpp"
 #include "service/core/domain_options.hpp"
-#include "service/served_groups.hpp"
+#include "service/core/served_groups.hpp"
 
 #include <map>
 #include <optional>

@@ -4,9 +4,9 @@
 
 #include "base/text.hpp"
 #include "model/group_values.hpp"
-#include "service/contract_origin.hpp"
-#include "service/contract_resolver.hpp"
 #include "service/report/report.hpp"
+#include "service/rules/contract_origin.hpp"
+#include "service/rules/contract_resolver.hpp"
 
 #include <fmt/format.h>
 

@@ -1,9 +1,9 @@
 // What durabilityctl shows of a domain.
 #include "discovery/peer_facts.hpp"
-#include "service/core/crash_cover.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/replay/replay.hpp"
 #include "service/report/report.hpp"
+#include "service/rules/crash_cover.hpp"
 
 #include <fmt/format.h>
 

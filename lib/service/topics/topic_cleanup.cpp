@@ -1,5 +1,5 @@
 // The part of TopicManager that removes absent writers, empty groups and unused endpoints.
-#include "service/endpoint_names.hpp"
+#include "service/core/endpoint_names.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/replay/replay.hpp"
 #include "service/topics/topic_manager.hpp"

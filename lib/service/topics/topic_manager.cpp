@@ -3,10 +3,10 @@
 #include "types/topic_keys.hpp"
 
 #include "discovery/matching.hpp"
-#include "service/core/crash_cover.hpp"
 #include "service/ingest/ingest.hpp"
-#include "service/key_finders.hpp"
 #include "service/replay/replay.hpp"
+#include "service/rules/crash_cover.hpp"
+#include "service/rules/key_finders.hpp"
 
 #include <algorithm>
 #include <set>

@@ -3,9 +3,9 @@
 #pragma once
 
 #include "model/reload.hpp"
-#include "service/contract_resolver.hpp"
 #include "service/core/domain_options.hpp"
-#include "service/group_types.hpp"
+#include "service/rules/contract_resolver.hpp"
+#include "service/rules/group_types.hpp"
 
 #include <map>
 #include <string>

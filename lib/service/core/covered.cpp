@@ -1,0 +1,30 @@
+#include "service/core/covered.hpp"
+
+#include "base/invariant.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace durability::service {
+
+void Covered::come(Arrival last) {
+    invariant(!is_there(), "a reader comes once");
+    if (last > until) missing.push_back({until + 1, last});
+    miss_only(std::exchange(missing, {}));
+    until = store::max_arrival;
+}
+
+void Covered::go(Arrival last) {
+    is_begun = false;
+    if (!is_there()) return;
+    until = missing.empty() ? last : std::max(last, missing.back().last);
+}
+
+void Covered::miss_only(std::vector<ArrivalRange> ranges) {
+    missing = merge(std::move(ranges));
+    if (missing.size() <= most_missing) return;
+    missing[most_missing - 1].last = missing.back().last;
+    missing.resize(most_missing);
+}
+
+}  // namespace durability::service

@@ -1,0 +1,381 @@
+#include "service/core/identity.hpp"
+
+#include "base/byte_reader.hpp"
+#include "base/byte_writer.hpp"
+#include "discovery/parameter_walk.hpp"
+#include "store/api/commands.hpp"
+
+namespace durability::service {
+namespace {
+
+// First octets of keys: what the record is about within its kind.
+constexpr std::uint8_t key_participant = 'p';
+constexpr std::uint8_t key_counter = 'c';
+constexpr std::uint8_t key_entity = 'e';
+constexpr std::uint8_t key_covered = 'v';
+constexpr std::uint8_t key_numbers = 'm';
+// Of a reader in a record of covered_key().
+constexpr std::uint8_t flag_begun = 1;
+constexpr std::uint8_t flag_prefix = 2;  // its own follows: it is of another participant
+constexpr std::uint8_t key_addresses = 'a';
+constexpr std::uint8_t key_machine = 'h';
+constexpr std::uint8_t key_relayed = 'r';
+constexpr std::uint8_t key_author = 'n';
+// No machine has more; a record that claims so is not ours.
+constexpr std::size_t max_addresses = 4'096;
+
+Buffer process_key(std::uint8_t kind, EntityId replay_writer, const GuidPrefix& process) {
+    Buffer key{kind};
+    ByteWriter out(key);
+    out.u32(replay_writer.value);
+    out.bytes(process.octets);
+    return key;
+}
+// False when the key is of another kind.
+bool read_process_key(ByteView key, std::uint8_t kind, EntityId& writer, GuidPrefix& process) {
+    ByteReader in(key);
+    if (in.u8() != kind) return false;
+    writer.value = in.u32();
+    process.octets = in.octets<12>();
+    return in.ok() && in.remaining() == 0;
+}
+
+Buffer source_key(std::uint8_t kind, const Guid& source) {
+    Buffer key{kind};
+    ByteWriter(key).bytes(to_octets(source));
+    return key;
+}
+std::optional<Guid> source_of_key(ByteView key, std::uint8_t kind) {
+    ByteReader in(key);
+    if (in.u8() != kind) return std::nullopt;
+    const auto octets = in.octets<16>();
+    if (!in.ok() || in.remaining() != 0) return std::nullopt;
+    return guid_from_octets(octets);
+}
+
+constexpr std::uint16_t pid_sighting = 0xbf00;
+
+void append_sighting(Buffer& announcement, const discovery::Sighting& sighting) {
+    if (sighting == discovery::Sighting{}) return;
+    Buffer value;
+    ByteWriter out(value);
+    for (const bool flag : {sighting.uses_multicast, sighting.is_local, sighting.predates_network})
+        out.u8(flag ? 1 : 0);
+    out.align(4);
+    for (const std::uint32_t source : sighting.sources)
+        out.u32(source);
+    constexpr std::size_t sentinel_size = 4;
+    announcement.resize(announcement.size() - sentinel_size);
+    wire::ParameterListBuilder list(announcement);
+    list.octets(pid_sighting, value);
+    list.finish();
+}
+
+discovery::Sighting find_sighting(ByteView announcement) {
+    discovery::Sighting sighting;
+    const auto take = [&](const wire::Parameter& parameter,
+                          std::endian order) -> discovery::Complaint {
+        if (parameter.id != pid_sighting) return std::nullopt;
+        ByteReader in(parameter.value, order);
+        sighting = {in.u8() != 0, in.u8() != 0, in.u8() != 0};
+        in.align(4);
+        while (in.remaining() >= 4 && sighting.sources.size() < discovery::Sighting::max_sources)
+            sighting.sources.push_back(in.u32());
+        return std::nullopt;
+    };
+    if (discovery::walk_parameters(announcement, take)) return {};
+    return sighting;
+}
+
+template <class T>
+std::optional<T> finished(const ByteReader& in, T value) {
+    if (!in.ok() || in.remaining() != 0) return std::nullopt;
+    return value;
+}
+
+}  // namespace
+
+std::string_view name(Side side) {
+    switch (side) {
+        case Side::ingest:
+            return "ingest";
+        case Side::replay:
+            return "replay";
+    }
+    return "?";
+}
+
+Buffer identity_key(Side side) {
+    return {key_participant, static_cast<std::uint8_t>(side)};
+}
+Buffer addresses_key() {
+    return {key_addresses};
+}
+Buffer machine_key() {
+    return {key_machine};
+}
+Buffer counter_key(Side side) {
+    return {key_counter, static_cast<std::uint8_t>(side)};
+}
+
+Buffer entity_key(Side side, std::string_view description) {
+    Buffer key;
+    key.reserve(description.size() + 2);
+    key.push_back(key_entity);
+    key.push_back(static_cast<std::uint8_t>(side));
+    for (const char octet : description)
+        key.push_back(static_cast<std::uint8_t>(octet));
+    return key;
+}
+
+Buffer numbers_key(EntityId replay_writer, const GuidPrefix& process) {
+    return process_key(key_numbers, replay_writer, process);
+}
+Buffer covered_key(EntityId replay_writer, const GuidPrefix& process) {
+    return process_key(key_covered, replay_writer, process);
+}
+
+Buffer relayed_key(const Guid& source) {
+    return source_key(key_relayed, source);
+}
+std::optional<Guid> relayed_of_key(ByteView key) {
+    return source_of_key(key, key_relayed);
+}
+std::optional<Guid> author_of_key(ByteView key) {
+    return source_of_key(key, key_author);
+}
+
+Buffer peer_key(const GuidPrefix& prefix) {
+    return {prefix.octets.begin(), prefix.octets.end()};
+}
+
+Buffer standpoint_key(Standpoint standpoint, const GuidPrefix& participant) {
+    Buffer key;
+    ByteWriter out(key);
+    out.u8(static_cast<std::uint8_t>(standpoint));
+    out.bytes(participant.octets);
+    return key;
+}
+
+std::optional<std::pair<Standpoint, GuidPrefix>> standpoint_of_key(ByteView key) {
+    GuidPrefix prefix;
+    if (key.size() != prefix.octets.size() + 1) return std::nullopt;
+    const auto standpoint = static_cast<Standpoint>(key[0]);
+    if (standpoint != Standpoint::yields_to && standpoint != Standpoint::takes) return std::nullopt;
+    std::copy(key.begin() + 1, key.end(), prefix.octets.begin());
+    return std::pair{standpoint, prefix};
+}
+
+// Behind the announcement come the addresses, and how many: a record without them ends with a
+// sentinel, whose last octet is 0. The sighting is a vendor-specific parameter of the announcement.
+Buffer encode(const RememberedPeer& peer) {
+    Buffer bytes = discovery::encode_participant(peer.data);
+    append_sighting(bytes, peer.sighting);
+    if (peer.reaches_us_at.empty()) return bytes;
+    ByteWriter out(bytes);
+    for (const std::uint32_t address : peer.reaches_us_at)
+        out.u32(address);
+    out.u8(static_cast<std::uint8_t>(peer.reaches_us_at.size()));
+    return bytes;
+}
+
+std::optional<RememberedPeer> decode_peer(ByteView bytes, const wire::StringLimits& limits) {
+    auto data = discovery::decode_participant(bytes, limits, vendor::unknown);
+    if (!data) return std::nullopt;
+    return RememberedPeer{std::move(*data), decode_reached(bytes), find_sighting(bytes)};
+}
+
+std::vector<std::uint32_t> decode_reached(ByteView bytes) {
+    std::vector<std::uint32_t> addresses;
+    const std::size_t count = bytes.empty() ? 0 : bytes.back();
+    const std::size_t trailer = count * sizeof(std::uint32_t) + 1;
+    if (count == 0 || trailer >= bytes.size()) return addresses;
+    ByteReader in(bytes.last(trailer));
+    for (std::size_t i = 0; i < count; ++i)
+        addresses.push_back(in.u32());
+    return addresses;
+}
+
+Buffer encode(const ParticipantIdentity& identity) {
+    Buffer bytes;
+    ByteWriter out(bytes);
+    out.bytes(identity.prefix.octets);
+    out.u16(identity.metatraffic_port);
+    out.u16(identity.user_port);
+    return bytes;
+}
+
+std::optional<ParticipantIdentity> decode_identity(ByteView bytes) {
+    ByteReader in(bytes);
+    ParticipantIdentity identity;
+    identity.prefix.octets = in.octets<12>();
+    identity.metatraffic_port = in.u16();
+    identity.user_port = in.u16();
+    return finished(in, identity);
+}
+
+Buffer encode(const Reserved& reserved) {
+    Buffer bytes;
+    ByteWriter out(bytes);
+    out.i64(reserved.sedp_number.value);
+    out.i64(reserved.spdp_number.value);
+    out.i32(reserved.count);
+    return bytes;
+}
+
+std::optional<Reserved> decode_reserved(ByteView bytes) {
+    ByteReader in(bytes);
+    Reserved reserved;
+    reserved.sedp_number.value = in.i64();
+    reserved.spdp_number.value = in.i64();
+    reserved.count = in.i32();
+    if (reserved.sedp_number.value < 0 || reserved.spdp_number.value < 0 || reserved.count < 0)
+        return std::nullopt;
+    return finished(in, reserved);
+}
+
+Buffer encode(const GuidPrefix& process, const std::map<Guid, Covered>& readers) {
+    Buffer bytes;
+    ByteWriter out(bytes);
+    for (const auto& [reader, covered] : readers) {
+        const bool is_apart = reader.prefix != process;
+        out.u32(reader.entity.value);
+        out.u8((covered.is_begun ? flag_begun : 0) | (is_apart ? flag_prefix : 0));
+        if (is_apart) out.bytes(reader.prefix.octets);
+        out.u64(covered.until);
+        out.varint(covered.missing.size());
+        Arrival end = 0;
+        for (const ArrivalRange& range : covered.missing) {
+            out.varint(range.first - end);
+            out.varint(range.last - range.first);
+            end = range.last;
+        }
+    }
+    return bytes;
+}
+
+std::optional<ProcessCovered> decode_covered(ByteView key, ByteView bytes) {
+    ProcessCovered result;
+    if (!read_process_key(key, key_covered, result.replay_writer, result.process))
+        return std::nullopt;
+    ByteReader in(bytes);
+    while (in.ok() && in.remaining() > 0) {
+        Guid reader{result.process, EntityId{in.u32()}};
+        const std::uint8_t flags = in.u8();
+        if ((flags & flag_prefix) != 0) reader.prefix.octets = in.octets<12>();
+        Covered& covered = result.readers[reader];
+        covered.is_begun = (flags & flag_begun) != 0;
+        covered.until = in.u64();
+        const std::uint64_t ranges = in.varint();
+        if (flags > (flag_begun | flag_prefix) || ranges > Covered::most_missing)
+            return std::nullopt;
+        Arrival end = 0;
+        for (std::uint64_t i = 0; i < ranges && in.ok(); ++i) {
+            const std::uint64_t hole = in.varint();
+            const std::uint64_t more = in.varint();
+            if (hole == 0 || hole > covered.until - end || more > covered.until - end - hole)
+                return std::nullopt;
+            covered.missing.push_back({end + hole, end + hole + more});
+            end += hole + more;
+        }
+    }
+    return finished(in, std::move(result));
+}
+
+Buffer encode(std::span<const std::uint32_t> addresses) {
+    Buffer bytes;
+    ByteWriter out(bytes);
+    const std::size_t first = addresses.size() - std::min(addresses.size(), max_addresses);
+    for (const std::uint32_t address : addresses.subspan(first))
+        out.u32(address);
+    return bytes;
+}
+
+std::optional<std::vector<std::uint32_t>> decode_addresses(ByteView bytes) {
+    if (bytes.size() % 4 != 0 || bytes.size() / 4 > max_addresses) return std::nullopt;
+    ByteReader in(bytes);
+    std::vector<std::uint32_t> addresses;
+    while (in.remaining() > 0)
+        addresses.push_back(in.u32());
+    return finished(in, addresses);
+}
+
+Buffer encode(EntityId id) {
+    Buffer bytes;
+    ByteWriter out(bytes);
+    out.u32(id.value);
+    return bytes;
+}
+
+Buffer encode(const rtps::ReplayNumbers& numbers) {
+    Buffer bytes;
+    ByteWriter out(bytes);
+    out.i64(numbers.last().value);
+    const std::size_t last_only = bytes.size();
+    out.varint(numbers.runs().size());
+    for (const auto& run : numbers.runs()) {
+        out.varint(static_cast<std::uint64_t>(run.front().number.value));
+        out.varint(run.size());
+        Arrival end = 0;
+        for (const rtps::ReplayNumbers::Piece& piece : run) {
+            out.varint(piece.arrival - end);
+            out.varint(piece.count);
+            end = piece.arrival + piece.count;
+        }
+        if (bytes.size() > store::max_record_value) {
+            bytes.resize(last_only);
+            out.varint(0);
+            break;
+        }
+    }
+    return bytes;
+}
+
+std::optional<ProcessNumbers> decode_numbers(ByteView key, ByteView bytes) {
+    ProcessNumbers result;
+    if (!read_process_key(key, key_numbers, result.replay_writer, result.process))
+        return std::nullopt;
+
+    ByteReader in(bytes);
+    const SequenceNumber last{in.i64()};
+    std::vector<rtps::ReplayNumbers::Run> runs;
+    const std::uint64_t run_count = in.varint();
+    SequenceNumber expected{1};
+    for (std::uint64_t i = 0; i < run_count && in.ok(); ++i) {
+        rtps::ReplayNumbers::Run run;
+        SequenceNumber number{static_cast<std::int64_t>(in.varint())};
+        const std::uint64_t pieces = in.varint();
+        // Each piece takes at least two octets, so a count cannot make us reserve what is not
+        // there.
+        if (!in.ok() || number < expected || pieces == 0 || pieces > in.remaining() / 2)
+            return std::nullopt;
+        run.reserve(pieces);
+        Arrival end = 0;
+        for (std::uint64_t n = 0; n < pieces; ++n) {
+            const std::uint64_t hole = in.varint();
+            const std::uint64_t count = in.varint();
+            const auto room = static_cast<std::uint64_t>(last.value - number.value) + 1;
+            if (last < number || count == 0 || count > room || hole > store::max_arrival - end ||
+                count > store::max_arrival - end - hole) {
+                return std::nullopt;
+            }
+            run.push_back({number, end + hole, count});
+            end += hole + count;
+            number.value += static_cast<std::int64_t>(count);
+        }
+        expected = number;
+        runs.push_back(std::move(run));
+    }
+    if (!in.ok() || in.remaining() != 0 || last.value < 0 || durability::previous(expected) > last)
+        return std::nullopt;
+    result.numbers = rtps::ReplayNumbers(std::move(runs), last);
+    return result;
+}
+
+std::optional<EntityId> decode_entity(ByteView bytes) {
+    ByteReader in(bytes);
+    const EntityId id{in.u32()};
+    return finished(in, id);
+}
+
+}  // namespace durability::service

@@ -1,0 +1,175 @@
+// The groups being served, and what is known of their source writers. Plain state with look-ups;
+// what happens to it is decided in ingest and replay. Belongs to the loop.
+#pragma once
+
+#include "types/key_plan.hpp"
+#include "types/type_information.hpp"
+#include "types/type_library.hpp"
+
+#include "discovery/endpoint_data.hpp"
+#include "discovery/location.hpp"
+#include "durability/config.hpp"
+#include "model/group.hpp"
+#include "service/core/coherent_sets.hpp"
+#include "service/core/relayed_samples.hpp"
+#include "store/api/commands.hpp"
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+namespace durability::service {
+
+// A discovered writer of a served group.
+struct SourceWriter {
+    discovery::EndpointData data;
+    // Whose numbers its samples carry: itself, or the identity that outlives its restarts (PID
+    // 0x8002).
+    Guid source;
+    // MonoTime::min(): it was there before the daemon was started.
+    MonoTime appeared{};
+    discovery::Location location;
+    EntityId ingest_reader;  // unknown until the store has said where the writer goes on
+    bool conflict_reported{false};
+    bool has_written{false};           // in this run
+    bool is_keyless{false};            // it sent samples of which only the type says the instance
+    SequenceNumber last_unregister{};  // the greatest number of such an operation
+    RelayedSamples relayed;            // in this run
+    WriterSets sets;
+    std::uint64_t lost_in_sets{0};  // samples of sets that were not whole
+};
+
+// What is known of a group's type, and what that is good for.
+struct GroupType {
+    enum class State : std::uint8_t {
+        untold,  // no writer described one
+        asked,
+        known,
+        unavailable
+    };
+    State state{State::untold};
+    // While it is asked for: what, at whom, at whom in vain, what came.
+    types::TypeInformation wanted;
+    GuidPrefix asked;
+    std::vector<types::TypeId> waits_for;
+    std::set<GuidPrefix> in_vain;
+    types::TypeLibrary library;
+    MonoTime wait_until{};
+    bool overdue{false};    // nobody waits for it any longer
+    bool of_reader{false};  // what is asked for is how a reader understands the topic
+    bool settled{false};    // its replay writer may be announced
+    // How keys are found; nothing when they are only known as received.
+    std::optional<types::KeyPlan> key_plan;
+    // Where no writer describes the type: how a reader understands it. Good for telling a reader
+    // which instance ended, once the key it gives has the hash that the writer sent.
+    std::optional<types::KeyPlan> reader_plan;
+    std::string problem;  // why there is no key_plan
+    Guid keyless_writer;
+    bool saw_keyless{false};
+    bool unresolved_reported{false};
+
+    // A reader that is about to be served had better wait.
+    [[nodiscard]] bool is_awaited() const { return state == State::asked && !overdue; }
+    // A writer without key hashes had better stay: it may be the only one who can describe the type
+    // that says which instances its samples are about.
+    [[nodiscard]] bool holds_up_keyless_writers() const { return !of_reader && is_awaited(); }
+};
+
+struct ServedGroup {
+    enum class State : std::uint8_t {
+        opening,
+        open,
+        failed,  // to be opened, and tried again (GroupOpener::tick())
+    };
+    // Who asked for it to be served.
+    enum class Origin : std::uint8_t {
+        writer,
+        rule,  // that names it exactly
+        store,
+    };
+
+    GroupMeta meta;
+    const TopicRule* rule{nullptr};  // lives as long as the configuration in force
+    State state{State::opening};
+    Origin origin{Origin::writer};
+    // The store was asked to open it, or to put another contract in force, and has not answered (0:
+    // it has). And why it did not do so the last time.
+    std::uint64_t ticket{0};
+    std::string problem;
+    GroupHandle handle{0};
+    MonoTime opened{};
+    // What the replay writer is announced as; its entity id is data.guid.entity.
+    discovery::EndpointData replay;
+    std::map<Guid, SourceWriter> writers;  // by endpoint GUID
+    // Source writers that lived when the daemon went, and are not back yet.
+    std::set<Guid> returning;
+    // Source writers of which something may be kept.
+    std::set<Guid> authors;
+    // When its last publisher went; nothing while one is there, or when it went before this run.
+    std::optional<MonoTime> unpublished_since;
+    GroupType types;
+    // A reader of the topic is being served that must hear of what living writers write meanwhile.
+    bool is_minded{false};
+    bool lacks_newest{false};   // that was larger than limits.sample_size
+    std::uint64_t replayed{0};  // samples handed to late readers in this run
+    std::uint64_t resent{0};    // of these, samples that their reader may have had already
+    // By source writer: samples above limits.sample_size that never reached the store.
+    struct Oversized {
+        std::uint64_t samples{0};
+        SequenceNumber last{0};
+    };
+    std::map<Guid, Oversized> oversized;
+
+    // A writer of that source GUID is discovered and within its lease.
+    [[nodiscard]] bool has_writer_of(const Guid& source) const;
+    // It writes there, or did so when the daemon went.
+    [[nodiscard]] bool knows(const discovery::EndpointData& writer) const {
+        return writers.contains(writer.guid) ||
+               returning.contains(writer.persistence_guid.value_or(writer.guid));
+    }
+    // A writer that is there has sent samples of that source.
+    [[nodiscard]] bool is_relayed(const Guid& source) const;
+};
+
+class ServedGroups {
+  public:
+    [[nodiscard]] ServedGroup* find(const GroupKey& key);
+    [[nodiscard]] ServedGroup* find(GroupHandle handle);
+    // The group of an endpoint GUID that was added with index_writer(); nothing for others.
+    [[nodiscard]] ServedGroup* of_writer(const Guid& writer);
+    ServedGroup& add(GroupMeta meta);
+    // Nobody may hold it any more.
+    void remove(ServedGroup& group);
+    void set_open(ServedGroup& group, GroupHandle handle);
+    void index_writer(const Guid& writer, ServedGroup& group) { writers_[writer] = &group; }
+    void forget_writer(const Guid& writer) { writers_.erase(writer); }
+    [[nodiscard]] const std::vector<ServedGroup*>& of_topic(const std::string& topic) const;
+    [[nodiscard]] std::size_t size() const { return groups_.size(); }
+    [[nodiscard]] const std::map<GroupKey, std::unique_ptr<ServedGroup>>& all() const {
+        return groups_;
+    }
+
+  private:
+    std::map<GroupKey, std::unique_ptr<ServedGroup>> groups_;
+    std::unordered_map<GroupHandle, ServedGroup*> handles_;
+    std::unordered_map<std::string, std::vector<ServedGroup*>> topics_;
+    std::unordered_map<Guid, ServedGroup*> writers_;
+};
+
+// ROS 2 looks for the hash of the type in USER_DATA. The other entries that its writers have there
+// promise what we do not do. Empty when there is none.
+[[nodiscard]] Buffer type_hash_in(const Buffer& user_data);
+// What an endpoint of ours says in USER_DATA for such a writer.
+[[nodiscard]] Buffer own_user_data(const GroupMeta& meta);
+// The group a writer belongs to (semantics.md, section 2), its type's description aside.
+[[nodiscard]] GroupKey group_key(const discovery::EndpointData& writer);
+// How the replay writer of a group is announced: what decides matching is mirrored, what would lie
+// about a replay is not (fact sheet 3.5). The entity id is filled in by the caller.
+[[nodiscard]] discovery::EndpointData replay_announcement(const GroupMeta& meta);
+
+}  // namespace durability::service

@@ -1,0 +1,95 @@
+#include "service/peers/access_gate.hpp"
+
+#include <fmt/format.h>
+
+#include <string_view>
+#include <utility>
+
+namespace durability::service {
+namespace {
+
+constexpr Duration told_again_after = std::chrono::hours{1};
+constexpr Duration recent = std::chrono::minutes{1};
+
+}  // namespace
+
+AccessGate::AccessGate(Context& context, std::vector<std::uint32_t> own)
+    : context_(context), own_(std::move(own)) {
+    follow();
+}
+
+void AccessGate::follow() {
+    list_ = AccessList(access_of(context_.config, context_.domain), own_);
+    // Who is refused from now on is told of anew, with the reason of now.
+    refused_.clear();
+}
+
+void AccessGate::set_own_addresses(std::vector<std::uint32_t> own) {
+    if (own == own_) return;
+    own_ = std::move(own);
+    follow();
+}
+
+std::string AccessGate::reason(std::uint32_t address) const {
+    const Ipv4Network* entry = list_.denied_by(address);
+    return entry == nullptr ? "the address is not in access[].allow"
+                            : "the address is in access[].deny: " + to_string(*entry);
+}
+
+void AccessGate::tell(std::uint32_t address,
+                      std::uint64_t datagrams,
+                      std::string_view subject,
+                      Now now) {
+    context_.events.report(
+        make_event(EventKind::PeerRefused,
+                   {{"domain", std::to_string(context_.domain)},
+                    {"address", ipv4_text(address)},
+                    {"reason", reason(address)},
+                    {"datagrams", std::to_string(datagrams)},
+                    {"cure",
+                     "if the machine is to take part, change access in the configuration, then: "
+                     "durabilityctl reload"}}),
+        subject,
+        now);
+}
+
+bool AccessGate::admits(const Locator& from, Now now) {
+    if (!list_.refuses(from)) return true;
+    const std::uint32_t address = from.ipv4();
+    if (!refused_.contains(address) && refused_.size() >= most_remembered) {
+        std::erase_if(refused_,
+                      [&](const auto& one) { return after(one.second.latest, recent) < now.mono; });
+        if (refused_.size() >= most_remembered) {
+            tell(address, 1, "others", now);
+            return false;
+        }
+    }
+    const auto [entry, is_new] = refused_.try_emplace(address);
+    Refused& refused = entry->second;
+    ++refused.datagrams;
+    refused.latest = now.mono;
+    if (is_new || after(refused.told, told_again_after) <= now.mono) {
+        tell(address, std::exchange(refused.datagrams, 0), ipv4_text(address), now);
+        refused.told = now.mono;
+    }
+    return false;
+}
+
+std::vector<std::string> AccessGate::remarks(MonoTime now) const {
+    std::map<std::string, std::vector<std::uint32_t>> by_reason;
+    for (const auto& [address, refused] : refused_) {
+        if (after(refused.latest, recent) >= now) by_reason[reason(address)].push_back(address);
+    }
+    std::vector<std::string> result;
+    for (const auto& [why, addresses] : by_reason) {
+        const std::size_t others = addresses.size() - 1;
+        result.push_back(
+            fmt::format("the processes at {}{} are not heard: {}",
+                        ipv4_text(addresses.front()),
+                        others == 0 ? "" : fmt::format(" and at {} other addresses", others),
+                        why));
+    }
+    return result;
+}
+
+}  // namespace durability::service

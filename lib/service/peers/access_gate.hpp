@@ -1,0 +1,52 @@
+// Who may take part in the domain, by address, and who was turned away. No I/O; belongs to the
+// loop.
+#pragma once
+
+#include "base/time.hpp"
+#include "model/access_list.hpp"
+#include "service/core/context.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace durability::service {
+
+class AccessGate {
+  public:
+    // `own`: addresses of this machine (IPv4, host byte order).
+    AccessGate(Context& context, std::vector<std::uint32_t> own);
+
+    // The configuration, or the addresses, are others than before.
+    void follow();
+    void set_own_addresses(std::vector<std::uint32_t> own);
+    [[nodiscard]] const std::vector<std::uint32_t>& own_addresses() const { return own_; }
+    [[nodiscard]] const AccessList& list() const { return list_; }
+
+    // Of a datagram, before anything of it is read. One that is refused is counted, and its address
+    // is told of: at once, and again each hour.
+    [[nodiscard]] bool admits(const Locator& from, Now now);
+    // Who was refused within the last minute, a sentence for each reason.
+    [[nodiscard]] std::vector<std::string> remarks(MonoTime now) const;
+
+  private:
+    // Whoever forges addresses does not fill the memory.
+    static constexpr std::size_t most_remembered = 64;
+    struct Refused {
+        MonoTime told{};
+        MonoTime latest{};
+        std::uint64_t datagrams{0};  // since it was told of
+    };
+    [[nodiscard]] std::string reason(std::uint32_t address) const;
+    void tell(std::uint32_t address, std::uint64_t datagrams, std::string_view subject, Now now);
+
+    Context& context_;
+    std::vector<std::uint32_t> own_;
+    AccessList list_;
+    std::map<std::uint32_t, Refused> refused_;
+};
+
+}  // namespace durability::service

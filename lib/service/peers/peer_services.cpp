@@ -1,0 +1,404 @@
+#include "service/peers/peer_services.hpp"
+
+#include "discovery/matching.hpp"
+#include "service/rules/crash_cover.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace durability::service {
+namespace {
+
+// Participants that come together are announced to other daemons together. Those have heard of them
+// long before Timing::peer_announcement is over.
+constexpr Duration acquaintances_delay = std::chrono::milliseconds{200};
+
+}  // namespace
+
+std::optional<ServiceAnnouncement> service_of(const participant::Participant& participant,
+                                              const GuidPrefix& remote) {
+    const discovery::RemoteParticipant* known = participant.spdp().find(remote);
+    if (known == nullptr || known->data.properties.empty()) return std::nullopt;
+    return service_announcement(known->data);
+}
+
+bool is_service(const participant::Participant& participant,
+                const GuidPrefix& remote,
+                ServiceRole role) {
+    const auto said = service_of(participant, remote);
+    return said && said->role == role;
+}
+
+ServiceRank PeerServices::own_rank() const {
+    return {context_.config.replay.priority, replay_.spdp().own().guid.prefix};
+}
+
+bool PeerServices::outranks_us(const GuidPrefix& prefix, const Peer& peer) const {
+    return outranks({peer.said.priority, prefix}, own_rank());
+}
+
+bool PeerServices::is_any_missing() const {
+    return std::ranges::any_of(
+        peers_, [](const auto& entry) { return !entry.second.alive && entry.second.missed; });
+}
+
+discovery::Properties PeerServices::properties() const {
+    ServiceAnnouncement own = own_;
+    bool is_alone = !is_any_missing();
+    for (const auto& [prefix, peer] : peers_) {
+        is_alone = is_alone && !peer.alive;
+        if (peer.alive && peer.yielded_since) own.yields_to.push_back(prefix);
+    }
+    if (is_alone) return to_properties(own);
+    own.knows.emplace();
+    for (const auto& [prefix, remote] : replay_.spdp().participants()) {
+        if (!remote.knows_us || own.knows->add(prefix)) continue;
+        own.knows.reset();
+        break;
+    }
+    for (const GuidPrefix& prefix : taken_)
+        own.takes.add(prefix);
+    return to_properties(own);
+}
+
+bool PeerServices::restore(store::RecordKind kind, ByteView key) {
+    const auto told = standpoint_of_key(key);
+    if (kind != store::RecordKind::identity || !told) return false;
+    (told->first == Standpoint::takes ? taken_ : restored_).insert(told->second);
+    return true;
+}
+
+void PeerServices::start(Now now) {
+    has_changed_ = true;
+    started_ = now.mono;
+    for (const auto& [prefix, remote] : replay_.spdp().participants())
+        on_participant(remote.data, now);
+    // Whoever is not remembered as a peer was lost before.
+    for (const GuidPrefix& prefix : restored_) {
+        const auto peer = peers_.find(prefix);
+        if (peer == peers_.end() || !peer->second.yielded_since)
+            forget(Standpoint::yields_to, prefix);
+    }
+    restored_.clear();
+    std::erase_if(taken_, [this](const GuidPrefix& prefix) {
+        const bool is_gone = replay_.spdp().find(prefix) == nullptr;
+        if (is_gone) forget(Standpoint::takes, prefix);
+        return is_gone;
+    });
+    replay_.set_properties(properties(), now.mono);
+    announcement_due_ = false;
+}
+
+// Every daemon takes notice of the same ones: those that go first.
+bool PeerServices::make_room(const ServiceRank& newcomer) {
+    if (peers_.size() < max_peer_services) return true;
+    if (std::erase_if(peers_, [](const auto& entry) { return !entry.second.alive; }) != 0)
+        return true;
+    const auto last = std::ranges::max_element(peers_, [](const auto& one, const auto& other) {
+        return outranks({one.second.said.priority, one.first},
+                        {other.second.said.priority, other.first});
+    });
+    if (!outranks(newcomer, {last->second.said.priority, last->first})) return false;
+    stop_yielding(last->first, last->second);
+    peers_.erase(last);
+    return true;
+}
+
+void PeerServices::on_acquaintance(Now now) {
+    if (peers_.empty()) return;
+    acquaintances_due_ = std::min(acquaintances_due_, after(now.mono, acquaintances_delay));
+}
+
+void PeerServices::on_participant(const discovery::ParticipantData& data, Now now) {
+    const GuidPrefix prefix = data.guid.prefix;
+    const auto said = service_announcement(data);
+    if (!said || said->role != ServiceRole::replay) return;
+    auto known = peers_.find(prefix);
+    // One that comes back is met anew.
+    bool was_missed = false;
+    if (known != peers_.end() && !known->second.alive) {
+        was_missed = known->second.missed;
+        peers_.erase(known);
+        known = peers_.end();
+    }
+    if (known == peers_.end()) {
+        if (!make_room({said->priority, prefix})) return;
+        known = peers_.try_emplace(prefix).first;
+        on_acquaintance(now);
+        known->second.said = *said;
+        known->second.missed = was_missed;
+        known->second.since = known->second.turn_since = now.mono;
+        // Those of one that had no room before.
+        const auto& writers = replay_.sedp().writers();
+        for (auto writer = writers.lower_bound({prefix, {}});
+             writer != writers.end() && writer->first.prefix == prefix;
+             ++writer) {
+            on_writer_found(writer->second);
+        }
+        if (restored_.contains(prefix) && outranks_us(prefix, known->second))
+            yield(prefix, known->second, MonoTime::min());
+    }
+    note(prefix, known->second, *said, now);
+}
+
+void PeerServices::note(const GuidPrefix& prefix,
+                        Peer& peer,
+                        const ServiceAnnouncement& said,
+                        Now now) {
+    has_changed_ = true;
+    const bool was_confirmed = peer.confirmed;
+    const bool is_acquainted = now.mono >= acquainted_at();
+    listen(prefix, peer, now);
+    if (!was_confirmed || said.run != peer.said.run) peer.yields_seen.clear();
+    if (said.run != peer.said.run) {
+        peer.since = peer.turn_since = now.mono;
+        peer.outranks_since.reset();
+    }
+    // What one says that was met lately, or has started anew, it has said from the start.
+    const bool is_new = !was_confirmed ||
+                        now.mono < after(peer.since, std::max(window(), Timing::peer_rediscovery));
+    const MonoTime seen = is_new ? MonoTime::min() : now.mono;
+    std::erase_if(peer.yields_seen, [&](const auto& entry) {
+        return std::ranges::find(said.yields_to, entry.first) == said.yields_to.end();
+    });
+    for (const GuidPrefix& to : said.yields_to)
+        peer.yields_seen.try_emplace(to, seen);
+    const bool first_heard = !was_confirmed && peer.confirmed;
+    const bool is_news = first_heard || peer.said.priority != said.priority;
+    peer.said = said;
+    peer.is_local = replay_.spdp().location_of(prefix).is_local;
+    // Nothing is decided yet: what was there before us goes first, from the start.
+    if (first_heard && !is_acquainted && !peer.yielded_since && outranks_us(prefix, peer))
+        yield(prefix, peer, MonoTime::min());
+    if (first_heard && peer.missed && !peer.yielded_since && outranks_us(prefix, peer))
+        yield_again(prefix, peer, now);
+    if (is_news && peer.confirmed) report(EventKind::PeerServiceFound, prefix, peer, now);
+}
+
+void PeerServices::listen(const GuidPrefix& prefix, Peer& peer, Now now) {
+    const discovery::RemoteParticipant* remote = replay_.spdp().find(prefix);
+    if (remote == nullptr) return;
+    if (std::exchange(peer.heard, remote->announced) != remote->announced) has_changed_ = true;
+    if (!peer.confirmed && remote->confirmed) {
+        peer.confirmed = true;
+        peer.confirmed_at = now.mono;
+    }
+}
+
+void PeerServices::on_participant_lost(const GuidPrefix& prefix,
+                                       discovery::LossReason reason,
+                                       Now now) {
+    if (taken_.erase(prefix) != 0) forget(Standpoint::takes, prefix);
+    on_acquaintance(now);
+    const auto known = peers_.find(prefix);
+    if (known == peers_.end() || !known->second.alive) return;
+    Peer& peer = known->second;
+    has_changed_ = true;
+    peer.alive = false;
+    peer.missed = reason == discovery::LossReason::lease_expired;
+    // Up to its good-bye it was there.
+    if (reason != discovery::LossReason::lease_expired) peer.heard = now.mono;
+    stop_yielding(prefix, peer);
+    // Readers that it was to serve are the next one's from now on.
+    for (auto& [other, next] : peers_) {
+        if (next.alive) next.turn_since = now.mono;
+    }
+    report(EventKind::PeerServiceLost, prefix, peer, now);
+}
+
+void PeerServices::on_writer_found(const discovery::EndpointData& writer) {
+    const auto known = peers_.find(writer.guid.prefix);
+    if (known == peers_.end()) return;
+    has_changed_ = true;
+    known->second.writers[writer.topic].insert(writer.guid);
+}
+
+void PeerServices::on_writer_lost(const Guid& writer) {
+    const auto known = peers_.find(writer.prefix);
+    if (known == peers_.end()) return;
+    has_changed_ = true;
+    for (auto& [topic, writers] : known->second.writers)
+        writers.erase(writer);
+    std::erase_if(known->second.writers, [](const auto& entry) { return entry.second.empty(); });
+}
+
+// --- yielding ---
+
+void PeerServices::yield(const GuidPrefix& prefix, Peer& peer, MonoTime since) {
+    peer.yielded_since = since;
+    announcement_due_ = true;
+    remember(Standpoint::yields_to, prefix);
+    if (since == MonoTime::min() || !peer.said.knows) return;
+    // Their readers have been ours so far, and the better daemon could not tell when it meets them.
+    for (const auto& [participant, remote] : replay_.spdp().participants()) {
+        if (remote.knows_us && !peer.said.knows->contains(participant)) take(participant);
+    }
+}
+
+// We had lost each other, and each has served whom it knew. The better one meets those only now:
+// whom we knew before stays ours.
+void PeerServices::yield_again(const GuidPrefix& prefix, Peer& peer, Now now) {
+    for (const auto& [participant, remote] : replay_.spdp().participants()) {
+        if (remote.knows_us && after(remote.found, Timing::peer_rediscovery) < now.mono)
+            take(participant);
+    }
+    yield(prefix, peer, MonoTime::min());
+}
+
+void PeerServices::stop_yielding(const GuidPrefix& prefix, Peer& peer) {
+    peer.outranks_since.reset();
+    if (!peer.yielded_since) return;
+    peer.yielded_since.reset();
+    announcement_due_ = true;
+    forget(Standpoint::yields_to, prefix);
+}
+
+// Twice the window: the better one needs the first to find the readers that were there before it,
+// and takes those of the second for its own.
+MonoTime PeerServices::yield_at(const GuidPrefix& prefix, const Peer& peer) const {
+    if (!peer.alive || peer.yielded_since || !peer.outranks_since) return MonoTime::max();
+    if (!outranks_us(prefix, peer)) return MonoTime::max();
+    // Nobody yields to one that is silent.
+    if (peer.heard < after(*peer.outranks_since, window())) return MonoTime::max();
+    return after(after(*peer.outranks_since, window()), window());
+}
+
+bool PeerServices::tick(Now now) {
+    for (auto& [prefix, peer] : peers_) {
+        if (!peer.alive) continue;
+        listen(prefix, peer, now);
+        if (!outranks_us(prefix, peer)) {
+            stop_yielding(prefix, peer);
+            continue;
+        }
+        if (!peer.outranks_since && peer.confirmed) peer.outranks_since = now.mono;
+        if (now.mono >= yield_at(prefix, peer)) yield(prefix, peer, now.mono);
+    }
+    const bool is_due = announcement_due_ || now.mono >= acquaintances_due_;
+    const bool has_changed = std::exchange(has_changed_, false) || announcement_due_;
+    if (!is_due || started_ == MonoTime::max()) return has_changed;
+    announcement_due_ = false;
+    acquaintances_due_ = MonoTime::max();
+    replay_.set_properties(properties(), now.mono);
+    return has_changed;
+}
+
+MonoTime PeerServices::next_deadline() const {
+    MonoTime due = acquaintances_due_;
+    for (const auto& [prefix, peer] : peers_)
+        due = std::min(due, yield_at(prefix, peer));
+    return due;
+}
+
+// --- one reader ---
+
+MonoTime PeerServices::acquainted_at() const {
+    if (started_ == MonoTime::max()) return MonoTime::max();
+    // Those that were there before are waited for a little longer.
+    const bool misses_any = std::ranges::any_of(
+        peers_, [](const auto& entry) { return entry.second.alive && !entry.second.confirmed; });
+    return after(
+        started_,
+        misses_any ? std::max(window(), Timing::peer_rediscovery) : Timing::peer_discovery);
+}
+
+bool PeerServices::matches(const Peer& peer, const discovery::EndpointData& reader) const {
+    const auto writers = peer.writers.find(reader.topic);
+    if (writers == peer.writers.end()) return false;
+    return std::ranges::any_of(writers->second, [&](const Guid& guid) {
+        const auto writer = replay_.sedp().writers().find(guid);
+        if (writer == replay_.sedp().writers().end()) return false;
+        return discovery::match(writer->second, reader) == discovery::MismatchReason::none ||
+               discovery::may_match(writer->second, reader);
+    });
+}
+
+Precedence PeerServices::judge(const ServedGroup& group,
+                               const discovery::EndpointData& reader,
+                               MonoTime appeared,
+                               const GuidPrefix& left_to,
+                               MonoTime now) const {
+    // No daemon on another host has these samples, or may send any to this reader.
+    const bool is_local_matter = is_crash_cover(group) || group.meta.key.stays_on_host ||
+                                 replay_.spdp().location_of(reader.guid.prefix).is_confined;
+    PrecedenceQuestion question;
+    question.own = own_rank();
+    question.appeared = appeared;
+    question.left_to = left_to;
+    question.is_taken = taken_.contains(reader.guid.prefix);
+    question.window = window();
+    question.acquainted_at = acquainted_at();
+    // A daemon that we miss may be back, and have served the reader.
+    if (is_any_missing() && !is_local_matter)
+        question.acquainted_at =
+            std::max(question.acquainted_at, after(appeared, Timing::peer_rediscovery));
+    std::vector<PeerClaim> claims;
+    claims.reserve(peers_.size());
+    for (const auto& [prefix, peer] : peers_) {
+        if (is_local_matter && !peer.is_local) continue;
+        PeerClaim& claim = claims.emplace_back();
+        claim.rank = {peer.said.priority, prefix};
+        claim.alive = peer.alive;
+        claim.confirmed = peer.confirmed;
+        claim.heard = peer.heard;
+        claim.matches = matches(peer, reader);
+        claim.knows = !peer.said.knows || peer.said.knows->contains(reader.guid.prefix);
+        claim.decided_by = after(std::max(appeared, peer.turn_since),
+                                 std::max(window(), Timing::peer_announcement));
+        claim.takes = peer.said.takes.contains(reader.guid.prefix);
+        // Of a topic that is new here, its writer may be on the way.
+        claim.settled_at = std::max(after(peer.confirmed_at, Timing::peer_announcement),
+                                    after(group.opened, window()));
+        claim.yielded_since = peer.yielded_since;
+        for (const auto& [to, seen] : peer.yields_seen)
+            claim.yields_to.push_back({to, seen});
+    }
+    question.peers = claims;
+    return judge_precedence(question, now);
+}
+
+void PeerServices::take(const GuidPrefix& participant) {
+    if (!taken_.insert(participant).second) return;
+    announcement_due_ = true;
+    remember(Standpoint::takes, participant);
+}
+
+std::string PeerServices::owner_of(const std::string& topic) const {
+    for (const auto& [prefix, peer] : peers_) {
+        if (peer.alive && peer.yielded_since && peer.writers.contains(topic))
+            return describe(prefix);
+    }
+    return {};
+}
+
+std::string PeerServices::describe(const GuidPrefix& replay) const {
+    const auto known = peers_.find(replay);
+    if (known == peers_.end()) return "another daemon";
+    const ServiceAnnouncement& said = known->second.said;
+    return fmt::format("the daemon on host {} (priority {})",
+                       said.host.empty() ? "unknown" : said.host,
+                       said.priority);
+}
+
+void PeerServices::remember(Standpoint standpoint, const GuidPrefix& participant) {
+    context_.save(store::RecordKind::identity, standpoint_key(standpoint, participant), {1});
+}
+
+void PeerServices::forget(Standpoint standpoint, const GuidPrefix& participant) {
+    context_.erase(store::RecordKind::identity, standpoint_key(standpoint, participant));
+}
+
+void PeerServices::report(EventKind kind, const GuidPrefix& prefix, const Peer& peer, Now now) {
+    context_.report(make_event(kind,
+                               {{"domain", std::to_string(context_.domain)},
+                                {"host", peer.said.host},
+                                {"priority", std::to_string(peer.said.priority)},
+                                {"participant", to_string(prefix)},
+                                {"precedence", outranks_us(prefix, peer) ? "theirs" : "ours"}}),
+                    to_string(prefix),
+                    now);
+}
+
+}  // namespace durability::service

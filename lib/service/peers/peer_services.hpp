@@ -1,0 +1,126 @@
+// The other daemons of the domain: who they are, what they serve, to whom this one yields, and whom
+// a late reader belongs to (precedence.hpp). No I/O; belongs to the loop.
+#pragma once
+
+#include "base/time.hpp"
+#include "participant/participant.hpp"
+#include "service/core/context.hpp"
+#include "service/core/identity.hpp"
+#include "service/peers/precedence.hpp"
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace durability::service {
+
+// What a remote participant that `participant` knows says of itself, if it is a daemon's.
+[[nodiscard]] std::optional<ServiceAnnouncement> service_of(
+    const participant::Participant& participant, const GuidPrefix& remote);
+[[nodiscard]] bool is_service(const participant::Participant& participant,
+                              const GuidPrefix& remote,
+                              ServiceRole role);
+
+class PeerServices {
+  public:
+    // Others are met, and judged, by their replay participants, as the own replay one knows them.
+    // `own`: as the replay participant was announced first.
+    PeerServices(Context& context, participant::Participant& replay, ServiceAnnouncement own)
+        : context_(context), replay_(replay), own_(std::move(own)) {}
+
+    // An earlier run yielded to a daemon, or took a participant: if that is among the remembered
+    // peers, so does this one. False for records of another kind.
+    [[nodiscard]] bool restore(store::RecordKind kind, ByteView key);
+    // Remembered peers are known; the network is about to hear of us.
+    void start(Now now);
+
+    void on_participant(const discovery::ParticipantData& data, Now now);
+    void on_participant_lost(const GuidPrefix& prefix, discovery::LossReason reason, Now now);
+    // A participant and this daemon can talk to each other, or cannot any more: another daemon is
+    // to hear of it.
+    void on_acquaintance(Now now);
+    void on_writer_found(const discovery::EndpointData& writer);
+    void on_writer_lost(const Guid& writer);
+
+    // The own priority is another one now; the next tick() announces it.
+    void set_priority(std::uint64_t priority) {
+        announcement_due_ = announcement_due_ || priority != own_.priority;
+        own_.priority = priority;
+    }
+
+    // Looks who was heard, and yields where it is time; announces it. True: judge() may answer
+    // otherwise than before the last call.
+    [[nodiscard]] bool tick(Now now);
+    [[nodiscard]] MonoTime next_deadline() const;
+
+    // Whether this daemon serves a reader that `group` matches. `appeared`: when it did so first;
+    // `left_to`: the owner in the last answer.
+    [[nodiscard]] Precedence judge(const ServedGroup& group,
+                                   const discovery::EndpointData& reader,
+                                   MonoTime appeared,
+                                   const GuidPrefix& left_to,
+                                   MonoTime now) const;
+    // It is this daemon's to serve, since no better one knows it.
+    void take(const GuidPrefix& participant);
+    // The daemon to which this one leaves late readers of the topic; empty: none.
+    [[nodiscard]] std::string owner_of(const std::string& topic) const;
+    // Without a good-bye; it may be back.
+    [[nodiscard]] bool had_lost(const GuidPrefix& replay) const {
+        const auto known = peers_.find(replay);
+        return known != peers_.end() && known->second.missed;
+    }
+    // "the daemon on host alpha (priority 5)"; also of one that was lost lately.
+    [[nodiscard]] std::string describe(const GuidPrefix& replay) const;
+
+  private:
+    struct Peer {
+        ServiceAnnouncement said;
+        bool alive{true};
+        bool is_local{false};  // on this host
+        bool missed{false};    // lost without a good-bye, and perhaps back
+        bool confirmed{false};
+        MonoTime heard{MonoTime::min()};  // to announce itself, last
+        MonoTime confirmed_at{MonoTime::max()};
+        MonoTime since{};       // we have known its present run
+        MonoTime turn_since{};  // it may have had to wait for another daemon before
+        std::optional<MonoTime> outranks_since;
+        std::optional<MonoTime> yielded_since;
+        std::map<GuidPrefix, MonoTime> yields_seen;
+        std::map<std::string, std::set<Guid>> writers;  // by topic
+    };
+    [[nodiscard]] ServiceRank own_rank() const;
+    // Of the replay participant, with whom it yields to.
+    [[nodiscard]] discovery::Properties properties() const;
+    [[nodiscard]] Duration window() const { return context_.timing().peer_decision; }
+    [[nodiscard]] bool outranks_us(const GuidPrefix& prefix, const Peer& peer) const;
+    // One was lost without a good-bye, and is not back.
+    [[nodiscard]] bool is_any_missing() const;
+    [[nodiscard]] bool make_room(const ServiceRank& newcomer);
+    [[nodiscard]] bool matches(const Peer& peer, const discovery::EndpointData& reader) const;
+    [[nodiscard]] MonoTime acquainted_at() const;
+    // When it is time to yield to it; MonoTime::max() when it is not, or was done.
+    [[nodiscard]] MonoTime yield_at(const GuidPrefix& prefix, const Peer& peer) const;
+    void listen(const GuidPrefix& prefix, Peer& peer, Now now);
+    void note(const GuidPrefix& prefix, Peer& peer, const ServiceAnnouncement& said, Now now);
+    void yield(const GuidPrefix& prefix, Peer& peer, MonoTime since);
+    void yield_again(const GuidPrefix& prefix, Peer& peer, Now now);
+    void stop_yielding(const GuidPrefix& prefix, Peer& peer);
+    // For the next run.
+    void remember(Standpoint standpoint, const GuidPrefix& participant);
+    void forget(Standpoint standpoint, const GuidPrefix& participant);
+    void report(EventKind kind, const GuidPrefix& prefix, const Peer& peer, Now now);
+
+    Context& context_;
+    participant::Participant& replay_;
+    ServiceAnnouncement own_;
+    std::map<GuidPrefix, Peer> peers_;  // by replay participant
+    std::set<GuidPrefix> restored_;
+    std::set<GuidPrefix> taken_;  // participants
+    MonoTime acquaintances_due_{MonoTime::max()};
+    MonoTime started_{MonoTime::max()};
+    bool announcement_due_{false};
+    bool has_changed_{false};
+};
+
+}  // namespace durability::service

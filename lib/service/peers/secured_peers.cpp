@@ -1,0 +1,75 @@
+#include "service/peers/secured_peers.hpp"
+
+#include "base/text.hpp"
+#include "discovery/peer_facts.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace durability::service {
+namespace {
+
+// One that talks in clear does so long before.
+constexpr Duration patience = std::chrono::seconds{5};
+
+constexpr std::string_view reason =
+    "it uses DDS Security (SROS 2), which durabilityd does not speak: its writers and readers are "
+    "not known";
+constexpr std::string_view cure =
+    "start it with ROS_SECURITY_ENABLE=false, or allow unauthenticated participants in its "
+    "governance file";
+
+}  // namespace
+
+bool SecuredPeers::talks(const GuidPrefix& prefix) const {
+    return ingest_.sedp().is_heard(prefix);
+}
+
+void SecuredPeers::on_participant_found(const discovery::ParticipantData& data, Now now) {
+    if (data.is_secured) judged_at_.emplace(data.guid.prefix, after(now.mono, patience));
+}
+
+void SecuredPeers::tick(Now now) {
+    for (auto& [prefix, judged_at] : judged_at_) {
+        if (judged_at > now.mono || judged_at == MonoTime::min()) continue;
+        judged_at = MonoTime::min();
+        const discovery::RemoteParticipant* remote = ingest_.spdp().find(prefix);
+        if (remote == nullptr || talks(prefix)) continue;
+        context_.report(make_event(EventKind::ParticipantSecured,
+                                   {{"domain", std::to_string(context_.domain)},
+                                    {"participant", to_string(prefix)},
+                                    {"name", remote->data.entity_name},
+                                    {"reason", std::string(reason)},
+                                    {"cure", std::string(cure)}}),
+                        to_string(prefix),
+                        now);
+    }
+}
+
+MonoTime SecuredPeers::next_deadline() const {
+    MonoTime due = MonoTime::max();
+    for (const auto& [prefix, judged_at] : judged_at_) {
+        if (judged_at != MonoTime::min()) due = std::min(due, judged_at);
+    }
+    return due;
+}
+
+std::vector<std::string> SecuredPeers::remarks(Now now) const {
+    std::vector<std::string> result;
+    for (const auto& [prefix, judged_at] : judged_at_) {
+        const discovery::RemoteParticipant* remote = ingest_.spdp().find(prefix);
+        if (remote == nullptr || judged_at > now.mono || talks(prefix)) continue;
+        const std::string& name = remote->data.entity_name;
+        result.push_back(fmt::format("the participant {} ({}{}{}) is not served: {}; {}",
+                                     to_string(prefix),
+                                     discovery::vendor_name(remote->data.vendor),
+                                     name.empty() ? "" : ", ",
+                                     printable(name),
+                                     reason,
+                                     cure));
+    }
+    return result;
+}
+
+}  // namespace durability::service

@@ -1,0 +1,39 @@
+// Participants that use DDS Security, which this daemon does not speak. Those that talk to others
+// in clear as well are served like everybody; of the rest nothing can be kept, and that is told
+// once. No I/O; belongs to the loop.
+#pragma once
+
+#include "base/time.hpp"
+#include "participant/participant.hpp"
+#include "service/core/context.hpp"
+
+#include <map>
+#include <string>
+#include <vector>
+
+namespace durability::service {
+
+class SecuredPeers {
+  public:
+    SecuredPeers(Context& context, const participant::Participant& ingest)
+        : context_(context), ingest_(ingest) {}
+
+    void on_participant_found(const discovery::ParticipantData& data, Now now);
+    void on_participant_lost(const GuidPrefix& prefix) { judged_at_.erase(prefix); }
+
+    void tick(Now now);
+    [[nodiscard]] MonoTime next_deadline() const;
+
+    // Those of which nothing is known, a sentence each.
+    [[nodiscard]] std::vector<std::string> remarks(Now now) const;
+
+  private:
+    // In clear, to our endpoints.
+    [[nodiscard]] bool talks(const GuidPrefix& prefix) const;
+
+    Context& context_;
+    const participant::Participant& ingest_;
+    std::map<GuidPrefix, MonoTime> judged_at_;
+};
+
+}  // namespace durability::service

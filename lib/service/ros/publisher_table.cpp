@@ -1,0 +1,267 @@
+#include "service/ros/publisher_table.hpp"
+
+#include "service/core/identity.hpp"
+#include "service/ros/static_transforms.hpp"
+#include "service/rules/crash_cover.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace durability::service {
+
+template <class Change>
+void PublisherTable::update(const Guid& source, const Change& change) {
+    const auto [entry, is_new] = lives_.try_emplace(source);
+    Publisher& publisher = entry->second.publisher;
+    const Publisher before = publisher;
+    change(publisher);
+    if (!is_new && publisher == before) return;
+    changed_sources_.insert(source);
+    context_.save(store::RecordKind::identity, publisher_key(source), encode(publisher));
+}
+
+bool PublisherTable::restore(const store::Record& record) {
+    if (record.kind != store::RecordKind::identity) return false;
+    const auto author = author_of_key(record.key);
+    const auto source = author ? author : publisher_of_key(record.key);
+    if (!source) return false;
+    const auto stored = author ? decode_author(record.value) : decode_publisher(record.value);
+    if (!stored) return true;
+    if (!author) lives_[*source].publisher = *stored;
+    update(*source, [&](Publisher& publisher) {
+        publisher = *stored;
+        if (!is_first_of_boot_) return;
+        publisher.is_of_earlier_boot = true;
+        publisher.held_since = MonoTime::max();
+        if (publisher.is_live()) publisher.end = Publisher::End::unknown;
+    });
+    if (author) context_.erase(record.kind, record.key);
+    for (const auto& [frame, order] : stored->frames)
+        last_received_ = std::max(last_received_, order.received);
+    return true;
+}
+
+void PublisherTable::on_group_opened(const ServedGroup& group) {
+    for (const Guid& source : group.authors) {
+        const bool is_new = !lives_.contains(source);
+        const bool may_live = group.returning.contains(source) || group.has_writer_of(source);
+        update(source, [&](Publisher& publisher) {
+            if (is_new) publisher.is_of_earlier_boot = is_first_of_boot_;
+            if (publisher.is_live() && !may_live) publisher.end = Publisher::End::unknown;
+        });
+    }
+    changed_topics_.insert(group.meta.key.topic);
+}
+
+void PublisherTable::on_alive(const ServedGroup& group,
+                              const SourceWriter& writer,
+                              const Publisher& seen) {
+    changed_topics_.insert(group.meta.key.topic);
+    const auto life = lives_.find(writer.source);
+    if (life == lives_.end()) return;
+    update(writer.source, [&](Publisher& publisher) {
+        publisher.origin = Publisher::Origin::discovered;
+        publisher.end = Publisher::End::none;
+        publisher.location = seen.location;
+        publisher.program = seen.program;
+        if (!seen.node.empty()) publisher.node = seen.node;
+        publisher.is_of_earlier_boot = false;
+        publisher.held_since = MonoTime::max();
+    });
+}
+
+void PublisherTable::on_first_write(ServedGroup& group,
+                                    const SourceWriter& writer,
+                                    const Publisher& seen,
+                                    MonoTime now) {
+    group.authors.insert(writer.source);
+    const auto [life, is_new] = lives_.try_emplace(writer.source);
+    if (is_new) life->second.appeared = writer.appeared;
+    life->second.first_write = now;
+    changed_sources_.insert(writer.source);
+    on_alive(group, writer, seen);
+    // One broadcaster's transforms say nothing about those of the others.
+    if (is_static_transforms(group.meta.key.topic)) return;
+    for (const Guid& source : group.authors) {
+        if (of(source).is_of_earlier_boot)
+            update(source, [](Publisher& old) { old.held_since = MonoTime::min(); });
+    }
+}
+
+void PublisherTable::on_copy(ServedGroup& group,
+                             const Guid& source,
+                             const discovery::Location& sender,
+                             MonoTime now) {
+    group.authors.insert(source);
+    if (lives_.contains(source)) return;
+    update(source, [&](Publisher& publisher) {
+        publisher.origin = Publisher::Origin::copied;
+        publisher.location = sender;
+    });
+    lives_.at(source).first_write = now;
+}
+
+void PublisherTable::on_sample(const ServedGroup& group, const SampleMeta& meta, ByteView payload) {
+    const Guid& source = meta.id.writer;
+    if (of(source).outdated_for != Publisher::Readers::none)
+        update(source,
+               [](Publisher& publisher) { publisher.outdated_for = Publisher::Readers::none; });
+    const std::string& topic = group.meta.key.topic;
+    if (!is_static_transforms(topic)) return;
+    const WriteOrder order{of(source).is_live() ? ++last_received_ : 0, meta.source_timestamp};
+    const std::vector<const PublisherLife*> lives = lives_on(group.meta.key);
+    update(source, [&](Publisher& publisher) {
+        for (const std::string& frame : placed_frames(payload)) {
+            const auto holders = std::ranges::count_if(lives, [&](const PublisherLife* life) {
+                return life->publisher.frames.contains(frame);
+            });
+            // A frame that only this publisher repeats needs no new record.
+            if (publisher.frames.contains(frame) ? holders > 1
+                                                 : publisher.frames.size() < max_transforms)
+                publisher.frames[frame] = order;
+        }
+    });
+    changed_topics_.insert(topic);
+}
+
+void PublisherTable::on_end(const ServedGroup& group,
+                            const Guid& source,
+                            Publisher::End end,
+                            MonoTime last_heard) {
+    const auto life = lives_.find(source);
+    if (life == lives_.end()) return;
+    // A goodbye can be read after the closed port was noticed.
+    if (!life->second.publisher.is_live() && end != Publisher::End::exit) return;
+    changed_topics_.insert(group.meta.key.topic);
+    life->second.ended = last_heard;
+    update(source, [&](Publisher& publisher) { publisher.end = end; });
+}
+
+void PublisherTable::on_unrecorded_writer(const std::string& topic,
+                                          const discovery::Location& location) {
+    if (location.is_confined && !location.is_local) return;
+    const auto readers =
+        location.is_local ? Publisher::Readers::all : Publisher::Readers::unconfined;
+    for (const ServedGroup* group : context_.groups.of_topic(topic)) {
+        changed_topics_.insert(topic);
+        for (const Guid& source : group->authors) {
+            update(source, [&](Publisher& publisher) {
+                publisher.outdated_for = std::max(publisher.outdated_for, readers);
+            });
+        }
+    }
+}
+
+void PublisherTable::start_hold(const Guid& source, MonoTime now) {
+    if (of(source).held_since == MonoTime::max())
+        update(source, [&](Publisher& publisher) { publisher.held_since = now; });
+}
+
+void PublisherTable::forget(const Guid& source) {
+    if (lives_.erase(source) != 0)
+        context_.erase(store::RecordKind::identity, publisher_key(source));
+}
+
+void PublisherTable::forget_all_but(const std::set<Guid>& sources) {
+    for (auto at = lives_.begin(); at != lives_.end();) {
+        const Guid source = at++->first;
+        if (!sources.contains(source)) forget(source);
+    }
+}
+
+PublisherTable::Changes PublisherTable::settle() {
+    Changes changes{std::exchange(changed_topics_, {}), {}};
+    for (const std::string& topic : changes.topics) {
+        for (ServedGroup* group : context_.groups.of_topic(topic)) {
+            if (group->meta.contract.scope == ContractScope::node) settle(*group, changes.probes);
+        }
+    }
+    changed_sources_.clear();
+    return changes;
+}
+
+void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
+    const GroupKey& key = group.meta.key;
+    const std::vector<const PublisherLife*> lives = lives_on(key);
+    const bool has_one_value = group.meta.contract.history == ContractHistory::keep_last &&
+                               !key.keyed && !is_static_transforms(key.topic);
+    // Two publishers that have not changed were compared before.
+    std::set<const PublisherLife*> changed;
+    for (const Guid& source : changed_sources_)
+        changed.insert(&life_of(source));
+    std::vector<const PublisherLife*> news = lives;
+    std::erase_if(news, [&](const PublisherLife* life) { return !changed.contains(life); });
+    std::vector<Guid> succeeded;
+    for (const Guid& source : group.authors) {
+        const auto found = lives_.find(source);
+        if (found == lives_.end()) continue;
+        const PublisherLife& life = found->second;
+        const auto& others =
+            changed.contains(&life) || !life.publisher.frames.empty() ? lives : news;
+        const auto is_namesake = [&](const PublisherLife* other) {
+            return other->appeared > life.appeared &&
+                   has_same_identity(life.publisher, other->publisher);
+        };
+        if (life.publisher.is_live() && std::ranges::any_of(news, is_namesake))
+            probes.push_back(source);
+        if (!group.is_relayed(source) && is_succeeded(life, others, has_one_value))
+            succeeded.push_back(source);
+    }
+    for (const Guid& source : succeeded) {
+        context_.commands.emplace_back(store::PurgeSamples{0, group.handle, source, {}});
+        group.authors.erase(source);
+        pass_frames_on(group, of(source));
+        forget(source);
+    }
+}
+
+// A purged transform has outdated those of other publishers, which must not be served again.
+void PublisherTable::pass_frames_on(const ServedGroup& group, const Publisher& purged) {
+    const std::vector<const PublisherLife*> lives = lives_on(group.meta.key);
+    auto frames = purged.frames;
+    std::erase_if(frames, [&](const auto& frame) {
+        return std::ranges::none_of(lives, [&](const PublisherLife* life) {
+            const auto theirs = life->publisher.order_of(frame.first);
+            return theirs && purged.order_of(frame.first)->is_newer_than(*theirs);
+        });
+    });
+    for (const ServedGroup* other : context_.groups.of_topic(group.meta.key.topic)) {
+        for (const Guid& source : other->authors) {
+            if (has_same_identity(purged, of(source)))
+                update(source, [&](Publisher& successor) {
+                    successor.frames.insert(frames.begin(), frames.end());
+                });
+        }
+    }
+}
+
+std::vector<const PublisherLife*> PublisherTable::lives_on(const GroupKey& key) const {
+    std::vector<const PublisherLife*> lives;
+    for (const ServedGroup* group : context_.groups.of_topic(key.topic)) {
+        const GroupKey& other = group->meta.key;
+        if (other.type != key.type || other.partitions != key.partitions) continue;
+        for (const Guid& source : group->authors) {
+            if (const auto life = lives_.find(source); life != lives_.end())
+                lives.push_back(&life->second);
+        }
+    }
+    return lives;
+}
+
+std::string_view PublisherTable::why_all_withheld(const ServedGroup& group) const {
+    const PublisherLife* latest = nullptr;
+    for (const PublisherLife* life : lives_on(group.meta.key)) {
+        if (is_static_transforms(group.meta.key.topic) && why_withheld(life->publisher).empty())
+            return {};
+        if (latest == nullptr || life->first_write > latest->first_write) latest = life;
+    }
+    return why_withheld(latest == nullptr ? of({}) : latest->publisher);
+}
+
+const PublisherLife& PublisherTable::life_of(const Guid& source) const {
+    static const PublisherLife unknown;
+    const auto life = lives_.find(source);
+    return life == lives_.end() ? unknown : life->second;
+}
+
+}  // namespace durability::service

@@ -1,0 +1,84 @@
+// The publishers of all stored samples: who and where they are, and how they ended. Keeps their
+// records in the store, and purges the samples of those that have a successor. No I/O.
+#pragma once
+
+#include "service/core/context.hpp"
+#include "service/ros/succession.hpp"
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace durability::service {
+
+class PublisherTable {
+  public:
+    // `is_first_of_boot`: everything in the store is from an earlier boot.
+    PublisherTable(Context& context, bool is_first_of_boot)
+        : context_(context), is_first_of_boot_(is_first_of_boot) {}
+
+    // False: the record is of another kind.
+    bool restore(const store::Record& record);
+    void on_group_opened(const ServedGroup& group);
+
+    // A writer was discovered, or has answered. `seen` has its location and names. Only a writer
+    // with stored samples is remembered.
+    void on_alive(const ServedGroup& group, const SourceWriter& writer, const Publisher& seen);
+    // Before the first sample of the writer in this run.
+    void on_first_write(ServedGroup& group,
+                        const SourceWriter& writer,
+                        const Publisher& seen,
+                        MonoTime now);
+    // A router or a daemon at `sender` delivers samples of `source`.
+    void on_copy(ServedGroup& group,
+                 const Guid& source,
+                 const discovery::Location& sender,
+                 MonoTime now);
+    void on_sample(const ServedGroup& group, const SampleMeta& meta, ByteView payload);
+    void on_end(const ServedGroup& group,
+                const Guid& source,
+                Publisher::End end,
+                MonoTime last_heard);
+    // A writer at `location`, whose samples were not recorded, has left the topic.
+    void on_unrecorded_writer(const std::string& topic, const discovery::Location& location);
+    void start_hold(const Guid& source, MonoTime now);
+
+    // The store has no sample of these writers any more.
+    void forget(const Guid& source);
+    void forget_all_but(const std::set<Guid>& sources);
+
+    struct Changes {
+        std::set<std::string> topics;  // whose publishers have changed
+        std::vector<Guid> probes;      // writers that seem to live, although their node is back
+    };
+    // Purges what has a successor. To be called when the store has the successors' samples.
+    [[nodiscard]] Changes settle();
+    [[nodiscard]] bool is_unsettled() const { return !changed_topics_.empty(); }
+
+    // Why crash cover serves nothing of a group without live publishers. Empty: it serves
+    // something.
+    [[nodiscard]] std::string_view why_all_withheld(const ServedGroup& group) const;
+    // A default Publisher for an unknown source.
+    [[nodiscard]] const Publisher& of(const Guid& source) const {
+        return life_of(source).publisher;
+    }
+    [[nodiscard]] const PublisherLife& life_of(const Guid& source) const;
+
+  private:
+    template <class Change>
+    void update(const Guid& source, const Change& change);
+    void settle(ServedGroup& group, std::vector<Guid>& probes);
+    void pass_frames_on(const ServedGroup& group, const Publisher& purged);
+    // The publishers of all groups with that topic, type and partitions.
+    [[nodiscard]] std::vector<const PublisherLife*> lives_on(const GroupKey& key) const;
+
+    Context& context_;
+    bool is_first_of_boot_;
+    std::map<Guid, PublisherLife> lives_;   // by source writer
+    std::set<std::string> changed_topics_;  // both since the last settle()
+    std::set<Guid> changed_sources_;
+    std::uint64_t last_received_{0};  // the greatest WriteOrder::received of any frame
+};
+
+}  // namespace durability::service

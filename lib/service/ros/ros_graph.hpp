@@ -1,0 +1,102 @@
+// Which ROS 2 node an endpoint belongs to, as the nodes tell each other in the topic
+// ros_discovery_info. Read, and never stored. The daemon speaks there as well, so that tools show a
+// name for its endpoints. No I/O; belongs to the loop.
+#pragma once
+
+#include "base/time.hpp"
+#include "participant/participant.hpp"
+#include "service/core/context.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+namespace durability::service {
+
+// One message of the topic: the endpoints of a participant, and their nodes ("/robot1/map_server").
+struct ParticipantNodes {
+    GuidPrefix participant;
+    std::map<Guid, std::string> endpoints;
+    std::size_t guid_size{0};          // 16 octets, and 24 up to ROS 2 Humble
+    std::vector<std::string> names{};  // of all nodes, without their namespaces
+};
+// Nothing for what is no such message. Pure.
+[[nodiscard]] std::optional<ParticipantNodes> decode_participant_nodes(ByteView payload);
+// Whose nodes `speaker` may name: its own, and those of other participants of its process, where it
+// is one of Fast DDS. The agent of micro-ROS speaks for its clients, which have participants of
+// their own. Pure.
+[[nodiscard]] bool may_speak_for(const GuidPrefix& speaker, const GuidPrefix& participant);
+// The message of a participant with one node.
+struct OwnNode {
+    GuidPrefix participant;
+    std::string space;
+    std::string name;
+    std::vector<Guid> readers{};
+    std::vector<Guid> writers{};
+};
+[[nodiscard]] Buffer encode_own_node(const OwnNode& node, std::size_t guid_size);
+
+class RosGraph {
+  public:
+    // The names under which the entity ids of its reader and its writer are kept.
+    static constexpr std::string_view reader_name = "ros_discovery_info";
+    static constexpr std::string_view writer_name = "ros_discovery_info writer";
+
+    enum class Kind : std::uint8_t {
+        not_ros,  // no writer of the topic is known, so far
+        pending,  // has such a writer, but has named no node yet
+        node,
+        tool  // all its nodes are those of the ros2 command
+    };
+
+    RosGraph(Context& context,
+             participant::Participant& ingest,
+             const participant::Participant& replay)
+        : context_(context), participant_(ingest), replay_(replay) {}
+
+    // Any writer; those of the topic are listened to.
+    void on_writer_found(const discovery::EndpointData& writer, Now now);
+    // Any reader; those of the topic hear of us.
+    void on_reader_found(const discovery::EndpointData& reader, Now now);
+    void on_participant_lost(const GuidPrefix& participant);
+    // What no group received.
+    void take(const rtps::ReceivedSample& sample, Now now);
+    void tick(Now now);
+    [[nodiscard]] MonoTime next_deadline() const { return due_; }
+    // Empty: not known.
+    [[nodiscard]] const std::string& node_of(const Guid& endpoint) const;
+    [[nodiscard]] Kind kind_of(const GuidPrefix& participant) const;
+    // Endpoints whose node became known since the last call.
+    [[nodiscard]] std::vector<Guid> take_news() { return std::exchange(news_, {}); }
+
+  private:
+    struct Nodes {
+        std::map<Guid, std::string> of_endpoint;
+        Kind kind{Kind::pending};
+    };
+
+    // A node can read only Gids of the size that it writes, so it is sent nothing before it writes.
+    void begin_to_speak(const GuidPrefix& listener, std::size_t guid_size, Now now);
+    void say(const OwnNode& node, Now now);
+    [[nodiscard]] discovery::EndpointData endpoint(EntityId id) const;
+
+    Context& context_;
+    participant::Participant& participant_;
+    const participant::Participant& replay_;
+    EntityId reader_{entity::unknown};  // until ROS 2 is there
+    Buffer type_hash_;
+    EntityId writer_{entity::unknown};  // until a node has written
+    std::unordered_map<GuidPrefix, std::size_t> guid_sizes_;
+    std::map<GuidPrefix, Buffer> said_;
+    // Of our announcements, when we spoke last.
+    std::pair<SequenceNumber, SequenceNumber> said_behind_{};
+    MonoTime due_{MonoTime::max()};
+    std::unordered_map<GuidPrefix, Nodes> nodes_;
+    std::vector<Guid> news_;
+};
+
+}  // namespace durability::service

@@ -1,0 +1,79 @@
+#include "service/ros/static_transforms.hpp"
+
+#include "base/byte_reader.hpp"
+#include "wire/cdr.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+namespace durability::service {
+namespace {
+
+struct Transform {
+    std::string frame;
+    ByteView names;  // the time, the parent frame and the child frame
+    ByteView pose;
+};
+struct TransformMessage {
+    std::endian order{std::endian::little};
+    std::size_t pose_alignment{8};
+    std::vector<Transform> transforms;
+};
+
+TransformMessage parse_transforms(ByteView payload) {
+    constexpr std::size_t transform_size = 7 * 8;  // translation and rotation
+    const auto encapsulation = wire::decode_encapsulation(payload);
+    if (!encapsulation) return {};
+    const ByteView body = payload.subspan(wire::encapsulation_size);
+    ByteReader in(body, encapsulation->order());
+    TransformMessage message;
+    message.order = encapsulation->order();
+    message.pose_alignment = encapsulation->kind < wire::encapsulation::cdr2_be ? 8 : 4;
+    const std::uint32_t transforms = in.u32();
+    if (transforms > max_transforms) return {};
+    for (std::uint32_t i = 0; i < transforms && in.ok(); ++i) {
+        Transform& transform = message.transforms.emplace_back();
+        in.align(4);
+        const ByteView rest = body.last(in.remaining());
+        in.skip(8);  // the time
+        wire::read_text(in);
+        transform.frame = wire::read_text(in);
+        // tf2 ignores a leading slash.
+        if (transform.frame.starts_with('/')) transform.frame.erase(0, 1);
+        transform.names = rest.first(rest.size() - in.remaining());
+        in.align(message.pose_alignment);
+        transform.pose = in.take(transform_size);
+    }
+    return in.ok() && in.remaining() < 4 ? message : TransformMessage{};
+}
+
+}  // namespace
+
+std::set<std::string> placed_frames(ByteView payload) {
+    std::set<std::string> frames;
+    for (const Transform& transform : parse_transforms(payload).transforms)
+        frames.insert(transform.frame);
+    return frames;
+}
+
+Buffer without_frames(ByteView payload, const std::set<std::string>& frames) {
+    TransformMessage message = parse_transforms(payload);
+    const auto is_dropped = [&](const Transform& one) { return frames.contains(one.frame); };
+    if (std::erase_if(message.transforms, is_dropped) == 0) return {payload.begin(), payload.end()};
+    Buffer result{payload[0], payload[1], 0, 0};
+    for (unsigned i = 0; i < 4; ++i) {
+        const unsigned octet = message.order == std::endian::little ? i : 3 - i;
+        result.push_back(static_cast<std::uint8_t>(message.transforms.size() >> (8 * octet)));
+    }
+    for (const Transform& transform : message.transforms) {
+        result.insert(result.end(), transform.names.begin(), transform.names.end());
+        while ((result.size() - wire::encapsulation_size) % message.pose_alignment != 0)
+            result.push_back(0);
+        result.insert(result.end(), transform.pose.begin(), transform.pose.end());
+    }
+    return result;
+}
+
+}  // namespace durability::service

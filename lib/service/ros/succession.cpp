@@ -1,0 +1,61 @@
+#include "service/ros/succession.hpp"
+
+#include <algorithm>
+#include <string_view>
+
+namespace durability::service {
+namespace {
+
+// `ros2 topic pub` names its node after its process (/_ros2cli_4711); all calls count as one node.
+std::string_view without_process(std::string_view node) {
+    constexpr std::string_view tool = "/_ros2cli_";
+    const auto at = node.rfind(tool);
+    return at == std::string_view::npos ? node : node.substr(0, at + tool.size());
+}
+
+// A successor's samples must reach the readers that the predecessor's reached.
+bool serves_same_readers(const Publisher& earlier, const Publisher& later) {
+    return !earlier.location.is_confined || later.location.is_local;
+}
+
+bool is_successor(const PublisherLife& earlier, const PublisherLife& later, bool has_one_value) {
+    const Publisher& old = earlier.publisher;
+    if (&earlier == &later || !later.first_write || later.first_write <= earlier.first_write ||
+        later.publisher.origin != Publisher::Origin::discovered ||
+        !serves_same_readers(old, later.publisher))
+        return false;
+    // Many processes run one program, each with its own frames or instances.
+    if (old.node.empty() && !has_one_value) return false;
+    if (old.node.empty() && old.program.empty()) return true;
+    return has_same_identity(old, later.publisher) && later.appeared >= earlier.ended;
+}
+
+}  // namespace
+
+bool has_same_identity(const Publisher& earlier, const Publisher& later) {
+    const bool is_same_host = earlier.location.is_local == later.location.is_local &&
+                              earlier.location.host == later.location.host;
+    if (!is_same_host && earlier.origin != Publisher::Origin::old_store) return false;
+    if (!earlier.node.empty()) return without_process(earlier.node) == without_process(later.node);
+    return !earlier.program.empty() && earlier.program == later.program;
+}
+
+bool is_succeeded(const PublisherLife& earlier,
+                  std::span<const PublisherLife* const> others,
+                  bool has_one_value) {
+    const Publisher& old = earlier.publisher;
+    if (old.is_live()) return false;
+    const auto is_published_again = [&](const auto& frame) {
+        return std::ranges::any_of(others, [&](const PublisherLife* other) {
+            const auto same = other->publisher.order_of(frame.first);
+            return same && same->is_newer_than(*old.order_of(frame.first)) &&
+                   serves_same_readers(old, other->publisher);
+        });
+    };
+    if (!old.frames.empty() && std::ranges::all_of(old.frames, is_published_again)) return true;
+    return std::ranges::any_of(others, [&](const PublisherLife* other) {
+        return is_successor(earlier, *other, has_one_value);
+    });
+}
+
+}  // namespace durability::service

@@ -1,0 +1,231 @@
+#include "service/rules/contract_resolver.hpp"
+
+#include "base/exact_pattern.hpp"
+#include "base/quoting.hpp"
+#include "base/text.hpp"
+#include "config/rule_text.hpp"
+#include "discovery/matching.hpp"
+#include "model/ros_names.hpp"
+#include "model/rtps_time.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace durability::service {
+namespace {
+
+std::uint64_t to_limit(std::int32_t announced) {
+    return announced < 0 ? unlimited : static_cast<std::uint64_t>(announced);
+}
+
+void apply_announced(const DurabilityServiceQos& announced, Contract& contract) {
+    contract.history = announced.history.kind == HistoryKind::keep_all ? ContractHistory::keep_all
+                                                                       : ContractHistory::keep_last;
+    // KEEP_ALL comes with whatever depth the vendor leaves there.
+    contract.depth =
+        announced.history.depth < 1 ? 1 : static_cast<std::uint64_t>(announced.history.depth);
+    contract.max_samples = to_limit(announced.limits.max_samples);
+    contract.max_instances = to_limit(announced.limits.max_instances);
+    contract.max_samples_per_instance = to_limit(announced.limits.max_samples_per_instance);
+    const Duration delay = to_duration(announced.service_cleanup_delay);
+    if (delay != Duration::zero()) contract.cleanup_delay = delay;
+}
+
+std::string_view what_it_is(InternalTopic kind) {
+    switch (kind) {
+        case InternalTopic::none:
+        case InternalTopic::middleware:
+            return "the topic is internal to the middleware";
+        case InternalTopic::ros_graph:
+            return "the topic is the graph of nodes of ROS 2";
+        case InternalTopic::ros_service:
+            return "the topic belongs to a ROS 2 service";
+        case InternalTopic::ros_action:
+            return "the topic belongs to a ROS 2 action";
+        case InternalTopic::ros_log:
+            return "the topic is the log of ROS 2";
+        case InternalTopic::ros_parameters:
+            return "the topic has the parameter changes of ROS 2";
+    }
+    return "";
+}
+
+// Nobody wants these by accident, so a pattern is not enough; see names_internal_topic().
+ServeReason explain_internal(std::string_view topic, const TopicRule* rule) {
+    ServeReason reason;
+    reason.text = what_it_is(internal_topic(topic));
+    if (!is_utf8(topic)) {  // YAML cannot spell such a name.
+        reason.cure = fmt::format("run {} to keep the topic",
+                                  cited(shell_command("durabilityctl keep", topic)));
+        return reason;
+    }
+    const std::string pattern = exact_pattern(topic);
+    const auto ros = ros_topic_of_dds(pattern);
+    reason.cure = fmt::format("to keep the topic, add a rule with its exact name (topic: {})",
+                              yaml_name(ros && !check_ros_topic(*ros) ? *ros : pattern));
+    if (rule != nullptr) reason.cure += fmt::format(", in front of the one at {}", rule->origin);
+    return reason;
+}
+
+ServeReason left_alone(std::string_view publisher) {
+    return {fmt::format("crash cover does not record {}", publisher),
+            "to keep the topic all the same, use 'durabilityctl keep'"};
+}
+
+}  // namespace
+
+const TopicRule* find_rule(std::span<const TopicRule> rules,
+                           std::string_view topic,
+                           std::string_view type,
+                           std::span<const std::string> partitions) {
+    const auto matches = [&](const TopicRule& rule) {
+        if (!discovery::glob_matches(rule.topic, topic) ||
+            !discovery::glob_matches(rule.type, type))
+            return false;
+        if (partitions.empty()) return discovery::glob_matches(rule.partition, "");
+        return std::ranges::any_of(partitions, [&](const std::string& partition) {
+            return discovery::glob_matches(rule.partition, partition);
+        });
+    };
+    const auto found = std::ranges::find_if(rules, matches);
+    return found == rules.end() ? nullptr : &*found;
+}
+
+ServeReason explain(ServeVerdict verdict,
+                    const TopicRule* rule,
+                    std::string_view topic,
+                    DurabilityKind offered) {
+    const std::string by = rule == nullptr ? std::string("by default")
+                                           : fmt::format("by the rule at {}", rule->origin);
+    switch (verdict) {
+        case ServeVerdict::serve:
+            return {};
+        case ServeVerdict::volatile_writer:
+            return {"the writer offers VOLATILE, so there is nothing to keep",
+                    fmt::format("let the writer offer {}", name(weakest_served(rule)))};
+        case ServeVerdict::too_weak: {
+            ServeReason reason{
+                fmt::format("the writer offers {}, and the weakest durability served {} is {}",
+                            name(offered),
+                            by,
+                            name(weakest_served(rule))),
+                fmt::format("let the writer offer {}", name(weakest_served(rule)))};
+            const std::string kind =
+                offered == DurabilityKind::transient_local ? "transient_local" : "transient";
+            reason.cure += rule == nullptr ? fmt::format(", or add a rule with serve: {}", kind)
+                                           : fmt::format(", or give that rule serve: {}", kind);
+            return reason;
+        }
+        case ServeVerdict::denied:
+            return {fmt::format("the rule at {} says serve: never", rule->origin),
+                    "change that rule, or put one for this topic in front of it"};
+        case ServeVerdict::internal_topic:
+            return explain_internal(topic, rule);
+        case ServeVerdict::no_room:
+            return {"limits.served_groups is reached", "raise the limit, or serve fewer topics"};
+        case ServeVerdict::silence_is_signal:
+            return left_alone("a publisher with a liveliness lease or a deadline");
+        case ServeVerdict::best_effort:
+            return left_alone("a best-effort publisher");
+        case ServeVerdict::command_line_tool:
+            return left_alone("a command-line tool");
+        case ServeVerdict::unnamed_node:
+            return left_alone("a ROS 2 process that has not named its node yet");
+        case ServeVerdict::other_host:
+            return left_alone("a publisher on another host");
+        case ServeVerdict::confined_elsewhere:
+            return {"the writer is confined to another host",
+                    "run a daemon on that host, or name the host in network.peers"};
+    }
+    return {};
+}
+
+DurabilityKind weakest_served(const TopicRule* rule) {
+    if (rule == nullptr) return DurabilityKind::transient;
+    switch (rule->serve) {
+        case ServeKind::transient_local:
+            return DurabilityKind::transient_local;
+        case ServeKind::transient:
+            return DurabilityKind::transient;
+        case ServeKind::persistent:
+        case ServeKind::never:
+            return DurabilityKind::persistent;
+    }
+    return DurabilityKind::transient;
+}
+
+ServeVerdict judge(const TopicRule* rule, std::string_view topic, DurabilityKind offered) {
+    const bool internal = internal_topic(topic) != InternalTopic::none;
+    if (internal && (rule == nullptr || !(names_internal_topic(rule->topic, topic) ||
+                                          exact_name(rule->topic) == topic)))
+        return ServeVerdict::internal_topic;
+    if (rule != nullptr && rule->serve == ServeKind::never) return ServeVerdict::denied;
+    if (offered == DurabilityKind::volatile_) return ServeVerdict::volatile_writer;
+    return offered >= weakest_served(rule) ? ServeVerdict::serve : ServeVerdict::too_weak;
+}
+
+std::vector<RuleForTopic> rules_for(const Config& config, const std::string& topic) {
+    constexpr DurabilityKind latched = DurabilityKind::transient_local;
+    std::vector<RuleForTopic> result;
+    std::set<std::pair<std::string_view, std::string_view>> decided;  // types and partitions
+    const std::string name = exact_name(topic).value_or(topic);
+    for (const TopicRule& rule : config.topics) {
+        // Asked for a pattern, its own rule: [12] does not match "[12]".
+        const bool is_exact = rule.topic == topic;
+        if ((!is_exact && !discovery::glob_matches(rule.topic, name)) ||
+            !decided.emplace(rule.type, rule.partition).second)
+            continue;
+        RuleForTopic& found = result.emplace_back();
+        found.where = rule.origin;
+        found.is_exact = is_exact;
+        if (judge(&rule, name, latched) == ServeVerdict::serve)
+            found.storage = resolve_storage(&rule, latched);
+        found.crash_cover = rule.after == ServeAfter::crash;
+        found.is_partial = rule.type != "*" || rule.partition != "*";
+        found.options = config::other_options(config, rule, topic);
+        if (!found.is_partial) break;
+    }
+    return result;
+}
+
+Duration hold_of(const TopicRule* rule) {
+    return rule == nullptr ? Duration{} : rule->hold;
+}
+
+ResolvedContract resolve(const TopicRule* rule,
+                         const std::optional<DurabilityServiceQos>& announced,
+                         const Contract& daemon_default) {
+    ResolvedContract result{daemon_default, ContractSource::daemon_default};
+    if (announced && !announced->is_default()) {
+        apply_announced(*announced, result.contract);
+        result.source = ContractSource::announced;
+    }
+    if (rule == nullptr || rule->contract.empty()) return result;
+    const ContractOverride& given = rule->contract;
+    for_each_field([&](ContractField, auto value, auto in_rule) {
+        if (given.*in_rule) result.contract.*value = *(given.*in_rule);
+    });
+    // A depth alone means keep that many.
+    if (given.depth && !given.history) result.contract.history = ContractHistory::keep_last;
+    result.source = ContractSource::rule;
+    return result;
+}
+
+StorageKind resolve_storage(const TopicRule* rule, DurabilityKind offered) {
+    if (rule != nullptr && rule->storage == StorageChoice::disk) return StorageKind::disk;
+    if (rule != nullptr && rule->storage == StorageChoice::memory) return StorageKind::memory;
+    return offered == DurabilityKind::transient ? StorageKind::memory : StorageKind::disk;
+}
+
+StorageKind storage_of_stored(const TopicRule* rule, const GroupMeta& stored) {
+    const bool is_named = rule != nullptr &&
+                          exact_name(rule->topic).value_or(rule->topic) == stored.key.topic &&
+                          rule->after == ServeAfter::any_end;
+    if (stored.storage == StorageKind::disk && !is_named) return StorageKind::disk;
+    return resolve_storage(rule, stored.key.durability);
+}
+
+}  // namespace durability::service
