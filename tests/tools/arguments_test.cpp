@@ -1,4 +1,4 @@
-#include "durabilityctl/command.hpp"
+#include "durabilityctl/cli/command.hpp"
 
 #include <catch2/catch.hpp>
 

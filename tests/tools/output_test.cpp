@@ -1,4 +1,4 @@
-#include "durabilityctl/output.hpp"
+#include "durabilityctl/formats/output.hpp"
 
 #include <catch2/catch.hpp>
 

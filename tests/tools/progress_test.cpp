@@ -1,4 +1,4 @@
-#include "durabilityctl/progress.hpp"
+#include "durabilityctl/views/progress.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,6 +1,6 @@
 // Every command, and everything that can be wrong around it: what was typed, no daemon, a store
 // that is in use, damaged, missing, or not to be read.
-#include "durabilityctl/command.hpp"
+#include "durabilityctl/cli/command.hpp"
 
 #include "store/fs/posix_file_system.hpp"
 #include "support/fake_daemon.hpp"

@@ -1,7 +1,7 @@
 // Values as YAML and JSON. What is expected is what PyYAML 6 writes, which `ros2 topic echo` uses.
-#include "durabilityctl/json_value.hpp"
-#include "durabilityctl/yaml_text.hpp"
-#include "durabilityctl/yaml_value.hpp"
+#include "durabilityctl/formats/json_value.hpp"
+#include "durabilityctl/formats/yaml_text.hpp"
+#include "durabilityctl/formats/yaml_value.hpp"
 
 #include <catch2/catch.hpp>
 

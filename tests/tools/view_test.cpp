@@ -1,11 +1,11 @@
 // Screens and moments, without a terminal.
-#include "durabilityctl/output.hpp"
-#include "durabilityctl/rates.hpp"
-#include "durabilityctl/since.hpp"
-#include "durabilityctl/status_view.hpp"
-#include "durabilityctl/surroundings.hpp"
-#include "durabilityctl/terminal.hpp"
-#include "durabilityctl/top_view.hpp"
+#include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/formats/since.hpp"
+#include "durabilityctl/views/rates.hpp"
+#include "durabilityctl/views/status_view.hpp"
+#include "durabilityctl/views/surroundings.hpp"
+#include "durabilityctl/views/terminal.hpp"
+#include "durabilityctl/views/top_view.hpp"
 
 #include "tools/sample_daemon.hpp"
 

@@ -1,7 +1,6 @@
 # Everything but main is a library, so that tests reach the parts without starting the program.
-file(GLOB durabilityctl_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
+file(GLOB_RECURSE durabilityctl_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
 list(REMOVE_ITEM durabilityctl_sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cpp)
-file(GLOB web_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/web/*.cpp)
 # The files of the page become part of the program.
 foreach(file page.html page.css page.js icon.svg)
     string(MAKE_C_IDENTIFIER ${file} name)
@@ -11,14 +10,13 @@ endforeach()
 configure_file(web/files.cpp.in web_files.cpp @ONLY)
 # Beast takes long to compile and is needed in one place.
 set_source_files_properties(web/server.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-add_library(durability_ctl STATIC ${durabilityctl_sources} ${web_sources} ${CMAKE_CURRENT_BINARY_DIR}/web_files.cpp)
+add_library(durability_ctl STATIC ${durabilityctl_sources} ${CMAKE_CURRENT_BINARY_DIR}/web_files.cpp)
 target_include_directories(durability_ctl PUBLIC ${PROJECT_SOURCE_DIR}/tools)
 target_link_libraries(durability_ctl
     PRIVATE durability_warnings nlohmann_json::nlohmann_json
     PUBLIC durability::store durability::types durability::config durability::control Boost::program_options)
 target_precompile_headers(durability_ctl REUSE_FROM durability_base)
 durabilityd_verify_headers(durability_ctl ${PROJECT_SOURCE_DIR}/tools *.hpp)
-durabilityd_verify_headers(durability_ctl ${PROJECT_SOURCE_DIR}/tools web/*.hpp)
 
 add_executable(durabilityctl main.cpp)
 target_link_libraries(durabilityctl PRIVATE durability_warnings durability_ctl)

@@ -1,6 +1,6 @@
 // durabilityctl: reads the command line, runs one command, prints what went wrong.
-#include "durabilityctl/command.hpp"
-#include "durabilityctl/output.hpp"
+#include "durabilityctl/cli/command.hpp"
+#include "durabilityctl/formats/output.hpp"
 
 #include "durability/version.hpp"
 

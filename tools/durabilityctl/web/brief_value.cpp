@@ -1,6 +1,6 @@
 #include "durabilityctl/web/brief_value.hpp"
 
-#include "durabilityctl/yaml_text.hpp"
+#include "durabilityctl/formats/yaml_text.hpp"
 
 #include "base/utf8.hpp"
 

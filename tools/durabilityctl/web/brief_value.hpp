@@ -2,7 +2,7 @@
 // in one line, and only the beginning of what is long.
 #pragma once
 
-#include "durabilityctl/yaml_value.hpp"
+#include "durabilityctl/formats/yaml_value.hpp"
 
 #include <cstddef>
 #include <optional>

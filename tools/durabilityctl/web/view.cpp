@@ -1,7 +1,7 @@
 #include "durabilityctl/web/view.hpp"
 
-#include "durabilityctl/overview.hpp"
-#include "durabilityctl/stored_message.hpp"
+#include "durabilityctl/sources/stored_message.hpp"
+#include "durabilityctl/views/overview.hpp"
 #include "durabilityctl/web/brief_value.hpp"
 #include "durabilityctl/web/grid_picture.hpp"
 

@@ -2,7 +2,7 @@
 // out. Text from the network was made safe by printable(). Pure but for messages_json().
 #pragma once
 
-#include "durabilityctl/source.hpp"
+#include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/web/attendance.hpp"
 
 #include "base/time.hpp"

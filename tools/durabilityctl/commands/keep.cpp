@@ -1,0 +1,406 @@
+// durabilityctl keep TOPIC, forget TOPIC: rules for people who do not write YAML. Each has a file
+// of its own among the rules of the daemon.
+#include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/formats/topic_selector.hpp"
+#include "durabilityctl/sources/source.hpp"
+#include "durabilityctl/views/overview.hpp"
+
+#include "base/exact_pattern.hpp"
+#include "base/quoting.hpp"
+#include "base/regular_file.hpp"
+#include "base/replace_file.hpp"
+#include "base/text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <iterator>
+#include <optional>
+#include <thread>
+#include <tuple>
+
+namespace durability::ctl {
+namespace {
+
+namespace fs = std::filesystem;
+
+// The rule that decides for a topic whatever its type and partition.
+RuleForTopic general_rule(const std::vector<RuleForTopic>& rules) {
+    return rules.empty() || rules.back().is_partial ? RuleForTopic{} : rules.back();
+}
+
+// Whether the operator wrote a rule for this topic alone, which `keep` must not override. Crash
+// cover and the packaged exclusions are defaults, also where they have a topic's exact name.
+bool is_operators_choice(const RuleForTopic& rule) {
+    return rule.is_exact && !rule.crash_cover &&
+           rule.where.find("/zz-ros2.yaml:") == std::string::npos;
+}
+
+// The rules that decide for the topic now, with another storage.
+std::string rule_text(const TopicSelector& topic,
+                      bool until_reboot,
+                      std::vector<RuleForTopic> rules) {
+    std::string text = fmt::format("# Made by `{}`; `{}` takes it away.\ntopics:\n",
+                                   topic.command(until_reboot ? "keep --until-reboot" : "keep"),
+                                   topic.command("forget"));
+    if (general_rule(rules).where.empty()) rules.emplace_back();
+    for (const RuleForTopic& rule : rules) {
+        text += fmt::format(
+            "  - topic: {}\n"
+            "    serve: transient_local\n"
+            "    storage: {}\n"
+            "{}",
+            topic.yaml(),
+            until_reboot ? "memory" : "disk",
+            rule.options);
+    }
+    return text;
+}
+
+std::optional<std::string> read(const fs::path& file) {
+    constexpr std::size_t largest_rule_file = 1U << 20U;
+    auto text = read_regular(file.string(), largest_rule_file);
+    return text ? std::optional(*std::move(text)) : std::nullopt;
+}
+
+tl::unexpected<Error> not_permitted(const Error& error) {
+    return fail(
+        Errc::permission,
+        error.text() + (error.sys_errno == EROFS
+                            ? "; the file system has to be writable for this"
+                            : "; the rules of the daemon belong to root: sudo durabilityctl ..."));
+}
+
+Status write(const fs::path& file, const std::string& text) {
+    const Status written = replace_file(file.string(), text);
+    if (written || written.error().code != Errc::permission) return written;
+    return not_permitted(written.error());
+}
+
+// As if nobody had written to it.
+void put_back(const fs::path& file, const std::optional<std::string>& text) {
+    std::error_code ignored;
+    if (text) {
+        std::ignore = write(file, *text);
+    } else {
+        fs::remove(file, ignored);
+    }
+}
+
+// What is there of the topic: a row for each type and partition.
+std::vector<TopicStatus> rows_of(const ServiceStatus& status, const TopicSelector& topic) {
+    std::vector<TopicStatus> rows;
+    for (const DomainStatus& domain : status.domains) {
+        for (const auto* topics : {&domain.topics, &domain.not_kept}) {
+            std::ranges::copy_if(*topics, std::back_inserter(rows), [&](const TopicStatus& row) {
+                return topic.matches(row.topic);
+            });
+        }
+    }
+    return rows;
+}
+
+// Also of other names than the one that was typed.
+Result<ServiceStatus> all_topics(Arguments arguments) {
+    arguments.words.clear();
+    auto reply = ask_daemon(arguments, control::Request{control::Command::topics});
+    if (!reply) return tl::unexpected(reply.error());
+    return std::move(reply->status);
+}
+
+Result<std::vector<RuleForTopic>> rules_for(const Arguments& arguments,
+                                            const TopicSelector& topic) {
+    control::Request request{control::Command::rules};
+    request.topic = topic.pattern();
+    auto reply = ask_daemon(arguments, request);
+    if (!reply) return tl::unexpected(reply.error());
+    return std::move(reply->rules);
+}
+
+// Has the rules read again, and waits until the store has done what that means for the topic.
+Status reload(const Arguments& arguments, const TopicSelector& topic) {
+    const auto reply = ask_daemon(arguments, control::Request{control::Command::reload});
+    if (!reply) return tl::unexpected(reply.error());
+    for (const ReloadProblem& problem : reply->reload.problems) {
+        if (problem.is_error) print_error(problem.text);
+    }
+    if (!reply->reload.accepted) {
+        return fail(Errc::configuration,
+                    "the configuration has a mistake; the rules from before are in force");
+    }
+    const auto& effects = reply->reload.topics;
+    const bool is_opened = std::ranges::any_of(effects, [&](const TopicEffect& effect) {
+        return topic.matches(effect.topic) && effect.kind != TopicEffect::Kind::not_served &&
+               effect.kind != TopicEffect::Kind::contract;
+    });
+    const auto is_on_its_way = [&](const TopicStatus& row) {
+        const auto moves = row.storage == StorageKind::memory ? TopicEffect::Kind::to_disk
+                                                              : TopicEffect::Kind::to_memory;
+        return row.state == TopicState::opening ||
+               (!is_trouble(row.state) &&
+                std::ranges::any_of(effects, [&](const TopicEffect& effect) {
+                    return effect.kind == moves && effect.topic == row.topic &&
+                           effect.type == row.type;
+                }));
+    };
+    constexpr int patience = 600;  // a slow disk takes its time for a large topic
+    for (int i = 0; is_opened && i < patience; ++i) {
+        const auto status = all_topics(arguments);
+        if (!status) return tl::unexpected(status.error());
+        const auto rows = rows_of(*status, topic);
+        if (!rows.empty() && std::ranges::none_of(rows, is_on_its_way)) break;
+        std::this_thread::sleep_for(std::chrono::milliseconds{50});
+    }
+    return {};
+}
+
+// The topics that the operand could name literally, the likeliest first. "map" is /map unless DDS
+// has a topic of that name; "/map" is the ROS 2 topic even then.
+std::vector<std::string> literal_readings(const std::string& operand) {
+    std::vector<std::string> names = possible_topics(operand);
+    if (operand.starts_with('/')) std::ranges::reverse(names);
+    return names;
+}
+
+// The name of an existing topic is never read as a pattern.
+Result<TopicSelector> topic_to_keep(const Arguments& arguments, const ServiceStatus& status) {
+    const std::vector<std::string> names = literal_readings(arguments.words.front());
+    for (const std::string& name : names) {
+        if (auto topic = TopicSelector::exactly(name); !rows_of(status, topic).empty())
+            return topic;
+    }
+    // A topic that has only readers or volatile writers has no row.
+    for (const std::string& name : names) {
+        control::Request request{control::Command::explain};
+        request.topic = name;
+        if (ask_daemon(arguments, request)) return TopicSelector::exactly(name);
+    }
+    return TopicSelector::parse(arguments.words.front());
+}
+
+// Topics may have come or gone since `keep`, so the rule files decide what the operand meant.
+Result<TopicSelector> topic_to_forget(const Arguments& arguments, const ServiceStatus& status) {
+    const auto has_file = [&](const TopicSelector& topic) {
+        std::error_code ignored;
+        return fs::exists(fs::path(status.rules_directory) / topic.file_name(), ignored);
+    };
+    auto current = topic_to_keep(arguments, status);
+    if (current && exact_name(current->pattern()) && has_file(*current)) return current;
+    for (const std::string& name : literal_readings(arguments.words.front())) {
+        if (auto topic = TopicSelector::exactly(name); has_file(topic)) return topic;
+    }
+    auto pattern = TopicSelector::parse(arguments.words.front());
+    return pattern && has_file(*pattern) ? pattern : current;
+}
+
+struct Rule {
+    TopicSelector topic;
+    fs::path file;
+    [[nodiscard]] bool is_at(const std::string& where) const {
+        return where.starts_with(file.string() + ":");
+    }
+};
+Result<Rule> rule_for(const Arguments& arguments, decltype(topic_to_keep)& select) {
+    const auto status = all_topics(arguments);
+    if (!status) return tl::unexpected(status.error());
+    const auto topic = select(arguments, *status);
+    if (!topic) return tl::unexpected(topic.error());
+    const fs::path folder = status->rules_directory;
+    std::error_code error;
+    if (fs::is_directory(folder, error)) return Rule{*topic, folder / topic->file_name()};
+    return fail(
+        Errc::io,
+        fmt::format("the daemon reads rules from {}, and there is no such folder; create it",
+                    folder.string()));
+}
+
+bool is_served(const TopicStatus& row) {
+    return row.state != TopicState::stored && row.state != TopicState::not_kept;
+}
+
+std::string_view place(StorageKind storage) {
+    return storage == StorageKind::disk ? "on disk" : "in memory";
+}
+
+// The rule in force for a row, as far as the row shows it.
+RuleForTopic rule_of(const TopicStatus& row) {
+    return {.where = row.rule,
+            .storage = is_served(row) ? std::optional(row.storage) : std::nullopt,
+            .crash_cover = row.crash_cover};
+}
+
+std::string effect_of(const RuleForTopic& rule) {
+    if (!rule.storage) return "does not keep it";
+    if (rule.crash_cover) return "serves it only after a crash";
+    return fmt::format("keeps it {}", place(*rule.storage));
+}
+
+std::string_view survival_text(const RuleForTopic& rule) {
+    if (rule.storage == StorageKind::disk)
+        return rule.crash_cover ? "is still kept on disk, but served only after a crash"
+                                : "is still kept on disk";
+    return rule.crash_cover ? "survives only a crash of its node"
+                            : "survives its node, until the machine is started again";
+}
+
+tl::unexpected<Error> decided_by(const RuleForTopic& rule, const TopicSelector& topic) {
+    return fail(Errc::configuration,
+                fmt::format("the rule at {} decides for {}, and {}; change that rule, then run "
+                            "'sudo durabilityctl reload'",
+                            rule.where,
+                            topic.label(),
+                            effect_of(rule)));
+}
+
+// Why a topic is not where its rule wants it.
+tl::unexpected<Error> held_up(const TopicStatus& row, StorageKind wanted, const Rule& rule) {
+    const std::string topic = people_name(row.topic);
+    if (!row.cure.empty())
+        return fail(Errc::io, fmt::format("{}: {}; {}", topic, row.reason, row.cure));
+    // To memory a topic goes only by a rule with its exact name.
+    if (wanted == StorageKind::memory && !rule.topic.names(row.topic)) {
+        return fail(Errc::io,
+                    fmt::format("{} stays on disk; to move it: {}",
+                                topic,
+                                TopicSelector::exactly(row.topic).command("keep --until-reboot")));
+    }
+    return fail(
+        Errc::io,
+        fmt::format("{} is still {}, and on its way; 'durabilityctl status' shows when it is {}",
+                    topic,
+                    place(row.storage),
+                    place(wanted)));
+}
+
+// What has become of a topic that is to be kept there.
+Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule, StorageKind wanted) {
+    const auto rules = rules_for(arguments, rule.topic);
+    if (!rules) return tl::unexpected(rules.error());
+    const auto status = all_topics(arguments);
+    if (!status) return tl::unexpected(status.error());
+    const RuleForTopic general = general_rule(*rules);
+    if (general.storage != wanted || general.crash_cover) return decided_by(general, rule.topic);
+    const std::string by =
+        rule.is_at(general.where) ? "" : fmt::format("; the rule at {} says so", general.where);
+    const auto is_ruled = [&](const TopicStatus& row) {
+        return row.rule == general.where || rule.is_at(row.rule);
+    };
+    std::vector<TopicStatus> rows = rows_of(*status, rule.topic);
+    // What a pattern names may have a rule of its own.
+    std::erase_if(rows, [&](const TopicStatus& row) {
+        return !rule.topic.names(row.topic) && !is_ruled(row);
+    });
+    std::uint64_t samples = 0;
+    const TopicStatus* other = nullptr;  // of a type that has a rule of its own
+    bool is_kept = rows.empty();
+    for (const TopicStatus& row : rows) {
+        const bool is_held_up = is_trouble(row.state) && row.state != TopicState::damaged;
+        const bool is_requested = is_ruled(row) || !row.crash_cover;
+        if (is_served(row) && is_requested && row.storage == wanted && !is_held_up) {
+            samples += row.retained_samples;
+            is_kept = true;
+        } else if (is_ruled(row)) {
+            return held_up(row, wanted, rule);
+        } else {
+            other = &row;
+        }
+    }
+    if (!is_kept) return decided_by(rule_of(*other), rule.topic);
+    if (rows.empty()) {
+        return fmt::format(
+            "{} will be kept as soon as a node publishes it as latched (transient local){}",
+            rule.topic.label(),
+            by);
+    }
+    return fmt::format("{} survives {}; {} kept now{}",
+                       rule.topic.label(),
+                       wanted == StorageKind::memory
+                           ? "its node, until the machine is started again"
+                           : "its node and a reboot",
+                       counted(samples, "message"),
+                       by);
+}
+
+}  // namespace
+
+Outcome run_keep(const Arguments& arguments) {
+    const auto rule = rule_for(arguments, topic_to_keep);
+    if (!rule) return tl::unexpected(rule.error());
+    const auto& [topic, file] = *rule;
+    // Rules that somebody has written since count, too.
+    if (auto loaded = reload(arguments, topic); !loaded) return tl::unexpected(loaded.error());
+    const auto rules = rules_for(arguments, topic);
+    if (!rules) return tl::unexpected(rules.error());
+    const RuleForTopic general = general_rule(*rules);
+    const bool has_rule = is_operators_choice(general) && !rule->is_at(general.where);
+    const auto before = read(file);
+    if (!has_rule) {
+        if (auto written = write(file, rule_text(topic, arguments.until_reboot, *rules)); !written)
+            return tl::unexpected(written.error());
+        if (auto loaded = reload(arguments, topic); !loaded) {
+            put_back(file, before);
+            return tl::unexpected(loaded.error());
+        }
+    }
+    const auto outcome = outcome_of(
+        arguments, *rule, arguments.until_reboot ? StorageKind::memory : StorageKind::disk);
+    if (outcome) {
+        print(*outcome + "\n");
+        return 0;
+    }
+    // The rule does nothing.
+    if (!has_rule && outcome.error().code == Errc::configuration) {
+        put_back(file, before);
+        std::ignore = reload(arguments, topic);
+    }
+    return tl::unexpected(outcome.error());
+}
+
+Outcome run_forget(const Arguments& arguments) {
+    const auto rule = rule_for(arguments, topic_to_forget);
+    if (!rule) return tl::unexpected(rule.error());
+    const auto& [topic, file] = *rule;
+    const auto before = read(file);
+    std::error_code error;
+    const bool was_there = fs::remove(file, error);
+    if (error) {
+        return not_permitted({Errc::permission, error.value(), "remove " + file.string()});
+    }
+    if (was_there) {
+        if (auto loaded = reload(arguments, topic); !loaded) {
+            put_back(file, before);
+            return tl::unexpected(loaded.error());
+        }
+    }
+    const auto rules = rules_for(arguments, topic);
+    if (!rules) return tl::unexpected(rules.error());
+    const auto status = all_topics(arguments);
+    if (!status) return tl::unexpected(status.error());
+    // What is there, else what will be.
+    const RuleForTopic general = general_rule(*rules);
+    RuleForTopic now = general;
+    const std::vector<TopicStatus> rows = rows_of(*status, topic);
+    if (const auto served = std::ranges::find_if(rows, is_served); served != rows.end())
+        now = rule_of(*served);
+    std::string by = now.where.empty() ? "its publisher asks for that"
+                                       : fmt::format("the rule at {} says so", now.where);
+    if (now.where == general.where && now.storage == StorageKind::disk &&
+        general.storage == StorageKind::memory) {
+        by = fmt::format("it was there before; to move it: {}",
+                         topic.command("keep --until-reboot"));
+    }
+    const std::string text = !now.storage
+                                 ? fmt::format("{} is not kept", topic.label())
+                                 : fmt::format("{} {}: {}", topic.label(), survival_text(now), by);
+    if (!was_there) {
+        return fail(
+            Errc::not_found,
+            fmt::format("there is no rule that {} made; {}", cited(topic.command("keep")), text));
+    }
+    print(text + "\n");
+    return 0;
+}
+
+}  // namespace durability::ctl

@@ -1,0 +1,171 @@
+// durabilityctl purge TOPIC
+#include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/sources/source.hpp"
+#include "durabilityctl/sources/store_in_hand.hpp"
+#include "durabilityctl/views/overview.hpp"
+#include "durabilityctl/views/terminal.hpp"
+
+#include "base/act_as_owner.hpp"
+#include "base/quoting.hpp"
+#include "base/text.hpp"
+#include "store/fs/posix_file_system.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iostream>
+#include <string>
+
+namespace durability::ctl {
+namespace {
+
+// Why nothing was taken out, and what shows what could have been.
+std::string why_nothing(const Arguments& arguments, const PurgeOutcome& outcome) {
+    const std::string& topic = arguments.words.front();
+    if (arguments.writer && !outcome.writer_known) {
+        return fmt::format("the topic has no writer {}; {} lists them",
+                           to_string(*arguments.writer),
+                           cited(shell_command("durabilityctl writers", topic)));
+    }
+    if (arguments.instance && !outcome.keyed) return "the topic has no key, and so no instances";
+    if (arguments.instance) {
+        return fmt::format("nothing is kept of instance {}{}; {} shows the key_hash of what is",
+                           to_hex(*arguments.instance),
+                           arguments.writer ? " by that writer" : "",
+                           cited(shell_command("durabilityctl instances", topic)));
+    }
+    return arguments.writer ? "nothing is kept of that writer" : "nothing is kept";
+}
+
+Result<PurgeOutcome> purge_domain(store::FileSystem& files,
+                                  const DomainFolder& folder,
+                                  const Arguments& arguments) {
+    auto hand = StoreInHand::open(files, folder, {});
+    if (!hand) return tl::unexpected(explain_lease(hand.error(), "purge"));
+    PurgeOutcome outcome;
+    for (const store::GroupStatus& group : (*hand)->groups()) {
+        if (group.meta.key.topic != arguments.words.front()) continue;
+        ++outcome.groups;
+        outcome.damaged_files += group.damaged_files;
+        outcome.keyed = outcome.keyed || group.meta.key.keyed;
+        outcome.writer_known =
+            outcome.writer_known ||
+            std::ranges::any_of(group.writers, [&](const store::WriterStatus& writer) {
+                return writer.source_writer == arguments.writer;
+            });
+        const auto samples = (*hand)->purge(
+            {0, group.handle, arguments.writer, arguments.instance, {}, arguments.dry_run});
+        if (!samples) return tl::unexpected(samples.error());
+        outcome.samples += *samples;
+        // A daemon does this by itself; here nobody comes after us.
+        if (*samples == 0 || arguments.dry_run) continue;
+        if (auto compacted = (*hand)->compact(group.handle, {}); !compacted)
+            return tl::unexpected(compacted.error());
+    }
+    std::vector<std::string> remarks;
+    if (auto closed = (*hand)->close(remarks); !closed) return tl::unexpected(closed.error());
+    for (const std::string& remark : remarks)
+        print_error(remark);
+    return outcome;
+}
+
+Result<PurgeOutcome> purge_at_rest(const Arguments& arguments) {
+    store::PosixFileSystem files;
+    const std::string directory = store_directory(arguments);
+    if (auto acting = act_as_owner_of(directory); !acting) return tl::unexpected(acting.error());
+    const auto folders = domain_folders(files, directory, arguments.domain);
+    if (!folders) return tl::unexpected(folders.error());
+    PurgeOutcome sum;
+    for (const DomainFolder& folder : *folders) {
+        const auto one = purge_domain(files, folder, arguments);
+        if (!one) return one;
+        sum += *one;
+    }
+    if (sum.groups > 0) return sum;
+    return fail(Errc::not_found,
+                fmt::format("purge {}: the store in {} has no such topic on disk; {} lists them",
+                            quote_if_needed(arguments.words.front()),
+                            directory,
+                            cited("durabilityctl topics --state-dir " + shell_word(directory))));
+}
+
+Result<PurgeOutcome> purge_by_daemon(const Arguments& arguments) {
+    control::Request request{control::Command::purge};
+    request.topic = arguments.words.front();
+    request.writer = arguments.writer;
+    request.instance = arguments.instance;
+    request.dry_run = arguments.dry_run;
+    if (arguments.domain >= 0) request.domain = static_cast<std::uint32_t>(arguments.domain);
+    const auto reply = ask_daemon(arguments, request);
+    if (!reply) return tl::unexpected(reply.error());
+    return reply->purged;
+}
+
+Result<PurgeOutcome> purge(const Arguments& arguments) {
+    return arguments.state_dir.empty() ? purge_by_daemon(arguments) : purge_at_rest(arguments);
+}
+
+// "12 samples of /tf_static"
+std::string what_goes(const Arguments& arguments, const PurgeOutcome& outcome) {
+    std::string text = fmt::format(
+        "{} of {}", counted(outcome.samples, "sample"), people_name(arguments.words.front()));
+    if (outcome.groups > 1) text += fmt::format(" in {}", counted(outcome.groups, "group"));
+    return text;
+}
+
+std::string what_stays(const PurgeOutcome& outcome) {
+    if (outcome.latched == 0) return "";
+    return fmt::format("; {} stay{}, because a running publisher latches {}",
+                       counted(outcome.latched, "sample"),
+                       outcome.latched == 1 ? "s" : "",
+                       outcome.latched == 1 ? "it" : "them");
+}
+
+// Whether the person at the terminal wants it.
+Result<bool> is_wanted(const Arguments& arguments) {
+    Arguments trial = arguments;
+    trial.dry_run = true;
+    const auto outcome = purge(trial);
+    if (!outcome) return tl::unexpected(outcome.error());
+    if (outcome->samples == 0) return true;
+    print(fmt::format(
+        "This removes {}{}.\nGo on? [y/N] ", what_goes(arguments, *outcome), what_stays(*outcome)));
+    flush();
+    std::string answer;
+    std::getline(std::cin, answer);
+    return answer == "y" || answer == "Y" || answer == "yes";
+}
+
+}  // namespace
+
+Outcome run_purge(const Arguments& arguments) {
+    if (!arguments.yes && !arguments.dry_run && !arguments.json && Terminal::is_there()) {
+        const auto wanted = is_wanted(arguments);
+        if (!wanted) return tl::unexpected(wanted.error());
+        if (!*wanted) {
+            print("Nothing was removed.\n");
+            return 0;
+        }
+    }
+    const auto outcome = purge(arguments);
+    if (!outcome) return tl::unexpected(outcome.error());
+    if (arguments.json) {
+        print(control::encode_data(*outcome) + "\n");
+        return 0;
+    }
+    std::string text = fmt::format("{} {}{}",
+                                   what_goes(arguments, *outcome),
+                                   arguments.dry_run ? "would be removed" : "removed",
+                                   what_stays(*outcome));
+    if (outcome->samples == 0 && outcome->latched == 0)
+        text += ": " + why_nothing(arguments, *outcome);
+    print(text + "\n");
+    if (outcome->damaged_files > 0 && (arguments.writer || arguments.instance)) {
+        print(
+            "Damaged files of the topic may hold more of them, which 'durabilityctl repair' brings "
+            "back: purge again after it.\n");
+    }
+    return 0;
+}
+
+}  // namespace durability::ctl

@@ -1,0 +1,81 @@
+// durabilityctl [status] [--wide] [--watch]
+#include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/sources/source.hpp"
+#include "durabilityctl/views/refresh.hpp"
+#include "durabilityctl/views/status_view.hpp"
+#include "durabilityctl/views/surroundings.hpp"
+#include "durabilityctl/views/terminal.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <optional>
+#include <utility>
+
+namespace durability::ctl {
+namespace {
+
+const control::Request the_status{control::Command::status};
+const control::Request the_events{control::Command::events};
+
+std::string screen_text(const Arguments& arguments,
+                        const ServiceStatus* before,
+                        const ServiceStatus& now,
+                        const std::vector<control::Reply::EventText>& events) {
+    Overview overview = overview_of(now);
+    std::ranges::move(concerns_of(look_around(), now), std::back_inserter(overview.concerns));
+    std::string text = overview_text(overview);
+    if (arguments.wide) text += "\n" + details_text(before, now, events);
+    return text;
+}
+
+Outcome watch(const Arguments& arguments, control::Reply first) {
+    auto terminal = Terminal::open();
+    if (!terminal) return tl::unexpected(terminal.error());
+    Terminal& screen = **terminal;
+    ServiceStatus now = std::move(first.status);
+    std::optional<ServiceStatus> before;
+    std::vector<control::Reply::EventText> events;
+    std::string trouble;
+    Refresh refresh;
+    bool look_at_events = true;
+    while (!screen.ended()) {
+        if (std::exchange(look_at_events, false) && arguments.wide) {
+            if (auto latest = ask_again(arguments, the_events)) events = std::move(latest->events);
+        }
+        std::string text = screen_text(arguments, before ? &*before : nullptr, now, events);
+        if (!trouble.empty()) text = coloured(trouble, Colour::red) + "\n" + text;
+        screen.draw(lines_of(text + "\nq quits\n"));
+        if (const auto key = screen.key(refresh.left()); key && is_quit(*key)) break;
+        if (!refresh.due()) continue;
+        auto reply = ask_again(arguments, the_status);
+        trouble = reply ? std::string() : reply.error().text();
+        if (!reply) continue;
+        before = std::exchange(now, std::move(reply->status));
+        look_at_events = true;
+    }
+    return 0;
+}
+
+}  // namespace
+
+Outcome run_status(const Arguments& arguments) {
+    if (arguments.watch && !Terminal::is_there()) {
+        return fail(Errc::invalid_argument,
+                    "--watch needs a terminal; for programs: durabilityctl status --json");
+    }
+    auto reply = ask_daemon(arguments, the_status);
+    if (!reply) return tl::unexpected(reply.error());
+    if (arguments.watch) return watch(arguments, *std::move(reply));
+    if (arguments.json) {
+        print(reply->data + "\n");
+        return 0;
+    }
+    std::vector<control::Reply::EventText> events;
+    if (arguments.wide) {
+        if (auto latest = ask_again(arguments, the_events)) events = std::move(latest->events);
+    }
+    print(screen_text(arguments, nullptr, reply->status, events));
+    return 0;
+}
+
+}  // namespace durability::ctl

@@ -1,0 +1,43 @@
+// durabilityctl web [--listen ADDRESS[:PORT]]
+#include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/sources/source.hpp"
+#include "durabilityctl/web/server.hpp"
+#include "durabilityctl/web/site.hpp"
+
+#include "base/clock.hpp"
+
+#include <functional>
+#include <utility>
+#include <vector>
+
+namespace durability::ctl {
+
+Outcome run_web(const Arguments& arguments) {
+    ListenAt at;
+    if (!arguments.listen.empty()) {
+        const auto parsed = parse_listen(arguments.listen);
+        if (!parsed) return tl::unexpected(parsed.error());
+        at = *parsed;
+    }
+    Site site(is_loopback(at));
+    const auto look = [&]() -> std::function<void()> {
+        auto status = ask_again(arguments, control::Request{});
+        std::vector<control::Reply::EventText> events;
+        if (status) {
+            auto latest = ask_again(arguments, control::Request{control::Command::events});
+            if (latest) events = std::move(latest->events);
+        }
+        return [&site, status = std::move(status), events = std::move(events)] {
+            site.learn(status, events, system_now().wall);
+        };
+    };
+    const auto ready = [](const std::string& url) {
+        print(url + "\n");
+        flush();
+    };
+    const Status served = serve(at, site, ready, look);
+    if (!served) return tl::unexpected(served.error());
+    return 0;
+}
+
+}  // namespace durability::ctl

@@ -1,0 +1,40 @@
+// Where a command gets its facts from: a running daemon, or a store that is read without one.
+#pragma once
+
+#include "durabilityctl/cli/command.hpp"
+
+#include "control/client.hpp"
+
+#include <string>
+#include <vector>
+
+namespace durability::ctl {
+
+// What may be meant by a name that somebody typed, the likeliest first: "/map" and "map" are also
+// "rt/map".
+[[nodiscard]] std::vector<std::string> possible_topics(const std::string& typed);
+
+// The control socket to ask: --socket, else that of the default configuration.
+[[nodiscard]] std::string socket_path(const Arguments& arguments);
+
+// Where the store to read is: --state-dir, else what a running daemon says, else as in the default
+// configuration.
+struct StoreDirectories {
+    std::string disk;
+    std::string memory;  // of topics in memory; empty with --state-dir
+};
+[[nodiscard]] StoreDirectories store_directories(const Arguments& arguments);
+[[nodiscard]] std::string store_directory(const Arguments& arguments);
+
+// Asks the daemon. When none answers, the error also says what can be done.
+[[nodiscard]] Result<control::Reply> ask_daemon(const Arguments& arguments,
+                                                const control::Request& request);
+
+// The same for whoever asks again and again: with little patience, and without advice.
+[[nodiscard]] Result<control::Reply> ask_again(const Arguments& arguments,
+                                               const control::Request& request);
+
+// Topics and writers of the store in --state-dir; else the daemon's answer.
+[[nodiscard]] Result<control::Reply> snapshot(const Arguments& arguments, control::Command command);
+
+}  // namespace durability::ctl

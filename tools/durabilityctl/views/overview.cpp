@@ -1,0 +1,207 @@
+#include "durabilityctl/views/overview.hpp"
+
+#include "durabilityctl/formats/topic_selector.hpp"
+
+#include "base/quoting.hpp"
+#include "base/text.hpp"
+#include "model/ros_names.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace durability::ctl {
+namespace {
+
+std::string line_name(const TopicStatus& topic, std::uint32_t domain, bool several_domains) {
+    std::string text = people_name(topic.topic);
+    std::vector<std::string> partitions;
+    for (const std::string& partition : topic.partitions)
+        partitions.push_back(printable(partition));
+    if (!partitions.empty()) text += fmt::format(" [{}]", fmt::join(partitions, ","));
+    if (several_domains) text += fmt::format(" (domain {})", domain);
+    return text;
+}
+
+TopicLine line_of(const TopicStatus& topic, std::uint32_t domain, std::string name) {
+    TopicLine line;
+    line.domain = domain;
+    line.topic = topic.topic;
+    line.name = std::move(name);
+    line.survives = survival_of(topic);
+    const bool is_kept = topic.state != TopicState::not_kept;
+    line.kept = is_kept ? std::to_string(topic.retained_samples) : "-";
+    line.size = is_kept ? rounded_size(topic.retained_bytes) : "-";
+    line.publishers = topic.publishers;
+    line.late_readers = topic.readers;
+    line.state = topic.state;
+    line.withheld = is_withheld(topic);
+    line.state_text = state_label(topic.state, line.withheld);
+    if (topic.state == TopicState::gone && topic.unpublished.count() >= 0)
+        line.unpublished = brief_duration(topic.unpublished);
+    line.reason = printable(topic.reason, 400);
+    return line;
+}
+
+std::string headline_of(const std::vector<TopicLine>& topics) {
+    if (topics.empty()) return "No latched topic was seen so far.";
+    // One that has several types has several lines.
+    std::map<std::string_view, Survival> names;
+    for (const TopicLine& line : topics) {
+        Survival& best = names[line.name];
+        best = std::max(best, line.survives);
+    }
+    const auto count = [&](Survival least) {
+        return std::ranges::count_if(names, [&](const auto& one) { return one.second >= least; });
+    };
+    const auto reboot = count(Survival::reboot);
+    const auto node = count(Survival::node);
+    const auto crash = count(Survival::crash) - node;
+    return fmt::format("{} of {} survive{} a reboot; {} survive{} the node{}.",
+                       reboot,
+                       counted(names.size(), "latched topic"),
+                       reboot == 1 ? "s" : "",
+                       node,
+                       node == 1 ? "s" : "",
+                       crash == 0 ? "" : fmt::format("; {} only a crash", crash));
+}
+
+// A reader that something could be done for.
+void add_unserved(const ReaderStatus& reader, std::vector<Concern>& concerns) {
+    if (reader.cure.empty()) return;
+    concerns.push_back({people_name(reader.topic),
+                        fmt::format("{} gets nothing: {}",
+                                    people_name(reader.owner, to_string(reader.guid)),
+                                    printable(reader.reason, 400)),
+                        printable(reader.cure, 400)});
+}
+
+// Of a topic that the rules leave out: what is stored of it from before.
+TopicLine* stored_line(std::vector<TopicLine>& lines,
+                       std::uint32_t domain,
+                       const std::string& topic) {
+    const auto found = std::ranges::find_if(lines, [&](const TopicLine& line) {
+        return line.state == TopicState::stored && line.domain == domain && line.topic == topic;
+    });
+    return found == lines.end() ? nullptr : &*found;
+}
+
+}  // namespace
+
+Survival survival_of(const TopicStatus& topic) {
+    const bool is_served = topic.state != TopicState::not_kept &&
+                           topic.state != TopicState::stored && topic.state != TopicState::failed;
+    if (!is_served || topic.retained_samples == 0) return Survival::nothing;
+    if (topic.crash_cover) return Survival::crash;
+    // What the disk refused waits in memory, and is served from there.
+    const bool is_on_disk = topic.state != TopicState::degraded || topic.synced;
+    return topic.storage == StorageKind::disk && is_on_disk ? Survival::reboot : Survival::node;
+}
+
+std::string_view name(Survival survival) {
+    switch (survival) {
+        case Survival::nothing:
+            return "-";
+        case Survival::crash:
+            return "crash";
+        case Survival::node:
+            return "node";
+        case Survival::reboot:
+            return "reboot";
+    }
+    return "?";
+}
+
+bool is_withheld(const TopicStatus& topic) {
+    return topic.withheld && topic.state == TopicState::gone;
+}
+
+std::string_view state_label(TopicState state, bool withheld) {
+    if (state != TopicState::gone) return durability::name(state);
+    return withheld ? "withheld" : "kept, no publisher";
+}
+
+std::string keep_suggestion(const std::string& topic) {
+    if (topic.find("/robot_description") != std::string::npos) return {};
+    return TopicSelector::exactly(topic).command("keep");
+}
+
+std::string advice_for(const TopicStatus& topic) {
+    if (!is_withheld(topic)) return topic.cure;
+    const std::string command = keep_suggestion(topic.topic);
+    return command.empty() ? "" : fmt::format("run {} to serve it anyway", cited(command));
+}
+
+bool is_trouble(TopicState state) {
+    return state == TopicState::failed || state == TopicState::full ||
+           state == TopicState::degraded || state == TopicState::damaged;
+}
+
+std::string people_name(const std::string& topic) {
+    return printable(ros_topic_of_dds(topic).value_or(topic));
+}
+
+std::string people_type(const std::string& type) {
+    return printable(ros_type_of_dds(type).value_or(type));
+}
+
+std::string people_name(const EndpointOwner& owner, const std::string& otherwise) {
+    if (!owner.node.empty()) return printable(owner.node);
+    return owner.program.empty() ? otherwise : printable(owner.program);
+}
+
+std::string last_heard(const EndpointOwner& owner) {
+    return owner.silence.count() < 0 ? "gone" : brief_duration(owner.silence) + " ago";
+}
+
+std::string brief_duration(std::chrono::nanoseconds duration) {
+    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(duration).count();
+    if (seconds < 60) return fmt::format("{} s", seconds);
+    if (seconds < 3'600) return fmt::format("{} min", seconds / 60);
+    if (seconds < 86'400) return fmt::format("{} h", seconds / 3'600);
+    return fmt::format("{} d", seconds / 86'400);
+}
+
+Overview overview_of(const ServiceStatus& status) {
+    Overview overview;
+    if (!status.config_in_force) {
+        overview.concerns.push_back({"",
+                                     "The configuration that was read last has a mistake; the one "
+                                     "from before is in force.",
+                                     "'sudo durabilityctl reload' names the mistake"});
+    }
+    const bool several = status.domains.size() > 1;
+    for (const DomainStatus& domain : status.domains) {
+        for (const auto* topics : {&domain.topics, &domain.not_kept}) {
+            for (const TopicStatus& topic : *topics) {
+                TopicLine* const stored =
+                    topic.state == TopicState::not_kept
+                        ? stored_line(overview.topics, domain.domain, topic.topic)
+                        : nullptr;
+                if (stored != nullptr) {
+                    stored->publishers += topic.publishers;
+                    stored->late_readers += topic.readers;
+                    continue;
+                }
+                TopicLine line =
+                    line_of(topic, domain.domain, line_name(topic, domain.domain, several));
+                if (is_trouble(line.state))
+                    overview.concerns.push_back(
+                        {line.name, line.reason, printable(topic.cure, 400)});
+                overview.topics.push_back(std::move(line));
+            }
+        }
+        for (const ReaderStatus& reader : domain.readers)
+            add_unserved(reader, overview.concerns);
+        for (const std::string& sentence : domain.hidden)
+            overview.concerns.push_back({"", printable(sentence, 400), ""});
+    }
+    std::ranges::stable_sort(overview.topics, {}, &TopicLine::name);
+    overview.headline = headline_of(overview.topics);
+    return overview;
+}
+
+}  // namespace durability::ctl
