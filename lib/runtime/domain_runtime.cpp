@@ -95,6 +95,7 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     options.host_name = host_name();
     options.is_first_of_boot = is_first_of_boot;
     store::Inventory inventory = (*store)->inventory();
+    runtime->loading_ = !inventory.groups.empty();
     options.groups = std::move(inventory.groups);
     options.records = std::move(inventory.records);
     if (auto chosen = runtime->choose_identity(options); !chosen)
@@ -229,6 +230,12 @@ void DomainRuntime::note(const store::LoadProgress& load) {
         return;
     }
     progress_(fmt::format("domain {}: {} of {} topics read", domain_, load.loaded, load.groups));
+    if (load.loaded < load.groups) return;
+    // Requests fall back on last_status_ when the disk is slow, so it must be filled before Ready.
+    requests_.status([this](Result<store::StoreStatus> status) {
+        if (status) last_status_ = *std::move(status);
+        loading_ = false;
+    });
 }
 
 // After any input: lets the service act, then hands over what it has to say.

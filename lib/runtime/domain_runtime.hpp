@@ -58,7 +58,8 @@ class DomainRuntime {
     void look_at_network();
     // Announces the participants as soon as the stored groups are open.
     void start();
-    [[nodiscard]] bool serving() const { return service_->serving(); }
+    // True once the served groups are open and all stored groups are loaded, served or not.
+    [[nodiscard]] bool serving() const { return !loading_ && service_->serving(); }
     // Why the stored topics cannot be read; the service is then never complete.
     [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
     // See semantics.md, section 7a. `goodbye`: both participants say that they leave. Bounded.
@@ -170,6 +171,7 @@ class DomainRuntime {
     std::shared_ptr<bool> alive_{std::make_shared<bool>(true)};
     std::uint64_t datagrams_sent_{0};
     MonoTime last_turn_{MonoTime::min()};
+    bool loading_{false};  // until last_status_ lists every stored group
     bool listening_{false};
     bool stopped_{false};
 };

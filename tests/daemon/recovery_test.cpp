@@ -49,6 +49,28 @@ TEST_CASE("a service manager is told how far the start is, and given time, until
     CHECK(manager.wait("STOPPING=1", patience) != "");
 }
 
+TEST_CASE("stored topics that no rule serves are loaded before the daemon is ready") {
+    const House house;
+    for (const char* topic : {"rq/a", "rq/b", "rq/c"}) {
+        prepare_store(
+            house.path("state"),
+            house.path("run"),
+            0,
+            {.name = topic, .depth = 50'000, .durability = DurabilityKind::transient_local},
+            50'000);
+    }
+    NotifySocket manager(house.path("notify"));
+    const auto daemon = house.launch({}, {manager.environment()});
+    REQUIRE(manager.wait("READY=1", patience) != "");
+    std::string messages;
+    for (const std::string& message : manager.messages())
+        messages += message + '\n';
+    CHECK_THAT(messages.substr(0, messages.find("READY=1")), Contains("3 of 3 topics read"));
+    CHECK_THAT(run_tool({"--socket", house.path("run/control.sock"), "topics"}).output,
+               Contains("rq/a") && Contains("rq/b") && Contains("rq/c"));
+    CHECK(exit_after_sigterm(*daemon) == 0);
+}
+
 TEST_CASE("a log of a newer version stops the start with a status of its own, and stays as it is") {
     const House house;
     for (const char* topic : {"rt/a", "rt/b"})
