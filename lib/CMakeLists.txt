@@ -41,7 +41,7 @@ durability_layer(runtime LAYERS net service LIBRARIES Threads::Threads)
 target_compile_definitions(durability_model PRIVATE DURABILITYD_VERSION="${PROJECT_VERSION}")
 # The few files that differ, so that a change of the option costs little.
 if(DURABILITYD_RT)
-    set_source_files_properties(model/version.cpp config/schema.cpp config/interpret.cpp runtime/thread_settings.cpp
+    set_source_files_properties(model/version.cpp config/schema.cpp runtime/thread_settings.cpp
         PROPERTIES COMPILE_DEFINITIONS DURABILITYD_RT)
 endif()
 

@@ -1,10 +1,10 @@
 #include "runtime/boot_marker.hpp"
 
 #include "base/unique_fd.hpp"
+#include "runtime/machine_id.hpp"
 
 #include <cerrno>
 #include <filesystem>
-#include <fstream>
 
 #include <fcntl.h>
 
@@ -13,8 +13,7 @@ namespace {
 
 // Empty if the boot id cannot be read.
 std::string current_boot_marker(const std::string& directory) {
-    std::string id;
-    std::ifstream("/proc/sys/kernel/random/boot_id") >> id;
+    const std::string id = boot_id();
     return id.empty() ? id : directory + ".boot-" + id;
 }
 

@@ -18,10 +18,14 @@ std::string word_in(const std::string& path) {
 
 }  // namespace
 
+std::string boot_id(const std::string& root) {
+    return word_in(root + "/proc/sys/kernel/random/boot_id");
+}
+
 Buffer machine_id(const std::string& root) {
     std::string id = word_in(root + "/etc/machine-id");
     // systemd writes "uninitialized" while the first boot is not over.
-    if (id.size() != 32) id = word_in(root + "/proc/sys/kernel/random/boot_id");
+    if (id.size() != 32) id = boot_id(root);
     // Not by way of /proc/device-tree, which systemd hides (ProcSubset=pid).
     const std::string board = word_in(root + "/sys/firmware/devicetree/base/serial-number");
     const std::string all = "durabilityd " + id + " " + board;
