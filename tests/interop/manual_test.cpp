@@ -202,12 +202,16 @@ void ask_about_writers(const World& world, Said& said) {
 
 // Fast DDS 2 refuses these writers without a persistence plugin; Fast DDS 3 creates them.
 void try_what_fast_dds_refuses(const World& world) {
-    if (has_fastdds_3()) return;
     for (const std::string durability : {"persistent", "transient"}) {
         CAPTURE(durability);
-        Words words{"pub", "--domain", std::to_string(world.domain()), "--topic", "refused"};
+        const std::string topic = has_fastdds_3() ? durability : "refused";
+        Words words{"pub", "--domain", std::to_string(world.domain()), "--topic", topic};
         words.insert(words.end(), {"--durability", durability, "--count", "1"});
         Process program({test::program_path("peer_fastdds"), words, {}});
+        if (has_fastdds_3()) {
+            CHECK(program.wait_line("MATCHED 1", patience));
+            continue;
+        }
         const auto ended = program.wait(patience);
         REQUIRE(ended.has_value());
         CHECK(ended->status == 4);
