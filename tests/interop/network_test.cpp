@@ -576,8 +576,11 @@ TEST_CASE("the map changes while the robot is in the lift", "[network]") {
     meet(*second, Fate::ended);
     site.mend();
     for (const auto& robot : robots) {
-        // The daemon's addresses have not changed, so rediscovery waits for periodic announcements.
-        const bool complete = robot->wait_line(" seq=102 ", patience).has_value();
+        // Cyclone DDS still knows the daemon, whose lease is longer, and so does not answer it. The
+        // daemon rediscovers Cyclone DDS by its periodic announcement (fact sheet 1.3).
+        constexpr auto announcement_period = 8s;
+        const bool complete =
+            robot->wait_line(" seq=102 ", announcement_period + promised).has_value();
         CAPTURE(robot->output(), site.daemon().output());
         CHECK(complete);
         CHECK(times(*robot, " seq=101 ") == 1);
