@@ -2,271 +2,180 @@
 
 #include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
-
-#include <string_view>
+#include "base/time.hpp"
 
 namespace durability::store {
 namespace {
 
-void put(ByteWriter& out, std::string_view text) {
-    out.u32(static_cast<std::uint32_t>(text.size()));
-    out.bytes({reinterpret_cast<const std::uint8_t*>(text.data()), text.size()});
-}
-void put(ByteWriter& out, const Buffer& bytes) {
-    out.u32(static_cast<std::uint32_t>(bytes.size()));
-    out.bytes(bytes);
-}
-void put(ByteWriter& out, QosDuration duration) {
-    out.i32(duration.seconds);
-    out.u32(duration.fraction);
-}
-void put(ByteWriter& out, const std::vector<std::string>& texts) {
-    out.u32(static_cast<std::uint32_t>(texts.size()));
-    for (const std::string& text : texts)
-        put(out, text);
-}
-void put(ByteWriter& out, const durability::History& history) {
-    out.u8(static_cast<std::uint8_t>(history.kind));
-    out.i32(history.depth);
-}
-void put(ByteWriter& out, const ResourceLimits& limits) {
-    out.i32(limits.max_samples);
-    out.i32(limits.max_instances);
-    out.i32(limits.max_samples_per_instance);
-}
-void put(ByteWriter& out, const Presentation& presentation) {
-    out.u8(static_cast<std::uint8_t>(presentation.access_scope));
-    out.u8(presentation.coherent_access ? 1 : 0);
-    out.u8(presentation.ordered_access ? 1 : 0);
+// MetaEncoder and MetaDecoder have the same calls, so that one list of fields serves both.
+class MetaEncoder : public ByteWriter {
+  public:
+    using ByteWriter::ByteWriter;
+
+    template <class E>
+    void enumeration(E value, E /*last*/) {
+        u8(static_cast<std::uint8_t>(value));
+    }
+    void flag(bool value) { u8(value ? 1 : 0); }
+    void nanoseconds(Duration value) { i64(value.count()); }
+    // A string or a Buffer.
+    void octets(const auto& value) {
+        u32(static_cast<std::uint32_t>(value.size()));
+        bytes({reinterpret_cast<const std::uint8_t*>(value.data()), value.size()});
+    }
+    void list(const auto& values, auto fields) {
+        u32(static_cast<std::uint32_t>(values.size()));
+        for (const auto& value : values)
+            fields(value);
+    }
+    template <class T>
+    void optional(const std::optional<T>& value, auto fields) {
+        flag(value.has_value());
+        const T written = value.value_or(T{});
+        fields(written);
+    }
+    // Whether a field follows that older files lack.
+    static bool has_more(bool is_written = true) { return is_written; }
+};
+
+class MetaDecoder {
+  public:
+    explicit MetaDecoder(ByteView bytes) : in_(bytes) {}
+
+    void i16(std::int16_t& value) { value = in_.i16(); }
+    void i32(std::int32_t& value) { value = in_.i32(); }
+    void u32(std::uint32_t& value) { value = in_.u32(); }
+    void u64(std::uint64_t& value) { value = in_.u64(); }
+    // Marks the input unusable when the value is not one of the enumeration.
+    template <class E>
+    void enumeration(E& value, E last) {
+        const std::uint8_t raw = in_.u8();
+        if (raw > static_cast<std::uint8_t>(last)) in_.set_failed();
+        value = static_cast<E>(raw);
+    }
+    void flag(bool& value) { enumeration(value, true); }
+    void nanoseconds(Duration& value) { value = Duration{in_.i64()}; }
+    void octets(auto& value) {
+        const ByteView view = in_.take(in_.u32());
+        value.assign(view.begin(), view.end());
+    }
+    void list(auto& values, auto fields) {
+        const std::uint32_t count = in_.u32();
+        // Each element takes some bytes, so a false count ends with the input.
+        for (std::uint32_t i = 0; i < count && in_.ok(); ++i)
+            fields(values.emplace_back());
+    }
+    void optional(auto& value, auto fields) {
+        bool is_set = false;
+        flag(is_set);
+        fields(value.emplace());
+        if (!is_set) value.reset();
+    }
+    [[nodiscard]] bool has_more(bool /*is_written*/ = true) const { return in_.remaining() != 0; }
+    [[nodiscard]] bool ok() const { return in_.ok(); }
+
+  private:
+    ByteReader in_;
+};
+
+void duration_fields(auto& io, auto& duration) {
+    io.i32(duration.seconds);
+    io.u32(duration.fraction);
 }
 
-// Reads an enumeration and marks the input unusable when the value is not one of it.
-template <class E>
-E get_enum(ByteReader& in, E last) {
-    const std::uint8_t value = in.u8();
-    if (value > static_cast<std::uint8_t>(last)) in.set_failed();
-    return static_cast<E>(value);
-}
-bool get_bool(ByteReader& in) {
-    const std::uint8_t value = in.u8();
-    if (value > 1) in.set_failed();
-    return value == 1;
-}
-std::string get_text(ByteReader& in) {
-    const ByteView view = in.take(in.u32());
-    return {reinterpret_cast<const char*>(view.data()), view.size()};
-}
-Buffer get_bytes(ByteReader& in) {
-    const ByteView view = in.take(in.u32());
-    return {view.begin(), view.end()};
-}
-QosDuration get_duration(ByteReader& in) {
-    QosDuration duration;
-    duration.seconds = in.i32();
-    duration.fraction = in.u32();
-    return duration;
-}
-std::vector<std::string> get_texts(ByteReader& in) {
-    const std::uint32_t count = in.u32();
-    std::vector<std::string> texts;
-    // Each text takes at least its length field, so a false count ends with the input.
-    for (std::uint32_t i = 0; i < count && in.ok(); ++i)
-        texts.push_back(get_text(in));
-    return texts;
-}
-durability::History get_history(ByteReader& in) {
-    durability::History history;
-    history.kind = get_enum(in, HistoryKind::keep_all);
-    history.depth = in.i32();
-    return history;
-}
-ResourceLimits get_limits(ByteReader& in) {
-    ResourceLimits limits;
-    limits.max_samples = in.i32();
-    limits.max_instances = in.i32();
-    limits.max_samples_per_instance = in.i32();
-    return limits;
-}
-Presentation get_presentation(ByteReader& in) {
-    Presentation presentation;
-    presentation.access_scope = get_enum(in, PresentationScope::group);
-    presentation.coherent_access = get_bool(in);
-    presentation.ordered_access = get_bool(in);
-    return presentation;
+void history_fields(auto& io, auto& history, auto& limits) {
+    io.enumeration(history.kind, HistoryKind::keep_all);
+    io.i32(history.depth);
+    io.i32(limits.max_samples);
+    io.i32(limits.max_instances);
+    io.i32(limits.max_samples_per_instance);
 }
 
-void put_key(ByteWriter& out, const GroupKey& key) {
-    put(out, key.topic);
-    put(out, key.type);
-    out.u8(key.keyed ? 1 : 0);
-    put(out, key.partitions);
-    out.i16(key.representation);
-    out.u8(static_cast<std::uint8_t>(key.durability));
-    out.u8(static_cast<std::uint8_t>(key.ownership));
-    put(out, key.presentation);
+void presentation_fields(auto& io, auto& presentation) {
+    io.enumeration(presentation.access_scope, PresentationScope::group);
+    io.flag(presentation.coherent_access);
+    io.flag(presentation.ordered_access);
 }
 
-GroupKey get_key(ByteReader& in) {
-    GroupKey key;
-    key.topic = get_text(in);
-    key.type = get_text(in);
-    key.keyed = get_bool(in);
-    key.partitions = get_texts(in);
-    key.representation = in.i16();
-    key.durability = get_enum(in, DurabilityKind::persistent);
-    key.ownership = get_enum(in, OwnershipKind::exclusive);
-    key.presentation = get_presentation(in);
-    return key;
+void key_fields(auto& io, auto& key) {
+    io.octets(key.topic);
+    io.octets(key.type);
+    io.flag(key.keyed);
+    io.list(key.partitions, [&](auto& partition) { io.octets(partition); });
+    io.i16(key.representation);
+    io.enumeration(key.durability, DurabilityKind::persistent);
+    io.enumeration(key.ownership, OwnershipKind::exclusive);
+    presentation_fields(io, key.presentation);
 }
 
-void put_qos(ByteWriter& out, const EndpointQos& qos) {
-    out.u8(static_cast<std::uint8_t>(qos.durability));
-    out.u8(qos.durability_service ? 1 : 0);
-    const DurabilityServiceQos service = qos.durability_service.value_or(DurabilityServiceQos{});
-    put(out, service.service_cleanup_delay);
-    put(out, service.history);
-    put(out, service.limits);
-    out.u8(static_cast<std::uint8_t>(qos.reliability));
-    put(out, qos.max_blocking_time);
-    put(out, qos.history);
-    put(out, qos.resource_limits);
-    out.u8(static_cast<std::uint8_t>(qos.ownership));
-    out.i32(qos.ownership_strength);
-    out.u8(static_cast<std::uint8_t>(qos.liveliness.kind));
-    put(out, qos.liveliness.lease_duration);
-    put(out, qos.deadline);
-    put(out, qos.latency_budget);
-    put(out, qos.lifespan);
-    out.u8(static_cast<std::uint8_t>(qos.destination_order));
-    put(out, qos.presentation);
-    put(out, qos.partitions);
-    put(out, qos.time_based_filter);
-    out.i32(qos.transport_priority);
-    put(out, qos.user_data);
-    put(out, qos.group_data);
-    put(out, qos.topic_data);
-    out.u32(static_cast<std::uint32_t>(qos.representations.size()));
-    for (const std::int16_t id : qos.representations)
-        out.i16(id);
-    out.u8(qos.force_type_validation ? 1 : 0);
-    put(out, qos.type_information);
+void qos_fields(auto& io, auto& qos) {
+    io.enumeration(qos.durability, DurabilityKind::persistent);
+    io.optional(qos.durability_service, [&](auto& service) {
+        duration_fields(io, service.service_cleanup_delay);
+        history_fields(io, service.history, service.limits);
+    });
+    io.enumeration(qos.reliability, ReliabilityKind::reliable);
+    duration_fields(io, qos.max_blocking_time);
+    history_fields(io, qos.history, qos.resource_limits);
+    io.enumeration(qos.ownership, OwnershipKind::exclusive);
+    io.i32(qos.ownership_strength);
+    io.enumeration(qos.liveliness.kind, LivelinessKind::manual_by_topic);
+    duration_fields(io, qos.liveliness.lease_duration);
+    duration_fields(io, qos.deadline);
+    duration_fields(io, qos.latency_budget);
+    duration_fields(io, qos.lifespan);
+    io.enumeration(qos.destination_order, DestinationOrderKind::by_source_timestamp);
+    presentation_fields(io, qos.presentation);
+    io.list(qos.partitions, [&](auto& partition) { io.octets(partition); });
+    duration_fields(io, qos.time_based_filter);
+    io.i32(qos.transport_priority);
+    io.octets(qos.user_data);
+    io.octets(qos.group_data);
+    io.octets(qos.topic_data);
+    io.list(qos.representations, [&](auto& id) { io.i16(id); });
+    io.flag(qos.force_type_validation);
+    io.octets(qos.type_information);
 }
 
-EndpointQos get_qos(ByteReader& in) {
-    EndpointQos qos;
-    qos.durability = get_enum(in, DurabilityKind::persistent);
-    const bool has_service = get_bool(in);
-    DurabilityServiceQos service;
-    service.service_cleanup_delay = get_duration(in);
-    service.history = get_history(in);
-    service.limits = get_limits(in);
-    if (has_service) qos.durability_service = service;
-    qos.reliability = get_enum(in, ReliabilityKind::reliable);
-    qos.max_blocking_time = get_duration(in);
-    qos.history = get_history(in);
-    qos.resource_limits = get_limits(in);
-    qos.ownership = get_enum(in, OwnershipKind::exclusive);
-    qos.ownership_strength = in.i32();
-    qos.liveliness.kind = get_enum(in, LivelinessKind::manual_by_topic);
-    qos.liveliness.lease_duration = get_duration(in);
-    qos.deadline = get_duration(in);
-    qos.latency_budget = get_duration(in);
-    qos.lifespan = get_duration(in);
-    qos.destination_order = get_enum(in, DestinationOrderKind::by_source_timestamp);
-    qos.presentation = get_presentation(in);
-    qos.partitions = get_texts(in);
-    qos.time_based_filter = get_duration(in);
-    qos.transport_priority = in.i32();
-    qos.user_data = get_bytes(in);
-    qos.group_data = get_bytes(in);
-    qos.topic_data = get_bytes(in);
-    const std::uint32_t count = in.u32();
-    for (std::uint32_t i = 0; i < count && in.ok(); ++i)
-        qos.representations.push_back(in.i16());
-    qos.force_type_validation = get_bool(in);
-    qos.type_information = get_bytes(in);
-    return qos;
-}
+void meta_fields(auto& io, auto& meta) {
+    key_fields(io, meta.key);
+    io.enumeration(meta.contract.history, ContractHistory::keep_all);
+    io.enumeration(meta.contract.scope, ContractScope::node);
+    io.u64(meta.contract.depth);
+    io.u64(meta.contract.max_samples);
+    io.u64(meta.contract.max_instances);
+    io.u64(meta.contract.max_samples_per_instance);
+    io.nanoseconds(meta.contract.cleanup_delay);
+    io.enumeration(meta.contract_source, ContractSource::daemon_default);
+    io.enumeration(meta.storage, StorageKind::memory);
+    qos_fields(io, meta.qos);
 
-void put_contract(ByteWriter& out, const Contract& contract) {
-    out.u8(static_cast<std::uint8_t>(contract.history));
-    out.u8(static_cast<std::uint8_t>(contract.scope));
-    out.u64(contract.depth);
-    out.u64(contract.max_samples);
-    out.u64(contract.max_instances);
-    out.u64(contract.max_samples_per_instance);
-    out.i64(contract.cleanup_delay.count());
-}
-
-Contract get_contract(ByteReader& in) {
-    Contract contract;
-    contract.history = get_enum(in, ContractHistory::keep_all);
-    contract.scope = get_enum(in, ContractScope::node);
-    contract.depth = in.u64();
-    contract.max_samples = in.u64();
-    contract.max_instances = in.u64();
-    contract.max_samples_per_instance = in.u64();
-    contract.cleanup_delay = std::chrono::nanoseconds{in.i64()};
-    return contract;
-}
-
-// After everything else: what older files do not have is as if it were not set.
-void put_quotas(ByteWriter& out, const Contract& contract) {
-    out.u64(contract.max_bytes);
-    out.i64(contract.max_age.count());
-}
-
-void get_quotas(ByteReader& in, Contract& contract) {
-    if (in.remaining() == 0) return;
-    contract.max_bytes = in.u64();
-    contract.max_age = std::chrono::nanoseconds{in.i64()};
-}
-
-// Absent in older files, like what follows it.
-void put_type(ByteWriter& out, const GroupMeta& meta) {
-    out.u32(static_cast<std::uint32_t>(meta.type_objects.size()));
-    for (const Buffer& object : meta.type_objects)
-        put(out, object);
-    put(out, meta.key.type_hash);
-    out.u8(meta.key.stays_on_host ? 1 : 0);
-    if (!meta.key.offer.empty()) put(out, meta.key.offer);
-}
-
-void get_type(ByteReader& in, GroupMeta& meta) {
-    if (in.remaining() == 0) return;
-    const std::uint32_t count = in.u32();
-    for (std::uint32_t i = 0; i < count && in.ok(); ++i)
-        meta.type_objects.push_back(get_bytes(in));
-    meta.key.type_hash = get_bytes(in);
-    if (in.remaining() != 0) meta.key.stays_on_host = get_bool(in);
-    if (in.remaining() != 0) meta.key.offer = get_bytes(in);
+    // Older files end at one of these checks. The fields that they lack count as not set.
+    if (!io.has_more()) return;
+    io.u64(meta.contract.max_bytes);
+    io.nanoseconds(meta.contract.max_age);
+    if (!io.has_more()) return;
+    io.list(meta.type_objects, [&](auto& object) { io.octets(object); });
+    io.octets(meta.key.type_hash);
+    if (io.has_more()) io.flag(meta.key.stays_on_host);
+    if (io.has_more(!meta.key.offer.empty())) io.octets(meta.key.offer);
 }
 
 }  // namespace
 
 void encode_group_key(const GroupKey& key, Buffer& out) {
-    ByteWriter writer(out);
-    put_key(writer, key);
-    if (!key.offer.empty()) {
-        // With the fields before it, so that an offer is never mistaken for a type hash.
-        put(writer, key.type_hash);
-        writer.u8(key.stays_on_host ? 1 : 0);
-        put(writer, key.offer);
-        return;
-    }
-    if (!key.type_hash.empty()) put(writer, key.type_hash);
-    if (key.stays_on_host) writer.u8(1);
+    MetaEncoder encoder(out);
+    key_fields(encoder, key);
+    // An offer comes with the fields before it, so that it is never mistaken for a type hash.
+    const bool has_offer = !key.offer.empty();
+    if (has_offer || !key.type_hash.empty()) encoder.octets(key.type_hash);
+    if (has_offer || key.stays_on_host) encoder.flag(key.stays_on_host);
+    if (has_offer) encoder.octets(key.offer);
 }
 
 void encode_group_meta(const GroupMeta& meta, Buffer& out) {
-    ByteWriter writer(out);
-    put_key(writer, meta.key);
-    put_contract(writer, meta.contract);
-    writer.u8(static_cast<std::uint8_t>(meta.contract_source));
-    writer.u8(static_cast<std::uint8_t>(meta.storage));
-    put_qos(writer, meta.qos);
-    put_quotas(writer, meta.contract);
-    put_type(writer, meta);
+    MetaEncoder encoder(out);
+    meta_fields(encoder, meta);
 }
 
 void encode_group_frame(const GroupMeta& meta, Buffer& out) {
@@ -286,16 +195,10 @@ Buffer encode_meta_file(const GroupMeta& meta, const GroupHash& hash) {
 }
 
 std::optional<GroupMeta> decode_group_meta(ByteView bytes) {
-    ByteReader in(bytes);
+    MetaDecoder decoder(bytes);
     GroupMeta meta;
-    meta.key = get_key(in);
-    meta.contract = get_contract(in);
-    meta.contract_source = get_enum(in, ContractSource::daemon_default);
-    meta.storage = get_enum(in, StorageKind::memory);
-    meta.qos = get_qos(in);
-    get_quotas(in, meta.contract);
-    get_type(in, meta);
-    if (!in.ok()) return std::nullopt;
+    meta_fields(decoder, meta);
+    if (!decoder.ok()) return std::nullopt;
     return meta;
 }
 
