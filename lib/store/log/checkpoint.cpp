@@ -44,10 +44,7 @@ class CheckpointSink final : public FrameSink {
 
 Buffer encode_checkpoint(const Checkpoint& checkpoint, const GroupHash& group) {
     Buffer out;
-    FileHeader header;
-    header.type = FileType::checkpoint;
-    header.group = group;
-    encode_file_header(header, out);
+    encode_file_header({.type = FileType::checkpoint, .group = group}, out);
     Buffer body;
     Arrival last = 0;
     for (std::size_t i = 0; i < checkpoint.retained.size(); ++i) {

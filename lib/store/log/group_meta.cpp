@@ -186,10 +186,7 @@ void encode_group_frame(const GroupMeta& meta, Buffer& out) {
 
 Buffer encode_meta_file(const GroupMeta& meta, const GroupHash& hash) {
     Buffer content;
-    FileHeader header;
-    header.type = FileType::meta;
-    header.group = hash;
-    encode_file_header(header, content);
+    encode_file_header({.type = FileType::meta, .group = hash}, content);
     encode_group_frame(meta, content);
     return content;
 }

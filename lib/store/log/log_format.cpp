@@ -32,12 +32,16 @@ std::uint8_t* store_at(std::uint8_t* at, T value) {
     return at + sizeof value;
 }
 
-void put_frame_header(std::uint8_t* at, FrameKind kind, std::uint8_t flags, ByteView body) {
-    store_at(at, static_cast<std::uint32_t>(body.size()));
+void put_frame_header(std::uint8_t* at,
+                      FrameKind kind,
+                      std::uint8_t flags,
+                      std::size_t body_size,
+                      std::uint32_t crc) {
+    store_at(at, static_cast<std::uint32_t>(body_size));
     at[4] = static_cast<std::uint8_t>(kind);
     at[5] = flags;
     store_at(at + 6, std::uint16_t{0});
-    store_at(at + 8, crc32c(body));
+    store_at(at + 8, crc);
     store_at(at + 12, crc32c({at, 12}));
 }
 
@@ -93,6 +97,11 @@ HeaderVerdict decode_file_header(ByteView bytes, FileHeader& header) {
     return HeaderVerdict::good;
 }
 
+bool is_misplaced(const FileHeader& header, const GroupHash& group, const LogName& name) {
+    return header.type != FileType::log || header.group != group || header.writer != name.writer ||
+           header.segment != name.segment;
+}
+
 std::uint32_t new_salt() {
     std::random_device random;
     std::uint32_t salt = 0;
@@ -129,7 +138,7 @@ void encode_frame(FrameKind kind, std::uint8_t flags, ByteView body, Buffer& out
     const std::size_t at = out.size();
     out.resize(at + frame_size(body.size()));
     if (!body.empty()) std::memcpy(out.data() + at + frame_header_size, body.data(), body.size());
-    put_frame_header(out.data() + at, kind, flags, body);
+    put_frame_header(out.data() + at, kind, flags, body.size(), crc32c(body));
 }
 
 std::uint8_t sample_flags(const SampleMeta& meta) {
@@ -166,13 +175,8 @@ void encode_sample(
     // The body is checksummed where it lies, in two parts, so that the payload is copied once.
     const auto front_size = static_cast<std::size_t>(at - front.data());
     const ByteView fields(front.data() + frame_header_size, front_size - frame_header_size);
-    std::uint8_t* const header = front.data();
-    store_at(header, static_cast<std::uint32_t>(fields.size() + payload.size()));
-    header[4] = static_cast<std::uint8_t>(FrameKind::sample);
-    header[5] = flags;
-    store_at(header + 6, std::uint16_t{0});
-    store_at(header + 8, crc32c(payload, crc32c(fields)));
-    store_at(header + 12, crc32c({header, 12}));
+    const std::uint32_t crc = crc32c(payload, crc32c(fields));
+    put_frame_header(front.data(), FrameKind::sample, flags, fields.size() + payload.size(), crc);
 
     static constexpr std::array<std::uint8_t, frame_alignment> padding{};
     const std::size_t size = front_size + payload.size();
@@ -213,6 +217,16 @@ bool decode_sample(std::uint8_t flags, ByteView body, SampleFrame& frame) {
     const auto kind = (flags & sample_flag::payload_kind_mask) >> sample_flag::payload_kind_shift;
     return frame.number > 0 && frame.number <= max_sequence_number.value &&
            kind <= static_cast<int>(PayloadKind::key);
+}
+
+bool decode_sample_frame(ByteView bytes, std::uint32_t salt, SampleFrame& frame) {
+    FrameHeader header;
+    if (bytes.size() < frame_header_size || !decode_frame_header(bytes.data(), salt, header))
+        return false;
+    const ByteView rest = bytes.subspan(frame_header_size);
+    if (header.kind != FrameKind::sample || header.payload_length > rest.size()) return false;
+    const ByteView body = rest.first(header.payload_length);
+    return crc32c(body) == header.body_crc && decode_sample(header.flags, body, frame);
 }
 
 SampleMeta meta_of(const SampleFrame& frame, const Guid& writer) {

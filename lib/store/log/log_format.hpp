@@ -37,7 +37,7 @@ struct FileHeader {
     std::uint32_t version{store_format_version};
     std::uint32_t compatible_flags{0};
     std::uint32_t incompatible_flags{0};
-    Guid writer;        // of a log; else unknown
+    Guid writer{};      // of a log; else unknown
     GroupHash group{};  // of a log, meta or checkpoint file; else zero
     std::uint32_t segment{0};
     std::uint32_t salt{0};  // of its frames; files of version 1 have none
@@ -57,6 +57,10 @@ enum class HeaderVerdict : std::uint8_t {
 
 void encode_file_header(const FileHeader& header, Buffer& out);
 [[nodiscard]] HeaderVerdict decode_file_header(ByteView bytes, FileHeader& header);
+// The header of a log does not agree with its file name and the folder of its group.
+[[nodiscard]] bool is_misplaced(const FileHeader& header,
+                                const GroupHash& group,
+                                const LogName& name);
 
 enum class FrameKind : std::uint8_t {
     sample = 1,
@@ -159,6 +163,8 @@ void encode_sample(
     const SampleMeta& meta, Arrival arrival, WallTime received, ByteView payload, Buffer& out);
 // False when the body is too short for what the flags announce, or a number is not one.
 [[nodiscard]] bool decode_sample(std::uint8_t flags, ByteView body, SampleFrame& frame);
+// Decodes header and body. False also when a checksum disagrees, or the frame is of another kind.
+[[nodiscard]] bool decode_sample_frame(ByteView bytes, std::uint32_t salt, SampleFrame& frame);
 [[nodiscard]] SampleMeta meta_of(const SampleFrame& frame, const Guid& writer);
 
 struct CommitFrame {

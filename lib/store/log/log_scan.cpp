@@ -299,14 +299,6 @@ Result<ScanResult> scan_file(File& file, FrameSink& sink) {
     auto begun = scan_header(file);
     if (!begun) return begun;
     ScanResult result = *begun;
-    if (!result.header_read) {
-        if (result.verdict == TailVerdict::torn) {
-            const auto vouched = is_vouched_for(file, result.file_size, 0, {});
-            if (!vouched) return tl::unexpected(vouched.error());
-            if (*vouched) result.verdict = TailVerdict::damaged;
-        }
-        return result;
-    }
     Walk walk(file, result, sink);
     while (result.verdict == TailVerdict::clean && result.good_end < result.file_size) {
         const auto done = walk.step();
@@ -315,12 +307,19 @@ Result<ScanResult> scan_file(File& file, FrameSink& sink) {
         result.reason = done->reason;
     }
     if (result.verdict == TailVerdict::torn) {
-        const auto vouched =
-            is_vouched_for(file, result.file_size, result.good_end, result.header.salt);
+        std::optional<std::uint32_t> salt;
+        if (result.header_read) salt = result.header.salt;
+        const auto vouched = is_vouched_for(file, result.file_size, result.good_end, salt);
         if (!vouched) return tl::unexpected(vouched.error());
         if (*vouched) result.verdict = TailVerdict::damaged;
     }
     return result;
+}
+
+Result<ScanResult> scan_path(FileSystem& files, const std::string& path, FrameSink& sink) {
+    const auto file = files.open(path, OpenMode::read_only);
+    if (!file) return tl::unexpected(file.error());
+    return scan_file(**file, sink);
 }
 
 }  // namespace durability::store

@@ -49,5 +49,6 @@ class FrameSink {
 
 // Errors are those of reading the file.
 [[nodiscard]] Result<ScanResult> scan_file(File& file, FrameSink& sink);
+Result<ScanResult> scan_path(FileSystem& files, const std::string& path, FrameSink& sink);
 
 }  // namespace durability::store

@@ -167,10 +167,7 @@ const Error* RecentFile::why_waiting(const std::string& log) const {
 
 void RecentFile::begin(Buffer& content) {
     salt_ = new_salt();
-    FileHeader header;
-    header.type = FileType::recent;
-    header.salt = salt_;
-    encode_file_header(header, content);
+    encode_file_header({.type = FileType::recent, .salt = salt_}, content);
 }
 
 Status RecentFile::write(FileSystem& files, const Part& part) {

@@ -19,26 +19,19 @@ std::uint64_t size_of(const RecordFile::Key& key, const Buffer& value) {
     return frame_size(8 + key.second.size() + value.size());
 }
 
-class RecordSink final : public FrameSink {
-  public:
-    explicit RecordSink(RecordFile::Table& table) : table_(table) {}
-    bool on_frame(std::uint64_t, const FrameHeader& header, ByteView body) override {
-        if (header.kind == FrameKind::commit) return true;
-        const auto entry = decode_record(header, body);
-        if (!entry) return false;
-        if (header.kind == FrameKind::record) {
-            table_[{entry->kind, entry->key}] = entry->value;
-        } else {
-            table_.erase({entry->kind, entry->key});
-        }
-        return true;
-    }
-
-  private:
-    RecordFile::Table& table_;
-};
-
 }  // namespace
+
+bool RecordSink::on_frame(std::uint64_t, const FrameHeader& header, ByteView body) {
+    if (header.kind == FrameKind::commit) return true;
+    const auto entry = decode_record(header, body);
+    if (!entry) return false;
+    if (header.kind == FrameKind::record) {
+        table_[{entry->kind, entry->key}] = entry->value;
+    } else {
+        table_.erase({entry->kind, entry->key});
+    }
+    return true;
+}
 
 void encode_record(RecordKind kind, ByteView key, std::optional<ByteView> value, Buffer& out) {
     Buffer body;
@@ -143,10 +136,7 @@ Status RecordFile::write(Buffer frame) {
 
 Buffer RecordFile::content(std::uint32_t salt) const {
     Buffer content;
-    FileHeader header;
-    header.type = FileType::records;
-    header.salt = salt;
-    encode_file_header(header, content);
+    encode_file_header({.type = FileType::records, .salt = salt}, content);
     for (const auto& [key, value] : table_)
         encode_record(key.first, key.second, ByteView(value), content);
     salt_frames(std::span(content).subspan(file_header_size), salt);

@@ -89,4 +89,14 @@ class RecordFile {
     Buffer since_;  // frames that the file being written does not have, without salt
 };
 
+// Applies record frames to a table, which ends with the last value of each key.
+class RecordSink final : public FrameSink {
+  public:
+    explicit RecordSink(RecordFile::Table& table) : table_(table) {}
+    bool on_frame(std::uint64_t offset, const FrameHeader& header, ByteView body) override;
+
+  private:
+    RecordFile::Table& table_;
+};
+
 }  // namespace durability::store

@@ -1,7 +1,5 @@
 #include "store/maintenance/compactor.hpp"
 
-#include "base/crc32c.hpp"
-
 #include <tuple>
 
 namespace durability::store {
@@ -15,15 +13,9 @@ constexpr std::uint32_t slice_entries = 1U << 18U;
 constexpr std::uint64_t window_bytes = 256U << 10U;
 
 bool is_whole(ByteView bytes, std::uint32_t salt, Arrival arrival) {
-    FrameHeader header;
     SampleFrame frame;
-    if (!decode_frame_header(bytes.data(), salt, header) || header.kind != FrameKind::sample ||
-        frame_size(header.payload_length) != bytes.size()) {
-        return false;
-    }
-    const ByteView body = bytes.subspan(frame_header_size, header.payload_length);
-    return crc32c(body) == header.body_crc && decode_sample(header.flags, body, frame) &&
-           frame.arrival == arrival;
+    return decode_sample_frame(bytes, salt, frame) && frame.arrival == arrival &&
+           sample_frame_size(frame.flags, frame.payload.size()) == bytes.size();
 }
 
 }  // namespace

@@ -1,7 +1,5 @@
 #include "store/read/sample_reader.hpp"
 
-#include "base/crc32c.hpp"
-
 namespace durability::store {
 
 // A frame to be read, and the place of its sample in the answer.
@@ -77,20 +75,6 @@ std::size_t fitting(const std::vector<Wanted>& wanted, const ReadSamples& comman
     while (count < sizes.size() && (count == 0 || octets + sizes[count] <= command.max_octets))
         octets += sizes[count++];
     return count;
-}
-
-// The frame at `bytes`, if it is the sample the index speaks of and undamaged.
-bool decode_wanted(ByteView bytes, std::uint32_t salt, const Wanted& wanted, SampleFrame& frame) {
-    FrameHeader header;
-    if (bytes.size() < frame_header_size || !decode_frame_header(bytes.data(), salt, header))
-        return false;
-    if (header.kind != FrameKind::sample ||
-        header.payload_length > bytes.size() - frame_header_size) {
-        return false;
-    }
-    const ByteView body = bytes.subspan(frame_header_size, header.payload_length);
-    return crc32c(body) == header.body_crc && decode_sample(header.flags, body, frame) &&
-           frame.arrival == wanted.entry.arrival;
 }
 
 std::vector<Wanted> find_wanted(const Group& group, const ReadSamples& command) {
@@ -289,8 +273,9 @@ void SampleReader::read_frames(Group& group,
             const std::uint64_t size = one.end() - one.begin();
             SampleFrame frame;
             if (got && skip + size <= *got &&
-                decode_wanted(
-                    ByteView(buffer).subspan(skip, size), segment.file.salt(), one, frame)) {
+                decode_sample_frame(
+                    ByteView(buffer).subspan(skip, size), segment.file.salt(), frame) &&
+                frame.arrival == one.entry.arrival) {
                 result.retained = true;
                 result.meta = meta_of(frame, group.writers[segment.writer].guid);
                 if (group.meta.key.keyed && one.entry.instance != SampleIndex::none)

@@ -281,16 +281,8 @@ Arrival GroupLoader::first_arrival(const FoundLog& found) const {
         }
         Arrival arrival{max_arrival};
     };
-    const auto file = files_.open(join(group_.folder, found.file_name), OpenMode::read_only);
-    if (!file) return 0;
     FirstSample first;
-    const auto scan = scan_file(**file, first);
-    return scan ? first.arrival : 0;
-}
-
-bool is_misplaced(const FileHeader& header, const GroupHash& group, const LogName& name) {
-    return header.type != FileType::log || header.group != group || header.writer != name.writer ||
-           header.segment != name.segment;
+    return scan_path(files_, join(group_.folder, found.file_name), first) ? first.arrival : 0;
 }
 
 // Somebody has taken away the right to read it, or the disk the sectors.

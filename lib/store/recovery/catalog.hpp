@@ -14,11 +14,6 @@
 
 namespace durability::store {
 
-// The header of a log does not agree with its file name and the folder of its group.
-[[nodiscard]] bool is_misplaced(const FileHeader& header,
-                                const GroupHash& group,
-                                const LogName& name);
-
 class GroupLoader {
   public:
     GroupLoader(FileSystem& files,

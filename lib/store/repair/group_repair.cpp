@@ -283,10 +283,8 @@ Status GroupRepair::look_for_whole_frames() {
     for (const SourceWriter& writer : group_.writers) {
         for (const LogId id : writer.logs) {
             const LogFile& log = segments_[id].file;
-            const auto file = files_.open(log.path(), OpenMode::read_only);
-            if (!file) return tl::unexpected(file.error());
             looking.log = log.name();
-            const auto scanned = scan_file(**file, looking);
+            const auto scanned = scan_path(files_, log.path(), looking);
             if (!scanned) return tl::unexpected(scanned.error());
         }
     }

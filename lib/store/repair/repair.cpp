@@ -12,24 +12,6 @@
 namespace durability::store {
 namespace {
 
-// The last value of each key in what is whole of a records file.
-class TableSink final : public FrameSink {
-  public:
-    bool on_frame(std::uint64_t, const FrameHeader& header, ByteView body) override {
-        if (header.kind == FrameKind::commit) return true;
-        auto record = decode_record(header, body);
-        if (!record) return false;
-        const RecordFile::Key key{record->kind, std::move(record->key)};
-        if (header.kind == FrameKind::record) {
-            table[key] = std::move(record->value);
-        } else {
-            table.erase(key);
-        }
-        return true;
-    }
-    RecordFile::Table table;
-};
-
 // Anything: whether a file that holds no samples can be used is asked, not what is in it.
 struct AnySink final : FrameSink {
     bool on_frame(std::uint64_t, const FrameHeader&, ByteView) override { return true; }
@@ -60,7 +42,6 @@ class Repairer {
     Status leave(const std::string& path, const Error& why);
     Status put_away(const std::string& folder, const std::string& name, RepairedFile& report);
     Result<Arrival> first_unknown_arrival();
-    [[nodiscard]] Result<bool> is_usable(const std::string& path);
 
     const RepairOptions& options_;
     LoadedStore store_;
@@ -124,15 +105,6 @@ Status Repairer::repair_groups(const OnWork& on_work) {
     return {};
 }
 
-Result<bool> Repairer::is_usable(const std::string& path) {
-    const auto file = store_.files.open(path, OpenMode::read_only);
-    if (!file) return tl::unexpected(file.error());
-    AnySink sink;
-    const auto scanned = scan_file(**file, sink);
-    if (!scanned) return tl::unexpected(scanned.error());
-    return scanned->verdict == TailVerdict::clean;
-}
-
 // What cannot be read is named; the rest is repaired.
 Status Repairer::leave(const std::string& path, const Error& why) {
     if (!is_unreadable(why)) return tl::unexpected(why);
@@ -155,10 +127,11 @@ Status Repairer::look_at_folder(const std::string& folder, bool served) {
         RepairedFile report;
         report.path = join(folder, entry.name);
         if (!aside) {
-            const auto usable = is_usable(report.path);
-            if (!usable && !is_unreadable(usable.error())) return tl::unexpected(usable.error());
-            if (usable && *usable) continue;
-            if (!usable) report.reason = usable.error().text();
+            AnySink sink;
+            const auto scan = scan_path(store_.files, report.path, sink);
+            if (!scan && !is_unreadable(scan.error())) return tl::unexpected(scan.error());
+            if (scan && scan->verdict == TailVerdict::clean) continue;
+            if (!scan) report.reason = scan.error().text();
         }
         if (!served) {
             if (report.reason.empty())
@@ -199,14 +172,13 @@ Status Repairer::repair_records() {
     for (const DirectoryEntry& entry : *entries) {
         if (entry.kind != FileKind::regular) continue;
         if (options_.dry_run && entry.name == layout::records) {
-            const std::string path = join(options_.directory, entry.name);
-            const auto file = store_.files.open(path, OpenMode::read_only);
-            if (!file) return tl::unexpected(file.error());
-            TableSink sink;
-            const auto scanned = scan_file(**file, sink);
+            RecordFile::Table table;
+            RecordSink sink(table);
+            const auto scanned =
+                scan_path(store_.files, join(options_.directory, entry.name), sink);
             if (!scanned) return tl::unexpected(scanned.error());
             if (scanned->verdict == TailVerdict::clean || scanned->verdict == TailVerdict::torn) {
-                present = std::move(sink.table);
+                present = std::move(table);
             } else {
                 damaged.push_back(entry.name);
             }
@@ -226,18 +198,19 @@ Status Repairer::repair_record_file(const std::string& name, const RecordFile::T
     report.path = join(options_.directory, name);
     const auto file = store_.files.open(report.path, OpenMode::read_only);
     if (!file) return leave(report.path, file.error());
-    TableSink sink;
+    RecordFile::Table table;
+    RecordSink sink(table);
     const auto result = salvage(**file, sink);
     if (!result) return leave(report.path, result.error());
     report.bytes = result->file_size;
     report.unreadable = result->unreadable;
-    report.found = sink.table.size();
+    report.found = table.size();
     if (result->header_verdict == HeaderVerdict::newer) {
         report.reason = "written by a newer version";
         report_.files.push_back(std::move(report));
         return {};
     }
-    for (const auto& [key, value] : sink.table) {
+    for (const auto& [key, value] : table) {
         // The daemon made itself another identity when it lost the old one; and the store's own
         // numbers are above the old ones already.
         if (present.contains(key) || key.first == RecordKind::store ||

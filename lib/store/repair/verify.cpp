@@ -214,10 +214,7 @@ class Verifier {
         if (!scanned->header_read) return {};
         if (scanned->header.type == FileType::log) one.writer = scanned->header.writer;
         const auto group = parse_group_folder(folder_name(one.path));
-        if (name &&
-            (scanned->header.type != FileType::log || scanned->header.writer != name->writer ||
-             scanned->header.segment != name->segment || !group ||
-             scanned->header.group != *group)) {
+        if (name && (!group || is_misplaced(scanned->header, *group, *name))) {
             // Renamed or copied here: not served, not touched.
             one.verdict = TailVerdict::foreign;
             one.offset = 0;

@@ -11,12 +11,8 @@ Buffer segment_front(const Group& group,
                      const WriterPolicies& policies,
                      std::uint32_t salt) {
     Buffer front;
-    FileHeader header;
-    header.writer = name.writer;
-    header.group = group.hash;
-    header.segment = name.segment;
-    header.salt = salt;
-    encode_file_header(header, front);
+    encode_file_header(
+        {.writer = name.writer, .group = group.hash, .segment = name.segment, .salt = salt}, front);
     encode_group_frame(group.meta, front);
     policies.encode(front);
     salt_frames(std::span(front).subspan(file_header_size), salt);
