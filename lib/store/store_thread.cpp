@@ -4,6 +4,7 @@
 #include "base/pulse.hpp"
 
 #include <condition_variable>
+#include <future>
 #include <mutex>
 #include <optional>
 #include <stop_token>
@@ -149,9 +150,8 @@ struct StoreThread::Impl : std::enable_shared_from_this<StoreThread::Impl> {
     SteadyTime comes_round{};  // when it does, whatever comes
 
     // Between the store thread and stop().
-    std::mutex mutex;
-    std::condition_variable finished;
-    bool is_finished{false};
+    std::promise<void> finishing;
+    std::future<void> finished{finishing.get_future()};
     bool joined{false};
     std::jthread store_thread;
     std::jthread sync_thread;
@@ -172,11 +172,7 @@ std::unique_ptr<StoreThread> StoreThread::start(
         if (impl->options.on_start) impl->options.on_start(StoreThreadRole::store);
         impl->run();
         impl->lane.close();
-        {
-            const std::lock_guard lock(impl->mutex);
-            impl->is_finished = true;
-        }
-        impl->finished.notify_all();
+        impl->finishing.set_value();
     });
     return std::unique_ptr<StoreThread>(new StoreThread(std::move(impl)));
 }
@@ -225,18 +221,13 @@ bool StoreThread::stop() {
     Impl& impl = *impl_;
     if (impl.joined) return true;
     impl.queue.close();
-    {
-        std::unique_lock lock(impl.mutex);
-        if (!impl.finished.wait_for(
-                lock, impl.options.stop_timeout, [&] { return impl.is_finished; })) {
-            // Somebody waits in the kernel for a disk that does not answer; joining would wait with
-            // him.
-            lock.unlock();
-            impl.store_thread.detach();
-            impl.sync_thread.detach();
-            impl.joined = true;
-            return false;
-        }
+    if (impl.finished.wait_for(impl.options.stop_timeout) == std::future_status::timeout) {
+        // Somebody waits in the kernel for a disk that does not answer; joining would wait with
+        // him.
+        impl.store_thread.detach();
+        impl.sync_thread.detach();
+        impl.joined = true;
+        return false;
     }
     impl.store_thread.join();
     impl.sync_thread.join();
@@ -282,8 +273,7 @@ void StoreThread::Impl::turn(std::vector<Message> messages) {
     watch_job(now);
     if (store->degraded() && now >= next_retry) {
         store->retry(out);
-        next_retry = now + std::chrono::duration_cast<std::chrono::steady_clock::duration>(
-                               options.retry_interval);
+        next_retry = now + options.retry_interval;
     }
     if (was_busy && now >= last_append + idle_after) {
         was_busy = false;
@@ -320,10 +310,7 @@ void StoreThread::Impl::start_job() {
     if (syncing) return;
     const SteadyTime now = steady_now();
     const bool due = options.sync == SyncPolicy::interval && now >= next_interval;
-    if (due) {
-        next_interval = now + std::chrono::duration_cast<std::chrono::steady_clock::duration>(
-                                  options.sync_interval);
-    }
+    if (due) next_interval = now + options.sync_interval;
     SyncJob job = store->begin_sync(out, due);
     if (job.empty()) return;
     syncing = true;

@@ -238,9 +238,7 @@ Result<std::vector<DirectoryEntry>> PosixFileSystem::list(const std::string& dir
     const int reason = errno;
     ::closedir(stream);
     if (reason != 0) return failed("list", directory, reason);
-    std::sort(entries.begin(), entries.end(), [](const auto& a, const auto& b) {
-        return a.name < b.name;
-    });
+    std::ranges::sort(entries, {}, &DirectoryEntry::name);
     return entries;
 }
 

@@ -41,10 +41,7 @@ void EntryPool::give(void* piece) {
     std::memcpy(piece, &block->free_pieces, sizeof(void*));
     block->free_pieces = piece;
     if (--block->used > 0 || block == current_) return;
-    const auto found = std::find_if(blocks_.begin(), blocks_.end(), [block](const Block& other) {
-        return other.get() == block;
-    });
-    blocks_.erase(found);
+    std::erase_if(blocks_, [block](const Block& other) { return other.get() == block; });
 }
 
 }  // namespace durability::store

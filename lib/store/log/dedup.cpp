@@ -6,10 +6,7 @@ namespace durability::store {
 
 bool NumberSet::contains(SequenceNumber number) const {
     if (ranges_.empty() || number > ranges_.back().last) return false;
-    const auto at = std::lower_bound(
-        ranges_.begin(), ranges_.end(), number, [](const SequenceRange& range, SequenceNumber n) {
-            return range.last < n;
-        });
+    const auto at = std::ranges::lower_bound(ranges_, number, {}, &SequenceRange::last);
     return at != ranges_.end() && at->first <= number;
 }
 

@@ -16,9 +16,7 @@ Result<std::string> quarantine(FileSystem& files,
     auto entries = files.list(folder);
     if (!entries) return tl::unexpected(std::move(entries.error()));
     const auto is_taken = [&](const std::string& wanted) {
-        return std::any_of(entries->begin(), entries->end(), [&](const DirectoryEntry& entry) {
-            return entry.name == wanted;
-        });
+        return std::ranges::find(*entries, wanted, &DirectoryEntry::name) != entries->end();
     };
     const std::string target = join(folder, free_corrupt_name(name, is_taken));
     if (auto moved = files.rename(join(folder, name), target); !moved) {

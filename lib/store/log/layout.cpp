@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <charconv>
 #include <span>
 
@@ -14,9 +13,7 @@ namespace durability::store {
 namespace {
 
 bool is_lower_hex(std::string_view text) {
-    return std::all_of(text.begin(), text.end(), [](char c) {
-        return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
-    });
+    return text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
 }
 
 std::optional<std::array<std::uint8_t, 16>> parse_octets(std::string_view text) {
@@ -41,8 +38,7 @@ bool is_numbered(std::string_view text, std::string_view suffix) {
     if (text.empty()) return true;
     if (!text.starts_with('-')) return false;
     text.remove_prefix(1);
-    return !text.empty() &&
-           std::all_of(text.begin(), text.end(), [](char c) { return c >= '0' && c <= '9'; });
+    return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
 std::string free_name(const std::string& name,

@@ -163,11 +163,9 @@ Result<std::size_t> LogFile::read(std::uint64_t offset, std::span<std::uint8_t> 
     for (const Pending& part : pending_) {
         const std::uint64_t at = offset + done;
         if (at < part.offset || at >= part.offset + part.bytes.size()) continue;
-        const auto skip = static_cast<std::ptrdiff_t>(at - part.offset);
-        const std::size_t count = std::min<std::size_t>(
-            out.size() - done, part.bytes.size() - static_cast<std::size_t>(skip));
-        std::copy_n(
-            part.bytes.begin() + skip, count, out.begin() + static_cast<std::ptrdiff_t>(done));
+        const ByteView rest = ByteView(part.bytes).subspan(at - part.offset);
+        const std::size_t count = std::min(out.size() - done, rest.size());
+        std::copy_n(rest.data(), count, out.data() + done);
         done += count;
     }
     return done;

@@ -134,10 +134,7 @@ SamplesListed SampleReader::list(const ListSamples& command) {
         }
     }
     if (group.histories.size() > 1) {
-        std::sort(
-            answer.samples.begin(),
-            answer.samples.end(),
-            [](const ListedSample& a, const ListedSample& b) { return a.arrival < b.arrival; });
+        std::ranges::sort(answer.samples, {}, &ListedSample::arrival);
         if (answer.samples.size() > command.max_entries) {
             answer.samples.resize(command.max_entries);
             answer.more = true;

@@ -214,9 +214,7 @@ Status GroupLoader::list_folder() {
         }
         reporter_.report(*out_, EventKind::ForeignFile, {{"file", path}});
     }
-    std::sort(found_.begin(), found_.end(), [](const FoundLog& a, const FoundLog& b) {
-        return std::tie(a.name.writer, a.name.segment) < std::tie(b.name.writer, b.name.segment);
-    });
+    std::ranges::sort(found_, {}, &FoundLog::name);
     return {};
 }
 

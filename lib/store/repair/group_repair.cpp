@@ -307,9 +307,7 @@ void GroupRepair::note_retained() {
 
 void GroupRepair::judge(Source& source) {
     const auto listed = [this](Arrival arrival) {
-        return checkpoint_ &&
-               std::binary_search(
-                   checkpoint_->retained.begin(), checkpoint_->retained.end(), arrival);
+        return checkpoint_ && std::ranges::binary_search(checkpoint_->retained, arrival);
     };
     // A list made after the file was set aside cannot name what only that file has. A log of the
     // same name is what an earlier repair, cut off, made of it.
@@ -379,9 +377,7 @@ void GroupRepair::retain_all() {
             items.push_back({entry, found.key ? &*found.key : nullptr, source.log.writer, &found});
         }
     }
-    std::sort(items.begin(), items.end(), [](const Item& a, const Item& b) {
-        return a.entry.arrival < b.entry.arrival;
-    });
+    std::ranges::sort(items, {}, [](const Item& item) { return item.entry.arrival; });
     const bool keyed = group_.meta.key.keyed;
     const bool per_writer = group_.meta.contract.scope != ContractScope::topic;
     std::map<Guid, SampleIndex> histories;

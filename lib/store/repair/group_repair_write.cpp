@@ -134,9 +134,7 @@ Status GroupRepair::write_log(const LogName& log) {
                 {found.arrival, source.file.get(), source.salt, found.offset, found.body_size});
         }
     }
-    std::stable_sort(base.pieces.begin(), base.pieces.end(), [](const Piece& a, const Piece& b) {
-        return a.arrival < b.arrival;
-    });
+    std::ranges::stable_sort(base.pieces, {}, &Piece::arrival);
 
     Buffer back;
     if (is_last(log)) back = end_of_writer(log, known);

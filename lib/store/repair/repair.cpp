@@ -96,8 +96,7 @@ Status Repairer::repair_groups(const OnWork& on_work) {
     if (!entries) return tl::unexpected(entries.error());
     for (const DirectoryEntry& entry : *entries) {
         const std::string path = join(options_.directory, entry.name);
-        const bool served = std::ranges::any_of(
-            store_.groups, [&](const auto& group) { return group->folder == path; });
+        const bool served = store_.groups.is_taken(path);
         if (entry.kind != FileKind::directory || !parse_group_folder(entry.name) || served)
             continue;
         if (auto done = look_at_folder(path, false); !done) return done;

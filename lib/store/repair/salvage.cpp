@@ -101,10 +101,7 @@ std::vector<std::size_t> longest_ascending(const std::vector<Arrival>& arrivals,
     std::vector<std::size_t> before(places.size(), none);
     const auto number = [&](std::size_t i) { return arrivals[places[i]]; };
     for (std::size_t i = 0; i < places.size(); ++i) {
-        const auto place = std::lower_bound(
-            ends.begin(), ends.end(), number(i), [&](std::size_t end, Arrival wanted) {
-                return number(end) < wanted;
-            });
+        const auto place = std::ranges::lower_bound(ends, number(i), {}, number);
         if (place != ends.begin()) before[i] = *std::prev(place);
         if (place == ends.end()) {
             ends.push_back(i);

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <iterator>
+
 namespace durability::store {
 
 SourceWriter* find_writer(Group& group, const Guid& guid) {

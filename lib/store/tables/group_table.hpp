@@ -6,7 +6,8 @@
 #include "store/tables/id_set.hpp"
 #include "store/tables/store_tables.hpp"
 
-#include <iterator>
+#include <boost/iterator/filter_iterator.hpp>
+
 #include <map>
 #include <memory>
 #include <set>
@@ -46,37 +47,11 @@ void visit_retained(const Group& group, Visit visit) {
 class GroupTable {
   public:
     using Places = std::vector<std::unique_ptr<Group>>;  // null: removed
-    // Over those that are there, in the order of their handles.
-    class Iterator {
-      public:
-        using iterator_category = std::forward_iterator_tag;
-        using value_type = std::unique_ptr<Group>;
-        using difference_type = std::ptrdiff_t;
-        using pointer = const value_type*;
-        using reference = const value_type&;
-
-        Iterator() = default;
-        Iterator(Places::const_iterator at, Places::const_iterator end) : at_(at), end_(end) {
-            skip();
-        }
-        reference operator*() const { return *at_; }
-        pointer operator->() const { return &*at_; }
-        Iterator& operator++() {
-            ++at_;
-            skip();
-            return *this;
-        }
-        Iterator operator++(int) { return std::exchange(*this, Iterator(std::next(at_), end_)); }
-        friend bool operator==(const Iterator& a, const Iterator& b) { return a.at_ == b.at_; }
-
-      private:
-        void skip() {
-            while (at_ != end_ && !*at_)
-                ++at_;
-        }
-        Places::const_iterator at_;
-        Places::const_iterator end_;
+    struct IsPresent {
+        bool operator()(const std::unique_ptr<Group>& group) const { return group != nullptr; }
     };
+    // Over those that are there, in the order of their handles.
+    using Iterator = boost::filter_iterator<IsPresent, Places::const_iterator>;
     [[nodiscard]] Iterator begin() const { return {places_.begin(), places_.end()}; }
     [[nodiscard]] Iterator end() const { return {places_.end(), places_.end()}; }
 

@@ -94,7 +94,7 @@ Holders holders_of(const SegmentTable& segments,
         // The last thing each writer did with the instance counts.
         Holder& holder = holders.writers[writer];
         holder.retired = group.writers[writer].retired;
-        holder.unregistered = (entry.flags & static_cast<std::uint8_t>(Lifecycle::unregister)) != 0;
+        holder.unregistered = is_unregister(entry.flags);
         if (holder.unregistered) holder.left_at = entry.arrival;
     }
     return holders;
@@ -139,9 +139,7 @@ void make_histories(const SegmentTable& segments, Group& group, const FoundKeys&
     for (const auto& history : group.histories) {
         collect_retained(*history, keyed, found, all);
     }
-    std::sort(all.begin(), all.end(), [](const Moving& a, const Moving& b) {
-        return a.entry.arrival < b.entry.arrival;
-    });
+    std::ranges::sort(all, {}, [](const Moving& moving) { return moving.entry.arrival; });
     const bool per_writer = group.meta.contract.scope != ContractScope::topic;
     group.histories.clear();
     for (std::size_t i = 0; i < (per_writer ? group.writers.size() : 1); ++i) {

@@ -241,12 +241,8 @@ void SegmentTable::check_invariants() const {
         usage.dead += segment->dead_bytes();
         pending += segment->file.pending_bytes();
     }
-    const auto same = [](const Usage& a, const Usage& b) {
-        return a.files == b.files && a.live == b.live && a.dead == b.dead;
-    };
-    invariant(
-        same(on_disk, disk_usage_) && same(in_memory, memory_usage_) && pending == pending_bytes_,
-        "octets in use are those of the logs");
+    invariant(on_disk == disk_usage_ && in_memory == memory_usage_ && pending == pending_bytes_,
+              "octets in use are those of the logs");
     for (const LogId id : open_)
         invariant(slots_[id] != nullptr, "an open segment is in the table");
 }

@@ -18,6 +18,7 @@ struct Usage {
     std::uint64_t files{0};  // whole files
     std::uint64_t live{0};   // frames of retained samples
     std::uint64_t dead{0};   // frames of evicted samples
+    bool operator==(const Usage&) const = default;
 };
 // The frame of a sample that is not known to be safe; in front of the first sample of a
 // coherent set the frame that says so.

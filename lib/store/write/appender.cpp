@@ -35,7 +35,7 @@ struct Appender::Incoming {
 
 std::set<GroupHandle> Appender::append(const AppendBatch& batch, Out& out) {
     arrivals_.reserve(batch.entries().size());
-    std::vector<GroupHandle> with_rejects;
+    std::set<GroupHandle> with_rejects;
     std::set<GroupHandle> overfull;
     const std::span<const AppendBatch::Entry> entries(batch.entries());
     for (std::size_t i = 0; i < entries.size();) {
@@ -57,13 +57,11 @@ std::set<GroupHandle> Appender::append(const AppendBatch& batch, Out& out) {
                 overfull.insert(handle);
             continue;
         }
-        if (!had_rejects && group.rejected_in_batch > 0) with_rejects.push_back(handle);
+        if (!had_rejects && group.rejected_in_batch > 0) with_rejects.insert(handle);
         committer_.add_watermark(group, name.second, some.back().transport_number);
     }
     write_due_marks(out);
     writer_.flush(out);
-    std::sort(with_rejects.begin(), with_rejects.end());
-    with_rejects.erase(std::unique(with_rejects.begin(), with_rejects.end()), with_rejects.end());
     for (const GroupHandle handle : with_rejects) {
         Group& group = *groups_[handle];
         reporter_.report(out,
