@@ -67,15 +67,17 @@ bool SampleIndex::is_ambiguous(const InstanceKey& key) const {
 
 void SampleIndex::grow_table() {
     const std::size_t wanted = std::max<std::size_t>(16, table_.size() * 2);
-    std::vector<InstanceId> old = std::exchange(table_, std::vector<InstanceId>(wanted, none));
-    const std::size_t mask = wanted - 1;
-    for (const InstanceId id : old) {
-        if (id == none) continue;
-        std::size_t slot = hash_of_key(instances_[id].key.hash) & mask;
-        while (table_[slot] != none)
-            slot = (slot + 1) & mask;
-        table_[slot] = id;
+    for (const InstanceId id : std::exchange(table_, std::vector<InstanceId>(wanted, none))) {
+        if (id != none) add_to_table(id);
     }
+}
+
+void SampleIndex::add_to_table(InstanceId id) {
+    const std::size_t mask = table_.size() - 1;
+    std::size_t slot = hash_of_key(instances_[id].key.hash) & mask;
+    while (table_[slot] != none)
+        slot = (slot + 1) & mask;
+    table_[slot] = id;
 }
 
 SampleIndex::InstanceId SampleIndex::intern(const InstanceKey& key) {
@@ -95,11 +97,7 @@ SampleIndex::InstanceId SampleIndex::intern(const InstanceKey& key) {
         free_instances_.pop_back();
     }
     instances_[id] = Instance{key};
-    const std::size_t mask = table_.size() - 1;
-    std::size_t slot = hash_of_key(key.hash) & mask;
-    while (table_[slot] != none)
-        slot = (slot + 1) & mask;
-    table_[slot] = id;
+    add_to_table(id);
     return id;
 }
 

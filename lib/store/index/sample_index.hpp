@@ -145,6 +145,7 @@ class SampleIndex {
     [[nodiscard]] std::pair<InstanceId, InstanceId> find_both(const InstanceKey& key) const;
     void forget(InstanceId id);
     void grow_table();
+    void add_to_table(InstanceId id);
     Entry& push(const Entry& entry);
     void drop_chunk(std::deque<Chunk>& from);
     void drop_dead_front();

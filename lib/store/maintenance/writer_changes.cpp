@@ -69,9 +69,7 @@ void WriterChanges::store_qos(Group& group, WriterIndex index, const WriterQos& 
     writer.policies.set(qos, retained);
     if (writer.logs.empty() || segments_.is_leaving(writer))
         return;  // each new segment begins with it
-    const LogId id = writer_.active_segment(group, index, out);
-    writer_.add_to_batch(id);
-    writer.policies.encode(segments_[id].file.batch());
+    writer.policies.encode(writer_.batch_of(group, index, out));
     writer_.flush(out);
 }
 

@@ -75,10 +75,8 @@ void WriteRetry::finish_retry(Group& group, Out& out) {
         return;
     }
     health_.set_healthy(group, out);
-    for (const SourceWriter& writer : group.writers) {
-        for (const LogId id : writer.logs) {
-            if (segments_[id].wanted) queue_.consider(id);
-        }
+    for (const LogId id : segments_of(group)) {
+        if (segments_[id].wanted) queue_.consider(id);
     }
     // Marks that waited for this are committed by the next begin_sync().
     committer_.resume_commits(group);
@@ -110,9 +108,7 @@ Status WriteRetry::move_pending(Group& group, WriterIndex index, Moved& moved) {
     for (const PendingFrame& frame : frames) {
         places.emplace(frame.arrival, Place{*made, offset + frame.lead});
         offset += frame.bytes.size();
-        Segment& target = segments_[*made];
-        segments_.change_frames(target,
-                                [&] { target.sample_bytes += frame.bytes.size() - frame.lead; });
+        segments_.add_frames(segments_[*made], frame.bytes.size() - frame.lead);
     }
     for (const LogId id : all) {
         Segment& segment = segments_[id];

@@ -28,8 +28,7 @@ class GroupLoader::Sink final : public FrameSink {
 
     // Of the samples since the last call: the log counts them, and what can go on does.
     void end_batch() {
-        Segment& log = loader_.segments_[log_];
-        loader_.segments_.change_frames(log, [&] { log.sample_bytes += std::exchange(bytes_, 0); });
+        loader_.segments_.add_frames(loader_.segments_[log_], std::exchange(bytes_, 0));
         batch_ = 0;
         loader_.feed_early();
     }
@@ -475,7 +474,8 @@ void GroupLoader::feed(std::size_t at) {
     if ((entry.flags & sample_flag::lifecycle_mask) != 0 && key != nullptr) {
         history.note_ending(*key, entry.arrival, received, false);
     }
-    count_retained(log, 1, entry.payload_size, sample_frame_size(entry.flags, entry.payload_size));
+    segments_.add_retained(
+        log, 1, entry.payload_size, sample_frame_size(entry.flags, entry.payload_size));
     if (!evictor_.pending().empty()) evictor_.account(group_);
 }
 
@@ -502,20 +502,8 @@ bool GroupLoader::feed_together(std::size_t begin, std::size_t end) {
     history.note_received(last, received.back(), contract.max_age, false);
     last_fed_ = last;
     arrivals_.note_recovered(last, std::ranges::max(received));
-    count_retained(log, row.size(), payload, frames);
+    segments_.add_retained(log, row.size(), payload, frames);
     return true;
-}
-
-void GroupLoader::count_retained(Segment& log,
-                                 std::uint64_t samples,
-                                 std::uint64_t payload,
-                                 std::uint64_t frames) {
-    SourceWriter& writer = group_.writers[log.writer];
-    writer.retained += samples;
-    writer.payload_bytes += payload;
-    log.live_frames += samples;
-    segments_.change_frames(log, [&] { log.live_bytes += frames; });
-    groups_.add_samples(samples);
 }
 
 void GroupLoader::feed(std::size_t begin, std::size_t end) {

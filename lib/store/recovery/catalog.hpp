@@ -94,10 +94,6 @@ class GroupLoader {
     void feed(std::size_t at);
     // What feed() does with each of them, at once; false where they may differ: nothing was done.
     [[nodiscard]] bool feed_together(std::size_t begin, std::size_t end);
-    void count_retained(Segment& log,
-                        std::uint64_t samples,
-                        std::uint64_t payload,
-                        std::uint64_t frames);
     void finish_writers();
 
     FileSystem& files_;

@@ -91,27 +91,12 @@ GroupRepair::GroupRepair(FileSystem& files,
       dry_run_(dry_run),
       unknown_arrival_(unknown_arrival) {}
 
-template <class Visit>
-void GroupRepair::for_each_retained(Visit visit) const {
-    for (const auto& history : group_.histories) {
-        const SampleIndex& index = history->index;
-        for (auto at = index.begin_position(); at != index.end_position(); ++at) {
-            const SampleIndex::Entry& entry = index.at(at);
-            if (entry.dead) continue;
-            const bool has_key = group_.meta.key.keyed && entry.instance != SampleIndex::none;
-            visit(entry, has_key ? &index.instance(entry.instance).key : nullptr);
-        }
-    }
-}
-
 Status GroupRepair::find_sources() {
     const auto entries = files_.list(group_.folder);
     if (!entries) return tl::unexpected(entries.error());
     std::set<std::string> loaded;
-    for (const SourceWriter& writer : group_.writers) {
-        for (const LogId id : writer.logs)
-            loaded.insert(segments_[id].file.path());
-    }
+    for (const LogId id : segments_of(group_))
+        loaded.insert(segments_[id].file.path());
     for (const DirectoryEntry& entry : *entries) {
         names_.insert(entry.name);
         if (entry.kind != FileKind::regular) continue;
@@ -280,13 +265,11 @@ Status GroupRepair::look_for_whole_frames() {
             looking.wanted.insert(found.arrival);
     }
     if (looking.wanted.empty()) return {};
-    for (const SourceWriter& writer : group_.writers) {
-        for (const LogId id : writer.logs) {
-            const LogFile& log = segments_[id].file;
-            looking.log = log.name();
-            const auto scanned = scan_path(files_, log.path(), looking);
-            if (!scanned) return tl::unexpected(scanned.error());
-        }
+    for (const LogId id : segments_of(group_)) {
+        const LogFile& log = segments_[id].file;
+        looking.log = log.name();
+        const auto scanned = scan_path(files_, log.path(), looking);
+        if (!scanned) return tl::unexpected(scanned.error());
     }
     return {};
 }
@@ -297,7 +280,7 @@ void GroupRepair::note_retained() {
         for (const Found& found : source.samples)
             wanted.emplace(source.log.writer, found.number);
     }
-    for_each_retained([&](const SampleIndex::Entry& entry, const InstanceKey*) {
+    visit_retained(group_, [&](const SampleIndex::Entry& entry, const SampleIndex&) {
         retained_.insert(entry.arrival);
         const Guid& writer = group_.writers[segments_[entry.log].writer].guid;
         if (wanted.contains({writer, entry.number}))
@@ -358,7 +341,9 @@ void GroupRepair::retain_all() {
         Found* found;
     };
     std::vector<Item> items;
-    for_each_retained([&](const SampleIndex::Entry& entry, const InstanceKey* key) {
+    visit_retained(group_, [&](const SampleIndex::Entry& entry, const SampleIndex& index) {
+        const bool has_key = group_.meta.key.keyed && entry.instance != SampleIndex::none;
+        const InstanceKey* const key = has_key ? &index.instance(entry.instance).key : nullptr;
         items.push_back({entry, key, group_.writers[segments_[entry.log].writer].guid, nullptr});
         items.back().entry.instance = items.back().entry.next = SampleIndex::none;
     });

@@ -130,8 +130,6 @@ class GroupRepair {
     Status put_away(Source& source);
     // Of its writer, among the logs that are there and those that will be.
     [[nodiscard]] bool is_last(const LogName& log) const;
-    template <class Visit>
-    void for_each_retained(Visit visit) const;
 
     FileSystem& files_;
     const SegmentTable& segments_;

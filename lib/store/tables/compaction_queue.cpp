@@ -17,16 +17,13 @@ void CompactionQueue::consider(LogId id) {
 }
 
 void CompactionQueue::consider_group(const Group& group) {
-    for (const SourceWriter& writer : group.writers) {
-        for (const LogId id : writer.logs)
-            consider(id);
-    }
+    for (const LogId id : segments_of(group))
+        consider(id);
 }
 
 void CompactionQueue::consider_all() {
-    for (const LogId id : postponed_.take_order()) {
-        if (postponed_.take(id) != nullptr) consider(id);
-    }
+    for (const LogId id : postponed_.take_all())
+        consider(id);
     for (LogId id = 0; id < segments_.end_of_ids(); ++id) {
         if (segments_.find(id)) consider(id);
     }

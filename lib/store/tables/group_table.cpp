@@ -34,6 +34,13 @@ tl::unexpected<Error> no_such_group(GroupHandle handle) {
     return fail(Errc::not_found, fmt::format("group {}: there is none", handle));
 }
 
+std::vector<LogId> segments_of(const Group& group) {
+    std::vector<LogId> all;
+    for (const SourceWriter& writer : group.writers)
+        all.insert(all.end(), writer.logs.begin(), writer.logs.end());
+    return all;
+}
+
 WriterIndex obtain_writer(Group& group, const Guid& guid) {
     if (group.last_writer < group.writers.size()) {
         const SourceWriter& last = group.writers[group.last_writer];
@@ -108,17 +115,15 @@ void GroupTable::report_empty(Out& out) {
 
 void GroupTable::check_invariants() const {
     std::uint64_t samples = 0;
+    std::uint64_t retired = 0;
     for (const auto& group : *this) {
         for (const auto& history : group->histories)
             samples += history->index.size();
-    }
-    invariant(samples == total_samples_, "the total of samples is that of the groups");
-    std::uint64_t retired = 0;
-    for (const auto& group : *this) {
         if (!group->is_loaded()) continue;
         for (const SourceWriter& writer : group->writers)
             retired += writer.retired ? 1U : 0U;
     }
+    invariant(samples == total_samples_, "the total of samples is that of the groups");
     invariant(retired == retired_writers_, "the total of retired writers is that of the groups");
 }
 

@@ -32,6 +32,8 @@ namespace durability::store {
 [[nodiscard]] inline bool is_being_copied(const Group& group) {
     return group.move_stage == MoveStage::copying || group.move_stage == MoveStage::deciding;
 }
+// The segments of all writers, writer by writer.
+[[nodiscard]] std::vector<LogId> segments_of(const Group& group);
 // Finds the writer, or adds it.
 [[nodiscard]] WriterIndex obtain_writer(Group& group, const Guid& guid);
 template <class Visit>

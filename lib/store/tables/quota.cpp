@@ -34,11 +34,9 @@ std::string_view Quota::exceeded_limit(const Group& group, const Cost& cost) {
 
 std::string_view Quota::exceeded_limit_after_move(const Group& group) {
     Usage of_group;
-    for (const SourceWriter& writer : group.writers) {
-        for (const LogId id : writer.logs) {
-            of_group.files += segments_[id].file.size();
-            of_group.live += segments_[id].live_bytes;
-        }
+    for (const LogId id : segments_of(group)) {
+        of_group.files += segments_[id].file.size();
+        of_group.live += segments_[id].live_bytes;
     }
     const auto is_above = [&](std::uint64_t limit, const Usage& usage) {
         return usage.live > limit || of_group.live > limit - usage.live;

@@ -24,26 +24,29 @@ class SegmentSet {
         members_[id] = segments_[id].generation;
         order_.push_back(id);
     }
-    // Ends the membership. Null if the segment was no member.
-    Segment* take(LogId id) {
-        if (!contains(id)) return nullptr;
+    // Ends the membership. False if the segment was no member.
+    bool take(LogId id) {
+        if (!contains(id)) return false;
         members_[id] = 0;
-        return segments_.find(id);
+        return true;
     }
     // Takes the first id of order(), which must exist. Empty if it was no member.
     [[nodiscard]] std::optional<LogId> pop() {
         const LogId id = order_.front();
         order_.pop_front();
-        return take(id) != nullptr ? std::optional(id) : std::nullopt;
+        return take(id) ? std::optional(id) : std::nullopt;
     }
     // Includes former members until prune().
     [[nodiscard]] const std::deque<LogId>& order() const { return order_; }
     void prune() {
         std::erase_if(order_, [this](LogId id) { return !contains(id); });
     }
-    // The caller calls take() for each id.
-    [[nodiscard]] std::vector<LogId> take_order() {
-        std::vector<LogId> ids(order_.begin(), order_.end());
+    // Empties the set, and returns the members in order.
+    [[nodiscard]] std::vector<LogId> take_all() {
+        std::vector<LogId> ids;
+        for (const LogId id : order_) {
+            if (take(id)) ids.push_back(id);
+        }
         order_.clear();
         return ids;
     }

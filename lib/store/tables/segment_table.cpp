@@ -63,9 +63,7 @@ void SegmentTable::adopt_file(LogId id,
 }
 
 void SegmentTable::switch_storage(Group& group) {
-    std::vector<LogId> all;
-    for (const SourceWriter& writer : group.writers)
-        all.insert(all.end(), writer.logs.begin(), writer.logs.end());
+    const std::vector<LogId> all = segments_of(group);
     const auto count = [&](auto change) {
         Usage& usage = mutable_usage(group);
         for (const LogId id : all) {

@@ -103,6 +103,22 @@ class SegmentTable {
         usage.live += segment.live_bytes;
         usage.dead += segment.dead_bytes();
     }
+    // Counts new frames, which are dead until add_retained().
+    void add_frames(Segment& segment, std::uint64_t bytes) {
+        change_frames(segment, [&] { segment.sample_bytes += bytes; });
+    }
+    // Counts samples as retained; `payload` and `frames` are their sizes in bytes.
+    void add_retained(Segment& segment,
+                      std::uint64_t samples,
+                      std::uint64_t payload,
+                      std::uint64_t frames) {
+        SourceWriter& writer = groups_[segment.group]->writers[segment.writer];
+        writer.retained += samples;
+        writer.payload_bytes += payload;
+        segment.live_frames += samples;
+        change_frames(segment, [&] { segment.live_bytes += frames; });
+        groups_.add_samples(samples);
+    }
     [[nodiscard]] const Usage& disk_usage() const { return disk_usage_; }
     [[nodiscard]] const Usage& memory_usage() const { return memory_usage_; }
     [[nodiscard]] const Usage& usage_of(const Group& group) const {

@@ -256,7 +256,7 @@ void Appender::note_detour(Group& group,
         std::min(std::max(writer.known.greatest(), writer.passed), max_sequence_number);
     if (previous(entry.meta.id.number) <= settled) return;
     writer.known.open_holes_above(settled);
-    writer_.write_marks(group, index, out);
+    encode_marks(writer.known, writer_.batch_of(group, index, out));
 }
 
 void Appender::settle_number(Group& group, WriterIndex index, SequenceNumber number) {
@@ -276,7 +276,7 @@ void Appender::write_due_marks(Out& out) {
         Buffer& frames = segment.file.batch();
         frames.insert(frames.end(), marks.begin(), marks.end());
         // Counted as dead, so that the segment of a writer that always loses is compacted too.
-        segments_.change_frames(segment, [&] { segment.sample_bytes += marks.size(); });
+        segments_.add_frames(segment, marks.size());
         queue_.consider(id);
     }
     due_marks_.clear();
@@ -394,14 +394,8 @@ void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
         history.note_ending(*key, sample.indexed.arrival, received, true);
     }
     note_number(writer, sample);
-    ++writer.retained;
-    writer.payload_bytes += sample.entry->payload.size();
-    ++segment.live_frames;
-    segments_.change_frames(segment, [&] {
-        segment.live_bytes += sample.size;
-        segment.sample_bytes += sample.size;
-    });
-    groups_.add_samples(1);
+    segments_.add_frames(segment, sample.size);
+    segments_.add_retained(segment, 1, sample.entry->payload.size(), sample.size);
     ++group.appended;
     if (!evictor_.pending().empty()) evictor_.account(group);
 }

@@ -47,8 +47,7 @@ LogId SegmentWriter::active_segment(Group& group, WriterIndex index, Out& out, s
             Segment& segment = segments_[*made];
             for (const PendingFrame& frame : unsafe) {
                 segment.copies.emplace_back(frame.arrival, offset + frame.lead);
-                segments_.change_frames(
-                    segment, [&] { segment.sample_bytes += frame.bytes.size() - frame.lead; });
+                segments_.add_frames(segment, frame.bytes.size() - frame.lead);
                 offset += frame.bytes.size();
             }
             return *made;
@@ -128,24 +127,22 @@ void SegmentWriter::add_to_batch(LogId id) {
     if (batch_.insert(id)) touched_.insert(id);
 }
 
-void SegmentWriter::write_expiry(Group& group, WriterIndex index, Out& out) {
-    const LogId id = active_segment(group, index, out);
-    const SourceWriter& writer = group.writers[index];
+Buffer& SegmentWriter::batch_of(Group& group, WriterIndex index, Out& out) {
+    const LogId id = active_segment(group, index, out, 0);
     add_to_batch(id);
-    encode_expiry({writer.retired, writer.expires, writer.delay}, segments_[id].file.batch());
+    return segments_[id].file.batch();
 }
 
-void SegmentWriter::write_marks(Group& group, WriterIndex index, Out& out) {
-    const LogId id = active_segment(group, index, out);
-    add_to_batch(id);
-    encode_marks(group.writers[index].known, segments_[id].file.batch());
+void SegmentWriter::write_expiry(Group& group, WriterIndex index, Out& out) {
+    const SourceWriter& writer = group.writers[index];
+    encode_expiry({writer.retired, writer.expires, writer.delay}, batch_of(group, index, out));
 }
 
 void SegmentWriter::forget_numbers(Group& group, WriterIndex index, Out& out) {
     SourceWriter& writer = group.writers[index];
     writer.known.clear();
     writer.synced = writer.last_unregister = writer.passed = {};
-    write_marks(group, index, out);
+    encode_marks(writer.known, batch_of(group, index, out));
 }
 
 void SegmentWriter::flush(Out& out) {
@@ -168,15 +165,14 @@ void SegmentWriter::flush(Out& out) {
 }
 
 void SegmentWriter::write_commit_frames(Out& out) {
-    for (const LogId id : touched_.take_order()) {
-        Segment* const segment = touched_.take(id);
-        if (segment == nullptr) continue;
-        if (segment->file.is_backed() || is_being_copied(*groups_[segment->group])) {
+    for (const LogId id : touched_.take_all()) {
+        Segment& segment = segments_[id];
+        if (segment.file.is_backed() || is_being_copied(*groups_[segment.group])) {
             // There is more to vouch for when it is synced itself, and a copy would lack this.
             touched_.insert(id);
             continue;
         }
-        if (segment->file.add_commit_frame()) batch_.insert(id);
+        if (segment.file.add_commit_frame()) batch_.insert(id);
     }
     flush(out);
 }
@@ -199,14 +195,6 @@ void SegmentWriter::mark_all_dirty() {
 
 void SegmentWriter::mark_folder_dirty(Group& group) {
     if (group.on_disk()) dirty_folders_.insert(group.handle);
-}
-
-std::vector<LogId> SegmentWriter::take_dirty_segments() {
-    std::vector<LogId> ids;
-    for (const LogId id : dirty_.take_order()) {
-        if (dirty_.take(id) != nullptr) ids.push_back(id);
-    }
-    return ids;
 }
 
 void SegmentWriter::add_dirty_folders(SyncWork& job, bool all) {

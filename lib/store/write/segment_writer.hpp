@@ -33,13 +33,8 @@ class SegmentWriter {
           queue_(queue),
           health_(health) {}
 
-    // The segment that takes the writer's next `size` bytes; begins a new one if necessary.
-    [[nodiscard]] LogId active_segment(Group& group,
-                                       WriterIndex index,
-                                       Out& out,
-                                       std::uint64_t size = 0);
-    // The same, with the space reserved and the segment added to the batch. Without free space the
-    // bytes wait in memory.
+    // The segment that takes the writer's next `size` bytes, with the space reserved and the
+    // segment added to the batch. Without free space the bytes wait in memory.
     [[nodiscard]] LogId segment_for(Group& group, WriterIndex index, std::uint64_t size, Out& out);
     // Makes the next segment of the writer's log: header, metadata, `content`, marks. Written; the
     // next job syncs it and the folder.
@@ -47,9 +42,9 @@ class SegmentWriter {
                                  WriterIndex index,
                                  const std::vector<PendingFrame>& content,
                                  std::uint64_t& content_offset);
-    void add_to_batch(LogId id);
+    // Where to encode a frame of the writer that needs no reserved space; flush() writes it.
+    [[nodiscard]] Buffer& batch_of(Group& group, WriterIndex index, Out& out);
     void write_expiry(Group& group, WriterIndex index, Out& out);
-    void write_marks(Group& group, WriterIndex index, Out& out);
     // Forgets the writer's sequence numbers, on disk too, so that its next samples count as new.
     void forget_numbers(Group& group, WriterIndex index, Out& out);
     void flush(Out& out);
@@ -59,13 +54,19 @@ class SegmentWriter {
     // Includes the segments of topics that do not wait for the disk.
     void mark_all_dirty();
     void mark_folder_dirty(Group& group);
-    [[nodiscard]] std::vector<LogId> take_dirty_segments();
+    [[nodiscard]] std::vector<LogId> take_dirty_segments() { return dirty_.take_all(); }
     // Adds the folders of the job's groups; with `all`, those of all healthy groups too.
     void add_dirty_folders(SyncWork& job, bool all);
     void forget_group(GroupHandle handle) { dirty_folders_.remove(handle); }
     void check_invariants() const;
 
   private:
+    // Begins a new segment if necessary.
+    [[nodiscard]] LogId active_segment(Group& group,
+                                       WriterIndex index,
+                                       Out& out,
+                                       std::uint64_t size);
+    void add_to_batch(LogId id);
     [[nodiscard]] std::uint64_t segment_bytes(const Group& group) const;
     Status make_folder(Group& group);
     void mark_dirty(LogId id);
