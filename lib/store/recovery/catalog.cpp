@@ -133,12 +133,10 @@ Result<bool> GroupLoader::step(Out& out) {
         runs_.push_back(collected_.entries.size());
         if (!collected_.entries.empty())
             waiting_ = std::max(waiting_, collected_.entries.back().arrival);
-        auto outcome = load_log(found_[next_log_++]);
-        if (!outcome) return tl::unexpected(std::move(outcome.error()));
+        if (auto done = load_log(found_[next_log_++]); !done) return tl::unexpected(done.error());
+        if (next_log_ < found_.size()) return false;
         // Setting a log aside changes what the others amount to, so everything is read again
         // without it; once, however many there are.
-        any_set_aside_ = any_set_aside_ || *outcome == Outcome::set_aside;
-        if (next_log_ < found_.size()) return false;
         begun_ = !any_set_aside_;
         if (!begun_) return false;
     }
@@ -187,25 +185,20 @@ Status GroupLoader::list_folder() {
         const std::string_view name = entry.name;
         if (entry.kind == FileKind::regular) {
             if (name == layout::meta || name == layout::checkpoint) continue;
-            if (const auto log = parse_log_name(name)) {
+            // The number of a log that is set aside stays taken, so that the name of a repaired
+            // file is free.
+            const bool aside = is_set_aside(name);
+            if (const auto log = parse_log_name(aside ? name_before(name) : name)) {
                 std::uint32_t& next = next_segment_[log->writer];
                 next = std::max(next, log->segment + 1);
-                if (skipped_.contains(entry.name)) {
+                if (aside || skipped_.contains(entry.name)) {
                     with_others_.insert(log->writer);
                 } else {
                     found_.push_back({*log, entry.name});
                 }
                 continue;
             }
-            if (is_set_aside(name)) {
-                // Its number stays taken, so that the name of a repaired file is free.
-                if (const auto log = parse_log_name(name_before(name))) {
-                    std::uint32_t& next = next_segment_[log->writer];
-                    next = std::max(next, log->segment + 1);
-                    with_others_.insert(log->writer);
-                }
-                continue;
-            }
+            if (aside) continue;
             if (is_leftover(name)) {
                 if (!segments_.is_read_only()) std::ignore = files_.remove(path);
                 continue;
@@ -242,9 +235,7 @@ Status GroupLoader::load_checkpoint() {
             fmt::format(
                 "read {}: {}", join(group_.folder, layout::checkpoint), (*file)->scan.reason));
     }
-    auto done = set_aside(std::string(layout::checkpoint), (*file)->scan);
-    if (!done) return tl::unexpected(std::move(done.error()));
-    return {};
+    return set_aside(std::string(layout::checkpoint), (*file)->scan);
 }
 
 Status GroupLoader::begin() {
@@ -283,15 +274,13 @@ Arrival GroupLoader::first_arrival(const FoundLog& found) const {
 }
 
 // Somebody has taken away the right to read it, or the disk the sectors.
-GroupLoader::Outcome GroupLoader::leave(const std::string& file_name, const Error& why) {
+Status GroupLoader::leave(const std::string& file_name, const Error& why) {
     if (why.code == Errc::permission) group_.forbidden = why.text();
     return leave(file_name, EventKind::CorruptLog, why.text());
 }
 
 // Left alone, and named.
-GroupLoader::Outcome GroupLoader::leave(const std::string& file_name,
-                                        EventKind kind,
-                                        std::string reason) {
+Status GroupLoader::leave(const std::string& file_name, EventKind kind, std::string reason) {
     reporter_.report(*out_,
                      kind,
                      {{"file", join(group_.folder, file_name)},
@@ -300,18 +289,17 @@ GroupLoader::Outcome GroupLoader::leave(const std::string& file_name,
                       {"action", "left as it is"}});
     skipped_.insert(file_name);
     if (const auto log = parse_log_name(file_name)) with_others_.insert(log->writer);
-    return Outcome::skipped;
+    return {};
 }
 
-Result<GroupLoader::Outcome> GroupLoader::load_log(const FoundLog& found) {
+Status GroupLoader::load_log(const FoundLog& found) {
     const std::string path = join(group_.folder, found.file_name);
     if (const Error* const why = recent_.why_waiting(path)) return leave(found.file_name, *why);
     auto opened =
         files_.open(path, segments_.is_read_only() ? OpenMode::read_only : OpenMode::read_write);
     if (!opened) {
         // Beside a daemon a file may go between listing and opening.
-        if (segments_.is_read_only() && opened.error().code == Errc::not_found)
-            return Outcome::skipped;
+        if (segments_.is_read_only() && opened.error().code == Errc::not_found) return {};
         if (is_unreadable(opened.error())) return leave(found.file_name, opened.error());
         return tl::unexpected(std::move(opened.error()));
     }
@@ -336,12 +324,13 @@ Result<GroupLoader::Outcome> GroupLoader::load_log(const FoundLog& found) {
     if (!scanned) {
         if (!is_unreadable(scanned.error())) return tl::unexpected(std::move(scanned.error()));
         // What was read of it is in the tables: all again without it.
-        leave(found.file_name, scanned.error());
-        return Outcome::set_aside;
+        any_set_aside_ = true;
+        return leave(found.file_name, scanned.error());
     }
     const ScanResult& scan = *scanned;
     switch (scan.verdict) {
         case TailVerdict::damaged:
+            any_set_aside_ = true;
             return set_aside(found.file_name, scan);
         case TailVerdict::newer:
             return refuse_newer(path, scan);
@@ -349,7 +338,7 @@ Result<GroupLoader::Outcome> GroupLoader::load_log(const FoundLog& found) {
             if (told_.insert(path).second)
                 reporter_.report(*out_, EventKind::ForeignFile, {{"file", path}});
             segments_.release(id);
-            return Outcome::skipped;
+            return {};
         case TailVerdict::torn:
             if (!scan.header_read && scan.file_size > largest_unsynced_log()) {
                 segments_.release(id);
@@ -357,23 +346,22 @@ Result<GroupLoader::Outcome> GroupLoader::load_log(const FoundLog& found) {
                     found.file_name, EventKind::ForeignFile, "no log, and too large for a new one");
             }
             if (!segments_.is_read_only()) {
-                if (auto cut = cut_tail(path, scan, file); !cut) return tl::unexpected(cut.error());
+                if (auto cut = cut_tail(path, scan, file); !cut) return cut;
             }
             if (!scan.header_read) {
                 segments_.release(id);
-                return Outcome::skipped;
+                return {};
             }
             break;
         case TailVerdict::clean:
             break;
     }
-    if (auto done = finish_log(id, scan, file); !done)
-        return tl::unexpected(std::move(done.error()));
+    if (auto done = finish_log(id, scan, file); !done) return done;
     if (segments_.is_read_only() && segments_.open_count() < options_.limits.open_files / 2) {
         // Beside a daemon the name may soon lead to another file, or to none.
         segments_.keep_open(id, std::move(*opened));
     }
-    return Outcome::loaded;
+    return {};
 }
 
 Status GroupLoader::finish_log(LogId id, const ScanResult& scan, File& file) {
@@ -418,8 +406,7 @@ Status GroupLoader::cut_tail(const std::string& path, const ScanResult& scan, Fi
     return group_.on_disk() ? file.sync() : Status{};
 }
 
-Result<GroupLoader::Outcome> GroupLoader::set_aside(const std::string& file_name,
-                                                    const ScanResult& scan) {
+Status GroupLoader::set_aside(const std::string& file_name, const ScanResult& scan) {
     const std::string target = free_corrupt_name(
         file_name, [this](const std::string& name) { return names_.contains(name); });
     reporter_.report(
@@ -432,13 +419,12 @@ Result<GroupLoader::Outcome> GroupLoader::set_aside(const std::string& file_name
          {"moved_to", segments_.is_read_only() ? std::string() : join(group_.folder, target)}});
     if (segments_.is_read_only()) {
         skipped_.insert(file_name);
-        return Outcome::set_aside;
+        return {};
     }
     auto done = files_.rename(join(group_.folder, file_name), join(group_.folder, target));
     if (done && group_.on_disk()) done = files_.sync_directory(group_.folder);
-    if (!done) return tl::unexpected(std::move(done.error()));
-    names_.insert(target);
-    return Outcome::set_aside;
+    if (done) names_.insert(target);
+    return done;
 }
 
 void GroupLoader::feed(std::size_t at) {
@@ -506,12 +492,6 @@ bool GroupLoader::feed_together(std::size_t begin, std::size_t end) {
     return true;
 }
 
-void GroupLoader::feed(std::size_t begin, std::size_t end) {
-    if (feed_together(begin, end)) return;
-    for (std::size_t at = begin; at < end; ++at)
-        feed(at);
-}
-
 void GroupLoader::feed_early() {
     if (collected_.entries.empty()) return;
     // Arrival numbers ascend within a log.
@@ -544,7 +524,10 @@ void GroupLoader::feed_collected() {
         const std::size_t begin = run.at++;
         while (run.at < run.end && entries[run.at].arrival < limit)
             ++run.at;
-        feed(begin, run.at);
+        if (!feed_together(begin, run.at)) {
+            for (std::size_t at = begin; at < run.at; ++at)
+                feed(at);
+        }
         if (run.at < run.end) queue.push(run);
     }
     collected_.entries.clear();

@@ -60,11 +60,6 @@ class GroupLoader {
         // The least arrival number that a log behind this one may have.
         Arrival next{0};
     };
-    enum class Outcome : std::uint8_t {
-        loaded,
-        skipped,
-        set_aside
-    };
     class Sink;
 
     // A new log is synced before it is longer: it has its segment, and repeats what others wait
@@ -76,22 +71,22 @@ class GroupLoader {
     Status begin();
     // Zero where that cannot be said.
     [[nodiscard]] Arrival first_arrival(const FoundLog& found) const;
-    Outcome leave(const std::string& file_name, const Error& why);
-    Outcome leave(const std::string& file_name, EventKind kind, std::string reason);
-    Result<Outcome> load_log(const FoundLog& found);
+    // Both succeed: the group is loaded without the file.
+    Status leave(const std::string& file_name, const Error& why);
+    Status leave(const std::string& file_name, EventKind kind, std::string reason);
+    Status load_log(const FoundLog& found);
     Status finish_log(LogId id, const ScanResult& scan, File& file);
     // That of the folder, and those in it: once, however many logs need it.
     Status sync_names();
-    Result<Outcome> set_aside(const std::string& file_name, const ScanResult& scan);
+    Status set_aside(const std::string& file_name, const ScanResult& scan);
     Status cut_tail(const std::string& path, const ScanResult& scan, File& file);
     // Merges the logs that were collected, in arrival order.
     void feed_collected();
     // The same as soon as nothing that is still to be read can come in between: a large log need
     // not be collected as a whole.
     void feed_early();
-    // From `begin` to `end` of what was collected; they stand in one log.
-    void feed(std::size_t begin, std::size_t end);
     void feed(std::size_t at);
+    // From `begin` to `end` of what was collected; they stand in one log.
     // What feed() does with each of them, at once; false where they may differ: nothing was done.
     [[nodiscard]] bool feed_together(std::size_t begin, std::size_t end);
     void finish_writers();

@@ -76,17 +76,16 @@ Status Recovery::recover_group(Group& group, Out& out) {
 
 Group* Recovery::load_slice(Out& out) {
     Group& group = *groups_[loading_.front()];
-    const auto failed = [&](Error error) {
-        load_failed_ = true;
-        loader_.reset();
-        loading_.clear();
-        out.push_back(LoadProgress{0, found_groups_, tl::unexpected(std::move(error))});
-        return nullptr;
-    };
     if (!loader_) loader_ = make_loader(group);
     invariant(&loader_->group() == &group, "the group that is being read is first in line");
     auto complete = loader_->step(out);
-    if (!complete) return failed(std::move(complete.error()));
+    if (!complete) {
+        load_failed_ = true;
+        loader_.reset();
+        loading_.clear();
+        out.push_back(LoadProgress{0, found_groups_, tl::unexpected(std::move(complete.error()))});
+        return nullptr;
+    }
     if (!*complete) return nullptr;
     loader_.reset();
     loading_.pop_front();
@@ -218,19 +217,18 @@ Status Recovery::add_found_group(const std::string& path,
         // What was restored from a segment is written again.
         const auto own = files_.open(join(path, layout::meta), OpenMode::read_only);
         if (!own && own.error().code == Errc::not_found) {
-            if (auto saved = save_meta(*group); !saved) return saved;
+            const Buffer content = encode_meta_file(group->meta, hash);
+            auto saved = replace_file(files_, path, layout::meta, content, group->on_disk());
+            if (!saved) return saved;
         }
     }
     group->has_folder = true;
     if (options_.load_later) group->phase = Group::Phase::loading;
     Group& added = groups_.add(std::move(group));
-    if (options_.load_later) {
-        if (auto readable = check_versions(path); !readable) return readable;
-        loading_.push_back(added.handle);
-        ++found_groups_;
-    } else if (auto loaded = recover_group(added, out); !loaded) {
-        return loaded;
-    }
+    if (!options_.load_later) return recover_group(added, out);
+    if (auto readable = check_versions(path); !readable) return readable;
+    loading_.push_back(added.handle);
+    ++found_groups_;
     return {};
 }
 
@@ -330,14 +328,6 @@ MetaSearch Recovery::search_segments(const std::string& folder,
         if (from_log && is_meta_of(from_log->meta, hash)) restored = std::move(from_log->meta);
     }
     return {std::move(restored), any_log, any_misplaced};
-}
-
-Status Recovery::save_meta(const Group& group) {
-    return replace_file(files_,
-                        group.folder,
-                        layout::meta,
-                        encode_meta_file(group.meta, group.hash),
-                        group.on_disk());
 }
 
 Status Recovery::check_versions(const std::string& folder) {

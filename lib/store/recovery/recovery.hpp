@@ -78,7 +78,6 @@ class Recovery {
     [[nodiscard]] MetaSearch search_segments(const std::string& folder,
                                              const GroupHash& hash,
                                              const std::vector<DirectoryEntry>& entries);
-    Status save_meta(const Group& group);
     // Refuses files of a newer version by their headers, before anything is changed.
     Status check_versions(const std::string& folder);
     [[nodiscard]] std::unique_ptr<GroupLoader> make_loader(Group& group);

@@ -53,7 +53,6 @@ class GroupRepair::Sink final : public FrameSink {
         Found found;
         found.arrival = frame.arrival;
         found.number = SequenceNumber{frame.number};
-        found.received = frame.received;
         found.source_timestamp = frame.source_timestamp;
         found.offset = offset;
         found.run = certain_runs.size() - 1;

@@ -47,7 +47,6 @@ class GroupRepair {
     struct Found {
         Arrival arrival{0};
         SequenceNumber number;
-        WallTime received{};
         Timestamp source_timestamp{};
         std::uint64_t offset{0};
         std::size_t run{0};  // of frames that follow each other

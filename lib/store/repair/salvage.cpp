@@ -153,21 +153,16 @@ Result<SalvageResult> salvage(File& file, FrameSink& sink) {
             if (!body) return tl::unexpected(body.error());
             const bool sound = crc32c(*body) == found.body_crc;
             whole = sound && sink.on_frame(at, found, *body);
-            if (sound) {
+            if (sound || end == *size) {
                 step = end - at;
             } else {
                 // The header holds, so its length does; what follows says whether it was one.
-                bool follows = end == *size;
-                if (!follows) {
-                    const auto next = header_at(reader, end, *size, salt);
-                    if (!next) return tl::unexpected(next.error());
-                    follows = next->has_value();
-                }
-                if (follows) step = end - at;
+                const auto next = header_at(reader, end, *size, salt);
+                if (!next) return tl::unexpected(next.error());
+                if (next->has_value()) step = end - at;
             }
         }
         step = std::min(step, *size - at);
-        if (whole) ++result.frames;
         if (!whole) result.unreadable += step;
         at += step;
     }

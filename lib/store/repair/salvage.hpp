@@ -14,7 +14,6 @@ struct SalvageResult {
     HeaderVerdict header_verdict{HeaderVerdict::truncated};
     FileHeader header{};  // meaningful when the verdict is good, but for the salt: that was found
     std::uint64_t file_size{0};
-    std::uint64_t frames{0};
     std::uint64_t unreadable{0};  // bytes that belong to no whole frame
 };
 

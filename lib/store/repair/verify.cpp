@@ -164,25 +164,11 @@ class Verifier {
             return not_read(std::move(one), done.error());
         report.bytes += one.bytes;
         report.samples += one.samples;
-        if (one.role == FileRole::set_aside) {
-            ++report.damaged;
-            report.files.push_back(std::move(one));
-            return {};
-        }
-        switch (one.verdict) {
-            case TailVerdict::clean:
-                break;
-            case TailVerdict::torn:
-                ++report.torn;
-                break;
-            case TailVerdict::foreign:
-                ++report.foreign;
-                break;
-            case TailVerdict::damaged:
-            case TailVerdict::newer:
-                ++report.damaged;
-                break;
-        }
+        const TailVerdict verdict =
+            one.role == FileRole::set_aside ? TailVerdict::damaged : one.verdict;
+        if (verdict == TailVerdict::torn) ++report.torn;
+        if (verdict == TailVerdict::foreign) ++report.foreign;
+        if (verdict == TailVerdict::damaged || verdict == TailVerdict::newer) ++report.damaged;
         report.files.push_back(std::move(one));
         return {};
     }
