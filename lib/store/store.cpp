@@ -9,9 +9,7 @@
 
 namespace durability::store {
 
-struct SyncJob::Impl {
-    SyncWork work;
-};
+struct SyncJob::Impl : SyncWork {};
 
 SyncJob::SyncJob() = default;
 SyncJob::SyncJob(SyncJob&&) noexcept = default;
@@ -222,11 +220,11 @@ SyncJob Store::begin_sync(std::vector<Completion>& out, bool interval_due) {
 }
 
 void Store::run(SyncJob& job) {
-    if (job.impl_) run_sync(job.impl_->work);
+    if (job.impl_) run_sync(*job.impl_);
 }
 
 void Store::end_sync(SyncJob job, std::vector<Completion>& out) {
-    if (job.impl_) impl_->cycle.end_sync(job.impl_->work, out);
+    if (job.impl_) impl_->cycle.end_sync(*job.impl_, out);
 }
 
 bool Store::degraded() const {

@@ -84,11 +84,11 @@ class SyncLane {
         const std::lock_guard lock(mutex_);
         return times_;
     }
-    // Waits for the job in the lane; nothing when it takes longer than `until`.
-    [[nodiscard]] std::optional<SyncJob> wait_done(SteadyTime until) {
+    // Waits for the job in the lane.
+    [[nodiscard]] SyncJob wait_done() {
         std::unique_lock lock(mutex_);
-        if (!changed_.wait_until(lock, until, [this] { return done_.has_value(); })) return {};
-        return std::exchange(done_, std::nullopt);
+        changed_.wait(lock, [this] { return done_.has_value(); });
+        return *std::exchange(done_, std::nullopt);
     }
 
   private:
@@ -107,7 +107,7 @@ using Message = std::optional<Command>;
 }  // namespace
 
 // Shared by the owner and, when the disk hangs at stop, by the threads that outlive it.
-struct StoreThread::Impl : std::enable_shared_from_this<StoreThread::Impl> {
+struct StoreThread::Impl {
     Impl(std::unique_ptr<Store> the_store,
          StoreThreadOptions the_options,
          std::function<void(std::vector<Completion>)> the_deliver)
@@ -356,10 +356,7 @@ void StoreThread::Impl::run() {
         next = comes_round = next_look();
         if (!ending) continue;
         // What is being synced is waited for; stop() bounds how long.
-        while (syncing) {
-            if (auto done = lane.wait_done(steady_now() + std::chrono::seconds{1}))
-                end_job(std::move(*done));
-        }
+        if (syncing) end_job(lane.wait_done());
         const Status closed = store->close(out);
         if (!closed) {
             StoreEvent degraded;

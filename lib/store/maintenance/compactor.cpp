@@ -37,10 +37,8 @@ CompactionBegun Compactor::compact(const CompactGroup& command) {
 }
 
 void Compactor::bound_dead_frames() {
-    bound_dead_frames(
-        segments_.disk_usage(), disk_threshold_, StorageKind::disk, quota_.disk_limit());
-    bound_dead_frames(
-        segments_.memory_usage(), memory_threshold_, StorageKind::memory, quota_.memory_limit());
+    bound_dead_frames(StorageKind::disk);
+    bound_dead_frames(StorageKind::memory);
 }
 
 bool Compactor::is_crowded() const {
@@ -132,11 +130,12 @@ void Compactor::check_invariants() const {
     }
 }
 
-void Compactor::bound_dead_frames(const Usage& usage,
-                                  std::uint64_t& threshold,
-                                  StorageKind storage,
-                                  std::uint64_t limit) {
-    const std::uint64_t bound = limit / part_of_dead;
+void Compactor::bound_dead_frames(StorageKind storage) {
+    const bool on_disk = storage == StorageKind::disk;
+    const Usage& usage = on_disk ? segments_.disk_usage() : segments_.memory_usage();
+    std::uint64_t& threshold = on_disk ? disk_threshold_ : memory_threshold_;
+    const std::uint64_t bound =
+        (on_disk ? quota_.disk_limit() : quota_.memory_limit()) / part_of_dead;
     if (usage.dead <= std::max(bound, threshold)) return;
     std::vector<LogId> candidates;
     for (LogId id = 0; id < segments_.end_of_ids(); ++id) {

@@ -75,10 +75,7 @@ class Compactor {
     void check_invariants() const;
 
   private:
-    void bound_dead_frames(const Usage& usage,
-                           std::uint64_t& threshold,
-                           StorageKind storage,
-                           std::uint64_t limit);
+    void bound_dead_frames(StorageKind storage);
     void begin_compaction(LogId id, Out& out);
     void continue_rewrite(Out& out);
     void write_slice(const Group& group, const Buffer& bytes, bool complete);

@@ -10,10 +10,9 @@ bool GroupEditor::apply_contract(Group& group, const GroupMeta& meta) {
     group.meta.contract = meta.contract;
     group.meta.contract_source = meta.contract_source;
     if (before.scope != meta.contract.scope) make_histories(segments_, group);
-    const bool trimmed = evictor_.trim_histories(group);
+    if (evictor_.trim_histories(group)) queue_.consider_group(group);
     group.work.checkpoint = group.work.checkpoint || before != meta.contract;
     group.work.meta = true;
-    if (trimmed) queue_.consider_group(group);
     return true;
 }
 
@@ -101,9 +100,8 @@ void GroupEditor::find_missing_keys(Group& group, Out& out) {
     const FoundKeys found = reader_.read_missing_keys(group, out);
     if (found.empty()) return;
     make_histories(segments_, group, found);
-    const bool trimmed = evictor_.trim_histories(group);
+    if (evictor_.trim_histories(group)) queue_.consider_group(group);
     group.work.checkpoint = true;
-    if (trimmed) queue_.consider_group(group);
 }
 
 void GroupEditor::save_purge(Group& group, const SamplesPurged& answer, bool put_away, Out& out) {

@@ -91,12 +91,8 @@ void SyncCycle::add_group_work(SyncWork& job, Out& out) {
     for (const GroupHandle handle : groups_.take_work_order()) {
         Group& group = *groups_[handle];
         if (!groups_.has_work(group)) continue;
-        if (group.is_degraded()) {
-            later.push_back(handle);
-            continue;
-        }
-        committer_.add_files_of(job, group, out);
-        if (group.is_degraded()) {  // one could not be opened
+        if (!group.is_degraded()) committer_.add_files_of(job, group, out);
+        if (group.is_degraded()) {  // also if a file could not be opened just now
             later.push_back(handle);
             continue;
         }

@@ -17,35 +17,6 @@ std::string_view limit_reached(const Group& group, const History& history) {
         history.index, group.meta.key.keyed, contract, history.newest.arrival));
 }
 
-}  // namespace
-
-KnownWriter describe(const SegmentTable& segments, const SourceWriter& writer) {
-    return {writer.guid, segments.last_durable(writer), writer.retired, writer.last_unregister};
-}
-
-OpenedGroup describe(const SegmentTable& segments, const Group& group) {
-    OpenedGroup opened{group.handle, group.meta, {}};
-    for (const SourceWriter& writer : group.writers) {
-        if (!writer.in_use || segments.is_leaving(writer)) continue;
-        opened.writers.push_back(describe(segments, writer));
-    }
-    return opened;
-}
-
-Inventory inventory_of(const SegmentTable& segments,
-                       const GroupTable& groups,
-                       const RecordFile& records) {
-    Inventory inventory;
-    inventory.groups.reserve(groups.end_of_handles());
-    for (const auto& group : groups)
-        inventory.groups.push_back(describe(segments, *group));
-    for (const auto& [key, value] : records.table()) {
-        if (key.first != RecordKind::store)
-            inventory.records.push_back({key.first, key.second, value});
-    }
-    return inventory;
-}
-
 GroupStatus status_of(const SegmentTable& segments,
                       const Group& group,
                       const CompactionQueue& queue,
@@ -91,6 +62,35 @@ GroupStatus status_of(const SegmentTable& segments,
     one.damaged_files += group.damaged_files;
     one.forbidden = group.forbidden;
     return one;
+}
+
+}  // namespace
+
+KnownWriter describe(const SegmentTable& segments, const SourceWriter& writer) {
+    return {writer.guid, segments.last_durable(writer), writer.retired, writer.last_unregister};
+}
+
+OpenedGroup describe(const SegmentTable& segments, const Group& group) {
+    OpenedGroup opened{group.handle, group.meta, {}};
+    for (const SourceWriter& writer : group.writers) {
+        if (!writer.in_use || segments.is_leaving(writer)) continue;
+        opened.writers.push_back(describe(segments, writer));
+    }
+    return opened;
+}
+
+Inventory inventory_of(const SegmentTable& segments,
+                       const GroupTable& groups,
+                       const RecordFile& records) {
+    Inventory inventory;
+    inventory.groups.reserve(groups.end_of_handles());
+    for (const auto& group : groups)
+        inventory.groups.push_back(describe(segments, *group));
+    for (const auto& [key, value] : records.table()) {
+        if (key.first != RecordKind::store)
+            inventory.records.push_back({key.first, key.second, value});
+    }
+    return inventory;
 }
 
 StoreStatus status_of(const SegmentTable& segments,

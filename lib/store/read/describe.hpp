@@ -11,10 +11,6 @@ namespace durability::store {
 [[nodiscard]] Inventory inventory_of(const SegmentTable& segments,
                                      const GroupTable& groups,
                                      const RecordFile& records);
-[[nodiscard]] GroupStatus status_of(const SegmentTable& segments,
-                                    const Group& group,
-                                    const CompactionQueue& queue,
-                                    bool disk_stuck);
 [[nodiscard]] StoreStatus status_of(const SegmentTable& segments,
                                     const GroupTable& groups,
                                     const CompactionQueue& queue,

@@ -31,22 +31,6 @@ bool lacks_key(const SampleMeta& meta) {
     return meta.lifecycle != Lifecycle::data && meta.payload_kind == PayloadKind::none;
 }
 
-ListedSample listed(const SampleIndex& index,
-                    bool keyed,
-                    const SampleIndex::Entry& entry,
-                    const Guid& writer) {
-    ListedSample sample;
-    sample.arrival = entry.arrival;
-    sample.id = {writer, entry.number};
-    sample.source_timestamp = entry.source_timestamp;
-    sample.payload_size = entry.payload_size;
-    sample.lifecycle = static_cast<Lifecycle>(entry.flags & sample_flag::lifecycle_mask);
-    if (entry.instance != SampleIndex::none) {
-        sample.instance = keyed ? number_of(index.instance(entry.instance).key) : unkeyed_instance;
-    }
-    return sample;
-}
-
 // A dispose outlasts its LIFESPAN while a value that it has ended is still served.
 bool ends_lasting_value(const SegmentTable& segments,
                         const Group& group,
@@ -190,9 +174,8 @@ InstancesListed SampleReader::list_instances(const ListInstances& command, Out& 
             const SampleIndex::Instance& instance = index.instance(entry.instance);
             if (instance.newest != at || !seen.insert(instance.key).second) continue;
             if (answer.instances->size() >= command.max_instances) continue;
-            ListedInstance& listed =
-                answer.instances->emplace_back(describe_instance(group, instance.key));
-            read_instance(group, command.max_payload, listed, out);
+            answer.instances->push_back(
+                read_instance(group, instance.key, command.max_payload, out));
         }
     }
     answer.total = seen.size();
@@ -227,15 +210,22 @@ void SampleReader::add_listed(const Group& group,
                               WallTime now,
                               std::unordered_map<std::uint64_t, Holders>& holders,
                               SamplesListed& answer) const {
-    ListedSample& sample = answer.samples.emplace_back(listed(
-        index, group.meta.key.keyed, entry, group.writers[segments_[entry.log].writer].guid));
+    ListedSample& sample = answer.samples.emplace_back();
+    sample.arrival = entry.arrival;
+    sample.id = {group.writers[segments_[entry.log].writer].guid, entry.number};
+    sample.source_timestamp = entry.source_timestamp;
+    sample.payload_size = entry.payload_size;
+    sample.lifecycle = static_cast<Lifecycle>(entry.flags & sample_flag::lifecycle_mask);
     sample.is_expired = is_expired(segments_, group, entry, now) &&
                         !ends_lasting_value(segments_, group, index, entry, now);
-    const bool may_be_left = group.meta.key.keyed && entry.instance != SampleIndex::none &&
-                             index.count_of(entry.instance) > index.values_of(entry.instance);
+    if (entry.instance == SampleIndex::none) return;
+    const InstanceKey& key = index.instance(entry.instance).key;
+    sample.instance = group.meta.key.keyed ? number_of(key) : unkeyed_instance;
+    const bool may_be_left =
+        group.meta.key.keyed && index.count_of(entry.instance) > index.values_of(entry.instance);
     if (!may_be_left) return;
     const auto [known, is_new] = holders.try_emplace(sample.instance);
-    if (is_new) known->second = holders_of(segments_, group, index.instance(entry.instance).key);
+    if (is_new) known->second = holders_of(segments_, group, samples_of_instance(group, key));
     sample.is_left = known->second.has_left(segments_[entry.log].writer, entry.arrival);
     sample.is_held = sample.lifecycle == Lifecycle::unregister && known->second.is_held();
 }
@@ -318,7 +308,10 @@ void SampleReader::read_siblings(Group& group,
     }
 }
 
-ListedInstance SampleReader::describe_instance(const Group& group, const InstanceKey& key) const {
+ListedInstance SampleReader::read_instance(const Group& group,
+                                           const InstanceKey& key,
+                                           std::size_t max_payload,
+                                           Out& out) {
     const std::vector<SampleIndex::Entry> samples = samples_of_instance(group, key);
     ListedInstance listed;
     listed.key = key;
@@ -333,15 +326,8 @@ ListedInstance SampleReader::describe_instance(const Group& group, const Instanc
         if (std::ranges::find(listed.writers, writer) == listed.writers.end())
             listed.writers.push_back(writer);
     }
-    return listed;
-}
 
-// What the payloads say: when the newest was received, and one that tells the key.
-void SampleReader::read_instance(const Group& group,
-                                 std::size_t max_payload,
-                                 ListedInstance& listed,
-                                 Out& out) {
-    const std::vector<SampleIndex::Entry> samples = samples_of_instance(group, *listed.key);
+    // What the payloads say: when the newest was received, and one that tells the key.
     ReadSamples wanted{0, group.handle, {samples.back().arrival}};
     const SampleIndex::Entry* bearer = nullptr;
     for (const SampleIndex::Entry& entry : samples) {
@@ -353,10 +339,11 @@ void SampleReader::read_instance(const Group& group,
         wanted.arrivals.insert(wanted.arrivals.begin(), bearer->arrival);
     const SamplesRead answer = read(wanted, out);
     listed.received = answer.samples.back().received;
-    if (!with_payload) return;
+    if (!with_payload) return listed;
     const ReadSample& sample = answer.samples.front();
     listed.payload_kind = sample.meta.payload_kind;
     listed.payload.assign(sample.payload.begin(), sample.payload.end());
+    return listed;
 }
 
 }  // namespace durability::store

@@ -44,12 +44,10 @@ class SampleReader {
                        std::vector<ReadSample>& samples,
                        std::vector<Buffer>& buffers,
                        Out& out);
-    [[nodiscard]] ListedInstance describe_instance(const Group& group,
-                                                   const InstanceKey& key) const;
-    void read_instance(const Group& group,
-                       std::size_t max_payload,
-                       ListedInstance& listed,
-                       Out& out);
+    [[nodiscard]] ListedInstance read_instance(const Group& group,
+                                               const InstanceKey& key,
+                                               std::size_t max_payload,
+                                               Out& out);
 
     const Reporter& reporter_;
     const ArrivalCounter& arrivals_;

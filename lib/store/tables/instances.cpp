@@ -100,10 +100,6 @@ Holders holders_of(const SegmentTable& segments,
     return holders;
 }
 
-Holders holders_of(const SegmentTable& segments, const Group& group, const InstanceKey& key) {
-    return holders_of(segments, group, samples_of_instance(group, key));
-}
-
 bool is_retained(const Group& group, const InstanceKey& key) {
     return std::ranges::any_of(group.histories, [&](const auto& history) {
         return history->index.find_instance(key) != SampleIndex::none;

@@ -52,9 +52,6 @@ using FoundKeys = std::unordered_map<Arrival, FoundKey>;
 [[nodiscard]] Holders holders_of(const SegmentTable& segments,
                                  const Group& group,
                                  const std::vector<SampleIndex::Entry>& samples);
-[[nodiscard]] Holders holders_of(const SegmentTable& segments,
-                                 const Group& group,
-                                 const InstanceKey& key);
 // Whether any history of the group has the instance.
 [[nodiscard]] bool is_retained(const Group& group, const InstanceKey& key);
 // An operation on an instance that may be retained in another history than its own.

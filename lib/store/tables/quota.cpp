@@ -145,10 +145,9 @@ void Quota::report_backlog(Group& group, Out& out) {
 void Quota::end_backlog(Out& out) {
     if (backlogged_.empty() || segments_.pending_bytes() > options_.limits.uncommitted_bytes / 2)
         return;
-    for (const GroupHandle handle : backlogged_.take_order()) {
-        backlogged_.erase(handle);
+    for (const GroupHandle handle : backlogged_.order())
         out.push_back(GroupBacklog{handle, false});
-    }
+    backlogged_.clear();
 }
 
 void Quota::check_invariants() const {

@@ -79,8 +79,8 @@ SyncWork Committer::new_job() const {
 
 void Committer::add_files_of(SyncWork& job, Group& group, Out& out) {
     job.has_group[group.handle] = true;
-    for (const SourceWriter& writer : group.writers)
-        add_segments_of(job, writer, out);
+    for (const LogId id : segments_of(group))
+        add_file(job, id, out);
 }
 
 void Committer::complete_job(SyncWork& job, bool all, Out& out) {
@@ -111,7 +111,8 @@ void Committer::take_watermarks(SyncWork& job, Out& out) {
 }
 
 void Committer::apply_outcome(SyncWork& work, Out& out) {
-    on_disk_answered(out);
+    if (std::exchange(disk_stuck_, false))
+        reporter_.report(out, EventKind::StoreRecovered, {{"folder", options_.disk_directory}});
     // Again, before anything is acknowledged.
     health_.check_folders(out);
     if (!work.recent_outcome) recent_.close();
@@ -146,12 +147,10 @@ void Committer::commit_job(SyncWork& work, Out& out) {
     for (std::size_t i = 0; i < work.marks.size(); ++i) {
         Group& group = *groups_[work.marks[i].first];
         auto& marks = work.marks[i].second;
-        for (const auto& [handle, writer] : restarted_in_job_) {
-            if (handle != group.handle) continue;
-            std::erase_if(marks, [&restarted = writer](const auto& mark) {
-                return mark.transport_writer == restarted;
-            });
-        }
+        std::erase_if(marks, [this](const Committed::Mark& mark) {
+            const TransportWriter writer{mark.group, mark.transport_writer};
+            return std::ranges::find(restarted_in_job_, writer) != restarted_in_job_.end();
+        });
         auto& reports = work.reports[i].second;
         if (group.is_degraded()) {
             // They come before what waits already.
@@ -205,11 +204,6 @@ void Committer::add_file(SyncWork& job, LogId id, Out& out) {
         {id, segment.serial, segment.group, segment.file.file, segment.file.size(), through});
 }
 
-void Committer::add_segments_of(SyncWork& job, const SourceWriter& writer, Out& out) {
-    for (const LogId id : writer.logs)
-        add_file(job, id, out);
-}
-
 // The segments that recent.log speaks about, when it is full. When all of them were synced, and no
 // topic is degraded, it begins anew.
 void Committer::drain_write_ahead_log(SyncWork& job, Out& out) {
@@ -231,7 +225,8 @@ void Committer::add_dirty_segments(SyncWork& job, Out& out) {
             dirty.push_back(id);
         } else {
             // What it repeats of older segments need not be repeated when these are synced.
-            add_segments_of(job, groups_[segment->group]->writers[segment->writer], out);
+            for (const LogId of_writer : groups_[segment->group]->writers[segment->writer].logs)
+                add_file(job, of_writer, out);
         }
     }
     const std::size_t first = job.items.size();
@@ -338,11 +333,6 @@ void Committer::apply_item(const SyncWork& work,
     }
     SequenceNumber& synced = groups_[segment.group]->writers[segment.writer].synced;
     synced = std::max(synced, item.through);
-}
-
-void Committer::on_disk_answered(Out& out) {
-    if (!std::exchange(disk_stuck_, false)) return;
-    reporter_.report(out, EventKind::StoreRecovered, {{"folder", options_.disk_directory}});
 }
 
 void Committer::commit(const std::vector<Committed::Mark>& marks,

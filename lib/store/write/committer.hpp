@@ -72,7 +72,6 @@ class Committer {
 
   private:
     void add_file(SyncWork& job, LogId id, Out& out);
-    void add_segments_of(SyncWork& job, const SourceWriter& writer, Out& out);
     void drain_write_ahead_log(SyncWork& job, Out& out);
     void add_dirty_segments(SyncWork& job, Out& out);
     void write_ahead(SyncWork& job, std::span<SyncWork::Item> items);
@@ -82,7 +81,6 @@ class Committer {
                     SyncWork::Item& item,
                     std::vector<LogId>& repeating,
                     Out& out);
-    void on_disk_answered(Out& out);
     // Emits the events, and collects the watermarks in `committed`.
     static void commit(const std::vector<Committed::Mark>& marks,
                        std::vector<Event> reports,
