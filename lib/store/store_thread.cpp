@@ -7,7 +7,6 @@
 #include <future>
 #include <mutex>
 #include <optional>
-#include <stop_token>
 #include <thread>
 #include <tuple>
 #include <utility>

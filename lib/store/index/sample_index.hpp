@@ -11,7 +11,6 @@
 #include <cstdint>
 #include <deque>
 #include <limits>
-#include <optional>
 #include <span>
 #include <utility>
 #include <vector>

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include <charconv>
-#include <span>
 
 namespace durability::store {
 namespace {

@@ -2,12 +2,7 @@
 
 #include "store/log/group_meta.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <cstring>
-#include <tuple>
-#include <unordered_map>
 #include <unordered_set>
 
 namespace durability::store {

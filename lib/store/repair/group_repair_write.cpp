@@ -9,7 +9,6 @@
 //
 // Cut off before the end, the next repair finds the damaged files under their old names.
 #include "store/log/folders.hpp"
-#include "store/log/group_meta.hpp"
 #include "store/repair/group_repair.hpp"
 #include "store/write/segment_writer.hpp"
 

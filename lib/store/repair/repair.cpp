@@ -3,11 +3,8 @@
 #include "store/recovery/loaded_store.hpp"
 #include "store/repair/group_repair.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <memory>
-#include <tuple>
 
 namespace durability::store {
 namespace {
