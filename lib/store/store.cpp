@@ -25,76 +25,76 @@ struct Store::Impl : LoadedStore {
 
     Quota quota{files, options, groups, segments};
     SampleReader reader{reporter, arrivals, groups, segments};
-    GroupHealth health{options, records, recent, reporter, lock, groups, segments};
-    SegmentWriter writer{files, options, groups, segments, quota, queue, health};
-    Committer committer{files,
-                        options,
-                        records,
-                        recent,
-                        reporter,
-                        lock,
-                        arrivals,
-                        groups,
-                        segments,
-                        health,
-                        writer};
+    GroupHealth health{{options, records, recent, reporter, lock, groups, segments}};
+    SegmentWriter writer{{files, options, groups, segments, quota, queue, health}};
+    Committer committer{{files,
+                         options,
+                         records,
+                         recent,
+                         reporter,
+                         lock,
+                         arrivals,
+                         groups,
+                         segments,
+                         health,
+                         writer}};
     Appender appender{
-        options, reporter, arrivals, groups, segments, quota, queue, evictor, writer, committer};
-    Compactor compactor{files, reporter, groups, segments, quota, queue, writer};
-    Retirement retirement{options, reporter, groups, segments, evictor, writer, committer};
-    Expiry expiry{arrivals, groups, segments, evictor, writer, retirement};
-    WriterChanges changes{groups, segments, evictor, writer, appender, retirement};
+        {options, reporter, arrivals, groups, segments, quota, queue, evictor, writer, committer}};
+    Compactor compactor{{files, reporter, groups, segments, quota, queue, writer}};
+    Retirement retirement{{options, reporter, groups, segments, evictor, writer, committer}};
+    Expiry expiry{{arrivals, groups, segments, evictor, writer, retirement}};
+    WriterChanges changes{{groups, segments, evictor, writer, appender, retirement}};
     Migration migration{
-        files, options, reporter, lock, groups, segments, quota, health, writer, compactor};
-    GroupEditor editor{options, groups, segments, quota, queue, evictor, reader};
-    GroupLifecycle lifecycle{files,
-                             options,
-                             records,
-                             lock,
-                             arrivals,
-                             groups,
-                             segments,
-                             quota,
-                             retirement,
-                             changes,
-                             migration,
-                             recovery,
-                             editor};
-    GroupFiles chores{files,
-                      options,
-                      arrivals,
+        {files, options, reporter, lock, groups, segments, quota, health, writer, compactor}};
+    GroupEditor editor{{options, groups, segments, quota, queue, evictor, reader}};
+    GroupLifecycle lifecycle{{files,
+                              options,
+                              records,
+                              lock,
+                              arrivals,
+                              groups,
+                              segments,
+                              quota,
+                              retirement,
+                              changes,
+                              migration,
+                              recovery,
+                              editor}};
+    GroupFiles chores{{files,
+                       options,
+                       arrivals,
+                       groups,
+                       segments,
+                       quota,
+                       health,
+                       compactor,
+                       retirement,
+                       lifecycle}};
+    WriteRetry retry{{records,
+                      lock,
                       groups,
                       segments,
                       quota,
+                      queue,
                       health,
+                      writer,
+                      committer,
                       compactor,
-                      retirement,
-                      lifecycle};
-    WriteRetry retry{records,
+                      chores}};
+    SyncCycle cycle{{records,
                      lock,
                      groups,
                      segments,
                      quota,
-                     queue,
                      health,
                      writer,
                      committer,
                      compactor,
-                     chores};
-    SyncCycle cycle{records,
-                    lock,
-                    groups,
-                    segments,
-                    quota,
-                    health,
-                    writer,
-                    committer,
-                    compactor,
-                    migration,
-                    recovery,
-                    lifecycle,
-                    chores,
-                    retry};
+                     migration,
+                     recovery,
+                     lifecycle,
+                     chores,
+                     retry}};
 
     void execute(const OpenGroup& command, Out& out) { lifecycle.open_group(command, out); }
     void execute(const RemoveGroup& command, Out& out) { lifecycle.remove_group(command, out); }

@@ -42,8 +42,8 @@ struct WritableTables : StoreTables {
     store::Reporter reporter;
     store::DirectoryLock lock{files, options};
     store::CompactionQueue queue{options, groups, segments};
-    store::GroupHealth health{options, records, recent, reporter, lock, groups, segments};
-    store::SegmentWriter writer{files, options, groups, segments, quota, queue, health};
+    store::GroupHealth health{{options, records, recent, reporter, lock, groups, segments}};
+    store::SegmentWriter writer{{files, options, groups, segments, quota, queue, health}};
 
     WritableTables() { REQUIRE(lock.lock_both()); }
 

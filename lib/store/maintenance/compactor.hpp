@@ -35,22 +35,19 @@ struct Rewrite {
     std::vector<Moved> moved;
 };
 
-class Compactor {
+struct CompactorParts {
+    FileSystem& files_;
+    const Reporter& reporter_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Quota& quota_;
+    CompactionQueue& queue_;
+    SegmentWriter& writer_;
+};
+
+class Compactor : private CompactorParts {
   public:
-    Compactor(FileSystem& files,
-              const Reporter& reporter,
-              GroupTable& groups,
-              SegmentTable& segments,
-              Quota& quota,
-              CompactionQueue& queue,
-              SegmentWriter& writer)
-        : files_(files),
-          reporter_(reporter),
-          groups_(groups),
-          segments_(segments),
-          quota_(quota),
-          queue_(queue),
-          writer_(writer) {}
+    explicit Compactor(const CompactorParts& parts) : CompactorParts(parts) {}
 
     [[nodiscard]] CompactionBegun compact(const CompactGroup& command);
     // Queues segments of any size while dead frames exceed their bound, which a nearly full disk
@@ -81,13 +78,6 @@ class Compactor {
     void write_slice(const Group& group, const Buffer& bytes, bool complete);
     Status end_copying();
 
-    FileSystem& files_;
-    const Reporter& reporter_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
-    Quota& quota_;
-    CompactionQueue& queue_;
-    SegmentWriter& writer_;
     std::optional<Rewrite> rewrite_;
     // Dead bytes above which the segments are searched again, after a search that found too little.
     std::uint64_t disk_threshold_{0};

@@ -14,20 +14,18 @@
 
 namespace durability::store {
 
-class Expiry {
+struct ExpiryParts {
+    const ArrivalCounter& arrivals_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Evictor& evictor_;
+    SegmentWriter& writer_;
+    Retirement& retirement_;
+};
+
+class Expiry : private ExpiryParts {
   public:
-    Expiry(const ArrivalCounter& arrivals,
-           GroupTable& groups,
-           SegmentTable& segments,
-           Evictor& evictor,
-           SegmentWriter& writer,
-           Retirement& retirement)
-        : arrivals_(arrivals),
-          groups_(groups),
-          segments_(segments),
-          evictor_(evictor),
-          writer_(writer),
-          retirement_(retirement) {}
+    explicit Expiry(const ExpiryParts& parts) : ExpiryParts(parts) {}
 
     // Detects a step of the wall clock, and moves the dates of this run along.
     void follow_clock(const Sweep& command, Out& out);
@@ -45,12 +43,6 @@ class Expiry {
     [[nodiscard]] bool purge_lifespan(Group& group, WallTime now);
     [[nodiscard]] bool purge_aged(Group& group, History& history, const Sweep& command);
 
-    const ArrivalCounter& arrivals_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
-    Evictor& evictor_;
-    SegmentWriter& writer_;
-    Retirement& retirement_;
     std::optional<Now> last_sweep_;
     MonoTime first_sweep_{};  // valid once last_sweep_ is set
 };

@@ -16,28 +16,22 @@
 
 namespace durability::store {
 
-class Migration {
+struct MigrationParts {
+    FileSystem& files_;
+    const StoreOptions& options_;
+    const Reporter& reporter_;
+    const DirectoryLock& lock_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Quota& quota_;
+    GroupHealth& health_;
+    SegmentWriter& writer_;
+    Compactor& compactor_;
+};
+
+class Migration : private MigrationParts {
   public:
-    Migration(FileSystem& files,
-              const StoreOptions& options,
-              const Reporter& reporter,
-              const DirectoryLock& lock,
-              GroupTable& groups,
-              SegmentTable& segments,
-              Quota& quota,
-              GroupHealth& health,
-              SegmentWriter& writer,
-              Compactor& compactor)
-        : files_(files),
-          options_(options),
-          reporter_(reporter),
-          lock_(lock),
-          groups_(groups),
-          segments_(segments),
-          quota_(quota),
-          health_(health),
-          writer_(writer),
-          compactor_(compactor) {}
+    explicit Migration(const MigrationParts& parts) : MigrationParts(parts) {}
 
     void consider(GroupHandle handle) { misplaced_.insert(handle); }
     void consider_all();
@@ -65,16 +59,6 @@ class Migration {
     void change_place(Group& group);
     void report_blocked(Group& group, EventKind kind, std::string reason, Fields fields, Out& out);
 
-    FileSystem& files_;
-    const StoreOptions& options_;
-    const Reporter& reporter_;
-    const DirectoryLock& lock_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
-    Quota& quota_;
-    GroupHealth& health_;
-    SegmentWriter& writer_;
-    Compactor& compactor_;
     std::set<GroupHandle> misplaced_;  // may belong in the other storage
     std::optional<Move> move_;
 };

@@ -11,22 +11,19 @@ namespace durability::store {
 
 [[nodiscard]] WallTime saturating_add(WallTime time, Duration delay);
 
-class Retirement {
+struct RetirementParts {
+    const StoreOptions& options_;
+    Reporter& reporter_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Evictor& evictor_;
+    SegmentWriter& writer_;
+    Committer& committer_;
+};
+
+class Retirement : private RetirementParts {
   public:
-    Retirement(const StoreOptions& options,
-               Reporter& reporter,
-               GroupTable& groups,
-               SegmentTable& segments,
-               Evictor& evictor,
-               SegmentWriter& writer,
-               Committer& committer)
-        : options_(options),
-          reporter_(reporter),
-          groups_(groups),
-          segments_(segments),
-          evictor_(evictor),
-          writer_(writer),
-          committer_(committer) {}
+    explicit Retirement(const RetirementParts& parts) : RetirementParts(parts) {}
 
     void writer_gone(const WriterGone& command, Out& out);
     void resume_writer(const ResumeWriter& command, Out& out);
@@ -44,14 +41,6 @@ class Retirement {
     // a resend would replace the newer samples.
     [[nodiscard]] bool is_replaced(Group& group, const SourceWriter& writer);
     [[nodiscard]] bool reclaim_retired_slot();
-
-    const StoreOptions& options_;
-    Reporter& reporter_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
-    Evictor& evictor_;
-    SegmentWriter& writer_;
-    Committer& committer_;
 };
 
 }  // namespace durability::store

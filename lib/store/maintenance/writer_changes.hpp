@@ -7,20 +7,18 @@
 
 namespace durability::store {
 
-class WriterChanges {
+struct WriterChangesParts {
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Evictor& evictor_;
+    SegmentWriter& writer_;
+    Appender& appender_;
+    Retirement& retirement_;
+};
+
+class WriterChanges : private WriterChangesParts {
   public:
-    WriterChanges(GroupTable& groups,
-                  SegmentTable& segments,
-                  Evictor& evictor,
-                  SegmentWriter& writer,
-                  Appender& appender,
-                  Retirement& retirement)
-        : groups_(groups),
-          segments_(segments),
-          evictor_(evictor),
-          writer_(writer),
-          appender_(appender),
-          retirement_(retirement) {}
+    explicit WriterChanges(const WriterChangesParts& parts) : WriterChangesParts(parts) {}
 
     void append(const AppendBatch& batch, Out& out);
     void resume(const ResumeWriter& command, Out& out);
@@ -36,13 +34,6 @@ class WriterChanges {
     // Takes the unconfirmed owners of the group for gone, and stores what has waited for them.
     void stop_deferring(Group& group, Out& out);
     void retry_deferred(Group& group, Out& out);
-
-    GroupTable& groups_;
-    SegmentTable& segments_;
-    Evictor& evictor_;
-    SegmentWriter& writer_;
-    Appender& appender_;
-    Retirement& retirement_;
 };
 
 }  // namespace durability::store

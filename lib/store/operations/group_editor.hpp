@@ -7,22 +7,19 @@
 
 namespace durability::store {
 
-class GroupEditor {
+struct GroupEditorParts {
+    const StoreOptions& options_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Quota& quota_;
+    CompactionQueue& queue_;
+    Evictor& evictor_;
+    SampleReader& reader_;
+};
+
+class GroupEditor : private GroupEditorParts {
   public:
-    GroupEditor(const StoreOptions& options,
-                GroupTable& groups,
-                SegmentTable& segments,
-                Quota& quota,
-                CompactionQueue& queue,
-                Evictor& evictor,
-                SampleReader& reader)
-        : options_(options),
-          groups_(groups),
-          segments_(segments),
-          quota_(quota),
-          queue_(queue),
-          evictor_(evictor),
-          reader_(reader) {}
+    explicit GroupEditor(const GroupEditorParts& parts) : GroupEditorParts(parts) {}
 
     // False if the contract is unchanged, and nothing has to be saved.
     [[nodiscard]] bool apply_contract(Group& group, const GroupMeta& meta);
@@ -33,14 +30,6 @@ class GroupEditor {
   private:
     void find_missing_keys(Group& group, Out& out);
     void save_purge(Group& group, const SamplesPurged& answer, bool put_away, Out& out);
-
-    const StoreOptions& options_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
-    Quota& quota_;
-    CompactionQueue& queue_;
-    Evictor& evictor_;
-    SampleReader& reader_;
 };
 
 }  // namespace durability::store

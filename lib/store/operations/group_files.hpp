@@ -9,28 +9,22 @@
 
 namespace durability::store {
 
-class GroupFiles {
+struct GroupFilesParts {
+    FileSystem& files_;
+    const StoreOptions& options_;
+    const ArrivalCounter& arrivals_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Quota& quota_;
+    GroupHealth& health_;
+    Compactor& compactor_;
+    Retirement& retirement_;
+    GroupLifecycle& lifecycle_;
+};
+
+class GroupFiles : private GroupFilesParts {
   public:
-    GroupFiles(FileSystem& files,
-               const StoreOptions& options,
-               const ArrivalCounter& arrivals,
-               GroupTable& groups,
-               SegmentTable& segments,
-               Quota& quota,
-               GroupHealth& health,
-               Compactor& compactor,
-               Retirement& retirement,
-               GroupLifecycle& lifecycle)
-        : files_(files),
-          options_(options),
-          arrivals_(arrivals),
-          groups_(groups),
-          segments_(segments),
-          quota_(quota),
-          health_(health),
-          compactor_(compactor),
-          retirement_(retirement),
-          lifecycle_(lifecycle) {}
+    explicit GroupFiles(const GroupFilesParts& parts) : GroupFilesParts(parts) {}
 
     [[nodiscard]] Chore plan(Group& group);
     // For a memory group, which needs no sync job. False after an I/O error.
@@ -52,16 +46,6 @@ class GroupFiles {
                         bool swap) const;
     void finish(Group& group, GroupWork work, bool swap, const Status& outcome, Out& out);
 
-    FileSystem& files_;
-    const StoreOptions& options_;
-    const ArrivalCounter& arrivals_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
-    Quota& quota_;
-    GroupHealth& health_;
-    Compactor& compactor_;
-    Retirement& retirement_;
-    GroupLifecycle& lifecycle_;
     std::vector<GroupHandle> removed_groups_;
 };
 

@@ -8,44 +8,7 @@
 
 namespace durability::store {
 
-class GroupLifecycle {
-  public:
-    GroupLifecycle(FileSystem& files,
-                   const StoreOptions& options,
-                   RecordFile& records,
-                   const DirectoryLock& lock,
-                   const ArrivalCounter& arrivals,
-                   GroupTable& groups,
-                   SegmentTable& segments,
-                   Quota& quota,
-                   Retirement& retirement,
-                   WriterChanges& changes,
-                   Migration& migration,
-                   Recovery& recovery,
-                   GroupEditor& editor)
-        : files_(files),
-          options_(options),
-          records_(records),
-          lock_(lock),
-          arrivals_(arrivals),
-          groups_(groups),
-          segments_(segments),
-          quota_(quota),
-          retirement_(retirement),
-          changes_(changes),
-          migration_(migration),
-          recovery_(recovery),
-          editor_(editor) {}
-
-    void open_group(const OpenGroup& command, Out& out);
-    // Executes the OpenGroup commands that waited while the group was loading or leaving.
-    void answer_waiting(Group& group, Out& out);
-    void remove_group(const RemoveGroup& command, Out& out);
-
-  private:
-    Result<GroupHandle> add_group(const GroupMeta& meta, Out& out);
-    void answer_opened(std::uint64_t ticket, const Group& group, Out& out) const;
-
+struct GroupLifecycleParts {
     FileSystem& files_;
     const StoreOptions& options_;
     RecordFile& records_;
@@ -59,6 +22,20 @@ class GroupLifecycle {
     Migration& migration_;
     Recovery& recovery_;
     GroupEditor& editor_;
+};
+
+class GroupLifecycle : private GroupLifecycleParts {
+  public:
+    explicit GroupLifecycle(const GroupLifecycleParts& parts) : GroupLifecycleParts(parts) {}
+
+    void open_group(const OpenGroup& command, Out& out);
+    // Executes the OpenGroup commands that waited while the group was loading or leaving.
+    void answer_waiting(Group& group, Out& out);
+    void remove_group(const RemoveGroup& command, Out& out);
+
+  private:
+    Result<GroupHandle> add_group(const GroupMeta& meta, Out& out);
+    void answer_opened(std::uint64_t ticket, const Group& group, Out& out) const;
 };
 
 }  // namespace durability::store

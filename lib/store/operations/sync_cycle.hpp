@@ -8,47 +8,7 @@
 
 namespace durability::store {
 
-class SyncCycle {
-  public:
-    SyncCycle(RecordFile& records,
-              const DirectoryLock& lock,
-              GroupTable& groups,
-              SegmentTable& segments,
-              Quota& quota,
-              GroupHealth& health,
-              SegmentWriter& writer,
-              Committer& committer,
-              Compactor& compactor,
-              Migration& migration,
-              Recovery& recovery,
-              GroupLifecycle& lifecycle,
-              GroupFiles& chores,
-              WriteRetry& retry)
-        : records_(records),
-          lock_(lock),
-          groups_(groups),
-          segments_(segments),
-          quota_(quota),
-          health_(health),
-          writer_(writer),
-          committer_(committer),
-          compactor_(compactor),
-          migration_(migration),
-          recovery_(recovery),
-          lifecycle_(lifecycle),
-          chores_(chores),
-          retry_(retry) {}
-
-    void settle(Out& out);
-    [[nodiscard]] std::optional<SyncWork> begin_sync(Out& out, bool interval_due);
-    void end_sync(SyncWork& work, Out& out);
-    Status close(Out& out);
-
-  private:
-    void add_group_work(SyncWork& job, Out& out);
-    void add_migration_step(SyncWork& job);
-    void drop_removed_groups(Out& out);
-
+struct SyncCycleParts {
     RecordFile& records_;
     const DirectoryLock& lock_;
     GroupTable& groups_;
@@ -63,6 +23,21 @@ class SyncCycle {
     GroupLifecycle& lifecycle_;
     GroupFiles& chores_;
     WriteRetry& retry_;
+};
+
+class SyncCycle : private SyncCycleParts {
+  public:
+    explicit SyncCycle(const SyncCycleParts& parts) : SyncCycleParts(parts) {}
+
+    void settle(Out& out);
+    [[nodiscard]] std::optional<SyncWork> begin_sync(Out& out, bool interval_due);
+    void end_sync(SyncWork& work, Out& out);
+    Status close(Out& out);
+
+  private:
+    void add_group_work(SyncWork& job, Out& out);
+    void add_migration_step(SyncWork& job);
+    void drop_removed_groups(Out& out);
 };
 
 }  // namespace durability::store

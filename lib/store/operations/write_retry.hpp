@@ -8,30 +8,23 @@
 
 namespace durability::store {
 
-class WriteRetry {
+struct WriteRetryParts {
+    RecordFile& records_;
+    const DirectoryLock& lock_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Quota& quota_;
+    CompactionQueue& queue_;
+    GroupHealth& health_;
+    SegmentWriter& writer_;
+    Committer& committer_;
+    Compactor& compactor_;
+    GroupFiles& chores_;
+};
+
+class WriteRetry : private WriteRetryParts {
   public:
-    WriteRetry(RecordFile& records,
-               const DirectoryLock& lock,
-               GroupTable& groups,
-               SegmentTable& segments,
-               Quota& quota,
-               CompactionQueue& queue,
-               GroupHealth& health,
-               SegmentWriter& writer,
-               Committer& committer,
-               Compactor& compactor,
-               GroupFiles& chores)
-        : records_(records),
-          lock_(lock),
-          groups_(groups),
-          segments_(segments),
-          quota_(quota),
-          queue_(queue),
-          health_(health),
-          writer_(writer),
-          committer_(committer),
-          compactor_(compactor),
-          chores_(chores) {}
+    explicit WriteRetry(const WriteRetryParts& parts) : WriteRetryParts(parts) {}
 
     // Retries memory groups now, and disk groups before the next job.
     void request(Out& out);
@@ -62,17 +55,6 @@ class WriteRetry {
     void finish_move(Group& group, const Moved& moved);
     void relocate(Group& group, const Moved& moved);
 
-    RecordFile& records_;
-    const DirectoryLock& lock_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
-    Quota& quota_;
-    CompactionQueue& queue_;
-    GroupHealth& health_;
-    SegmentWriter& writer_;
-    Committer& committer_;
-    Compactor& compactor_;
-    GroupFiles& chores_;
     bool disk_retry_due_{false};
 };
 

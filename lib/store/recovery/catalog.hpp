@@ -14,30 +14,22 @@
 
 namespace durability::store {
 
-class GroupLoader {
+struct RecoveryParts {
+    FileSystem& files_;
+    const StoreOptions& options_;
+    const Reporter& reporter_;
+    RecentFile& recent_;
+    ArrivalCounter& arrivals_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    CompactionQueue& queue_;
+    Evictor& evictor_;
+};
+
+class GroupLoader : private RecoveryParts {
   public:
-    GroupLoader(FileSystem& files,
-                const StoreOptions& options,
-                const Reporter& reporter,
-                RecentFile& recent,
-                ArrivalCounter& arrivals,
-                GroupTable& groups,
-                SegmentTable& segments,
-                CompactionQueue& queue,
-                Evictor& evictor,
-                bool& folders_synced,
-                Group& group)
-        : files_(files),
-          options_(options),
-          reporter_(reporter),
-          recent_(recent),
-          arrivals_(arrivals),
-          groups_(groups),
-          segments_(segments),
-          queue_(queue),
-          evictor_(evictor),
-          folders_synced_(folders_synced),
-          group_(group) {}
+    GroupLoader(const RecoveryParts& parts, bool& folders_synced, Group& group)
+        : RecoveryParts(parts), folders_synced_(folders_synced), group_(group) {}
 
     [[nodiscard]] const Group& group() const { return group_; }
 
@@ -91,15 +83,6 @@ class GroupLoader {
     [[nodiscard]] bool feed_together(std::size_t begin, std::size_t end);
     void finish_writers();
 
-    FileSystem& files_;
-    const StoreOptions& options_;
-    const Reporter& reporter_;
-    RecentFile& recent_;
-    ArrivalCounter& arrivals_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
-    CompactionQueue& queue_;
-    Evictor& evictor_;
     bool& folders_synced_;  // shared by the loaders of one store
     Group& group_;
     Out* out_{nullptr};          // of the step being done

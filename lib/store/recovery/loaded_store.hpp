@@ -25,7 +25,7 @@ struct LoadedStore {
     CompactionQueue queue{options, groups, segments};
     Evictor evictor{groups, segments, queue};
     Recovery recovery{
-        files, options, records, recent, reporter, arrivals, groups, segments, queue, evictor};
+        {files, options, reporter, recent, arrivals, groups, segments, queue, evictor}, records};
 };
 
 }  // namespace durability::store

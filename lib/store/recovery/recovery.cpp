@@ -348,17 +348,8 @@ Status Recovery::check_versions(const std::string& folder) {
 }
 
 std::unique_ptr<GroupLoader> Recovery::make_loader(Group& group) {
-    return std::make_unique<GroupLoader>(files_,
-                                         options_,
-                                         reporter_,
-                                         recent_,
-                                         arrivals_,
-                                         groups_,
-                                         segments_,
-                                         queue_,
-                                         evictor_,
-                                         folders_synced_,
-                                         group);
+    const RecoveryParts& parts = *this;
+    return std::make_unique<GroupLoader>(parts, folders_synced_, group);
 }
 
 }  // namespace durability::store

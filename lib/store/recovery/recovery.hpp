@@ -21,28 +21,10 @@ struct MetaSearch {
     bool any_misplaced{false};  // a segment belongs elsewhere
 };
 
-class Recovery {
+class Recovery : private RecoveryParts {
   public:
-    Recovery(FileSystem& files,
-             const StoreOptions& options,
-             RecordFile& records,
-             RecentFile& recent,
-             const Reporter& reporter,
-             ArrivalCounter& arrivals,
-             GroupTable& groups,
-             SegmentTable& segments,
-             CompactionQueue& queue,
-             Evictor& evictor)
-        : files_(files),
-          options_(options),
-          records_(records),
-          recent_(recent),
-          reporter_(reporter),
-          arrivals_(arrivals),
-          groups_(groups),
-          segments_(segments),
-          queue_(queue),
-          evictor_(evictor) {}
+    Recovery(const RecoveryParts& parts, RecordFile& records)
+        : RecoveryParts(parts), records_(records) {}
 
     Status recover(const Progress& progress, Out& out);
     Status recover_group(Group& group, Out& out);
@@ -82,16 +64,7 @@ class Recovery {
     Status check_versions(const std::string& folder);
     [[nodiscard]] std::unique_ptr<GroupLoader> make_loader(Group& group);
 
-    FileSystem& files_;
-    const StoreOptions& options_;
     RecordFile& records_;
-    RecentFile& recent_;
-    const Reporter& reporter_;
-    ArrivalCounter& arrivals_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
-    CompactionQueue& queue_;
-    Evictor& evictor_;
     std::deque<GroupHandle> loading_;  // the first is being read
     std::unique_ptr<GroupLoader> loader_;
     std::size_t found_groups_{0};

@@ -12,28 +12,22 @@
 
 namespace durability::store {
 
-class Appender {
+struct AppenderParts {
+    const StoreOptions& options_;
+    Reporter& reporter_;
+    ArrivalCounter& arrivals_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Quota& quota_;
+    CompactionQueue& queue_;
+    Evictor& evictor_;
+    SegmentWriter& writer_;
+    Committer& committer_;
+};
+
+class Appender : private AppenderParts {
   public:
-    Appender(const StoreOptions& options,
-             Reporter& reporter,
-             ArrivalCounter& arrivals,
-             GroupTable& groups,
-             SegmentTable& segments,
-             Quota& quota,
-             CompactionQueue& queue,
-             Evictor& evictor,
-             SegmentWriter& writer,
-             Committer& committer)
-        : options_(options),
-          reporter_(reporter),
-          arrivals_(arrivals),
-          groups_(groups),
-          segments_(segments),
-          quota_(quota),
-          queue_(queue),
-          evictor_(evictor),
-          writer_(writer),
-          committer_(committer) {}
+    explicit Appender(const AppenderParts& parts) : AppenderParts(parts) {}
 
     // Returns the groups whose deferred input has outgrown its bound.
     [[nodiscard]] std::set<GroupHandle> append(const AppendBatch& batch, Out& out);
@@ -93,16 +87,6 @@ class Appender {
     void write_sample(Group& group, LogId id, Incoming& sample);
     void report_unresolved(Group& group, const SampleMeta& meta, Out& out);
 
-    const StoreOptions& options_;
-    Reporter& reporter_;
-    ArrivalCounter& arrivals_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
-    Quota& quota_;
-    CompactionQueue& queue_;
-    Evictor& evictor_;
-    SegmentWriter& writer_;
-    Committer& committer_;
     std::set<std::pair<GroupHandle, WriterIndex>> due_marks_;  // written at the end of the batch
 };
 

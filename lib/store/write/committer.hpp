@@ -11,30 +11,23 @@
 
 namespace durability::store {
 
-class Committer {
+struct CommitterParts {
+    FileSystem& files_;
+    const StoreOptions& options_;
+    RecordFile& records_;
+    RecentFile& recent_;
+    const Reporter& reporter_;
+    const DirectoryLock& lock_;
+    const ArrivalCounter& arrivals_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    GroupHealth& health_;
+    SegmentWriter& writer_;
+};
+
+class Committer : private CommitterParts {
   public:
-    Committer(FileSystem& files,
-              const StoreOptions& options,
-              RecordFile& records,
-              RecentFile& recent,
-              const Reporter& reporter,
-              const DirectoryLock& lock,
-              const ArrivalCounter& arrivals,
-              GroupTable& groups,
-              SegmentTable& segments,
-              GroupHealth& health,
-              SegmentWriter& writer)
-        : files_(files),
-          options_(options),
-          records_(records),
-          recent_(recent),
-          reporter_(reporter),
-          lock_(lock),
-          arrivals_(arrivals),
-          groups_(groups),
-          segments_(segments),
-          health_(health),
-          writer_(writer) {}
+    explicit Committer(const CommitterParts& parts) : CommitterParts(parts) {}
 
     // The number is committed once all that the group has appended so far is durable.
     void add_watermark(Group& group, const Guid& writer, SequenceNumber number);
@@ -91,17 +84,6 @@ class Committer {
     [[nodiscard]] bool is_durable_before(const SourceWriter& writer, LogId segment) const;
     [[nodiscard]] bool is_durable_before(const Group& group, Arrival arrival) const;
 
-    FileSystem& files_;
-    const StoreOptions& options_;
-    RecordFile& records_;
-    RecentFile& recent_;
-    const Reporter& reporter_;
-    const DirectoryLock& lock_;
-    const ArrivalCounter& arrivals_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
-    GroupHealth& health_;
-    SegmentWriter& writer_;
     std::vector<GroupHandle> waiting_groups_;  // with watermarks or events to commit
     std::vector<LogId> written_ahead_;  // segments with bytes in recent.log; some are synced by now
     std::set<std::uint64_t> record_tickets_;  // of SaveRecord commands that wait for a sync

@@ -12,22 +12,19 @@
 
 namespace durability::store {
 
-class GroupHealth {
+struct GroupHealthParts {
+    const StoreOptions& options_;
+    RecordFile& records_;
+    RecentFile& recent_;
+    const Reporter& reporter_;
+    DirectoryLock& lock_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+};
+
+class GroupHealth : private GroupHealthParts {
   public:
-    GroupHealth(const StoreOptions& options,
-                RecordFile& records,
-                RecentFile& recent,
-                const Reporter& reporter,
-                DirectoryLock& lock,
-                GroupTable& groups,
-                SegmentTable& segments)
-        : options_(options),
-          records_(records),
-          recent_(recent),
-          reporter_(reporter),
-          lock_(lock),
-          groups_(groups),
-          segments_(segments) {}
+    explicit GroupHealth(const GroupHealthParts& parts) : GroupHealthParts(parts) {}
 
     void degrade(Group& group, const Error& error, Out& out);
     // Degrades the group without an error or an event.
@@ -46,13 +43,6 @@ class GroupHealth {
     void check_invariants() const;
 
   private:
-    const StoreOptions& options_;
-    RecordFile& records_;
-    RecentFile& recent_;
-    const Reporter& reporter_;
-    DirectoryLock& lock_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
     std::vector<GroupHandle> degraded_;
 };
 

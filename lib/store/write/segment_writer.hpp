@@ -16,22 +16,19 @@ namespace durability::store {
                                    const WriterPolicies& policies,
                                    std::uint32_t salt);
 
-class SegmentWriter {
+struct SegmentWriterParts {
+    FileSystem& files_;
+    const StoreOptions& options_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+    Quota& quota_;
+    CompactionQueue& queue_;
+    GroupHealth& health_;
+};
+
+class SegmentWriter : private SegmentWriterParts {
   public:
-    SegmentWriter(FileSystem& files,
-                  const StoreOptions& options,
-                  GroupTable& groups,
-                  SegmentTable& segments,
-                  Quota& quota,
-                  CompactionQueue& queue,
-                  GroupHealth& health)
-        : files_(files),
-          options_(options),
-          groups_(groups),
-          segments_(segments),
-          quota_(quota),
-          queue_(queue),
-          health_(health) {}
+    explicit SegmentWriter(const SegmentWriterParts& parts) : SegmentWriterParts(parts) {}
 
     // The segment that takes the writer's next `size` bytes, with the space reserved and the
     // segment added to the batch. Without free space the bytes wait in memory.
@@ -71,13 +68,6 @@ class SegmentWriter {
     Status make_folder(Group& group);
     void mark_dirty(LogId id);
 
-    FileSystem& files_;
-    const StoreOptions& options_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
-    Quota& quota_;
-    CompactionQueue& queue_;
-    GroupHealth& health_;
     IdSet batch_;                    // segments with encoded frames to be written
     SegmentSet touched_{segments_};  // appended to since the store was last idle
     SegmentSet dirty_{segments_};
