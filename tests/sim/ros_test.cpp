@@ -2,7 +2,7 @@
 // started again. What a late reader ends with is what the newest life of a node said.
 #include "sim/world.hpp"
 
-#include "service/core/publisher.hpp"
+#include "service/core/identity.hpp"
 #include "service/ros/ros_graph.hpp"
 #include "support/ros_graph.hpp"
 
@@ -132,7 +132,7 @@ TEST_CASE("whose message it was is forgotten with the message") {
         const store::Inventory stored = world.daemon().inventory();
         return std::ranges::count_if(stored.records, [](const store::Record& record) {
             return record.kind == store::RecordKind::identity &&
-                   service::publisher_of_key(record.key).has_value();
+                   service::source_of_key(service::SourceRecord::publisher, record.key).has_value();
         });
     };
     const Node lidar = start_node(world, vendor::eclipse, "lidar", 1);

@@ -5,6 +5,9 @@
 #include "discovery/parameter_walk.hpp"
 #include "store/api/commands.hpp"
 
+#include <algorithm>
+#include <iterator>
+
 namespace durability::service {
 namespace {
 
@@ -19,8 +22,6 @@ constexpr std::uint8_t flag_begun = 1;
 constexpr std::uint8_t flag_prefix = 2;  // its own follows: it is of another participant
 constexpr std::uint8_t key_addresses = 'a';
 constexpr std::uint8_t key_machine = 'h';
-constexpr std::uint8_t key_relayed = 'r';
-constexpr std::uint8_t key_author = 'n';
 // No machine has more; a record that claims so is not ours.
 constexpr std::size_t max_addresses = 4'096;
 
@@ -38,19 +39,6 @@ bool read_process_key(ByteView key, std::uint8_t kind, EntityId& writer, GuidPre
     writer.value = in.u32();
     process.octets = in.octets<12>();
     return in.ok() && in.remaining() == 0;
-}
-
-Buffer source_key(std::uint8_t kind, const Guid& source) {
-    Buffer key{kind};
-    ByteWriter(key).bytes(to_octets(source));
-    return key;
-}
-std::optional<Guid> source_of_key(ByteView key, std::uint8_t kind) {
-    ByteReader in(key);
-    if (in.u8() != kind) return std::nullopt;
-    const auto octets = in.octets<16>();
-    if (!in.ok() || in.remaining() != 0) return std::nullopt;
-    return guid_from_octets(octets);
 }
 
 constexpr std::uint16_t pid_sighting = 0xbf00;
@@ -96,13 +84,7 @@ std::optional<T> finished(const ByteReader& in, T value) {
 }  // namespace
 
 std::string_view name(Side side) {
-    switch (side) {
-        case Side::ingest:
-            return "ingest";
-        case Side::replay:
-            return "replay";
-    }
-    return "?";
+    return side == Side::ingest ? "ingest" : "replay";
 }
 
 Buffer identity_key(Side side) {
@@ -119,12 +101,8 @@ Buffer counter_key(Side side) {
 }
 
 Buffer entity_key(Side side, std::string_view description) {
-    Buffer key;
-    key.reserve(description.size() + 2);
-    key.push_back(key_entity);
-    key.push_back(static_cast<std::uint8_t>(side));
-    for (const char octet : description)
-        key.push_back(static_cast<std::uint8_t>(octet));
+    Buffer key{key_entity, static_cast<std::uint8_t>(side)};
+    std::ranges::copy(description, std::back_inserter(key));
     return key;
 }
 
@@ -135,14 +113,18 @@ Buffer covered_key(EntityId replay_writer, const GuidPrefix& process) {
     return process_key(key_covered, replay_writer, process);
 }
 
-Buffer relayed_key(const Guid& source) {
-    return source_key(key_relayed, source);
+Buffer source_key(SourceRecord kind, const Guid& source) {
+    Buffer key;
+    ByteWriter out(key);
+    out.u8(static_cast<std::uint8_t>(kind));
+    out.bytes(to_octets(source));
+    return key;
 }
-std::optional<Guid> relayed_of_key(ByteView key) {
-    return source_of_key(key, key_relayed);
-}
-std::optional<Guid> author_of_key(ByteView key) {
-    return source_of_key(key, key_author);
+std::optional<Guid> source_of_key(SourceRecord kind, ByteView key) {
+    ByteReader in(key);
+    if (in.u8() != static_cast<std::uint8_t>(kind)) return std::nullopt;
+    const Guid source = guid_from_octets(in.octets<16>());
+    return finished(in, source);
 }
 
 Buffer peer_key(const GuidPrefix& prefix) {
@@ -173,8 +155,7 @@ Buffer encode(const RememberedPeer& peer) {
     append_sighting(bytes, peer.sighting);
     if (peer.reaches_us_at.empty()) return bytes;
     ByteWriter out(bytes);
-    for (const std::uint32_t address : peer.reaches_us_at)
-        out.u32(address);
+    out.bytes(encode(peer.reaches_us_at));
     out.u8(static_cast<std::uint8_t>(peer.reaches_us_at.size()));
     return bytes;
 }
@@ -186,14 +167,10 @@ std::optional<RememberedPeer> decode_peer(ByteView bytes, const wire::StringLimi
 }
 
 std::vector<std::uint32_t> decode_reached(ByteView bytes) {
-    std::vector<std::uint32_t> addresses;
     const std::size_t count = bytes.empty() ? 0 : bytes.back();
     const std::size_t trailer = count * sizeof(std::uint32_t) + 1;
-    if (count == 0 || trailer >= bytes.size()) return addresses;
-    ByteReader in(bytes.last(trailer));
-    for (std::size_t i = 0; i < count; ++i)
-        addresses.push_back(in.u32());
-    return addresses;
+    if (count == 0 || trailer >= bytes.size()) return {};
+    return *decode_addresses(bytes.last(trailer).first(trailer - 1));
 }
 
 Buffer encode(const ParticipantIdentity& identity) {

@@ -18,7 +18,7 @@
 #include <map>
 #include <optional>
 #include <span>
-#include <string>
+#include <string_view>
 #include <vector>
 
 namespace durability::service {
@@ -90,10 +90,15 @@ enum class Standpoint : std::uint8_t {
 };
 [[nodiscard]] Buffer standpoint_key(Standpoint standpoint, const GuidPrefix& participant);
 [[nodiscard]] std::optional<std::pair<Standpoint, GuidPrefix>> standpoint_of_key(ByteView key);
-// Of a source writer: somebody else sends its samples; a node of ROS 2 wrote them.
-[[nodiscard]] Buffer relayed_key(const Guid& source);
-[[nodiscard]] std::optional<Guid> relayed_of_key(ByteView key);
-[[nodiscard]] std::optional<Guid> author_of_key(ByteView key);
+// The kinds of record about a source writer.
+enum class SourceRecord : std::uint8_t {
+    relayed = 'r',    // a router or another daemon sends its samples
+    author = 'n',     // its ROS 2 node, in store format 2
+    publisher = 'P',  // see Publisher
+};
+[[nodiscard]] Buffer source_key(SourceRecord kind, const Guid& source);
+// Nothing for a key of another kind.
+[[nodiscard]] std::optional<Guid> source_of_key(SourceRecord kind, ByteView key);
 [[nodiscard]] Buffer peer_key(const GuidPrefix& prefix);
 
 // A peer as the next run meets it again.

@@ -9,8 +9,6 @@
 namespace durability::service {
 namespace {
 
-constexpr std::uint8_t key_publisher = 'P';
-
 template <class Octets>
 void put_counted(ByteWriter& out, const Octets& octets) {
     out.u32(static_cast<std::uint32_t>(octets.size()));
@@ -43,20 +41,6 @@ std::optional<WriteOrder> Publisher::order_of(const std::string& frame) const {
     const auto found = frames.find(frame);
     if (found == frames.end()) return std::nullopt;
     return WriteOrder{found->second.received, found->second.written, has_local_clock()};
-}
-
-Buffer publisher_key(const Guid& source) {
-    Buffer key;
-    ByteWriter out(key);
-    out.u8(key_publisher);
-    out.bytes(to_octets(source));
-    return key;
-}
-
-std::optional<Guid> publisher_of_key(ByteView key) {
-    ByteReader in(key, std::endian::little);
-    if (in.u8() != key_publisher || in.remaining() != 16) return std::nullopt;
-    return guid_from_octets(in.octets<16>());
 }
 
 Buffer encode(const Publisher& publisher) {

@@ -5,7 +5,6 @@
 #include "base/bytes.hpp"
 #include "base/time.hpp"
 #include "discovery/location.hpp"
-#include "model/guid.hpp"
 #include "model/rtps_time.hpp"
 
 #include <cstdint>
@@ -70,12 +69,10 @@ struct Publisher {
     friend bool operator==(const Publisher&, const Publisher&) = default;
 };
 
-[[nodiscard]] Buffer publisher_key(const Guid& source);
 [[nodiscard]] Buffer encode(const Publisher& publisher);
 // These return nothing for bytes of another kind.
-[[nodiscard]] std::optional<Guid> publisher_of_key(ByteView key);
 [[nodiscard]] std::optional<Publisher> decode_publisher(ByteView value);
-// Reads the record of store format 2 whose key author_of_key() accepts.
+// Reads a SourceRecord::author of store format 2.
 [[nodiscard]] std::optional<Publisher> decode_author(ByteView value);
 
 }  // namespace durability::service

@@ -15,18 +15,19 @@ class RelayedSources {
 
     // False: the record is of another kind.
     bool restore(const store::Record& record) {
-        const auto source = relayed_of_key(record.key);
+        const auto source = source_of_key(SourceRecord::relayed, record.key);
         if (record.kind != store::RecordKind::identity || !source) return false;
         if (sources_.size() < max_sources) sources_.insert(*source);
         return true;
     }
     void add(const Guid& source) {
         if (sources_.size() < max_sources && sources_.insert(source).second)
-            context_.save(store::RecordKind::identity, relayed_key(source), {1});
+            context_.save(
+                store::RecordKind::identity, source_key(SourceRecord::relayed, source), {1});
     }
     void forget(const Guid& source) {
         if (sources_.erase(source) != 0)
-            context_.erase(store::RecordKind::identity, relayed_key(source));
+            context_.erase(store::RecordKind::identity, source_key(SourceRecord::relayed, source));
     }
     void forget_all_but(const std::set<Guid>& kept) {
         for (auto at = sources_.begin(); at != sources_.end();) {

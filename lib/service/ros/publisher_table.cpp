@@ -17,13 +17,15 @@ void PublisherTable::update(const Guid& source, const Change& change) {
     change(publisher);
     if (!is_new && publisher == before) return;
     changed_sources_.insert(source);
-    context_.save(store::RecordKind::identity, publisher_key(source), encode(publisher));
+    context_.save(store::RecordKind::identity,
+                  source_key(SourceRecord::publisher, source),
+                  encode(publisher));
 }
 
 bool PublisherTable::restore(const store::Record& record) {
     if (record.kind != store::RecordKind::identity) return false;
-    const auto author = author_of_key(record.key);
-    const auto source = author ? author : publisher_of_key(record.key);
+    const auto author = source_of_key(SourceRecord::author, record.key);
+    const auto source = author ? author : source_of_key(SourceRecord::publisher, record.key);
     if (!source) return false;
     const auto stored = author ? decode_author(record.value) : decode_publisher(record.value);
     if (!stored) return true;
@@ -159,7 +161,7 @@ void PublisherTable::start_hold(const Guid& source, MonoTime now) {
 
 void PublisherTable::forget(const Guid& source) {
     if (lives_.erase(source) != 0)
-        context_.erase(store::RecordKind::identity, publisher_key(source));
+        context_.erase(store::RecordKind::identity, source_key(SourceRecord::publisher, source));
 }
 
 void PublisherTable::forget_all_but(const std::set<Guid>& sources) {
