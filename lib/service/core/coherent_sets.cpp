@@ -2,7 +2,6 @@
 
 #include "base/invariant.hpp"
 
-#include <tuple>
 #include <utility>
 
 namespace durability::service {
@@ -35,36 +34,30 @@ CoherentSets::Step CoherentSets::on_sample(WriterSets& writer,
     Step step;
     const bool follows = number == next(writer.previous_);
     writer.previous_ = number;
-    if (writer.state_ != WriterSets::State::outside) {
+    if (writer.name_) {
         // What is missing may have been of it, also when this sample is not.
         if (!follows) drop(writer, hole);
         if (name != writer.name_) step.ended = finish(writer);
     }
     if (!name) return step;
-    if (writer.state_ == WriterSets::State::outside) begin(writer, number, *name, follows);
-    ++writer.samples_;
-    writer.last_ = number;
+    if (!writer.name_) {
+        writer.name_ = name;
+        writer.set_.first = number;
+        // The publisher's numbers do not tell which of the writer's samples comes first; the one
+        // before does.
+        const bool is_first = name->of_publisher ? follows : name->value == number;
+        if (!is_first) drop(writer, no_beginning);
+    }
+    ++writer.set_.samples;
+    writer.set_.last = number;
     step.fate = writer.is_held() ? Fate::held : Fate::dropped;
     return step;
-}
-
-void CoherentSets::begin(WriterSets& writer,
-                         SequenceNumber number,
-                         const SetName& name,
-                         bool follows) {
-    writer.state_ = WriterSets::State::held;
-    writer.name_ = name;
-    writer.first_ = number;
-    // The publisher's numbers do not tell which of the writer's samples comes first; the one before
-    // does.
-    const bool is_first = name.of_publisher ? follows : name.value == number;
-    if (!is_first) drop(writer, no_beginning);
 }
 
 bool CoherentSets::hold(WriterSets& writer, SetMember member, const SetLimits& limits) {
     const std::uint64_t size = cost(member);
     std::string_view reason;
-    const bool is_first = writer.members_.empty();
+    const bool is_first = writer.set_.members.empty();
     if (is_first && sets_ >= limits.sets) reason = "limits.coherent_sets";
     if (size > limits.set_bytes || writer.bytes_ > limits.set_bytes - size)
         reason = "limits.buffers: the set is too large";
@@ -77,7 +70,7 @@ bool CoherentSets::hold(WriterSets& writer, SetMember member, const SetLimits& l
     if (is_first) ++sets_;
     writer.bytes_ += size;
     bytes_ += size;
-    writer.members_.push_back(std::move(member));
+    writer.set_.members.push_back(std::move(member));
     return true;
 }
 
@@ -87,14 +80,14 @@ void CoherentSets::on_missing(WriterSets& writer) {
 
 void CoherentSets::on_unusable(WriterSets& writer, SequenceNumber number) {
     writer.previous_ = number;
-    if (writer.state_ == WriterSets::State::outside) return;
-    ++writer.samples_;
-    writer.last_ = number;
+    if (!writer.name_) return;
+    ++writer.set_.samples;
+    writer.set_.last = number;
     drop(writer, unusable);
 }
 
 std::optional<EndedSet> CoherentSets::end(WriterSets& writer, std::string_view reason) {
-    if (writer.state_ == WriterSets::State::outside) return std::nullopt;
+    if (!writer.name_) return std::nullopt;
     drop(writer, reason);
     return finish(writer);
 }
@@ -102,27 +95,21 @@ std::optional<EndedSet> CoherentSets::end(WriterSets& writer, std::string_view r
 // It is not whole: what is held of it goes now, what comes of it later is passed over.
 void CoherentSets::drop(WriterSets& writer, std::string_view reason) {
     if (!writer.is_held()) return;
-    writer.state_ = WriterSets::State::dropped;
-    writer.reason_ = reason;
-    std::ignore = take_members(writer);
+    writer.set_.reason = reason;
+    release_budget(writer);
+    writer.set_.members = std::vector<SetMember>{};
 }
 
-std::vector<SetMember> CoherentSets::take_members(WriterSets& writer) {
-    if (!writer.members_.empty()) --sets_;
+void CoherentSets::release_budget(WriterSets& writer) {
+    if (!writer.set_.members.empty()) --sets_;
     bytes_ -= std::exchange(writer.bytes_, 0);
     invariant(sets_ > 0 || bytes_ == 0, "only sets that hold samples take memory");
-    return std::exchange(writer.members_, {});
 }
 
 EndedSet CoherentSets::finish(WriterSets& writer) {
-    EndedSet ended;
-    ended.first = writer.first_;
-    ended.samples = std::exchange(writer.samples_, 0);
-    ended.last = writer.last_;
-    ended.reason = std::exchange(writer.reason_, {});
-    ended.members = take_members(writer);
-    writer.state_ = WriterSets::State::outside;
-    return ended;
+    release_budget(writer);
+    writer.name_.reset();
+    return std::exchange(writer.set_, {});
 }
 
 }  // namespace durability::service

@@ -55,30 +55,20 @@ class WriterSets {
   public:
     // `stored`: everything up to here is known to have been dealt with.
     explicit WriterSets(SequenceNumber stored = {}) : previous_(stored) {}
-    [[nodiscard]] bool is_held() const { return state_ == State::held; }
+    [[nodiscard]] bool is_held() const { return name_ && set_.is_whole(); }
     // Samples of the set it is in, and the number of the first.
-    [[nodiscard]] std::size_t held() const { return members_.size(); }
+    [[nodiscard]] std::size_t held() const { return set_.members.size(); }
     // Why the set was dropped.
-    [[nodiscard]] std::string_view reason() const { return reason_; }
-    [[nodiscard]] SequenceNumber first() const { return first_; }
+    [[nodiscard]] std::string_view reason() const { return set_.reason; }
+    [[nodiscard]] SequenceNumber first() const { return set_.first; }
 
   private:
     friend class CoherentSets;
-    enum class State : std::uint8_t {
-        outside,
-        held,     // in a set of which everything has come so far
-        dropped,  // in a set that will not be whole
-    };
-    State state_{State::outside};
-    SetName name_{};
-    SequenceNumber first_{};
-    SequenceNumber last_{};
+    std::optional<SetName> name_;  // nothing: the writer is in no set
+    EndedSet set_;                 // as far as it has come; with a reason, it is dropped
     SequenceNumber previous_;  // the greatest sample received; nothing is missing behind it when
                                // the next number follows
-    std::uint64_t samples_{0};
     std::uint64_t bytes_{0};
-    std::string_view reason_;
-    std::vector<SetMember> members_;
 };
 
 class CoherentSets {
@@ -111,9 +101,8 @@ class CoherentSets {
     [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
 
   private:
-    void begin(WriterSets& writer, SequenceNumber number, const SetName& name, bool follows);
     void drop(WriterSets& writer, std::string_view reason);
-    [[nodiscard]] std::vector<SetMember> take_members(WriterSets& writer);
+    void release_budget(WriterSets& writer);
     [[nodiscard]] EndedSet finish(WriterSets& writer);
 
     std::uint64_t sets_{0};   // of which something is held
