@@ -6,17 +6,17 @@ namespace durability::service {
 
 void Handover::ask(const Guid& writer, LiveRange range) {
     range.state = range.serves_history ? LiveRange::State::asked : LiveRange::State::delivered;
+    range.check = Check::prompt;
     ranges_[writer] = range;
-    if (range.serves_history) checks_[writer] = Check::prompt;
 }
 
 void Handover::open_gap(const Guid& writer, const Gap& gap) {
-    const auto [entry, is_new] = gaps_.try_emplace(writer, OpenGap{gap});
-    OpenGap& open = entry->second;
-    if (!is_new && gap.until <= open.gap.until) return;
-    const Gap earlier = std::exchange(open.gap, gap);
-    open.gap.evictable = earlier.evictable;
-    if (earlier.until > gap.since) open.gap.since = std::min(earlier.since, gap.since);
+    const auto [entry, is_new] = gaps_.try_emplace(writer, gap);
+    Gap& open = entry->second;
+    if (!is_new && gap.until <= open.until) return;
+    const Gap earlier = std::exchange(open, gap);
+    open.evictable = earlier.evictable;
+    if (earlier.until > gap.since) open.since = std::min(earlier.since, gap.since);
     open.check = is_new && gap.until_if_prompt < gap.until ? Check::prompt : Check::probe;
 }
 
@@ -33,14 +33,14 @@ void Handover::on_answer(const Guid& writer,
             range.state = range.is_trusted ? State::delivered : State::sending;
             // A writer that could not answer for a while could not send either.
             if (now > after(range.since, Timing::unreachable)) range.since = now;
-            if (gap != gaps_.end() && gap->second.gap.evictable)
-                gap->second.gap.evictable = std::min(*gap->second.gap.evictable, held.first);
+            if (gap != gaps_.end() && gap->second.evictable)
+                gap->second.evictable = std::min(*gap->second.evictable, held.first);
         } else if (range.state == State::sending && now >= due(range, Check::probe, timing)) {
             range.state = State::delivered;
         }
     }
     if (gap == gaps_.end() || gap->second.check != Check::timeout) return;
-    resend_evicted(gap->second.gap, held);
+    resend_evicted(gap->second, held);
     gaps_.erase(gap);
 }
 
@@ -58,7 +58,7 @@ void Handover::on_end(const Guid& writer,
     }
     const auto open = gaps_.extract(writer);
     if (!open) return;
-    const Gap& gap = open.mapped().gap;
+    const Gap& gap = open.mapped();
     const MonoTime until = has_exited ? std::min(gap.until, gap.until_if_exit) : gap.until;
     if (gap.resends_at_end && last_heard < until) resend(gap.source, gap.since, gap.reason);
 }
@@ -91,7 +91,7 @@ void Handover::settle_answers(const Evidence& evidence) {
         range.state = range.is_trusted ? State::delivered : State::sending;
         range.held = *known.held;
         range.since = known.heard;
-        checks_[writer] = Check::probe;
+        range.check = Check::probe;
     }
 }
 
@@ -103,9 +103,9 @@ MonoTime Handover::due(const LiveRange& range, Check check, const Timing& timing
                  timing.live_range + (check == Check::timeout ? timing.writer_answer : Duration{}));
 }
 
-MonoTime Handover::due(const OpenGap& open) {
-    if (open.check == Check::prompt) return open.gap.until_if_prompt;
-    if (open.check == Check::probe) return open.gap.until;
+MonoTime Handover::due(const Gap& gap) {
+    if (gap.check == Check::prompt) return gap.until_if_prompt;
+    if (gap.check == Check::probe) return gap.until;
     // Without an answer the gap stays open, and on_end() decides.
     return MonoTime::max();
 }
@@ -116,14 +116,13 @@ std::vector<Guid> Handover::step(const Evidence& evidence,
                                  MonoTime now) {
     using State = LiveRange::State;
     std::vector<Guid> probes;
-    for (auto& [writer, check] : checks_) {
-        LiveRange& range = ranges_.at(writer);
-        if (now < due(range, check, timing)) continue;
+    for (auto& [writer, range] : ranges_) {
+        if (now < due(range, range.check, timing)) continue;
         const WriterEvidence known = evidence(writer, range.since);
-        if (check == Check::prompt) {
+        if (range.check == Check::prompt) {
             if (is_small && known.is_prompt) range.state = State::delivered;
-            check = Check::probe;
-        } else if (check == Check::timeout) {
+            range.check = Check::probe;
+        } else if (range.check == Check::timeout) {
             range.state = known.heard >= due(range, Check::probe, timing) ? State::delivered
                                                                           : State::orphaned;
         } else if (known.is_reader_unreachable) {
@@ -131,7 +130,7 @@ std::vector<Guid> Handover::step(const Evidence& evidence,
         } else {
             probes.push_back(writer);
             range.since = now - timing.live_range;  // the timeout counts from this probe
-            check = Check::timeout;
+            range.check = Check::timeout;
         }
     }
     step_gaps(evidence, now, probes);
@@ -141,11 +140,11 @@ std::vector<Guid> Handover::step(const Evidence& evidence,
 void Handover::step_gaps(const Evidence& evidence, MonoTime now, std::vector<Guid>& probes) {
     for (auto& [writer, open] : gaps_) {
         if (now < due(open)) continue;
-        if (open.check == Check::prompt && !evidence(writer, open.gap.since).is_prompt) {
+        if (open.check == Check::prompt && !evidence(writer, open.since).is_prompt) {
             open.check = Check::probe;
         } else {
             probes.push_back(writer);
-            open.gap.until = std::min(open.gap.until, now);
+            open.until = std::min(open.until, now);
             open.check = Check::timeout;
         }
     }
@@ -153,8 +152,8 @@ void Handover::step_gaps(const Evidence& evidence, MonoTime now, std::vector<Gui
 
 MonoTime Handover::next_deadline(const Timing& timing) const {
     MonoTime next = MonoTime::max();
-    for (const auto& [writer, check] : checks_)
-        next = std::min(next, due(ranges_.at(writer), check, timing));
+    for (const auto& [writer, range] : ranges_)
+        next = std::min(next, due(range, range.check, timing));
     for (const auto& [writer, open] : gaps_)
         next = std::min(next, due(open));
     return next;
@@ -166,11 +165,6 @@ Handover::LiveRange::State Handover::state_of(const Guid& source) const {
         if (range.source == source) state = std::min(state, range.state);
     }
     return state;
-}
-
-void Handover::clear_ranges() {
-    ranges_.clear();
-    checks_.clear();
 }
 
 }  // namespace durability::service

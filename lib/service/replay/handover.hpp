@@ -29,6 +29,12 @@ struct WriterEvidence {
 
 class Handover {
   public:
+    // The next look at a range that is being sent, or at a gap.
+    enum class Check : std::uint8_t {
+        prompt,   // whether prompt answers settle it early
+        probe,    // its time is over, so a writer that answers now has delivered
+        timeout,  // of that probe
+    };
     // The history that a live writer sends to the reader by itself.
     struct LiveRange {
         enum class State : std::uint8_t {
@@ -44,6 +50,7 @@ class Handover {
         State state{State::asked};
         SequenceRange held{};
         MonoTime since{};
+        Check check{Check::prompt};
     };
     // The time in which a writer's new samples may not reach the reader, because the two are
     // still discovering each other or repairing after an outage.
@@ -58,6 +65,7 @@ class Handover {
         std::string_view reason{};  // for a resend
         // Samples from this number on are resent if the writer drops them during the gap.
         std::optional<SequenceNumber> evictable{};
+        Check check{Check::prompt};
     };
     struct Resends {
         std::map<Guid, MonoTime> since;         // by source: everything that arrived since then
@@ -91,29 +99,18 @@ class Handover {
     [[nodiscard]] const std::map<Guid, LiveRange>& ranges() const { return ranges_; }
     // The best state of any writer of the source.
     [[nodiscard]] LiveRange::State state_of(const Guid& source) const;
-    void clear_ranges();
+    void clear_ranges() { ranges_.clear(); }
     [[nodiscard]] const Resends& resends() const { return resends_; }
     Resends take_resends() { return std::exchange(resends_, {}); }
 
   private:
-    // The next look at a range that is being sent, or at a gap.
-    enum class Check : std::uint8_t {
-        prompt,   // whether prompt answers settle it early
-        probe,    // its time is over, so a writer that answers now has delivered
-        timeout,  // of that probe
-    };
-    struct OpenGap {
-        Gap gap;
-        Check check{Check::prompt};
-    };
     [[nodiscard]] static MonoTime due(const LiveRange& range, Check check, const Timing& timing);
-    [[nodiscard]] static MonoTime due(const OpenGap& open);
+    [[nodiscard]] static MonoTime due(const Gap& gap);
     void step_gaps(const Evidence& evidence, MonoTime now, std::vector<Guid>& probes);
     void resend_evicted(const Gap& gap, SequenceRange held);
 
     std::map<Guid, LiveRange> ranges_;  // by writer
-    std::map<Guid, Check> checks_;      // of the ranges that are being sent
-    std::map<Guid, OpenGap> gaps_;      // by writer
+    std::map<Guid, Gap> gaps_;          // by writer
     std::vector<Guid> unverified_;      // sources
     Resends resends_;
 };
