@@ -120,19 +120,19 @@ class DomainService {
 
     // What is being served, with the figures the store gave in `store`.
     [[nodiscard]] DomainStatus status(const store::StoreStatus& store, Now now) const {
-        return domain_status(view(), store, now);
+        return domain_status({view(), store, now});
     }
     // Why the writers and readers of a topic are served or not; asks those who decide it.
     [[nodiscard]] TopicExplanation explain(const std::string& topic,
                                            const store::StoreStatus& store,
                                            Now now) const {
-        return explain_topic(view(), topic, store, now);
+        return explain_topic({view(), store, now}, topic);
     }
     // The effective contract of the topic's groups, and where each value comes from.
     [[nodiscard]] ShownTopic show(const std::string& topic,
                                   const store::StoreStatus& store,
                                   Now now) const {
-        return show_topic(view(), topic, store, now);
+        return show_topic({view(), store, now}, topic);
     }
     // What publishers of the topic that are there hold themselves: by source, from that number on.
     [[nodiscard]] std::map<Guid, SequenceNumber> latched(const std::string& topic) const {

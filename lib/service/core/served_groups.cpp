@@ -20,7 +20,7 @@ bool ServedGroup::has_writer_of(const Guid& source) const {
                                [&](const auto& entry) { return entry.second.source == source; });
 }
 
-ServedGroup* ServedGroups::find(const GroupKey& key) {
+ServedGroup* ServedGroups::find(const GroupKey& key) const {
     const auto found = groups_.find(key);
     return found == groups_.end() ? nullptr : found->second.get();
 }

@@ -138,7 +138,7 @@ struct ServedGroup {
 
 class ServedGroups {
   public:
-    [[nodiscard]] ServedGroup* find(const GroupKey& key);
+    [[nodiscard]] ServedGroup* find(const GroupKey& key) const;
     [[nodiscard]] ServedGroup* find(GroupHandle handle);
     // The group of an endpoint GUID that was added with index_writer(); nothing for others.
     [[nodiscard]] ServedGroup* of_writer(const Guid& writer);

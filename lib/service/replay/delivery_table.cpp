@@ -28,7 +28,7 @@ bool DeliveryTable::admits(const discovery::EndpointData& reader, std::size_t pa
 void DeliveryTable::add(const DeliveryKey& key, ServedGroup& group, LateReader reader, Now now) {
     Delivery& delivery =
         deliveries_.try_emplace(key, key, group, context_, progress_, facts_).first->second;
-    const bool is_new = matches_.try_emplace({reader.data.guid, key.writer}, key.process).second;
+    const bool is_new = matches_.try_emplace({reader.data.guid, key.writer}, &delivery).second;
     invariant(is_new, "a reader is matched once by each replay writer");
     delivery.add_reader(std::move(reader), now);
     schedule(delivery, MonoTime::min());
@@ -49,9 +49,9 @@ Delivery* DeliveryTable::find(const DeliveryKey& key) {
     return found == deliveries_.end() ? nullptr : &found->second;
 }
 
-Delivery* DeliveryTable::find(EntityId writer, const Guid& reader) {
+Delivery* DeliveryTable::find(EntityId writer, const Guid& reader) const {
     const auto match = matches_.find({reader, writer});
-    return match == matches_.end() ? nullptr : find({writer, match->second});
+    return match == matches_.end() ? nullptr : match->second;
 }
 
 std::vector<DeliveryTable::Match> DeliveryTable::of_participant(
@@ -60,7 +60,7 @@ std::vector<DeliveryTable::Match> DeliveryTable::of_participant(
     for (auto at = matches_.lower_bound({{participant, {}}, {}});
          at != matches_.end() && at->first.first.prefix == participant;
          ++at)
-        found.push_back({at->first.first, {at->first.second, at->second}});
+        found.push_back({at->first.first, at->second->key()});
     return found;
 }
 
@@ -69,7 +69,7 @@ std::vector<DeliveryTable::Match> DeliveryTable::of_reader(const Guid& reader) c
     for (auto at = matches_.lower_bound({reader, {}});
          at != matches_.end() && at->first.first == reader;
          ++at)
-        found.push_back({reader, {at->first.second, at->second}});
+        found.push_back({reader, at->second->key()});
     return found;
 }
 

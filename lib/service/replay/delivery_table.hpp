@@ -31,7 +31,7 @@ class DeliveryTable {
 
     // Both return null when there is no such delivery.
     [[nodiscard]] Delivery* find(const DeliveryKey& key);
-    [[nodiscard]] Delivery* find(EntityId writer, const Guid& reader);
+    [[nodiscard]] Delivery* find(EntityId writer, const Guid& reader) const;
     [[nodiscard]] std::vector<Match> of_participant(const GuidPrefix& participant) const;
     [[nodiscard]] std::vector<Match> of_reader(const Guid& reader) const;
     [[nodiscard]] std::vector<Delivery*> of_group(const ServedGroup& group);
@@ -54,7 +54,7 @@ class DeliveryTable {
     ReaderProgress& progress_;
     const DeliveryFacts& facts_;
     std::map<DeliveryKey, Delivery> deliveries_;
-    std::map<std::pair<Guid, EntityId>, GuidPrefix> matches_;  // reader and replay writer: process
+    std::map<std::pair<Guid, EntityId>, Delivery*> matches_;  // by reader and replay writer
     std::set<DeliveryKey> active_;
     std::set<Guid> refused_;
     bool has_freed_{false};

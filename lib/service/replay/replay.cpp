@@ -212,24 +212,4 @@ MonoTime Replay::next_deadline() const {
                      next_probe_.first()});
 }
 
-std::vector<LateReaderView> Replay::readers(Now now) const {
-    std::vector<LateReaderView> views;
-    views.reserve(deliveries_.matches());
-    for (const auto& [key, delivery] : deliveries_.all()) {
-        for (const auto& [guid, reader] : delivery.readers()) {
-            if (reader.is_daemon()) continue;
-            const auto status = participant_.replay_writer(key.writer)
-                                    ->status(guid)
-                                    .value_or(rtps::ReplayWriter::ReaderStatus{});
-            views.push_back({guid,
-                             &delivery.group(),
-                             &reader,
-                             delivery.waits_for(reader, now.mono),
-                             status.samples_sent,
-                             status.samples_acknowledged});
-        }
-    }
-    return views;
-}
-
 }  // namespace durability::service

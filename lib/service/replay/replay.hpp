@@ -12,15 +12,6 @@
 
 namespace durability::service {
 
-struct LateReaderView {
-    Guid reader;
-    const ServedGroup* group{nullptr};
-    const LateReader* late{nullptr};
-    Wait wait{Wait::nothing};
-    std::uint64_t sent{0};
-    std::uint64_t acknowledged{0};
-};
-
 class Replay {
   public:
     // `rate` is shared by all domains.
@@ -67,7 +58,6 @@ class Replay {
     [[nodiscard]] std::vector<ProbeWriter> take_probes() { return std::exchange(probes_, {}); }
     void save_progress();
 
-    [[nodiscard]] std::vector<LateReaderView> readers(Now now) const;
     [[nodiscard]] const DeliveryTable& deliveries() const { return deliveries_; }
     [[nodiscard]] DomainFacts& facts() { return facts_; }
     [[nodiscard]] ReaderProgress& progress() { return progress_; }

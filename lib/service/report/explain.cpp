@@ -44,14 +44,6 @@ std::string_view state_of(const GroupType& type) {
     return "?";
 }
 
-GroupExplanation explain_served(const ServedGroup& group, TopicStatus topic) {
-    GroupExplanation result;
-    result.topic = std::move(topic);
-    result.type_description = state_of(group.types);
-    result.key = key_source(group);
-    return result;
-}
-
 void describe(const EndpointData& data, EndpointExplanation& result) {
     result.guid = data.guid;
     result.vendor = discovery::vendor_name(data.vendor);
@@ -110,29 +102,24 @@ std::string text_of(const discovery::HiddenParticipant& hidden) {
 
 // Those that are served stand first, in the order of `domain.groups.of_topic()`: others refer to
 // them by their place.
-void explain_groups(const DomainView& domain,
-                    const store::StoreStatus& store,
-                    Now now,
-                    TopicExplanation& result) {
-    for (const ServedGroup* group : domain.groups.of_topic(result.topic))
-        result.groups.push_back(explain_served(*group, status_of(domain, *group, store, now)));
-    for (const store::GroupStatus& group : store.groups) {
-        const GroupKey& key = group.meta.key;
-        if (key.topic != result.topic || domain.groups.all().contains(key)) continue;
-        result.groups.emplace_back().topic = status_of(domain, group);
+void explain_groups(const DomainSnapshot& domain, TopicExplanation& result) {
+    for (GroupReport& group : groups_of(domain, result.topic)) {
+        GroupExplanation& explained = result.groups.emplace_back();
+        explained.topic = std::move(group.status);
+        if (group.served == nullptr) continue;
+        explained.type_description = state_of(group.served->types);
+        explained.key = key_source(*group.served);
     }
 }
 
-void explain_writers(const DomainView& domain,
-                     const std::vector<ServedGroup*>& groups,
-                     Now now,
-                     TopicExplanation& result) {
+void explain_writers(const DomainSnapshot& domain, TopicExplanation& result) {
+    const std::vector<ServedGroup*>& groups = domain.groups.of_topic(result.topic);
     const auto& unserved = domain.ingest.admission().refused();
     for (const auto& [guid, data] : domain.ingest_side.sedp().writers()) {
         if (data.topic != result.topic) continue;
         WriterExplanation& writer = result.writers.emplace_back();
         describe(data, writer);
-        writer.owner = owner_of(domain, Side::ingest, guid, now);
+        writer.owner = owner_of(domain, Side::ingest, guid);
         explain_reach(domain.ingest_side.reach(data), writer);
         if (is_service(domain.ingest_side, guid.prefix, ServiceRole::replay)) {
             writer.reason = "it replays what another daemon keeps";
@@ -176,11 +163,8 @@ void explain_unmatched(const DomainView& domain,
     match.cure = discovery::cure(mismatch.reason);
 }
 
-void explain_readers(const DomainView& domain,
-                     const std::vector<ServedGroup*>& groups,
-                     Now now,
-                     TopicExplanation& result) {
-    const std::vector<LateReaderView> late = domain.replay.readers(now);
+void explain_readers(const DomainSnapshot& domain, TopicExplanation& result) {
+    const std::vector<ServedGroup*>& groups = domain.groups.of_topic(result.topic);
     std::vector<const EndpointData*> writers;
     for (const auto& [guid, data] : domain.ingest_side.sedp().writers()) {
         if (data.topic == result.topic) writers.push_back(&data);
@@ -189,7 +173,7 @@ void explain_readers(const DomainView& domain,
         if (data.topic != result.topic) continue;
         ReaderExplanation& reader = result.readers.emplace_back();
         describe(data, reader);
-        reader.owner = owner_of(domain, Side::replay, guid, now);
+        reader.owner = owner_of(domain, Side::replay, guid);
         explain_reach(domain.replay_side.reach(data), reader);
         if (is_service(domain.replay_side, guid.prefix, ServiceRole::ingest)) {
             reader.reason = "it records for another daemon";
@@ -199,11 +183,10 @@ void explain_readers(const DomainView& domain,
         for (std::size_t i = 0; i < groups.size(); ++i) {
             ReaderMatch& match = reader.groups.emplace_back();
             match.group = i;
-            const auto view = std::ranges::find_if(late, [&, id = guid](const auto& one) {
-                return one.reader == id && one.group == groups[i];
-            });
-            if (view != late.end()) {
-                match.served = reader_status(*view);
+            const Delivery* delivery =
+                domain.replay.deliveries().find(groups[i]->replay.guid.entity, guid);
+            if (delivery != nullptr && !delivery->readers().at(guid).is_daemon()) {
+                match.served = reader_status(domain, *delivery, delivery->readers().at(guid));
                 ++result.groups[i].topic.readers;
             } else if (groups[i]->state == ServedGroup::State::open) {
                 explain_unmatched(domain, *groups[i], data, reader, match);
@@ -217,15 +200,15 @@ std::string addresses_text(const DomainView& domain) {
 }
 
 // One sentence for each reason why the access rules keep processes out.
-std::vector<std::string> kept_out(const DomainView& domain, Now now) {
-    std::vector<std::string> remarks = domain.gate.remarks(now.mono);
+std::vector<std::string> kept_out(const DomainSnapshot& domain) {
+    std::vector<std::string> remarks = domain.gate.remarks(domain.now.mono);
     const discovery::Spdp& spdp = domain.ingest_side.spdp();
     const auto named = [](const std::string& tag) {
         return tag.empty() ? std::string("no domain tag")
                            : fmt::format("the domain tag '{}'", printable(tag));
     };
     std::set<std::string> tags;
-    for (const auto& one : spdp.hidden(now.mono)) {
+    for (const auto& one : spdp.hidden(domain.now.mono)) {
         // One of each tag stands for all of them.
         if (!one.other_tag || !tags.insert(*one.other_tag).second) continue;
         remarks.push_back(
@@ -239,10 +222,10 @@ std::vector<std::string> kept_out(const DomainView& domain, Now now) {
 }
 
 // What keeps endpoints from being known at all.
-void remark_hidden(const DomainView& domain, Now now, TopicExplanation& result) {
-    result.remarks = hidden_processes(domain, now);
+void remark_hidden(const DomainSnapshot& domain, TopicExplanation& result) {
+    result.remarks = hidden_processes(domain);
     if (!domain.ingest_side.spdp().participants().empty())
-        std::ranges::move(kept_out(domain, now), std::back_inserter(result.remarks));
+        std::ranges::move(kept_out(domain), std::back_inserter(result.remarks));
     remark_unusable(domain.ingest_side.sedp(), domain.replay_side.sedp(), result);
     const Limits& limits = domain.options.config.limits;
     const auto remark = [&](std::size_t known, std::uint64_t limit, std::string_view name) {
@@ -297,25 +280,21 @@ std::vector<std::string> topics_like(const DomainView& domain, const std::string
     return near;
 }
 
-TopicExplanation explain_topic(const DomainView& domain,
-                               const std::string& topic,
-                               const store::StoreStatus& store,
-                               Now now) {
+TopicExplanation explain_topic(const DomainSnapshot& domain, const std::string& topic) {
     TopicExplanation result;
     result.domain = domain.options.domain;
     result.topic = topic;
-    const std::vector<ServedGroup*>& groups = domain.groups.of_topic(topic);
-    explain_groups(domain, store, now, result);
-    explain_writers(domain, groups, now, result);
-    explain_readers(domain, groups, now, result);
-    remark_hidden(domain, now, result);
+    explain_groups(domain, result);
+    explain_writers(domain, result);
+    explain_readers(domain, result);
+    remark_hidden(domain, result);
     return result;
 }
 
-std::vector<std::string> hidden_processes(const DomainView& domain, Now now) {
-    std::vector<std::string> remarks = domain.secured.remarks(now);
+std::vector<std::string> hidden_processes(const DomainSnapshot& domain) {
+    std::vector<std::string> remarks = domain.secured.remarks(domain.now);
     const discovery::Spdp& spdp = domain.ingest_side.spdp();
-    for (const auto& one : spdp.hidden(now.mono)) {
+    for (const auto& one : spdp.hidden(domain.now.mono)) {
         if (one.other_tag) continue;
         remarks.push_back(
             fmt::format("{} announces no UDP address that can be used, so its writers and readers "
@@ -324,7 +303,7 @@ std::vector<std::string> hidden_processes(const DomainView& domain, Now now) {
     }
     // With others around, those that are kept out are what the configuration is for.
     if (spdp.participants().empty())
-        std::ranges::move(kept_out(domain, now), std::back_inserter(remarks));
+        std::ranges::move(kept_out(domain), std::back_inserter(remarks));
     if (remarks.empty() && spdp.participants().empty()) {
         remarks.push_back(fmt::format(
             "no other process is heard at {}; others may use another interface (name it in "

@@ -21,13 +21,6 @@ std::array<LimitUse, 6> uses_of(const store::StoreUse& use) {
              {"limits.uncommitted_bytes", use.uncommitted_bytes}}};
 }
 
-// The place of the limit among the uses; their number when it is not there.
-template <std::size_t size>
-std::size_t place_of(std::string_view limit, const std::array<LimitUse, size>& uses) {
-    return static_cast<std::size_t>(std::ranges::find(uses, limit, &LimitUse::limit) -
-                                    uses.begin());
-}
-
 }  // namespace
 
 LimitUses limit_uses(const DomainView& domain) {
@@ -46,10 +39,10 @@ LimitUses limit_uses(const DomainView& domain) {
              {"limits.type_lookups", ingest.type_lookup().pending()}}};
 }
 
-std::vector<LimitStatus> limit_status(const DomainView& domain, const store::StoreStatus& store) {
+std::vector<LimitStatus> limit_status(const DomainSnapshot& domain) {
     const LimitUses own = limit_uses(domain);
-    const auto stored = uses_of(store.use);
-    const auto highest_stored = uses_of(store.highest_use);
+    const auto stored = uses_of(domain.store.use);
+    const auto highest_stored = uses_of(domain.store.highest_use);
     Config config;
     config.limits = domain.options.config.limits;
     TopicRule rule;
@@ -60,10 +53,12 @@ std::vector<LimitStatus> limit_status(const DomainView& domain, const store::Sto
         row.limit = option.path;
         row.allowed = *std::get<std::uint64_t*>(option.slot({&config, &rule}));
         row.refused = domain.limits.refused(option.path);
-        if (const auto at = place_of(option.path, own); at < own.size()) {
-            row.use = {own[at].used, std::max(own[at].used, domain.limits.highest(at))};
-        } else if (const auto place = place_of(option.path, stored); place < stored.size()) {
-            row.use = {stored[place].used, highest_stored[place].used};
+        for (std::size_t i = 0; i < own.size(); ++i) {
+            if (own[i].limit == option.path)
+                row.use = {own[i].used, std::max(own[i].used, domain.limits.highest(i))};
+        }
+        for (std::size_t i = 0; i < stored.size(); ++i) {
+            if (stored[i].limit == option.path) row.use = {stored[i].used, highest_stored[i].used};
         }
     }
     return result;

@@ -21,7 +21,8 @@ class PublisherTable;
 class Replay;
 class RosGraph;
 class SecuredPeers;
-struct LateReaderView;
+class Delivery;
+struct LateReader;
 
 struct DomainView {
     const DomainOptions& options;
@@ -38,6 +39,18 @@ struct DomainView {
     const Replay& replay;
 };
 
+// The domain at one time, with the figures that the store gave.
+struct DomainSnapshot : DomainView {
+    const store::StoreStatus& store;
+    Now now;
+};
+
+struct GroupReport {
+    const GroupMeta& meta;
+    const ServedGroup* served;  // null: the group is only stored
+    TopicStatus status;         // without its readers
+};
+
 // What is known of a topic that is not served under the rules in force: stored, or written at
 // present.
 struct LeftOut {
@@ -49,20 +62,14 @@ struct LeftOut {
 };
 
 // --- status.cpp
-[[nodiscard]] DomainStatus domain_status(const DomainView& domain,
-                                         const store::StoreStatus& store,
-                                         Now now);
-// Of a served group, without its readers; and of a group that is only stored.
-[[nodiscard]] TopicStatus status_of(const DomainView& domain,
-                                    const ServedGroup& group,
-                                    const store::StoreStatus& store,
-                                    Now now);
-[[nodiscard]] TopicStatus status_of(const DomainView& domain, const store::GroupStatus& stored);
-[[nodiscard]] ReaderStatus reader_status(const LateReaderView& view);
-[[nodiscard]] EndpointOwner owner_of(const DomainView& domain,
-                                     Side side,
-                                     const Guid& endpoint,
-                                     Now now);
+[[nodiscard]] DomainStatus domain_status(const DomainSnapshot& domain);
+// The served groups come first, in the order of ServedGroups::of_topic().
+[[nodiscard]] std::vector<GroupReport> groups_of(const DomainSnapshot& domain,
+                                                 const std::string& topic);
+[[nodiscard]] ReaderStatus reader_status(const DomainSnapshot& domain,
+                                         const Delivery& delivery,
+                                         const LateReader& late);
+[[nodiscard]] EndpointOwner owner_of(const DomainSnapshot& domain, Side side, const Guid& endpoint);
 // Where peers reach the daemon.
 [[nodiscard]] std::vector<std::string> addresses(const DomainView& domain);
 [[nodiscard]] std::map<Guid, SequenceNumber> latched(const DomainView& domain,
@@ -73,26 +80,20 @@ struct LeftOut {
                                                         const std::string& topic);
 
 // --- explain.cpp
-[[nodiscard]] TopicExplanation explain_topic(const DomainView& domain,
-                                             const std::string& topic,
-                                             const store::StoreStatus& store,
-                                             Now now);
+[[nodiscard]] TopicExplanation explain_topic(const DomainSnapshot& domain,
+                                             const std::string& topic);
 [[nodiscard]] std::vector<std::string> topics_like(const DomainView& domain,
                                                    const std::string& topic);
 // One sentence for each process whose endpoints cannot be discovered.
-[[nodiscard]] std::vector<std::string> hidden_processes(const DomainView& domain, Now now);
+[[nodiscard]] std::vector<std::string> hidden_processes(const DomainSnapshot& domain);
 // What tells the instances of a group apart, in words.
 [[nodiscard]] std::string key_source(const ServedGroup& group);
 
 // --- show.cpp
-[[nodiscard]] ShownTopic show_topic(const DomainView& domain,
-                                    const std::string& topic,
-                                    const store::StoreStatus& store,
-                                    Now now);
+[[nodiscard]] ShownTopic show_topic(const DomainSnapshot& domain, const std::string& topic);
 
 // --- limits.cpp
 [[nodiscard]] LimitUses limit_uses(const DomainView& domain);
-[[nodiscard]] std::vector<LimitStatus> limit_status(const DomainView& domain,
-                                                    const store::StoreStatus& store);
+[[nodiscard]] std::vector<LimitStatus> limit_status(const DomainSnapshot& domain);
 
 }  // namespace durability::service

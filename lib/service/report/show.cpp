@@ -2,7 +2,7 @@
 #include "types/topic_keys.hpp"
 #include "types/type_values.hpp"
 
-#include "base/text.hpp"
+#include "config/schema.hpp"
 #include "model/group_values.hpp"
 #include "service/report/report.hpp"
 #include "service/rules/contract_origin.hpp"
@@ -11,33 +11,20 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <utility>
+#include <iterator>
 
 namespace durability::service {
 namespace {
 
-std::string_view name(ServeKind kind) {
-    switch (kind) {
-        case ServeKind::transient_local:
-            return "transient_local";
-        case ServeKind::transient:
-            return "transient";
-        case ServeKind::persistent:
-            return "persistent";
-        case ServeKind::never:
-            return "never";
-    }
-    return "?";
-}
-
 ShownValue serve_value(const TopicRule* rule) {
-    if (rule == nullptr)
-        return {"serve", std::string(name(TopicRule{}.serve)), ValueOrigin::built_in, {}};
-    return {"serve", std::string(name(rule->serve)), ValueOrigin::rule, rule->origin};
+    const auto kind = static_cast<std::size_t>(rule == nullptr ? TopicRule{}.serve : rule->serve);
+    const std::string text(config::find_option("topics[].serve")->choices[kind]);
+    if (rule == nullptr) return {"serve", text, ValueOrigin::built_in, {}};
+    return {"serve", text, ValueOrigin::rule, rule->origin};
 }
 
 ShownValue storage_value(const GroupMeta& meta, StorageKind place, const TopicRule* rule) {
-    const std::string text(durability::name(place));
+    const std::string text(name(place));
     if (place != meta.storage)
         return {"storage",
                 text,
@@ -50,10 +37,8 @@ ShownValue storage_value(const GroupMeta& meta, StorageKind place, const TopicRu
                 "only a rule with its exact name moves it to memory"};
     if (rule != nullptr && rule->storage != StorageChoice::automatic)
         return {"storage", text, ValueOrigin::rule, rule->origin};
-    return {"storage",
-            text,
-            ValueOrigin::built_in,
-            fmt::format("for {}", durability::name(meta.key.durability))};
+    return {
+        "storage", text, ValueOrigin::built_in, fmt::format("for {}", name(meta.key.durability))};
 }
 
 ShownValue keyed_value(const GroupMeta& meta, const TopicRule* rule) {
@@ -102,12 +87,10 @@ std::vector<Announcement> announcements(const GroupMeta& meta, const ServedGroup
     return result;
 }
 
-ShownGroup show_group(const GroupMeta& meta,
-                      const ServedGroup* served,
-                      const Config& config,
-                      TopicStatus topic) {
+ShownGroup show_group(const GroupReport& group, const Config& config) {
+    const auto& [meta, served, status] = group;
     ShownGroup result;
-    result.topic = std::move(topic);
+    result.topic = status;
     const TopicRule* rule = served != nullptr ? served->rule : find_rule(config.topics, meta.key);
     result.values = {serve_value(rule), storage_value(meta, result.topic.storage, rule)};
     const auto append = [&result](std::vector<ShownValue> more) {
@@ -126,21 +109,12 @@ ShownGroup show_group(const GroupMeta& meta,
 
 }  // namespace
 
-ShownTopic show_topic(const DomainView& domain,
-                      const std::string& topic,
-                      const store::StoreStatus& store,
-                      Now now) {
+ShownTopic show_topic(const DomainSnapshot& domain, const std::string& topic) {
     ShownTopic result;
     result.domain = domain.options.domain;
     result.topic = topic;
-    for (const ServedGroup* group : domain.groups.of_topic(topic))
-        result.groups.push_back(show_group(
-            group->meta, group, domain.options.config, status_of(domain, *group, store, now)));
-    for (const store::GroupStatus& group : store.groups) {
-        if (group.meta.key.topic != topic || domain.groups.all().contains(group.meta.key)) continue;
-        result.groups.push_back(
-            show_group(group.meta, nullptr, domain.options.config, status_of(domain, group)));
-    }
+    for (const GroupReport& group : groups_of(domain, topic))
+        result.groups.push_back(show_group(group, domain.options.config));
     return result;
 }
 

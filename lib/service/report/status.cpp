@@ -51,9 +51,6 @@ const store::GroupStatus* find(const store::StoreStatus& store, const GroupKey& 
 
 // What the store found counts after what keeps samples out, and before what is as it should be.
 void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus& topic) {
-    const auto waiting = std::ranges::find_if(group.writers, [&](const auto& entry) {
-        return !domain.ingest.gate().exhausted_limit(entry.first).empty();
-    });
     if (!group.problem.empty()) {
         topic.degraded = true;
         return put_state(topic,
@@ -61,8 +58,9 @@ void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus
                          "the store cannot open it: " + group.problem,
                          "remove the cause; the daemon tries again every 2 s");
     }
-    if (waiting != group.writers.end()) {
-        const std::string limit(domain.ingest.gate().exhausted_limit(waiting->first));
+    for (const auto& [guid, writer] : group.writers) {
+        const std::string limit(domain.ingest.gate().exhausted_limit(guid));
+        if (limit.empty()) continue;
         return put_state(topic,
                          TopicState::full,
                          limit + " is reached: what its publisher sends has no room",
@@ -88,10 +86,9 @@ void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus
 }
 
 // `stored`: null where the store does not list the group.
-TopicStatus status_of(const DomainView& domain,
+TopicStatus status_of(const DomainSnapshot& domain,
                       const ServedGroup& group,
-                      const store::GroupStatus* stored,
-                      Now now) {
+                      const store::GroupStatus* stored) {
     store::GroupStatus nothing;
     nothing.meta = group.meta;
     TopicStatus topic = store::topic_status(stored != nullptr ? *stored : nothing);
@@ -101,16 +98,32 @@ TopicStatus status_of(const DomainView& domain,
     topic.crash_cover = is_crash_cover(group);
     topic.publishers = group.writers.size();
     if (topic.publishers == 0 && group.unpublished_since)
-        topic.unpublished = now.mono - *group.unpublished_since;
+        topic.unpublished = domain.now.mono - *group.unpublished_since;
     judge_state(domain, group, topic);
     return topic;
 }
 
-WriterStatus status_of(const DomainView& domain,
+// Of a group that is only stored.
+TopicStatus status_of(const DomainView& domain, const store::GroupStatus& stored) {
+    TopicStatus topic = store::topic_status(stored);
+    const GroupKey& key = stored.meta.key;
+    const TopicRule* rule = find_rule(domain.options.config.topics, key);
+    const ServeVerdict verdict = judge_qos(rule, key, stored.meta.qos);
+    const bool lacks_room = verdict == ServeVerdict::serve;
+    const ServeReason reason =
+        explain(lacks_room ? ServeVerdict::no_room : verdict, rule, key.topic, key.durability);
+    topic.rule = origin_of(rule);
+    put_state(topic,
+              TopicState::stored,
+              lacks_room ? reason.text : "of its writers: " + reason.text,
+              reason.cure);
+    return topic;
+}
+
+WriterStatus status_of(const DomainSnapshot& domain,
                        const store::GroupStatus& stored,
                        const store::WriterStatus& known,
-                       const ServedGroup* group,
-                       Now now) {
+                       const ServedGroup* group) {
     WriterStatus writer = store::writer_status(stored, known);
     writer.owner.node = domain.publishers.of(known.source_writer).node;
     if (group == nullptr) return writer;
@@ -120,7 +133,7 @@ WriterStatus status_of(const DomainView& domain,
     for (const auto& [guid, source] : group->writers) {
         if (source.source != known.source_writer) continue;
         writer.alive = true;
-        writer.owner = owner_of(domain, Side::ingest, guid, now);
+        writer.owner = owner_of(domain, Side::ingest, guid);
         if (const auto live = domain.ingest_side.writer_status(guid)) {
             writer.received = std::max(writer.received, live->received.value);
             writer.committed = std::max(writer.committed, live->committed.value);
@@ -140,19 +153,15 @@ std::vector<TopicStatus> not_kept(const DomainView& domain) {
             data.qos.durability == DurabilityKind::volatile_ ||
             is_service(domain.ingest_side, guid.prefix, ServiceRole::replay))
             continue;
-        auto known = topics.find(data.topic);
-        if (known == topics.end()) {
-            if (topics.size() >= most) continue;
-            known = topics.try_emplace(data.topic).first;
-            TopicStatus& topic = known->second;
-            topic.topic = data.topic;
-            topic.type = data.type;
-            topic.durability = data.qos.durability;
-            topic.rule = origin_of(rule);
-            const ServeReason reason = explain(verdict, rule, data.topic, data.qos.durability);
-            put_state(topic, TopicState::not_kept, reason.text, reason.cure);
-        }
-        ++known->second.publishers;
+        if (topics.size() >= most && !topics.contains(data.topic)) continue;
+        TopicStatus& topic = topics[data.topic];
+        if (++topic.publishers > 1) continue;
+        topic.topic = data.topic;
+        topic.type = data.type;
+        topic.durability = data.qos.durability;
+        topic.rule = origin_of(rule);
+        const ServeReason reason = explain(verdict, rule, data.topic, data.qos.durability);
+        put_state(topic, TopicState::not_kept, reason.text, reason.cure);
     }
     std::vector<TopicStatus> result;
     if (topics.empty()) return result;
@@ -169,17 +178,22 @@ std::vector<TopicStatus> not_kept(const DomainView& domain) {
 
 }  // namespace
 
-ReaderStatus reader_status(const LateReaderView& view) {
-    const LateReader& late = *view.late;
+ReaderStatus reader_status(const DomainSnapshot& domain,
+                           const Delivery& delivery,
+                           const LateReader& late) {
+    const Wait wait = delivery.waits_for(late, domain.now.mono);
     ReaderStatus reader;
     reader.topic = late.data.topic;
     reader.type = late.data.type;
-    reader.guid = view.reader;
+    reader.guid = late.data.guid;
     reader.vendor = discovery::vendor_name(late.data.vendor);
     reader.durability = late.data.qos.durability;
     reader.reliable = late.data.qos.reliability == ReliabilityKind::reliable;
-    reader.sent = view.sent;
-    reader.acknowledged = view.acknowledged;
+    if (const auto status =
+            domain.replay_side.replay_writer(delivery.key().writer)->status(reader.guid)) {
+        reader.sent = status->samples_sent;
+        reader.acknowledged = status->samples_acknowledged;
+    }
     for (std::size_t i = 0; i < verdict_count; ++i) {
         const auto verdict = static_cast<Verdict>(i);
         const std::uint64_t count = late.decision.counts[i];
@@ -192,35 +206,25 @@ ReaderStatus reader_status(const LateReaderView& view) {
     reader.resent = late.resent;
     if (late.resent > 0) reader.resend_reason = late.resend_reason;
     reader.state = state_of(late);
-    reader.reason = late.reason.empty() ? std::string(name(view.wait)) : late.reason;
-    reader.cure = view.wait == Wait::nothing ? late.cure : std::string(cure_of(view.wait));
+    reader.reason = late.reason.empty() ? std::string(name(wait)) : late.reason;
+    reader.cure = wait == Wait::nothing ? late.cure : std::string(cure_of(wait));
     return reader;
 }
 
-TopicStatus status_of(const DomainView& domain,
-                      const ServedGroup& group,
-                      const store::StoreStatus& store,
-                      Now now) {
-    return status_of(domain, group, find(store, group.meta.key), now);
+std::vector<GroupReport> groups_of(const DomainSnapshot& domain, const std::string& topic) {
+    std::vector<GroupReport> result;
+    for (const ServedGroup* group : domain.groups.of_topic(topic)) {
+        const store::GroupStatus* stored = find(domain.store, group->meta.key);
+        result.push_back({group->meta, group, status_of(domain, *group, stored)});
+    }
+    for (const store::GroupStatus& stored : domain.store.groups) {
+        if (stored.meta.key.topic == topic && !domain.groups.all().contains(stored.meta.key))
+            result.push_back({stored.meta, nullptr, status_of(domain, stored)});
+    }
+    return result;
 }
 
-TopicStatus status_of(const DomainView& domain, const store::GroupStatus& stored) {
-    TopicStatus topic = store::topic_status(stored);
-    const GroupKey& key = stored.meta.key;
-    const TopicRule* rule = find_rule(domain.options.config.topics, key);
-    const ServeVerdict verdict = judge_qos(rule, key, stored.meta.qos);
-    const bool lacks_room = verdict == ServeVerdict::serve;
-    const ServeReason reason =
-        explain(lacks_room ? ServeVerdict::no_room : verdict, rule, key.topic, key.durability);
-    topic.rule = origin_of(rule);
-    put_state(topic,
-              TopicState::stored,
-              lacks_room ? reason.text : "of its writers: " + reason.text,
-              reason.cure);
-    return topic;
-}
-
-EndpointOwner owner_of(const DomainView& domain, Side side, const Guid& endpoint, Now now) {
+EndpointOwner owner_of(const DomainSnapshot& domain, Side side, const Guid& endpoint) {
     EndpointOwner owner;
     owner.node = domain.publishers.of(endpoint).node;
     if (owner.node.empty()) owner.node = domain.graph.node_of(endpoint);
@@ -231,7 +235,7 @@ EndpointOwner owner_of(const DomainView& domain, Side side, const Guid& endpoint
     owner.host = host_of(remote->data);
     if (owner.host.empty() && !remote->user->locators.empty())
         owner.host = address_text(remote->user->locators.front());
-    owner.silence = now.mono - remote->heard;
+    owner.silence = domain.now.mono - remote->heard;
     return owner;
 }
 
@@ -253,13 +257,14 @@ std::vector<std::string> addresses(const DomainView& domain) {
     return result;
 }
 
-DomainStatus domain_status(const DomainView& domain, const store::StoreStatus& store, Now now) {
+DomainStatus domain_status(const DomainSnapshot& domain) {
+    const store::StoreStatus& store = domain.store;
     DomainStatus result;
     result.domain = domain.options.domain;
     result.ingest_prefix = domain.options.sides[Side::ingest].identity.prefix;
     result.replay_prefix = domain.options.sides[Side::replay].identity.prefix;
     result.participants = domain.ingest_side.spdp().participants().size();
-    result.hidden = hidden_processes(domain, now);
+    result.hidden = hidden_processes(domain);
     result.addresses = addresses(domain);
     result.disk_bytes = store.disk_bytes;
     result.memory_bytes = store.memory_bytes;
@@ -270,31 +275,32 @@ DomainStatus domain_status(const DomainView& domain, const store::StoreStatus& s
         result.datagrams_received += participant->counters().datagrams;
         result.malformed += participant->counters().malformed;
     }
-    const auto late_readers = domain.replay.readers(now);
+    std::map<const ServedGroup*, std::uint64_t> readers;
+    for (const auto& [key, delivery] : domain.replay.deliveries().all()) {
+        for (const auto& [guid, late] : delivery.readers()) {
+            if (late.is_daemon()) continue;
+            ++readers[&delivery.group()];
+            result.readers.push_back(reader_status(domain, delivery, late));
+            result.readers.back().owner = owner_of(domain, Side::replay, guid);
+        }
+    }
     const auto add = [&](const ServedGroup& group, const store::GroupStatus* stored) {
-        TopicStatus& topic = result.topics.emplace_back(status_of(domain, group, stored, now));
-        topic.readers = static_cast<std::uint64_t>(std::ranges::count_if(
-            late_readers, [&](const auto& reader) { return reader.group == &group; }));
+        TopicStatus& topic = result.topics.emplace_back(status_of(domain, group, stored));
+        topic.readers = readers[&group];
     };
     for (const store::GroupStatus& stored : store.groups) {
-        const auto group = domain.groups.all().find(stored.meta.key);
-        const ServedGroup* served =
-            group == domain.groups.all().end() ? nullptr : group->second.get();
+        const ServedGroup* served = domain.groups.find(stored.meta.key);
         if (served != nullptr) add(*served, &stored);
         if (served == nullptr) result.topics.push_back(status_of(domain, stored));
         for (const store::WriterStatus& known : stored.writers)
-            result.writers.push_back(status_of(domain, stored, known, served, now));
+            result.writers.push_back(status_of(domain, stored, known, served));
     }
     // The store says nothing of what it cannot open.
     for (const auto& [key, group] : domain.groups.all()) {
         if (!group->problem.empty() && find(store, key) == nullptr) add(*group, nullptr);
     }
     result.not_kept = not_kept(domain);
-    result.limits = limit_status(domain, store);
-    for (const LateReaderView& late : late_readers) {
-        result.readers.push_back(reader_status(late));
-        result.readers.back().owner = owner_of(domain, Side::replay, late.reader, now);
-    }
+    result.limits = limit_status(domain);
     return result;
 }
 
