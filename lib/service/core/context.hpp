@@ -45,6 +45,11 @@ struct Context {
         limits.note(event);
         events.report(std::move(event), subject, now);
     }
+    // An event whose first field names the domain.
+    [[nodiscard]] Event domain_event(EventKind kind, EventFields fields) const {
+        fields.emplace(fields.begin(), "domain", std::to_string(domain));
+        return make_event(kind, std::move(fields));
+    }
     [[nodiscard]] Timing timing() const { return Timing(config.replay.handover_window); }
     [[nodiscard]] std::uint64_t next_ticket() { return ++last_ticket; }
     // The id of an endpoint of ours; a new one is stored before peers hear of it.

@@ -6,11 +6,8 @@
 
 namespace durability::service {
 
-Event make_event(EventKind kind, std::vector<std::pair<std::string_view, std::string>> fields) {
-    Event event;
-    event.kind = kind;
-    event.fields = std::move(fields);
-    return event;
+Event make_event(EventKind kind, EventFields fields) {
+    return {kind, std::move(fields)};
 }
 
 void report(EventLog& events, const BrokenInvariant& broken, Now now) {

@@ -73,8 +73,8 @@ class EventLog {
 // As the event InvariantBroken.
 void report(EventLog& events, const BrokenInvariant& broken, Now now);
 
+using EventFields = decltype(Event::fields);
 // key=value fields of an event in one expression: make_event(EventKind::X, {{"topic", t}, ...}).
-[[nodiscard]] Event make_event(EventKind kind,
-                               std::vector<std::pair<std::string_view, std::string>> fields);
+[[nodiscard]] Event make_event(EventKind kind, EventFields fields);
 
 }  // namespace durability::service

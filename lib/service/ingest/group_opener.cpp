@@ -117,11 +117,10 @@ void GroupOpener::on_refused(ServedGroup& group, const Error& error, Now now) {
     }
     // Said once, however often it is tried.
     if (group.problem == before) return;
-    context_.events.report_always(make_event(EventKind::AutoServeFailed,
-                                             {{"domain", std::to_string(context_.domain)},
-                                              {"topic", group.meta.key.topic},
-                                              {"type", group.meta.key.type},
-                                              {"reason", group.problem}}),
+    context_.events.report_always(context_.domain_event(EventKind::AutoServeFailed,
+                                                        {{"topic", group.meta.key.topic},
+                                                         {"type", group.meta.key.type},
+                                                         {"reason", group.problem}}),
                                   now);
 }
 

@@ -189,12 +189,12 @@ void Ingest::flush(Now now) {
         !gate_.set_queue_full(true))
         return;
     participant_.pause_ingest(true);
-    context_.report(make_event(EventKind::IngestStalled,
-                               {{"domain", std::to_string(context_.domain)},
-                                {"waiting_bytes", std::to_string(recorder_.batch_bytes())},
-                                {"limit", "limits.uncommitted_bytes"}}),
-                    "ingest",
-                    now);
+    context_.report(
+        context_.domain_event(EventKind::IngestStalled,
+                              {{"waiting_bytes", std::to_string(recorder_.batch_bytes())},
+                               {"limit", "limits.uncommitted_bytes"}}),
+        "ingest",
+        now);
 }
 
 void Ingest::on_committed(const store::Committed& committed, Now now) {
@@ -215,10 +215,9 @@ void Ingest::on_backlog(const store::GroupBacklog& backlog, Now now) {
     for (const auto& [guid, writer] : group->writers)
         participant_.pause_writer(guid, gate_.is_paused(backlog.group, guid));
     if (!backlog.full) return;
-    context_.report(make_event(EventKind::IngestStalled,
-                               {{"domain", std::to_string(context_.domain)},
-                                {"topic", group->meta.key.topic},
-                                {"limit", "limits.uncommitted_bytes"}}),
+    context_.report(context_.domain_event(
+                        EventKind::IngestStalled,
+                        {{"topic", group->meta.key.topic}, {"limit", "limits.uncommitted_bytes"}}),
                     group->meta.key.topic,
                     now);
 }
@@ -237,11 +236,10 @@ void Ingest::on_room(const store::WriterRoom& room, Now now) {
     } else {
         gate_.set_exhausted_limit(room.writer, room.limit);
         participant_.receive_again(room.writer, previous(room.from), now.mono);
-        context_.report(make_event(EventKind::IngestStalled,
-                                   {{"domain", std::to_string(context_.domain)},
-                                    {"topic", group->meta.key.topic},
-                                    {"writer", to_string(room.writer)},
-                                    {"limit", std::string(room.limit)}}),
+        context_.report(context_.domain_event(EventKind::IngestStalled,
+                                              {{"topic", group->meta.key.topic},
+                                               {"writer", to_string(room.writer)},
+                                               {"limit", std::string(room.limit)}}),
                         group->meta.key.topic,
                         now);
     }
@@ -253,11 +251,10 @@ void Ingest::report_full_buffers(Now now) {
     const rtps::ReceiveMemory& memory = participant_.receive_memory();
     const std::uint64_t refused = memory.fragments.refused() + memory.held.refused;
     if (refused == refused_by_buffers_) return;
-    context_.report(make_event(EventKind::ResourceLimit,
-                               {{"domain", std::to_string(context_.domain)},
-                                {"limit", "limits.buffers"},
-                                {"count", std::to_string(refused - refused_by_buffers_)},
-                                {"effect", "what has no room is asked for again"}}),
+    context_.report(context_.domain_event(EventKind::ResourceLimit,
+                                          {{"limit", "limits.buffers"},
+                                           {"count", std::to_string(refused - refused_by_buffers_)},
+                                           {"effect", "what has no room is asked for again"}}),
                     "buffers",
                     now);
     refused_by_buffers_ = refused;

@@ -50,7 +50,7 @@ void Recorder::take(ServedGroup& group,
                             to_string(sample.writer),
                             now);
         } else if (sample.lost) {
-            report_lost(group, sample.writer, sample.first, sample.number, now);
+            report_lost(group, sample.writer, {sample.first, sample.number}, now);
         }
         // Before the mark: nothing of a set that is still to be stored may be acknowledged by it.
         sets_.on_missing(source.sets);
@@ -263,9 +263,9 @@ void Recorder::open_windows(Now now) {
 
 void Recorder::report_lost(const ServedGroup& group,
                            const Guid& writer,
-                           SequenceNumber first,
-                           SequenceNumber last,
+                           SequenceRange lost,
                            Now now) {
+    const auto [first, last] = lost;
     context_.report(make_event(EventKind::SampleLost,
                                {{"topic", group.meta.key.topic},
                                 {"writer", to_string(writer)},

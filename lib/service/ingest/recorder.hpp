@@ -41,11 +41,7 @@ class Recorder {
     // Appends the batch to the store's commands.
     void submit();
     void forget(const ServedGroup& group);
-    void report_lost(const ServedGroup& group,
-                     const Guid& writer,
-                     SequenceNumber first,
-                     SequenceNumber last,
-                     Now now);
+    void report_lost(const ServedGroup& group, const Guid& writer, SequenceRange lost, Now now);
 
     // Samples of groups with ServedGroup::is_minded, since the last call.
     [[nodiscard]] std::vector<LiveSample> take_live() { return std::exchange(live_, {}); }

@@ -194,7 +194,7 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     if (!parts_.gate.exhausted_limit(writer).empty() && status &&
         status->announced_last > status->received)
         parts_.recorder.report_lost(
-            *group, writer, next(status->received), status->announced_last, now);
+            *group, writer, {next(status->received), status->announced_last}, now);
     if (WriterView(participant_).is_unheard(source) ||
         (!source.has_written && status && status->announced_last > status->received))
         parts_.publishers.on_unrecorded_writer(source.data.topic, source.location);

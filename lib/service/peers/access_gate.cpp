@@ -41,14 +41,14 @@ void AccessGate::tell(std::uint32_t address,
                       std::string_view subject,
                       Now now) {
     context_.events.report(
-        make_event(EventKind::PeerRefused,
-                   {{"domain", std::to_string(context_.domain)},
-                    {"address", ipv4_text(address)},
-                    {"reason", reason(address)},
-                    {"datagrams", std::to_string(datagrams)},
-                    {"cure",
-                     "if the machine is to take part, change access in the configuration, then: "
-                     "durabilityctl reload"}}),
+        context_.domain_event(
+            EventKind::PeerRefused,
+            {{"address", ipv4_text(address)},
+             {"reason", reason(address)},
+             {"datagrams", std::to_string(datagrams)},
+             {"cure",
+              "if the machine is to take part, change access in the configuration, then: "
+              "durabilityctl reload"}}),
         subject,
         now);
 }

@@ -391,14 +391,14 @@ void PeerServices::forget(Standpoint standpoint, const GuidPrefix& participant) 
 }
 
 void PeerServices::report(EventKind kind, const GuidPrefix& prefix, const Peer& peer, Now now) {
-    context_.report(make_event(kind,
-                               {{"domain", std::to_string(context_.domain)},
-                                {"host", peer.said.host},
-                                {"priority", std::to_string(peer.said.priority)},
-                                {"participant", to_string(prefix)},
-                                {"precedence", outranks_us(prefix, peer) ? "theirs" : "ours"}}),
-                    to_string(prefix),
-                    now);
+    context_.report(
+        context_.domain_event(kind,
+                              {{"host", peer.said.host},
+                               {"priority", std::to_string(peer.said.priority)},
+                               {"participant", to_string(prefix)},
+                               {"precedence", outranks_us(prefix, peer) ? "theirs" : "ours"}}),
+        to_string(prefix),
+        now);
 }
 
 }  // namespace durability::service

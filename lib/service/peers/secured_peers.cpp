@@ -36,12 +36,11 @@ void SecuredPeers::tick(Now now) {
         judged_at = MonoTime::min();
         const discovery::RemoteParticipant* remote = ingest_.spdp().find(prefix);
         if (remote == nullptr || talks(prefix)) continue;
-        context_.report(make_event(EventKind::ParticipantSecured,
-                                   {{"domain", std::to_string(context_.domain)},
-                                    {"participant", to_string(prefix)},
-                                    {"name", remote->data.entity_name},
-                                    {"reason", std::string(reason)},
-                                    {"cure", std::string(cure)}}),
+        context_.report(context_.domain_event(EventKind::ParticipantSecured,
+                                              {{"participant", to_string(prefix)},
+                                               {"name", remote->data.entity_name},
+                                               {"reason", std::string(reason)},
+                                               {"cure", std::string(cure)}}),
                         to_string(prefix),
                         now);
     }

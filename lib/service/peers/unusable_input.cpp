@@ -49,11 +49,10 @@ void on_unusable_announcement(Context& context,
                        now);
         return;
     }
-    Event event = make_event(EventKind::MalformedMessage,
-                             {{"domain", std::to_string(context.domain)},
-                              {"participant", std::string(name(side))},
-                              {"source", to_string(announcement.writer)},
-                              {"reason", std::string(wire::name(announcement.error))}});
+    Event event = context.domain_event(EventKind::MalformedMessage,
+                                       {{"participant", std::string(name(side))},
+                                        {"source", to_string(announcement.writer)},
+                                        {"reason", std::string(wire::name(announcement.error))}});
     if (is_known) {
         event.fields.emplace_back("topic", announcement.topic);
         event.fields.emplace_back(role_of(endpoint), to_string(endpoint));
@@ -70,21 +69,18 @@ void report_unusable(Context& context,
                      Side side,
                      Now now) {
     if (const auto* datagram = std::get_if<participant::MalformedDatagram>(&event)) {
-        context.report(make_event(EventKind::MalformedMessage,
-                                  {{"domain", std::to_string(context.domain)},
-                                   {"participant", std::string(name(side))},
-                                   {"source", to_string(datagram->source)},
-                                   {"reason", std::string(wire::name(datagram->error))}}),
+        context.report(context.domain_event(EventKind::MalformedMessage,
+                                            {{"participant", std::string(name(side))},
+                                             {"source", to_string(datagram->source)},
+                                             {"reason", std::string(wire::name(datagram->error))}}),
                        to_string(datagram->source),
                        now);
     } else if (const auto* announcement = std::get_if<discovery::MalformedAnnouncement>(&event)) {
         on_unusable_announcement(context, *announcement, side, now);
     } else if (const auto* limit = std::get_if<discovery::LimitReached>(&event)) {
         const std::string option = fmt::format("limits.{}", discovery::name(limit->limit));
-        Event refusal = make_event(EventKind::ResourceLimit,
-                                   {{"domain", std::to_string(context.domain)},
-                                    {"limit", option},
-                                    {"refused", to_string(limit->refused)}});
+        Event refusal = context.domain_event(
+            EventKind::ResourceLimit, {{"limit", option}, {"refused", to_string(limit->refused)}});
         // Both participants hear the same announcements; each refusal counts once.
         const bool is_counted =
             side == (limit->limit == discovery::DiscoveryLimit::remote_readers ? Side::replay
@@ -98,13 +94,11 @@ void report_ignored_policies(Context& context, const discovery::EndpointData& wr
     for (const std::uint16_t parameter : writer.ignored_policies) {
         const std::string policy(wire::policy_name(parameter));
         const std::string guid = to_string(writer.guid);
-        context.report(make_event(EventKind::PolicyIgnored,
-                                  {{"domain", std::to_string(context.domain)},
-                                   {"topic", writer.topic},
-                                   {"writer", guid},
-                                   {"policy", policy}}),
-                       guid + policy,
-                       now);
+        context.report(
+            context.domain_event(EventKind::PolicyIgnored,
+                                 {{"topic", writer.topic}, {"writer", guid}, {"policy", policy}}),
+            guid + policy,
+            now);
     }
 }
 

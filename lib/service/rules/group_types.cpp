@@ -148,11 +148,10 @@ void GroupTypes::take(ServedGroup& group, const discovery::TypesReceived& receiv
         if (std::ranges::find(missing, id) == missing.end()) continue;
         if (group.types.library.bytes() + object.size() > context_.config.limits.type_bytes) {
             group.types.problem = "its description is larger than limits.type_bytes";
-            context_.report(make_event(EventKind::ResourceLimit,
-                                       {{"domain", std::to_string(context_.domain)},
-                                        {"limit", "limits.type_bytes"},
-                                        {"topic", group.meta.key.topic},
-                                        {"effect", "its type counts as unknown"}}),
+            context_.report(context_.domain_event(EventKind::ResourceLimit,
+                                                  {{"limit", "limits.type_bytes"},
+                                                   {"topic", group.meta.key.topic},
+                                                   {"effect", "its type counts as unknown"}}),
                             group.meta.key.topic,
                             now);
             return give_up(group, now);
