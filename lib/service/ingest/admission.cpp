@@ -101,14 +101,13 @@ std::optional<Admission::Candidate> Admission::forget(const Guid& writer) {
     return std::move(refused.mapped());
 }
 
-std::vector<discovery::EndpointData> Admission::review_all() {
+void Admission::invalidate_all() {
     for (const auto& [guid, writer] : refused_)
         provisional_.insert(guid);
     invalidate();
-    return review_provisional();
 }
 
-std::vector<discovery::EndpointData> Admission::review_provisional() {
+std::vector<discovery::EndpointData> Admission::review() {
     std::vector<discovery::EndpointData> admitted;
     if (!std::exchange(is_stale_, false)) return admitted;
     for (const Guid& guid : std::exchange(provisional_, {})) {

@@ -33,9 +33,10 @@ class Admission {
     std::optional<Candidate> forget(const Guid& writer);
     // The writers that crash cover refused may be judged otherwise now.
     void invalidate() { is_stale_ = true; }
-    // Both return the refused writers that are to be recorded now.
-    [[nodiscard]] std::vector<discovery::EndpointData> review_all();
-    [[nodiscard]] std::vector<discovery::EndpointData> review_provisional();
+    // The same for all refused writers.
+    void invalidate_all();
+    // Returns the refused writers that are to be recorded now.
+    [[nodiscard]] std::vector<discovery::EndpointData> review();
     [[nodiscard]] const std::map<Guid, Candidate>& refused() const { return refused_; }
 
   private:

@@ -100,15 +100,12 @@ std::vector<discovery::EndpointData> Ingest::follow_rules(Now now) {
     readers_.refresh_audiences();
     for (const auto& [key, group] : context_.groups.all())
         read_daemons(key.topic, now);
-    return admit(admission_.review_all(), now);
+    admission_.invalidate_all();
+    return admit_waiting(now);
 }
 
 std::vector<discovery::EndpointData> Ingest::admit_waiting(Now now) {
-    return admit(admission_.review_provisional(), now);
-}
-
-std::vector<discovery::EndpointData> Ingest::admit(std::vector<discovery::EndpointData> writers,
-                                                   Now now) {
+    std::vector<discovery::EndpointData> writers = admission_.review();
     for (const discovery::EndpointData& writer : writers)
         on_writer_found(writer, now);
     std::erase_if(writers,
@@ -157,19 +154,12 @@ ServedGroup* Ingest::on_group_opened(const store::GroupOpened& opened, Now now) 
     return group;
 }
 
-std::vector<discovery::EndpointData> Ingest::withdraw(ServedGroup& group,
-                                                      const TopicRule* rule,
-                                                      ServeVerdict verdict,
-                                                      Now now) {
+void Ingest::withdraw(ServedGroup& group, const TopicRule* rule, ServeVerdict verdict, Now now) {
     take_samples(now);
     ++changes_;
-    std::vector<discovery::EndpointData> writers;
-    for (const auto& [guid, source] : group.writers) {
-        writers.push_back(source.data);
+    for (const auto& [guid, source] : group.writers)
         admission_.refuse({source.data, verdict, rule, source.location});
-    }
     writers_.withdraw(group, now);
-    return writers;
 }
 
 // --- samples, acknowledgements and backpressure

@@ -38,12 +38,9 @@ class Ingest {
 
     // See GroupOpener::on_group_opened().
     ServedGroup* on_group_opened(const store::GroupOpened& opened, Now now);
-    // Stops recording the group. Returns its writers, which need ReaderTable::attach_echoes() once
-    // the unused readers are retracted.
-    [[nodiscard]] std::vector<discovery::EndpointData> withdraw(ServedGroup& group,
-                                                                const TopicRule* rule,
-                                                                ServeVerdict verdict,
-                                                                Now now);
+    // Stops recording the group. Its writers need ReaderTable::attach_echoes() once the unused
+    // readers are retracted.
+    void withdraw(ServedGroup& group, const TopicRule* rule, ServeVerdict verdict, Now now);
 
     // Takes the participant's samples, before the datagram that holds their payloads is reused.
     void take_samples(Now now);
@@ -69,8 +66,6 @@ class Ingest {
     [[nodiscard]] WriterTable& writers() { return writers_; }
 
   private:
-    std::vector<discovery::EndpointData> admit(std::vector<discovery::EndpointData> writers,
-                                               Now now);
     void read_daemon(const discovery::EndpointData& replay_writer, Now now);
     void read_daemons(const std::string& topic, Now now);
 

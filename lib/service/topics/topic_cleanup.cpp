@@ -5,8 +5,8 @@
 #include "service/topics/topic_manager.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <unordered_set>
-#include <utility>
 
 namespace durability::service {
 
@@ -50,14 +50,10 @@ void TopicManager::retract_unowned(Now now) {
     const auto unowned = [this](Side side) {
         std::unordered_set<std::string> owned;
         std::unordered_set<std::string> given_up;
-        for (const auto& [key, group] : context_.groups.all()) {
-            for (std::string& name : endpoint_names(side, key))
-                owned.insert(std::move(name));
-        }
-        for (const auto& [key, meta] : dormant_) {
-            for (std::string& name : endpoint_names(side, key))
-                given_up.insert(std::move(name));
-        }
+        for (const auto& [key, group] : context_.groups.all())
+            std::ranges::move(endpoint_names(side, key), std::inserter(owned, owned.end()));
+        for (const auto& [key, meta] : dormant_)
+            std::ranges::move(endpoint_names(side, key), std::inserter(given_up, given_up.end()));
         if (side == Side::ingest) {
             owned.insert(std::string(RosGraph::reader_name));
             owned.insert(std::string(RosGraph::writer_name));
@@ -85,10 +81,9 @@ bool TopicManager::writers_may_return() const {
 void TopicManager::retract_if_refused(const discovery::EndpointData& writer) {
     if (!writers_may_return() || !ingest_.admission().refused().contains(writer.guid)) return;
     std::unordered_set<std::string> owned;
-    for (const ServedGroup* group : context_.groups.of_topic(writer.topic)) {
-        for (std::string& name : endpoint_names(Side::ingest, group->meta.key))
-            owned.insert(std::move(name));
-    }
+    for (const ServedGroup* group : context_.groups.of_topic(writer.topic))
+        std::ranges::move(endpoint_names(Side::ingest, group->meta.key),
+                          std::inserter(owned, owned.end()));
     for (const std::string& name : endpoint_names(Side::ingest, group_key(writer))) {
         const auto& known = context_.entities.all(Side::ingest);
         const auto id = known.find(name);

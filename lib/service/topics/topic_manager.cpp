@@ -133,22 +133,20 @@ std::vector<TopicEffect> TopicManager::reload(const Config& before, Now now) {
     };
     reconfigure_store(before);
     std::set<GroupKey> known;
-    std::vector<ServedGroup*> groups;
-    for (const auto& [key, group] : context_.groups.all()) {
+    for (const auto& [key, group] : context_.groups.all())
         known.insert(key);
-        groups.push_back(group.get());
-    }
     std::vector<ServedGroup*> cover_changed;
     bool is_any_withdrawn = false;
     std::vector<discovery::EndpointData> not_served;
-    for (ServedGroup* group : groups) {
-        const GroupKey key = group->meta.key;
+    for (const GroupKey& key : known) {
+        ServedGroup* const group = context_.groups.find(key);
         const TopicRule* rule = find_rule(context_.config.topics, key);
         const ServeVerdict verdict = judge_qos(rule, key, group->meta.qos);
         if (verdict != ServeVerdict::serve) {
             is_any_withdrawn = true;
-            auto writers = withdraw(*group, rule, verdict, now);
-            std::move(writers.begin(), writers.end(), std::back_inserter(not_served));
+            for (const auto& [guid, writer] : group->writers)
+                not_served.push_back(writer.data);
+            withdraw(*group, rule, verdict, now);
             note(key, TopicEffect::Kind::not_served);
             continue;
         }
@@ -206,20 +204,18 @@ std::vector<TopicEffect::Kind> TopicManager::apply_rule(ServedGroup& group, cons
     return changes;
 }
 
-std::vector<discovery::EndpointData> TopicManager::withdraw(ServedGroup& group,
-                                                            const TopicRule* rule,
-                                                            ServeVerdict verdict,
-                                                            Now now) {
+void TopicManager::withdraw(ServedGroup& group,
+                            const TopicRule* rule,
+                            ServeVerdict verdict,
+                            Now now) {
     replay_.withdraw(group, now);
     types_.forget(group);
-    auto writers = ingest_.withdraw(group, rule, verdict, now);
-    GroupMeta meta = group.meta;
+    ingest_.withdraw(group, rule, verdict, now);
     // What a writer brought and the store could not open is not stored.
     const bool is_stored =
         group.state != ServedGroup::State::failed || group.origin == ServedGroup::Origin::store;
+    if (is_stored) dormant_.insert_or_assign(group.meta.key, group.meta);
     context_.groups.remove(group);
-    if (is_stored) dormant_.insert_or_assign(meta.key, std::move(meta));
-    return writers;
 }
 
 void TopicManager::describe_type(const std::string& topic, TypeGiven given) {

@@ -70,11 +70,8 @@ class TopicManager {
     // Returns what changes for the group: its storage, its contract, both or nothing.
     [[nodiscard]] std::vector<TopicEffect::Kind> apply_rule(ServedGroup& group,
                                                             const TopicRule* rule);
-    // Destroys `group`, and returns its writers.
-    std::vector<discovery::EndpointData> withdraw(ServedGroup& group,
-                                                  const TopicRule* rule,
-                                                  ServeVerdict verdict,
-                                                  Now now);
+    // Destroys `group`.
+    void withdraw(ServedGroup& group, const TopicRule* rule, ServeVerdict verdict, Now now);
     void retire_absent_owners(Now now);
     [[nodiscard]] bool writers_may_return() const;
     [[nodiscard]] bool is_needed(const ServedGroup& group) const;
