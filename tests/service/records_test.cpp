@@ -113,7 +113,8 @@ TEST_CASE("what the readers of a process have had comes back as it was written")
 
 TEST_CASE("what a reader has had and what it misses go together") {
     Covered reader;
-    CHECK(reader.first_missing() == 1);
+    CHECK(reader.missing.empty());
+    CHECK(reader.until == 0);
     // A new reader misses everything.
     reader.come(10);
     CHECK(reader.is_there());

@@ -20,9 +20,6 @@ struct Covered {
 
     [[nodiscard]] bool is_there() const { return until == store::max_arrival; }
     [[nodiscard]] bool is_everything() const { return is_there() && missing.empty(); }
-    [[nodiscard]] Arrival first_missing() const {
-        return missing.empty() ? until + 1 : missing.front().first;
-    }
     // The reader is there from now on: it misses what arrived since it was last there.
     void come(Arrival last);
     // When it was last heard, that had arrived.

@@ -2,7 +2,6 @@
 // it (semantics.md, section 7a). Pure; what is new is told, so that it can be stored.
 #pragma once
 
-#include "base/bytes.hpp"
 #include "model/guid.hpp"
 #include "service/core/identity.hpp"
 #include "store/api/commands.hpp"

@@ -1,7 +1,6 @@
 #include "service/core/served_groups.hpp"
 
 #include "types/topic_keys.hpp"
-#include "types/type_information.hpp"
 
 #include "model/ros_names.hpp"
 

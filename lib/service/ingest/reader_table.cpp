@@ -7,9 +7,7 @@
 #include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
-#include <array>
 #include <tuple>
-#include <utility>
 
 namespace durability::service {
 namespace {
@@ -33,13 +31,12 @@ ReaderTable::ReaderName ReaderTable::name_reader(const ServedGroup& group,
     }
     if (context_.entities.knows(Side::ingest, apart)) return {apart, offered};
     DurabilityKind requests = weakest_served(group.rule);
-    constexpr std::array steps{
-        std::pair{DurabilityKind::transient_local, DurabilityKind::transient},
-        std::pair{DurabilityKind::transient, DurabilityKind::persistent}};
-    for (const auto& [weaker, stronger] : steps) {
-        if (context_.entities.knows(Side::ingest, reader_name_apart(shared, weaker)))
-            requests = std::max(requests, stronger);
-    }
+    const auto has_own_reader = [&](DurabilityKind kind) {
+        return context_.entities.knows(Side::ingest, reader_name_apart(shared, kind));
+    };
+    if (has_own_reader(DurabilityKind::transient_local))
+        requests = std::max(requests, DurabilityKind::transient);
+    if (has_own_reader(DurabilityKind::transient)) requests = DurabilityKind::persistent;
     return {shared, requests};
 }
 

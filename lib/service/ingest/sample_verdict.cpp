@@ -3,53 +3,44 @@
 #include "wire/cdr.hpp"
 #include "wire/inline_qos.hpp"
 
+#include <optional>
+
 namespace durability::service {
 
 SampleVerdict judge_sample(const rtps::ReceivedSample& sample,
                            const Guid& source,
                            const GroupKey& group) {
-    SampleVerdict verdict;
-    SampleMeta& meta = verdict.meta;
+    using Kind = SampleVerdict::Kind;
+    SampleMeta meta;
+    std::optional<SetName> set;
     meta.id = {source, sample.number};
     meta.source_timestamp = sample.source_timestamp;
     meta.payload_kind = sample.payload_kind;
 
     if (!sample.inline_qos.empty()) {
         const auto qos = wire::decode_inline_qos(sample.inline_qos, sample.order);
-        if (!qos || qos->has_unknown_must_understand) {
-            verdict.kind = SampleVerdict::Kind::malformed;
-            return verdict;
-        }
+        if (!qos || qos->has_unknown_must_understand) return {Kind::malformed, meta, set};
         if (qos->original_writer) meta.id = *qos->original_writer;
         if (group.keyed && qos->key_hash) meta.key = InstanceKey{*qos->key_hash};
         meta.related = qos->related;
-        verdict.set = set_name(qos->coherent_set, qos->group_coherent_set);
+        set = set_name(qos->coherent_set, qos->group_coherent_set);
         meta.lifecycle = qos->lifecycle();
-        if ((qos->status_info & wire::status_filtered) != 0) {
-            verdict.kind = SampleVerdict::Kind::skip;
-            return verdict;
-        }
+        if ((qos->status_info & wire::status_filtered) != 0) return {Kind::skip, meta, set};
     }
     // A key without a status registers an instance (OpenDDS); nothing at all ends a coherent set.
     if (meta.lifecycle == Lifecycle::data && meta.payload_kind != PayloadKind::data) {
-        if (meta.payload_kind == PayloadKind::none) verdict.set.reset();
-        verdict.kind = SampleVerdict::Kind::skip;
-        return verdict;
+        if (meta.payload_kind == PayloadKind::none) set.reset();
+        return {Kind::skip, meta, set};
     }
-    if (meta.payload_kind == PayloadKind::none) return verdict;
+    if (meta.payload_kind == PayloadKind::none) return {Kind::store, meta, set};
 
     const auto encapsulation = wire::decode_encapsulation(sample.payload.view());
-    if (!encapsulation) {
-        verdict.kind = SampleVerdict::Kind::malformed;
-        return verdict;
-    }
+    if (!encapsulation) return {Kind::malformed, meta, set};
     // Bytes in another representation than announced would reach readers that cannot read them, and
     // a Fast DDS 2.9 process aborts on them.
     const auto representation = wire::representation_of(encapsulation->kind);
-    if (!representation || *representation != group.representation) {
-        verdict.kind = SampleVerdict::Kind::foreign_representation;
-    }
-    return verdict;
+    const bool is_expected = representation == group.representation;
+    return {is_expected ? Kind::store : Kind::foreign_representation, meta, set};
 }
 
 }  // namespace durability::service

@@ -162,9 +162,8 @@ bool outranks(const ServiceRank& one, const ServiceRank& other) {
 Precedence judge_precedence(const PrecedenceQuestion& question, MonoTime now) {
     Precedence result;
     const auto wait = [&](MonoTime until, const GuidPrefix& owner) {
-        const bool first = std::exchange(result.standing, Precedence::Standing::waiting) !=
-                           Precedence::Standing::waiting;
-        result.until = first ? until : std::min(result.until, until);
+        result.standing = Precedence::Standing::waiting;
+        result.until = std::min(result.until, until);
         if (owner != unknown_prefix) result.owner = owner;
     };
     if (now < question.acquainted_at) wait(question.acquainted_at, unknown_prefix);

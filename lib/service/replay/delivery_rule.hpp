@@ -4,7 +4,6 @@
 #pragma once
 
 #include "base/time.hpp"
-#include "model/qos.hpp"
 #include "model/sample.hpp"
 #include "service/core/newer_live.hpp"
 #include "service/replay/last_word.hpp"

@@ -6,6 +6,8 @@
 #include "service/core/identity.hpp"
 #include "service/replay/arrival_clock.hpp"
 
+#include <boost/range/iterator_range_core.hpp>
+
 #include <compare>
 #include <map>
 #include <optional>
@@ -23,15 +25,8 @@ struct DeliveryKey {
 // The entries of one replay writer, in a map or set that is ordered by DeliveryKey.
 template <class Table>
 [[nodiscard]] auto of_writer(Table& table, EntityId writer) {
-    struct Range {
-        decltype(table.begin()) first;
-        decltype(table.begin()) last;
-        [[nodiscard]] auto begin() const { return first; }
-        [[nodiscard]] auto end() const { return last; }
-        [[nodiscard]] bool empty() const { return first == last; }
-    };
-    return Range{table.lower_bound({writer, {}}),
-                 table.lower_bound({EntityId{writer.value + 1}, {}})};
+    return boost::make_iterator_range(table.lower_bound({writer, {}}),
+                                      table.lower_bound({EntityId{writer.value + 1}, {}}));
 }
 
 class ReaderProgress {

@@ -2,7 +2,7 @@
 #include "discovery/peer_facts.hpp"
 #include "service/replay/replay.hpp"
 
-#include <algorithm>
+#include <set>
 #include <utility>
 
 namespace durability::service {

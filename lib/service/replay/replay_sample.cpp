@@ -6,7 +6,6 @@
 #include "service/core/newer_live.hpp"
 #include "wire/inline_qos.hpp"
 
-#include <algorithm>
 #include <utility>
 
 namespace durability::service {

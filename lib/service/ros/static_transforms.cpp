@@ -1,9 +1,9 @@
 #include "service/ros/static_transforms.hpp"
 
 #include "base/byte_reader.hpp"
+#include "base/byte_writer.hpp"
 #include "wire/cdr.hpp"
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -63,15 +63,12 @@ Buffer without_frames(ByteView payload, const std::set<std::string>& frames) {
     const auto is_dropped = [&](const Transform& one) { return frames.contains(one.frame); };
     if (std::erase_if(message.transforms, is_dropped) == 0) return {payload.begin(), payload.end()};
     Buffer result{payload[0], payload[1], 0, 0};
-    for (unsigned i = 0; i < 4; ++i) {
-        const unsigned octet = message.order == std::endian::little ? i : 3 - i;
-        result.push_back(static_cast<std::uint8_t>(message.transforms.size() >> (8 * octet)));
-    }
+    ByteWriter out(result, message.order);
+    out.u32(static_cast<std::uint32_t>(message.transforms.size()));
     for (const Transform& transform : message.transforms) {
-        result.insert(result.end(), transform.names.begin(), transform.names.end());
-        while ((result.size() - wire::encapsulation_size) % message.pose_alignment != 0)
-            result.push_back(0);
-        result.insert(result.end(), transform.pose.begin(), transform.pose.end());
+        out.bytes(transform.names);
+        out.align(message.pose_alignment);
+        out.bytes(transform.pose);
     }
     return result;
 }

@@ -4,8 +4,6 @@
 
 #include "service/rules/contract_resolver.hpp"
 
-#include <utility>
-
 namespace durability::service {
 namespace {
 
