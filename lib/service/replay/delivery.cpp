@@ -298,13 +298,9 @@ void Delivery::on_live(const Guid& reader, const LiveSample& live, std::size_t s
     late.note_superseded(superseded);
 }
 
-void Delivery::resend(const Guid& reader,
-                      const Guid& source,
-                      std::optional<MonoTime> since,
-                      std::string_view reason) {
-    LateReader& late = readers_.at(reader);
-    if (since) return late.handover.resend(source, *since, reason);
-    late.withheld[source] = 0;
+void Delivery::on_copied(const Guid& reader, const CopiedSource& copied) {
+    readers_.at(reader).handover.resend(
+        copied.source, copied.since, "another daemon has sent samples that this one missed");
 }
 
 // --- the store

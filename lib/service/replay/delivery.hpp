@@ -43,11 +43,12 @@ class Delivery {
     void on_writer_ended(const EndedWriter& ended);
     // `superseded` of the samples in the reader's window were dropped for the live one.
     void on_live(const Guid& reader, const LiveSample& live, std::size_t superseded);
-    // The reader may lack the source's samples since then; all of them without a time.
-    void resend(const Guid& reader,
-                const Guid& source,
-                std::optional<MonoTime> since,
-                std::string_view reason);
+    // The reader may lack the samples that another daemon has sent.
+    void on_copied(const Guid& reader, const CopiedSource& copied);
+    // The reader may lack any sample of the source.
+    void resend(const Guid& reader, const Guid& source) {
+        readers_.at(reader).withheld[source] = 0;
+    }
 
     // --- the store
     void on_listed(const store::SamplesListed& page, Now now);

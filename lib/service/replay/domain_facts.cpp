@@ -280,6 +280,12 @@ std::set<std::string> DomainFacts::outdated_frames(const ServedGroup& group,
     return outdated;
 }
 
+bool DomainFacts::share_frames(const Guid& source, const Guid& other) const {
+    const auto& published = from_.publishers.of(other).frames;
+    return std::ranges::any_of(from_.publishers.of(source).frames,
+                               [&](const auto& frame) { return published.contains(frame.first); });
+}
+
 std::vector<Guid> DomainFacts::held_sources(const ServedGroup& group,
                                             const LateReader& reader) const {
     std::vector<Guid> held;

@@ -48,6 +48,7 @@ class DomainFacts final : public DeliveryFacts {
                                                         const Guid& source,
                                                         const std::set<std::string>& frames,
                                                         const LateReader& reader) const;
+    [[nodiscard]] bool share_frames(const Guid& source, const Guid& other) const;
     // Whether the ingest participant knows the peer, and the replay participant has not heard it.
     [[nodiscard]] bool is_being_discovered(const GuidPrefix& peer) const;
     // Whether the reader may lack the samples that another daemon has sent.

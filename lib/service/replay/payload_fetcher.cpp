@@ -121,9 +121,7 @@ bool PayloadFetcher::screen(const Delivery& delivery,
     return true;
 }
 
-void PayloadFetcher::on_live(const LiveSample& live,
-                             const PublisherTable& publishers,
-                             MonoTime now) {
+void PayloadFetcher::on_live(const LiveSample& live, MonoTime now) {
     for (Delivery* delivery : deliveries_.active_of(live.group->meta.key.topic)) {
         const ServedGroup& group = delivery->group();
         for (const auto& [guid, reader] : delivery->readers()) {
@@ -134,7 +132,7 @@ void PayloadFetcher::on_live(const LiveSample& live,
                 !facts_.standing(*live.group, live.source, reader).is_foreign;
             if (!is_concerned) continue;
             if (reader.state == LateReader::State::waiting) deliveries_.wake(*delivery);
-            if (goes_by_frames(group)) recall_frames(*delivery, guid, live, publishers, now);
+            if (goes_by_frames(group)) recall_frames(*delivery, guid, live, now);
             if (live.instance == 0) continue;
             const auto is_older = [&live, any = reader.claim.newest_wins](Timestamp stored) {
                 return any || NewerLive::replaces(live.source_timestamp, stored);
@@ -151,18 +149,13 @@ void PayloadFetcher::on_live(const LiveSample& live,
 void PayloadFetcher::recall_frames(Delivery& delivery,
                                    const Guid& reader,
                                    const LiveSample& live,
-                                   const PublisherTable& publishers,
                                    MonoTime now) {
-    const auto& published = publishers.of(live.source).frames;
     for (const Guid& source : delivery.group().authors) {
-        const bool overlaps =
-            source != live.source &&
-            std::ranges::any_of(publishers.of(source).frames,
-                                [&](const auto& frame) { return published.contains(frame.first); });
+        const bool overlaps = source != live.source && facts_.share_frames(source, live.source);
         const auto all = [](Timestamp) { return true; };
         if (overlaps && participant_.replay(delivery.key().writer)
                                 ->supersede(reader, instance_of(source), all, now) > 0)
-            delivery.resend(reader, source, std::nullopt, {});
+            delivery.resend(reader, source);
     }
 }
 

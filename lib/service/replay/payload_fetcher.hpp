@@ -29,8 +29,8 @@ class PayloadFetcher {
     void on_read(store::SamplesRead& read, MonoTime now);
     // The answers to the reader's requests are dropped, even if the reader is matched again.
     void cancel(EntityId writer, const Guid& reader);
-    // `publishers` has the frames of the sample, on a tf_static topic.
-    void on_live(const LiveSample& live, const PublisherTable& publishers, MonoTime now);
+    // On a tf_static topic, PublisherTable must have the sample's frames already.
+    void on_live(const LiveSample& live, MonoTime now);
     [[nodiscard]] MonoTime next_deadline() const {
         return participant_.may_want_payloads() ? rate_.ready_at() : MonoTime::max();
     }
@@ -49,7 +49,6 @@ class PayloadFetcher {
     void recall_frames(Delivery& delivery,
                        const Guid& reader,
                        const LiveSample& live,
-                       const PublisherTable& publishers,
                        MonoTime now);
 
     Context& context_;

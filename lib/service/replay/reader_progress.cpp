@@ -56,11 +56,11 @@ bool ReaderProgress::is_present(const DeliveryKey& key) const {
                                [](const auto& entry) { return entry.second.is_there(); });
 }
 
-std::vector<ReaderProgress::Resumed> ReaderProgress::take_numbers(EntityId writer) {
-    std::vector<Resumed> result;
+std::vector<ProcessNumbers> ReaderProgress::take_numbers(EntityId writer) {
+    std::vector<ProcessNumbers> result;
     for (auto& [key, process] : of_writer(processes_, writer)) {
         if (!process.restored) continue;
-        result.push_back({key.process, *std::exchange(process.restored, {}), is_present(key)});
+        result.push_back({writer, key.process, *std::exchange(process.restored, {})});
     }
     return result;
 }

@@ -41,13 +41,8 @@ class ReaderProgress {
     void merge_process(const DeliveryKey& from, const DeliveryKey& to);
     // Whether any reader of the process counts as present.
     [[nodiscard]] bool is_present(const DeliveryKey& key) const;
-    struct Resumed {
-        GuidPrefix process;
-        rtps::ReplayNumbers numbers;
-        bool was_present{false};  // when the earlier run ended
-    };
     // The sequence numbers that an earlier run of the replay writer gave out.
-    [[nodiscard]] std::vector<Resumed> take_numbers(EntityId writer);
+    [[nodiscard]] std::vector<ProcessNumbers> take_numbers(EntityId writer);
 
     void note_arrivals(Arrival last, MonoTime now) { arrivals_.note(last, now); }
     // The last arrival in the store at that time.

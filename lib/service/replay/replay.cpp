@@ -110,11 +110,7 @@ void Replay::offer_copies() {
         if (facts_.is_being_discovered(copied.daemon)) return false;
         for (Delivery* delivery : deliveries_.of_group(*group)) {
             for (const auto& [guid, reader] : delivery->readers()) {
-                if (facts_.may_lack(reader, copied))
-                    delivery->resend(guid,
-                                     copied.source,
-                                     copied.since,
-                                     "another daemon has sent samples that this one missed");
+                if (facts_.may_lack(reader, copied)) delivery->on_copied(guid, copied);
             }
             deliveries_.wake(*delivery);
         }

@@ -39,7 +39,7 @@ class Replay {
     void on_writer_found(const Guid& writer, Now now);
     void on_writer_answered(const Guid& writer, SequenceRange held, Now now);
     void on_writer_ended(const EndedWriter& ended, Now now);
-    void on_live(const LiveSample& live, Now now) { fetcher_.on_live(live, publishers_, now.mono); }
+    void on_live(const LiveSample& live, Now now) { fetcher_.on_live(live, now.mono); }
     void on_copied(const CopiedSource& copied) { copied_.push_back(copied); }
     void on_publishers_changed(const std::string& topic);
     // A type, another daemon or a returning writer that readers may wait for has changed.

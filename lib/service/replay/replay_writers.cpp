@@ -42,9 +42,9 @@ void ReplayWriters::open(ServedGroup& group) {
     } else {
         participant_.create_replay_writer(id);
     }
-    for (ReaderProgress::Resumed& process : progress_.take_numbers(id)) {
-        participant_.replay(id)->resume_process(process.process, std::move(process.numbers));
-        if (!process.was_present) participant_.replay(id)->lose_process(process.process);
+    for (auto& [writer, process, numbers] : progress_.take_numbers(id)) {
+        participant_.replay(id)->resume_process(process, std::move(numbers));
+        if (!progress_.is_present({id, process})) participant_.replay(id)->lose_process(process);
     }
 }
 
