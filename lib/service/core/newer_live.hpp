@@ -30,7 +30,6 @@ class NewerLive {
     [[nodiscard]] bool replaces(std::uint64_t instance, Timestamp source) const;
     // The same rule for one live and one stored sample of an instance.
     [[nodiscard]] static bool replaces(Timestamp live, Timestamp stored);
-    void clear() { newest_ = {}; }
 
   private:
     std::unordered_map<std::uint64_t, Timestamp> newest_;  // invalid: see note()

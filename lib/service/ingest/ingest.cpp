@@ -154,9 +154,10 @@ ServedGroup* Ingest::on_group_opened(const store::GroupOpened& opened, Now now) 
     return group;
 }
 
-void Ingest::withdraw(ServedGroup& group, const TopicRule* rule, ServeVerdict verdict, Now now) {
+void Ingest::withdraw(ServedGroup& group, ServeVerdict verdict, Now now) {
     take_samples(now);
     ++changes_;
+    const TopicRule* rule = find_rule(context_.config.topics, group.meta.key);
     for (const auto& [guid, source] : group.writers)
         admission_.refuse({source.data, verdict, rule, source.location});
     writers_.withdraw(group, now);

@@ -40,7 +40,7 @@ class Ingest {
     ServedGroup* on_group_opened(const store::GroupOpened& opened, Now now);
     // Stops recording the group. Its writers need ReaderTable::attach_echoes() once the unused
     // readers are retracted.
-    void withdraw(ServedGroup& group, const TopicRule* rule, ServeVerdict verdict, Now now);
+    void withdraw(ServedGroup& group, ServeVerdict verdict, Now now);
 
     // Takes the participant's samples, before the datagram that holds their payloads is reused.
     void take_samples(Now now);

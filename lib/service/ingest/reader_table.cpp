@@ -7,16 +7,8 @@
 #include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
-#include <tuple>
 
 namespace durability::service {
-namespace {
-
-EntityKind reader_kind(bool keyed) {
-    return keyed ? EntityKind::reader_with_key : EntityKind::reader_no_key;
-}
-
-}  // namespace
 
 // Groups share a reader, which requests the weakest durability that the rule serves. DURABILITY is
 // immutable, so after a rule has become wider, the weaker groups get a reader of their own.
@@ -40,10 +32,10 @@ ReaderTable::ReaderName ReaderTable::name_reader(const ServedGroup& group,
     return {shared, requests};
 }
 
-void ReaderTable::reserve(const ServedGroup& group) {
-    std::ignore = context_.claim(Side::ingest,
-                                 name_reader(group, ReliabilityKind::reliable).description,
-                                 reader_kind(group.meta.key.keyed));
+EntityId ReaderTable::claim(const ServedGroup& group, ReliabilityKind reliability) {
+    const EntityKind kind =
+        group.meta.key.keyed ? EntityKind::reader_with_key : EntityKind::reader_no_key;
+    return context_.claim(Side::ingest, name_reader(group, reliability).description, kind);
 }
 
 EntityId ReaderTable::reader_for(const ServedGroup& group, ReliabilityKind reliability) {
@@ -54,7 +46,7 @@ EntityId ReaderTable::reader_for(const ServedGroup& group, ReliabilityKind relia
         return known->second.guid.entity;
     }
 
-    const EntityId id = context_.claim(Side::ingest, description, reader_kind(key.keyed));
+    const EntityId id = claim(group, reliability);
     discovery::EndpointData data;
     data.guid = {participant_.spdp().own().guid.prefix, id};
     data.participant = participant_.spdp().own().guid;

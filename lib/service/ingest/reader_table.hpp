@@ -16,7 +16,7 @@ class ReaderTable {
         : context_(context), participant_(participant) {}
 
     // Stores the entity id of the group's reliable reader, before any peer hears of it.
-    void reserve(const ServedGroup& group);
+    void reserve(const ServedGroup& group) { claim(group, ReliabilityKind::reliable); }
     // Creates and announces the reader when it is first needed.
     EntityId reader_for(const ServedGroup& group, ReliabilityKind reliability);
     // A writer waits for every reader that it matches. The readers other than `recording` receive
@@ -33,6 +33,7 @@ class ReaderTable {
     };
     [[nodiscard]] ReaderName name_reader(const ServedGroup& group,
                                          ReliabilityKind reliability) const;
+    EntityId claim(const ServedGroup& group, ReliabilityKind reliability);
     [[nodiscard]] bool is_announced_to(const std::string& topic, const GuidPrefix& peer) const;
     void attach_known_writers(const discovery::EndpointData& reader);
 

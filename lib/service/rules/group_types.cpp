@@ -180,18 +180,16 @@ void GroupTypes::on_unavailable(const discovery::TypesUnavailable& unavailable, 
             if (group->types.library.best_of(group->types.wanted)) complete(*group, now);
             continue;
         }
-        if (!ask_another(*group, unavailable.peer, now)) give_up(*group, now);
+        group->types.in_vain.insert(unavailable.peer);
+        if (const auto peer = find_another(*group)) {
+            ask(*group, *peer, now);
+        } else {
+            give_up(*group, now);
+        }
     }
 }
 
 // Another process that has the type, of those that were not asked yet.
-bool GroupTypes::ask_another(ServedGroup& group, const GuidPrefix& not_this, Now now) {
-    group.types.in_vain.insert(not_this);
-    const auto peer = find_another(group);
-    if (peer) ask(group, *peer, now);
-    return peer.has_value();
-}
-
 std::optional<GuidPrefix> GroupTypes::find_another(const ServedGroup& group) const {
     const auto can_help = [&](const discovery::EndpointData& endpoint) {
         return endpoint.guid.prefix != group.types.asked &&

@@ -57,7 +57,6 @@ class GroupTypes {
     [[nodiscard]] std::vector<ServedGroup*> waiting_for(const std::set<types::TypeId>& types) const;
     void ask_too(ServedGroup& group, const discovery::EndpointData& endpoint, Now now);
     void take(ServedGroup& group, const discovery::TypesReceived& received, Now now);
-    [[nodiscard]] bool ask_another(ServedGroup& group, const GuidPrefix& not_this, Now now);
     [[nodiscard]] std::optional<GuidPrefix> find_another(const ServedGroup& group) const;
     void give_up(ServedGroup& group, Now now);
     void complete(ServedGroup& group, Now now);

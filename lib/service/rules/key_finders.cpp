@@ -5,22 +5,15 @@
 #include "service/rules/contract_resolver.hpp"
 
 namespace durability::service {
-namespace {
 
-std::vector<std::string> layout_of(const std::vector<TopicRule>& rules, const GroupKey& key) {
-    const TopicRule* rule = find_rule(rules, key);
+std::vector<std::string> key_layout(const Config& config, const GroupKey& key) {
+    const TopicRule* rule = find_rule(config.topics, key);
     return rule == nullptr ? std::vector<std::string>{} : rule->key;
 }
 
-}  // namespace
-
-std::vector<std::string> key_layout(const Config& config, const GroupKey& key) {
-    return layout_of(config.topics, key);
-}
-
 store::KeyFinders key_finders(const Config& config) {
-    return [rules = config.topics](const GroupMeta& meta) {
-        return types::key_finder(meta, layout_of(rules, meta.key));
+    return [config](const GroupMeta& meta) {
+        return types::key_finder(meta, key_layout(config, meta.key));
     };
 }
 

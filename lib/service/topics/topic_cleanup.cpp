@@ -104,7 +104,7 @@ void TopicManager::remove_unneeded(const store::EmptyGroups& empty, Now now) {
     for (const GroupKey& key : empty.keys) {
         ServedGroup* const group = context_.groups.find(key);
         if (group != nullptr && is_needed(*group)) continue;
-        if (group != nullptr) withdraw(*group, group->rule, ServeVerdict::serve, now);
+        if (group != nullptr) withdraw(*group, ServeVerdict::serve, now);
         dormant_.erase(key);
         context_.commands.emplace_back(store::RemoveGroup{key});
         is_any_gone = true;

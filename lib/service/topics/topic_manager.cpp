@@ -146,7 +146,7 @@ std::vector<TopicEffect> TopicManager::reload(const Config& before, Now now) {
             is_any_withdrawn = true;
             for (const auto& [guid, writer] : group->writers)
                 not_served.push_back(writer.data);
-            withdraw(*group, rule, verdict, now);
+            withdraw(*group, verdict, now);
             note(key, TopicEffect::Kind::not_served);
             continue;
         }
@@ -204,13 +204,10 @@ std::vector<TopicEffect::Kind> TopicManager::apply_rule(ServedGroup& group, cons
     return changes;
 }
 
-void TopicManager::withdraw(ServedGroup& group,
-                            const TopicRule* rule,
-                            ServeVerdict verdict,
-                            Now now) {
+void TopicManager::withdraw(ServedGroup& group, ServeVerdict verdict, Now now) {
     replay_.withdraw(group, now);
     types_.forget(group);
-    ingest_.withdraw(group, rule, verdict, now);
+    ingest_.withdraw(group, verdict, now);
     // What a writer brought and the store could not open is not stored.
     const bool is_stored =
         group.state != ServedGroup::State::failed || group.origin == ServedGroup::Origin::store;

@@ -71,7 +71,7 @@ class TopicManager {
     [[nodiscard]] std::vector<TopicEffect::Kind> apply_rule(ServedGroup& group,
                                                             const TopicRule* rule);
     // Destroys `group`.
-    void withdraw(ServedGroup& group, const TopicRule* rule, ServeVerdict verdict, Now now);
+    void withdraw(ServedGroup& group, ServeVerdict verdict, Now now);
     void retire_absent_owners(Now now);
     [[nodiscard]] bool writers_may_return() const;
     [[nodiscard]] bool is_needed(const ServedGroup& group) const;
