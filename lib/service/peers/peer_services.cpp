@@ -35,8 +35,8 @@ ServiceRank PeerServices::own_rank() const {
     return {context_.config.replay.priority, replay_.spdp().own().guid.prefix};
 }
 
-bool PeerServices::outranks_us(const GuidPrefix& prefix, const Peer& peer) const {
-    return outranks({peer.said.priority, prefix}, own_rank());
+bool PeerServices::outranks_us(const Peer& peer) const {
+    return outranks(peer.rank(), own_rank());
 }
 
 bool PeerServices::is_any_missing() const {
@@ -97,11 +97,10 @@ bool PeerServices::make_room(const ServiceRank& newcomer) {
     if (std::erase_if(peers_, [](const auto& entry) { return !entry.second.alive; }) != 0)
         return true;
     const auto last = std::ranges::max_element(peers_, [](const auto& one, const auto& other) {
-        return outranks({one.second.said.priority, one.first},
-                        {other.second.said.priority, other.first});
+        return outranks(one.second.rank(), other.second.rank());
     });
-    if (!outranks(newcomer, {last->second.said.priority, last->first})) return false;
-    stop_yielding(last->first, last->second);
+    if (!outranks(newcomer, last->second.rank())) return false;
+    stop_yielding(last->second);
     peers_.erase(last);
     return true;
 }
@@ -117,18 +116,14 @@ void PeerServices::on_participant(const discovery::ParticipantData& data, Now no
     if (!said || said->role != ServiceRole::replay) return;
     auto known = peers_.find(prefix);
     // One that comes back is met anew.
-    bool was_missed = false;
-    if (known != peers_.end() && !known->second.alive) {
-        was_missed = known->second.missed;
-        peers_.erase(known);
-        known = peers_.end();
-    }
-    if (known == peers_.end()) {
+    if (known == peers_.end() || !known->second.alive) {
+        const auto lost = peers_.extract(prefix);
         if (!make_room({said->priority, prefix})) return;
         known = peers_.try_emplace(prefix).first;
         on_acquaintance(now);
+        known->second.prefix = prefix;
         known->second.said = *said;
-        known->second.missed = was_missed;
+        known->second.missed = lost && lost.mapped().missed;
         known->second.since = known->second.turn_since = now.mono;
         // Those of one that had no room before.
         const auto& writers = replay_.sedp().writers();
@@ -137,20 +132,17 @@ void PeerServices::on_participant(const discovery::ParticipantData& data, Now no
              ++writer) {
             on_writer_found(writer->second);
         }
-        if (restored_.contains(prefix) && outranks_us(prefix, known->second))
-            yield(prefix, known->second, MonoTime::min());
+        if (restored_.contains(prefix) && outranks_us(known->second))
+            yield(known->second, MonoTime::min());
     }
-    note(prefix, known->second, *said, now);
+    note(known->second, *said, now);
 }
 
-void PeerServices::note(const GuidPrefix& prefix,
-                        Peer& peer,
-                        const ServiceAnnouncement& said,
-                        Now now) {
+void PeerServices::note(Peer& peer, const ServiceAnnouncement& said, Now now) {
     has_changed_ = true;
     const bool was_confirmed = peer.confirmed;
     const bool is_acquainted = now.mono >= acquainted_at();
-    listen(prefix, peer, now);
+    listen(peer, now);
     if (!was_confirmed || said.run != peer.said.run) peer.yields_seen.clear();
     if (said.run != peer.said.run) {
         peer.since = peer.turn_since = now.mono;
@@ -168,17 +160,17 @@ void PeerServices::note(const GuidPrefix& prefix,
     const bool first_heard = !was_confirmed && peer.confirmed;
     const bool is_news = first_heard || peer.said.priority != said.priority;
     peer.said = said;
-    peer.is_local = replay_.spdp().location_of(prefix).is_local;
+    peer.is_local = replay_.spdp().location_of(peer.prefix).is_local;
     // Nothing is decided yet: what was there before us goes first, from the start.
-    if (first_heard && !is_acquainted && !peer.yielded_since && outranks_us(prefix, peer))
-        yield(prefix, peer, MonoTime::min());
-    if (first_heard && peer.missed && !peer.yielded_since && outranks_us(prefix, peer))
-        yield_again(prefix, peer, now);
-    if (is_news && peer.confirmed) report(EventKind::PeerServiceFound, prefix, peer, now);
+    if (first_heard && !is_acquainted && !peer.yielded_since && outranks_us(peer))
+        yield(peer, MonoTime::min());
+    if (first_heard && peer.missed && !peer.yielded_since && outranks_us(peer))
+        yield_again(peer, now);
+    if (is_news && peer.confirmed) report(EventKind::PeerServiceFound, peer, now);
 }
 
-void PeerServices::listen(const GuidPrefix& prefix, Peer& peer, Now now) {
-    const discovery::RemoteParticipant* remote = replay_.spdp().find(prefix);
+void PeerServices::listen(Peer& peer, Now now) {
+    const discovery::RemoteParticipant* remote = replay_.spdp().find(peer.prefix);
     if (remote == nullptr) return;
     if (std::exchange(peer.heard, remote->announced) != remote->announced) has_changed_ = true;
     if (!peer.confirmed && remote->confirmed) {
@@ -200,12 +192,12 @@ void PeerServices::on_participant_lost(const GuidPrefix& prefix,
     peer.missed = reason == discovery::LossReason::lease_expired;
     // Up to its good-bye it was there.
     if (reason != discovery::LossReason::lease_expired) peer.heard = now.mono;
-    stop_yielding(prefix, peer);
+    stop_yielding(peer);
     // Readers that it was to serve are the next one's from now on.
     for (auto& [other, next] : peers_) {
         if (next.alive) next.turn_since = now.mono;
     }
-    report(EventKind::PeerServiceLost, prefix, peer, now);
+    report(EventKind::PeerServiceLost, peer, now);
 }
 
 void PeerServices::on_writer_found(const discovery::EndpointData& writer) {
@@ -226,10 +218,10 @@ void PeerServices::on_writer_lost(const Guid& writer) {
 
 // --- yielding ---
 
-void PeerServices::yield(const GuidPrefix& prefix, Peer& peer, MonoTime since) {
+void PeerServices::yield(Peer& peer, MonoTime since) {
     peer.yielded_since = since;
     announcement_due_ = true;
-    remember(Standpoint::yields_to, prefix);
+    remember(Standpoint::yields_to, peer.prefix);
     if (since == MonoTime::min() || !peer.said.knows) return;
     // Their readers have been ours so far, and the better daemon could not tell when it meets them.
     for (const auto& [participant, remote] : replay_.spdp().participants()) {
@@ -239,27 +231,27 @@ void PeerServices::yield(const GuidPrefix& prefix, Peer& peer, MonoTime since) {
 
 // We had lost each other, and each has served whom it knew. The better one meets those only now:
 // whom we knew before stays ours.
-void PeerServices::yield_again(const GuidPrefix& prefix, Peer& peer, Now now) {
+void PeerServices::yield_again(Peer& peer, Now now) {
     for (const auto& [participant, remote] : replay_.spdp().participants()) {
         if (remote.knows_us && after(remote.found, Timing::peer_rediscovery) < now.mono)
             take(participant);
     }
-    yield(prefix, peer, MonoTime::min());
+    yield(peer, MonoTime::min());
 }
 
-void PeerServices::stop_yielding(const GuidPrefix& prefix, Peer& peer) {
+void PeerServices::stop_yielding(Peer& peer) {
     peer.outranks_since.reset();
     if (!peer.yielded_since) return;
     peer.yielded_since.reset();
     announcement_due_ = true;
-    forget(Standpoint::yields_to, prefix);
+    forget(Standpoint::yields_to, peer.prefix);
 }
 
 // Twice the window: the better one needs the first to find the readers that were there before it,
 // and takes those of the second for its own.
-MonoTime PeerServices::yield_at(const GuidPrefix& prefix, const Peer& peer) const {
+MonoTime PeerServices::yield_at(const Peer& peer) const {
     if (!peer.alive || peer.yielded_since || !peer.outranks_since) return MonoTime::max();
-    if (!outranks_us(prefix, peer)) return MonoTime::max();
+    if (!outranks_us(peer)) return MonoTime::max();
     // Nobody yields to one that is silent.
     if (peer.heard < after(*peer.outranks_since, window())) return MonoTime::max();
     return after(after(*peer.outranks_since, window()), window());
@@ -268,13 +260,13 @@ MonoTime PeerServices::yield_at(const GuidPrefix& prefix, const Peer& peer) cons
 bool PeerServices::tick(Now now) {
     for (auto& [prefix, peer] : peers_) {
         if (!peer.alive) continue;
-        listen(prefix, peer, now);
-        if (!outranks_us(prefix, peer)) {
-            stop_yielding(prefix, peer);
+        listen(peer, now);
+        if (!outranks_us(peer)) {
+            stop_yielding(peer);
             continue;
         }
         if (!peer.outranks_since && peer.confirmed) peer.outranks_since = now.mono;
-        if (now.mono >= yield_at(prefix, peer)) yield(prefix, peer, now.mono);
+        if (now.mono >= yield_at(peer)) yield(peer, now.mono);
     }
     const bool is_due = announcement_due_ || now.mono >= acquaintances_due_;
     const bool has_changed = std::exchange(has_changed_, false) || announcement_due_;
@@ -288,7 +280,7 @@ bool PeerServices::tick(Now now) {
 MonoTime PeerServices::next_deadline() const {
     MonoTime due = acquaintances_due_;
     for (const auto& [prefix, peer] : peers_)
-        due = std::min(due, yield_at(prefix, peer));
+        due = std::min(due, yield_at(peer));
     return due;
 }
 
@@ -308,10 +300,10 @@ bool PeerServices::matches(const Peer& peer, const discovery::EndpointData& read
     const auto writers = peer.writers.find(reader.topic);
     if (writers == peer.writers.end()) return false;
     return std::ranges::any_of(writers->second, [&](const Guid& guid) {
-        const auto writer = replay_.sedp().writers().find(guid);
-        if (writer == replay_.sedp().writers().end()) return false;
-        return discovery::match(writer->second, reader) == discovery::MismatchReason::none ||
-               discovery::may_match(writer->second, reader);
+        const discovery::EndpointData* writer = replay_.sedp().find_writer(guid);
+        if (writer == nullptr) return false;
+        return discovery::match(*writer, reader) == discovery::MismatchReason::none ||
+               discovery::may_match(*writer, reader);
     });
 }
 
@@ -339,7 +331,7 @@ Precedence PeerServices::judge(const ServedGroup& group,
     for (const auto& [prefix, peer] : peers_) {
         if (is_local_matter && !peer.is_local) continue;
         PeerClaim& claim = claims.emplace_back();
-        claim.rank = {peer.said.priority, prefix};
+        claim.rank = peer.rank();
         claim.alive = peer.alive;
         claim.confirmed = peer.confirmed;
         claim.heard = peer.heard;
@@ -352,8 +344,7 @@ Precedence PeerServices::judge(const ServedGroup& group,
         claim.settled_at = std::max(after(peer.confirmed_at, Timing::peer_announcement),
                                     after(group.opened, window()));
         claim.yielded_since = peer.yielded_since;
-        for (const auto& [to, seen] : peer.yields_seen)
-            claim.yields_to.push_back({to, seen});
+        claim.yields_to = peer.yields_seen;
     }
     question.peers = claims;
     return judge_precedence(question, now);
@@ -390,15 +381,14 @@ void PeerServices::forget(Standpoint standpoint, const GuidPrefix& participant) 
     context_.erase(store::RecordKind::identity, standpoint_key(standpoint, participant));
 }
 
-void PeerServices::report(EventKind kind, const GuidPrefix& prefix, const Peer& peer, Now now) {
-    context_.report(
-        context_.domain_event(kind,
-                              {{"host", peer.said.host},
-                               {"priority", std::to_string(peer.said.priority)},
-                               {"participant", to_string(prefix)},
-                               {"precedence", outranks_us(prefix, peer) ? "theirs" : "ours"}}),
-        to_string(prefix),
-        now);
+void PeerServices::report(EventKind kind, const Peer& peer, Now now) {
+    context_.report(context_.domain_event(kind,
+                                          {{"host", peer.said.host},
+                                           {"priority", std::to_string(peer.said.priority)},
+                                           {"participant", to_string(peer.prefix)},
+                                           {"precedence", outranks_us(peer) ? "theirs" : "ours"}}),
+                    to_string(peer.prefix),
+                    now);
 }
 
 }  // namespace durability::service

@@ -75,6 +75,7 @@ class PeerServices {
 
   private:
     struct Peer {
+        GuidPrefix prefix;  // of its replay participant
         ServiceAnnouncement said;
         bool alive{true};
         bool is_local{false};  // on this host
@@ -88,28 +89,29 @@ class PeerServices {
         std::optional<MonoTime> yielded_since;
         std::map<GuidPrefix, MonoTime> yields_seen;
         std::map<std::string, std::set<Guid>> writers;  // by topic
+        [[nodiscard]] ServiceRank rank() const { return {said.priority, prefix}; }
     };
     [[nodiscard]] ServiceRank own_rank() const;
     // Of the replay participant, with whom it yields to.
     [[nodiscard]] discovery::Properties properties() const;
     [[nodiscard]] Duration window() const { return context_.timing().peer_decision; }
-    [[nodiscard]] bool outranks_us(const GuidPrefix& prefix, const Peer& peer) const;
+    [[nodiscard]] bool outranks_us(const Peer& peer) const;
     // One was lost without a good-bye, and is not back.
     [[nodiscard]] bool is_any_missing() const;
     [[nodiscard]] bool make_room(const ServiceRank& newcomer);
     [[nodiscard]] bool matches(const Peer& peer, const discovery::EndpointData& reader) const;
     [[nodiscard]] MonoTime acquainted_at() const;
     // When it is time to yield to it; MonoTime::max() when it is not, or was done.
-    [[nodiscard]] MonoTime yield_at(const GuidPrefix& prefix, const Peer& peer) const;
-    void listen(const GuidPrefix& prefix, Peer& peer, Now now);
-    void note(const GuidPrefix& prefix, Peer& peer, const ServiceAnnouncement& said, Now now);
-    void yield(const GuidPrefix& prefix, Peer& peer, MonoTime since);
-    void yield_again(const GuidPrefix& prefix, Peer& peer, Now now);
-    void stop_yielding(const GuidPrefix& prefix, Peer& peer);
+    [[nodiscard]] MonoTime yield_at(const Peer& peer) const;
+    void listen(Peer& peer, Now now);
+    void note(Peer& peer, const ServiceAnnouncement& said, Now now);
+    void yield(Peer& peer, MonoTime since);
+    void yield_again(Peer& peer, Now now);
+    void stop_yielding(Peer& peer);
     // For the next run.
     void remember(Standpoint standpoint, const GuidPrefix& participant);
     void forget(Standpoint standpoint, const GuidPrefix& participant);
-    void report(EventKind kind, const GuidPrefix& prefix, const Peer& peer, Now now);
+    void report(EventKind kind, const Peer& peer, Now now);
 
     Context& context_;
     participant::Participant& replay_;

@@ -48,12 +48,12 @@ bool had_its_time(const PeerClaim& peer) {
 // Whether `peer`, by what it has announced, serves the reader: there is nobody to whom it yields
 // and who matches and knows the reader as well, or may know it.
 bool claims(const PeerClaim& peer, const PrecedenceQuestion& question) {
-    return std::ranges::none_of(peer.yields_to, [&](const PeerClaim::Yield& yield) {
+    return std::ranges::none_of(peer.yields_to, [&](const auto& yield) {
         // A reader that came shortly before may have come to the peer shortly after.
-        if (after(question.appeared, question.window) < yield.seen) return false;
-        if (yield.to == question.own.prefix) return true;
+        if (after(question.appeared, question.window) < yield.second) return false;
+        if (yield.first == question.own.prefix) return true;
         return std::ranges::any_of(question.peers, [&](const PeerClaim& other) {
-            return other.rank.prefix == yield.to && other.alive && other.matches &&
+            return other.rank.prefix == yield.first && other.alive && other.matches &&
                    (other.knows || !had_its_time(other));
         });
     });

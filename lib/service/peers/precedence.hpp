@@ -15,6 +15,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -99,11 +100,7 @@ struct PeerClaim {
     MonoTime settled_at{MonoTime::min()};
     // Since when we yield to it.
     std::optional<MonoTime> yielded_since;
-    struct Yield {
-        GuidPrefix to;
-        MonoTime seen{};
-    };
-    std::vector<Yield> yields_to;
+    std::map<GuidPrefix, MonoTime> yields_to;  // and when that was first seen
 };
 
 struct PrecedenceQuestion {
