@@ -44,13 +44,29 @@ std::string_view state_of(const GroupType& type) {
     return "?";
 }
 
-void describe(const EndpointData& data, EndpointExplanation& result) {
+void describe(const DomainSnapshot& domain,
+              Side side,
+              const EndpointData& data,
+              EndpointExplanation& result) {
     result.guid = data.guid;
     result.vendor = discovery::vendor_name(data.vendor);
     result.type = data.type;
     result.durability = data.qos.durability;
     result.reliable = data.qos.reliability == ReliabilityKind::reliable;
     result.partitions = data.qos.partitions;
+    result.owner = owner_of(domain, side, data.guid);
+    using Reach = participant::Participant::Reach;
+    switch ((side == Side::ingest ? domain.ingest_side : domain.replay_side).reach(data)) {
+        case Reach::reachable:
+            return;
+        case Reach::unknown_participant:
+            result.reason = "its participant is not known";
+            return;
+        case Reach::no_address:
+            result.reason = "its participant announces no UDP address that can be used";
+            result.cure = "give it a UDP transport beside shared memory or TCP";
+            return;
+    }
 }
 
 std::string text_of(const discovery::Mismatch& mismatch) {
@@ -75,21 +91,6 @@ std::string without_group(const EndpointData& reader,
                        text,
                        to_string(writers.front()->guid),
                        text_of(mismatch));
-}
-
-void explain_reach(participant::Participant::Reach reach, EndpointExplanation& result) {
-    using Reach = participant::Participant::Reach;
-    switch (reach) {
-        case Reach::reachable:
-            return;
-        case Reach::unknown_participant:
-            result.reason = "its participant is not known";
-            return;
-        case Reach::no_address:
-            result.reason = "its participant announces no UDP address that can be used";
-            result.cure = "give it a UDP transport beside shared memory or TCP";
-            return;
-    }
 }
 
 std::string text_of(const discovery::HiddenParticipant& hidden) {
@@ -118,9 +119,7 @@ void explain_writers(const DomainSnapshot& domain, TopicExplanation& result) {
     for (const auto& [guid, data] : domain.ingest_side.sedp().writers()) {
         if (data.topic != result.topic) continue;
         WriterExplanation& writer = result.writers.emplace_back();
-        describe(data, writer);
-        writer.owner = owner_of(domain, Side::ingest, guid);
-        explain_reach(domain.ingest_side.reach(data), writer);
+        describe(domain, Side::ingest, data, writer);
         if (is_service(domain.ingest_side, guid.prefix, ServiceRole::replay)) {
             writer.reason = "it replays what another daemon keeps";
             continue;
@@ -172,9 +171,7 @@ void explain_readers(const DomainSnapshot& domain, TopicExplanation& result) {
     for (const auto& [guid, data] : domain.replay_side.sedp().readers()) {
         if (data.topic != result.topic) continue;
         ReaderExplanation& reader = result.readers.emplace_back();
-        describe(data, reader);
-        reader.owner = owner_of(domain, Side::replay, guid);
-        explain_reach(domain.replay_side.reach(data), reader);
+        describe(domain, Side::replay, data, reader);
         if (is_service(domain.replay_side, guid.prefix, ServiceRole::ingest)) {
             reader.reason = "it records for another daemon";
             continue;
@@ -245,14 +242,17 @@ void remark_hidden(const DomainSnapshot& domain, TopicExplanation& result) {
 
 }  // namespace
 
+std::string key_source(const GroupMeta& meta, bool has_key_plan) {
+    if (!meta.key.keyed) return "it has no key";
+    if (!has_key_plan) return "the key hashes that its writers send";
+    return types::described_type(meta) ? "the description of its type"
+                                       : "the key layout of the rule";
+}
+
 std::string key_source(const ServedGroup& group) {
     const GroupType& type = group.types;
-    if (!group.meta.key.keyed) return "it has no key";
-    if (type.key_plan) {
-        const bool described = types::described_type(group.meta).has_value();
-        return described ? "the description of its type" : "the key layout of the rule";
-    }
-    if (!type.saw_keyless) return "the key hashes that its writers send";
+    if (type.key_plan || !type.saw_keyless)
+        return key_source(group.meta, type.key_plan.has_value());
     return fmt::format(
         "nothing ({}); only limits of the whole topic apply. Name the key in a "
         "rule: topics[].key",

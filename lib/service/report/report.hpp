@@ -88,6 +88,7 @@ struct LeftOut {
 [[nodiscard]] std::vector<std::string> hidden_processes(const DomainSnapshot& domain);
 // What tells the instances of a group apart, in words.
 [[nodiscard]] std::string key_source(const ServedGroup& group);
+[[nodiscard]] std::string key_source(const GroupMeta& meta, bool has_key_plan);
 
 // --- show.cpp
 [[nodiscard]] ShownTopic show_topic(const DomainSnapshot& domain, const std::string& topic);

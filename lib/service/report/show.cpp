@@ -55,22 +55,11 @@ ShownValue key_value(const GroupMeta& meta, const ServedGroup* served, const Con
     const TopicRule* rule = find_rule(config.topics, meta.key);
     const bool by_rule = meta.key.keyed && rule != nullptr && !rule->key.empty() &&
                          !types::described_type(meta).has_value();
-    ShownValue value{"key", {}, ValueOrigin::writer, {}};
-    if (served != nullptr) {
-        value.value = key_source(*served);
-    } else if (!meta.key.keyed) {
-        value.value = "it has no key";
-    } else if (types::described_type(meta)) {
-        value.value = "the description of its type";
-    } else {
-        value.value =
-            by_rule ? "the key layout of the rule" : "the key hashes that its writers send";
-    }
-    if (by_rule) {
-        value.origin = ValueOrigin::rule;
-        value.where = rule->origin;
-    }
-    return value;
+    const std::string text = served != nullptr
+                                 ? key_source(*served)
+                                 : key_source(meta, by_rule || types::described_type(meta));
+    if (by_rule) return {"key", text, ValueOrigin::rule, rule->origin};
+    return {"key", text, ValueOrigin::writer, {}};
 }
 
 // By the writers that are there; where none of them announces anything, by the first one, whose QoS
