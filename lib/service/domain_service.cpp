@@ -73,11 +73,12 @@ void DomainService::start(Now now) {
     phase_ = Phase::loading;
     const std::vector<store::Record> records = std::exchange(options_.records, {});
     for (const store::Record& record : records) {
-        const bool is_taken =
-            replay_->progress().restore(record, options_.sides[Side::replay].is_new, now.mono) ||
-            entities_.restore(record) || ingest_->restore(record) || publishers_->restore(record) ||
-            services_->restore(record.kind, record.key);
-        if (!is_taken) peers_.restore(record, options_.sides[Side::ingest].is_new);
+        replay_->progress().restore(record, options_.sides[Side::replay].is_new, now.mono);
+        entities_.restore(record);
+        ingest_->restore(record);
+        publishers_->restore(record);
+        services_->restore(record.kind, record.key);
+        peers_.restore(record, options_.sides[Side::ingest].is_new);
     }
     replay_->progress().migrate(records, now.mono);
     topics_->start(std::exchange(options_.groups, {}), !records.empty(), now);

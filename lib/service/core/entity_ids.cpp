@@ -16,13 +16,11 @@ void EntityIds::restore(Side side, const std::string& description, EntityId id) 
     table.used.insert(number_of(id));
 }
 
-bool EntityIds::restore(const store::Record& record) {
+void EntityIds::restore(const store::Record& record) {
     const Buffer& key = record.key;  // see entity_key()
-    if (record.kind != store::RecordKind::identity || key.size() <= 2 || key[0] != 'e')
-        return false;
+    if (record.kind != store::RecordKind::identity || key.size() <= 2 || key[0] != 'e') return;
     if (const auto id = decode_entity(record.value); id && key[1] < side_count)
         restore(static_cast<Side>(key[1]), std::string(key.begin() + 2, key.end()), *id);
-    return true;
 }
 
 EntityIds::Given EntityIds::claim(Side side, const std::string& description, EntityKind kind) {

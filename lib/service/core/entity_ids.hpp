@@ -16,8 +16,8 @@ class EntityIds {
   public:
     // An id given out by an earlier run.
     void restore(Side side, const std::string& description, EntityId id);
-    // The same from its record. False: the record is of another kind.
-    bool restore(const store::Record& record);
+    // The same from its record. Ignores records of other kinds.
+    void restore(const store::Record& record);
 
     struct Given {
         EntityId id;

@@ -19,8 +19,8 @@ class Ingest {
            RosGraph& graph,
            PublisherTable& publishers);
 
-    // False: the record is of another kind.
-    bool restore(const store::Record& record) { return relayed_.restore(record); }
+    // Ignores records of other kinds.
+    void restore(const store::Record& record) { relayed_.restore(record); }
 
     void on_writer_found(const discovery::EndpointData& writer, Now now);
     void on_writer_changed(const discovery::EndpointData& writer, Now now);

@@ -13,12 +13,11 @@ class RelayedSources {
   public:
     explicit RelayedSources(Context& context) : context_(context) {}
 
-    // False: the record is of another kind.
-    bool restore(const store::Record& record) {
+    // Ignores records of other kinds.
+    void restore(const store::Record& record) {
         const auto source = source_of_key(SourceRecord::relayed, record.key);
-        if (record.kind != store::RecordKind::identity || !source) return false;
+        if (record.kind != store::RecordKind::identity || !source) return;
         if (sources_.size() < max_sources) sources_.insert(*source);
-        return true;
     }
     void add(const Guid& source) {
         if (sources_.size() < max_sources && sources_.insert(source).second)

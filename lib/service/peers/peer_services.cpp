@@ -63,11 +63,10 @@ discovery::Properties PeerServices::properties() const {
     return to_properties(own);
 }
 
-bool PeerServices::restore(store::RecordKind kind, ByteView key) {
+void PeerServices::restore(store::RecordKind kind, ByteView key) {
     const auto told = standpoint_of_key(key);
-    if (kind != store::RecordKind::identity || !told) return false;
+    if (kind != store::RecordKind::identity || !told) return;
     (told->first == Standpoint::takes ? taken_ : restored_).insert(told->second);
-    return true;
 }
 
 void PeerServices::start(Now now) {

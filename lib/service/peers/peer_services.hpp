@@ -30,8 +30,8 @@ class PeerServices {
         : context_(context), replay_(replay), own_(std::move(own)) {}
 
     // An earlier run yielded to a daemon, or took a participant: if that is among the remembered
-    // peers, so does this one. False for records of another kind.
-    [[nodiscard]] bool restore(store::RecordKind kind, ByteView key);
+    // peers, so does this one. Ignores records of other kinds.
+    void restore(store::RecordKind kind, ByteView key);
     // Remembered peers are known; the network is about to hear of us.
     void start(Now now);
 

@@ -7,8 +7,8 @@
 
 namespace durability::service {
 
-bool ReaderProgress::restore(const store::Record& record, bool is_new_participant, MonoTime now) {
-    if (record.kind != store::RecordKind::readers) return false;
+void ReaderProgress::restore(const store::Record& record, bool is_new_participant, MonoTime now) {
+    if (record.kind != store::RecordKind::readers) return;
     if (auto given = decode_numbers(record.key, record.value)) {
         if (is_new_participant) {
             context_.erase(record.kind, record.key);
@@ -19,7 +19,6 @@ bool ReaderProgress::restore(const store::Record& record, bool is_new_participan
         lost_.emplace(stored->process, now);
         processes_[{stored->replay_writer, stored->process}].readers = std::move(stored->readers);
     }
-    return true;
 }
 
 void ReaderProgress::migrate(std::span<const store::Record> records, MonoTime now) {

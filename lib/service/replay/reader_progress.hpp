@@ -33,8 +33,8 @@ class ReaderProgress {
   public:
     explicit ReaderProgress(Context& context) : context_(context) {}
 
-    // False: the record is of another kind. A new participant discards the old sequence numbers.
-    bool restore(const store::Record& record, bool is_new_participant, MonoTime now);
+    // Ignores records of other kinds. A new participant discards the old sequence numbers.
+    void restore(const store::Record& record, bool is_new_participant, MonoTime now);
     // Replaces the records of store format 1 by current ones. Call it after restore().
     void migrate(std::span<const store::Record> records, MonoTime now);
     // Adds what is known under `from` to `to`. The caller saves numbers that were already taken.

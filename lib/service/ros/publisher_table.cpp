@@ -22,13 +22,13 @@ void PublisherTable::update(const Guid& source, const Change& change) {
                   encode(publisher));
 }
 
-bool PublisherTable::restore(const store::Record& record) {
-    if (record.kind != store::RecordKind::identity) return false;
+void PublisherTable::restore(const store::Record& record) {
+    if (record.kind != store::RecordKind::identity) return;
     const auto author = source_of_key(SourceRecord::author, record.key);
     const auto source = author ? author : source_of_key(SourceRecord::publisher, record.key);
-    if (!source) return false;
+    if (!source) return;
     const auto stored = author ? decode_author(record.value) : decode_publisher(record.value);
-    if (!stored) return true;
+    if (!stored) return;
     if (!author) lives_[*source].publisher = *stored;
     update(*source, [&](Publisher& publisher) {
         publisher = *stored;
@@ -40,7 +40,6 @@ bool PublisherTable::restore(const store::Record& record) {
     if (author) context_.erase(record.kind, record.key);
     for (const auto& [frame, order] : stored->frames)
         last_received_ = std::max(last_received_, order.received);
-    return true;
 }
 
 void PublisherTable::on_group_opened(const ServedGroup& group) {

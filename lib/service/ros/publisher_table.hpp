@@ -18,8 +18,8 @@ class PublisherTable {
     PublisherTable(Context& context, bool is_first_of_boot)
         : context_(context), is_first_of_boot_(is_first_of_boot) {}
 
-    // False: the record is of another kind.
-    bool restore(const store::Record& record);
+    // Ignores records of other kinds.
+    void restore(const store::Record& record);
     void on_group_opened(const ServedGroup& group);
 
     // A writer was discovered, or has answered. `seen` has its location and names. Only a writer
