@@ -274,7 +274,7 @@ TEST_CASE("an endpoint keeps its entity id in every run") {
     CHECK(second.all(Side::replay).empty());
     // Not all peers may have heard that it is gone: nobody has its id in this run.
     second.retire(Side::ingest, "gone");
-    CHECK_FALSE(second.knows(Side::ingest, "gone"));
+    CHECK_FALSE(second.all(Side::ingest).contains("gone"));
     CHECK(second.claim(Side::ingest, "gone", EntityKind::reader_no_key).id != EntityId{0x00000104});
 }
 

@@ -36,10 +36,6 @@ EntityIds::Given EntityIds::claim(Side side, const std::string& description, Ent
     return {id, true};
 }
 
-bool EntityIds::knows(Side side, const std::string& description) const {
-    return tables_[side].known.contains(description);
-}
-
 void EntityIds::retire(Side side, const std::string& description) {
     tables_[side].known.erase(description);
 }

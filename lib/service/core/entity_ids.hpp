@@ -27,10 +27,7 @@ class EntityIds {
     // (RTPS 2.5, 9.3.1.2).
     Given claim(Side side, const std::string& description, EntityKind kind);
 
-    // It was given out, in this run or an earlier one.
-    [[nodiscard]] bool knows(Side side, const std::string& description) const;
-
-    // All that were given out and not retired, by description.
+    // All that were given out, in this run or an earlier one, and not retired, by description.
     [[nodiscard]] const std::map<std::string, EntityId>& all(Side side) const {
         return tables_[side].known;
     }

@@ -12,12 +12,6 @@ std::string_view option_in(std::string_view value) {
     return value.substr(0, value.find_first_not_of("abcdefghijklmnopqrstuvwxyz_."));
 }
 
-std::uint64_t number_in(std::string_view value) {
-    std::uint64_t number = 0;
-    std::from_chars(value.data(), value.data() + value.size(), number);
-    return number;
-}
-
 }  // namespace
 
 void LimitBook::note(const Event& event) {
@@ -25,7 +19,7 @@ void LimitBook::note(const Event& event) {
     std::uint64_t times = 1;
     for (const auto& [key, value] : event.fields) {
         if (key == "limit") limit = value;
-        if (key == "count") times = number_in(value);
+        if (key == "count") std::from_chars(value.data(), value.data() + value.size(), times);
     }
     if (!limit.empty()) count_refusal(limit, times);
 }

@@ -68,9 +68,8 @@ struct GroupType {
     // Where no writer describes the type: how a reader understands it. Good for telling a reader
     // which instance ended, once the key it gives has the hash that the writer sent.
     std::optional<types::KeyPlan> reader_plan;
-    std::string problem;  // why there is no key_plan
-    Guid keyless_writer;
-    bool saw_keyless{false};
+    std::string problem;                 // why there is no key_plan
+    std::optional<Guid> keyless_writer;  // the last one that sent a sample without a known key
     bool unresolved_reported{false};
 
     // A reader that is about to be served had better wait.

@@ -21,10 +21,10 @@ ReaderTable::ReaderName ReaderTable::name_reader(const ServedGroup& group,
         const DurabilityKind requests = known->second.qos.durability;
         return requests <= offered ? ReaderName{shared, requests} : ReaderName{apart, offered};
     }
-    if (context_.entities.knows(Side::ingest, apart)) return {apart, offered};
+    if (context_.entities.all(Side::ingest).contains(apart)) return {apart, offered};
     DurabilityKind requests = weakest_served(group.rule);
     const auto has_own_reader = [&](DurabilityKind kind) {
-        return context_.entities.knows(Side::ingest, reader_name_apart(shared, kind));
+        return context_.entities.all(Side::ingest).contains(reader_name_apart(shared, kind));
     };
     if (has_own_reader(DurabilityKind::transient_local))
         requests = std::max(requests, DurabilityKind::transient);

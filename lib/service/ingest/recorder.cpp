@@ -132,7 +132,7 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample) {
     }
     const bool is_keyless = group.meta.key.keyed && !sample.meta.key && !group.types.key_plan;
     source.is_keyless = source.is_keyless || is_keyless;
-    if (is_keyless && !group.types.saw_keyless &&
+    if (is_keyless && !group.types.keyless_writer &&
         (keyless_.empty() || keyless_.back().first != &group)) {
         keyless_.emplace_back(&group, source.data.guid);
     }

@@ -10,7 +10,7 @@
 namespace durability::service {
 namespace {
 
-// One that talks in clear does so long before.
+// One that talks in clear, to our SEDP endpoints, does so long before.
 constexpr Duration patience = std::chrono::seconds{5};
 
 constexpr std::string_view reason =
@@ -22,10 +22,6 @@ constexpr std::string_view cure =
 
 }  // namespace
 
-bool SecuredPeers::talks(const GuidPrefix& prefix) const {
-    return ingest_.sedp().is_heard(prefix);
-}
-
 void SecuredPeers::on_participant_found(const discovery::ParticipantData& data, Now now) {
     if (data.is_secured) judged_at_.emplace(data.guid.prefix, after(now.mono, patience));
 }
@@ -35,7 +31,7 @@ void SecuredPeers::tick(Now now) {
         if (judged_at > now.mono || judged_at == MonoTime::min()) continue;
         judged_at = MonoTime::min();
         const discovery::RemoteParticipant* remote = ingest_.spdp().find(prefix);
-        if (remote == nullptr || talks(prefix)) continue;
+        if (remote == nullptr || ingest_.sedp().is_heard(prefix)) continue;
         context_.report(context_.domain_event(EventKind::ParticipantSecured,
                                               {{"participant", to_string(prefix)},
                                                {"name", remote->data.entity_name},
@@ -58,7 +54,7 @@ std::vector<std::string> SecuredPeers::remarks(Now now) const {
     std::vector<std::string> result;
     for (const auto& [prefix, judged_at] : judged_at_) {
         const discovery::RemoteParticipant* remote = ingest_.spdp().find(prefix);
-        if (remote == nullptr || judged_at > now.mono || talks(prefix)) continue;
+        if (remote == nullptr || judged_at > now.mono || ingest_.sedp().is_heard(prefix)) continue;
         const std::string& name = remote->data.entity_name;
         result.push_back(fmt::format("the participant {} ({}{}{}) is not served: {}; {}",
                                      to_string(prefix),

@@ -28,9 +28,6 @@ class SecuredPeers {
     [[nodiscard]] std::vector<std::string> remarks(Now now) const;
 
   private:
-    // In clear, to our endpoints.
-    [[nodiscard]] bool talks(const GuidPrefix& prefix) const;
-
     Context& context_;
     const participant::Participant& ingest_;
     std::map<GuidPrefix, MonoTime> judged_at_;

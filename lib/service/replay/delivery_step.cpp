@@ -4,6 +4,7 @@
 #include "service/rules/crash_cover.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -21,15 +22,13 @@ bool blocks_siblings(const LateReader* monitoring) {
 }
 
 std::string summary_of(const Decision& decision) {
-    std::string text;
+    std::vector<std::string> parts;
     for (std::size_t i = 0; i < verdict_count; ++i) {
-        if (decision.counts.at(i) == 0) continue;
-        text += fmt::format("{}{} {}",
-                            text.empty() ? "" : "; ",
-                            decision.counts.at(i),
-                            name(static_cast<Verdict>(i)));
+        const std::uint64_t count = decision.counts.at(i);
+        if (count != 0) parts.push_back(fmt::format("{} {}", count, name(static_cast<Verdict>(i))));
     }
-    return text.empty() ? "nothing is stored for the reader" : text;
+    if (parts.empty()) return "nothing is stored for the reader";
+    return fmt::format("{}", fmt::join(parts, "; "));
 }
 
 void count_resent(ServedGroup& group, LateReader& reader, std::uint64_t samples) {

@@ -251,7 +251,7 @@ std::string key_source(const GroupMeta& meta, bool has_key_plan) {
 
 std::string key_source(const ServedGroup& group) {
     const GroupType& type = group.types;
-    if (type.key_plan || !type.saw_keyless)
+    if (type.key_plan || !type.keyless_writer)
         return key_source(group.meta, type.key_plan.has_value());
     return fmt::format(
         "nothing ({}); only limits of the whole topic apply. Name the key in a "

@@ -216,7 +216,7 @@ void GroupTypes::give_up(ServedGroup& group, Now now) {
     if (group.types.problem.empty())
         group.types.problem = "no writer describes its type when it is asked";
     settle(group);
-    if (group.types.saw_keyless) report(group, now);
+    if (group.types.keyless_writer) report(group, now);
 }
 
 void GroupTypes::complete(ServedGroup& group, Now now) {
@@ -226,7 +226,7 @@ void GroupTypes::complete(ServedGroup& group, Now now) {
     for (const auto& [id, object] : group.types.library.all())
         group.meta.type_objects.push_back(object);
     take_description(group);
-    if (group.types.saw_keyless) report(group, now);
+    if (group.types.keyless_writer) report(group, now);
 }
 
 // The type that group.meta describes is known from now on.
@@ -302,7 +302,6 @@ void GroupTypes::settle(ServedGroup& group) {
 
 void GroupTypes::on_keyless_sample(ServedGroup& group, const Guid& writer, Now now) {
     if (group.types.key_plan) return;
-    group.types.saw_keyless = true;
     group.types.keyless_writer = writer;
     if (group.types.state != GroupType::State::asked) report(group, now);
 }
@@ -313,7 +312,7 @@ void GroupTypes::report(ServedGroup& group, Now now) {
         make_event(EventKind::KeyUnresolved,
                    {{"topic", group.meta.key.topic},
                     {"type", group.meta.key.type},
-                    {"writer", to_string(group.types.keyless_writer)},
+                    {"writer", to_string(*group.types.keyless_writer)},
                     {"reason", group.types.problem},
                     {"effect", "samples are kept; only limits of the whole topic apply"},
                     {"cure", "name the key in a rule: topics[].key"}}),

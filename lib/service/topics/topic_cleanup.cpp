@@ -91,11 +91,6 @@ void TopicManager::retract_if_refused(const discovery::EndpointData& writer) {
     }
 }
 
-bool TopicManager::is_needed(const ServedGroup& group) const {
-    return group.state != ServedGroup::State::open || group.ticket != 0 || !group.writers.empty() ||
-           has_exact_rule(group.meta.key);
-}
-
 void TopicManager::remove_unneeded(const store::EmptyGroups& empty, Now now) {
     // Writers of the previous run may still return. The next sweep lists the groups again.
     if (absent_due_ != MonoTime::max()) return;

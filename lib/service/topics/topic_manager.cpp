@@ -88,9 +88,11 @@ void TopicManager::open_exact_rules(Now now) {
     }
 }
 
-bool TopicManager::has_exact_rule(const GroupKey& key) const {
+bool TopicManager::is_needed(const ServedGroup& group) const {
+    if (group.state != ServedGroup::State::open || group.ticket != 0 || !group.writers.empty())
+        return true;
     return std::ranges::any_of(context_.config.topics, [&](const TopicRule& rule) {
-        return is_exact(rule) && key_of(rule) == key;
+        return is_exact(rule) && key_of(rule) == group.meta.key;
     });
 }
 

@@ -64,7 +64,6 @@ class TopicManager {
   private:
     void open_dormant(Now now);
     void open_exact_rules(Now now);
-    [[nodiscard]] bool has_exact_rule(const GroupKey& key) const;
     void give_type(ServedGroup& group);
     void reconfigure_store(const Config& before);
     // Returns what changes for the group: its storage, its contract, both or nothing.
