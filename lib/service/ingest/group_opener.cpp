@@ -48,10 +48,10 @@ void GroupOpener::open(GroupMeta meta, ServedGroup::Origin origin, Now now) {
 
 ServedGroup* GroupOpener::open_for(const discovery::EndpointData& writer,
                                    const GroupKey& key,
-                                   const TopicRule* rule,
                                    Now now) {
     if (ServedGroup* group = context_.groups.find(key)) return group;
     report_mismatch(key, writer.guid, now);
+    const TopicRule* rule = find_rule(context_.config.topics, key);
     GroupMeta meta;
     meta.qos = writer.qos;
     resolve(rule, writer.qos.durability_service, context_.config.default_contract).apply_to(meta);

@@ -19,7 +19,6 @@ class GroupOpener {
     // The group of that key, opened with the writer's QoS if it is new. Null at the limit.
     [[nodiscard]] ServedGroup* open_for(const discovery::EndpointData& writer,
                                         const GroupKey& key,
-                                        const TopicRule* rule,
                                         Now now);
     // Also moves the group to the storage that its metadata name.
     void change_contract(ServedGroup& group, const ResolvedContract& contract);

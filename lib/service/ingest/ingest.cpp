@@ -36,7 +36,7 @@ void Ingest::on_writer_found(const discovery::EndpointData& writer, Now now) {
     ServedGroup* group = nullptr;
     if (candidate.verdict == ServeVerdict::serve) {
         ++changes_;
-        group = opener_.open_for(writer, admission_.key_for(writer), candidate.rule, now);
+        group = opener_.open_for(writer, admission_.key_for(writer), now);
         if (group == nullptr) candidate.verdict = ServeVerdict::no_room;
     }
     if (group == nullptr) {

@@ -12,17 +12,12 @@ namespace durability::service {
 namespace {
 
 // The option whose limit the value of a parameter is beyond; empty: none can be set.
-std::string_view limit_of(const discovery::MalformedAnnouncement& announcement) {
-    if (announcement.error != wire::DecodeError::over_limit) return "";
-    switch (announcement.parameter) {
-        case 0:
-            return announcement.endpoint.entity.is_writer() ? "limits.remote_writers"
-                                                            : "limits.remote_readers";
-        case wire::pid::partition:
-            return "limits.partitions_per_endpoint, or 256 bytes of a name";
-        default:
-            return "";
-    }
+std::string_view limit_of(const Guid& endpoint, wire::DecodeError error, std::uint16_t parameter) {
+    if (error != wire::DecodeError::over_limit) return "";
+    if (parameter == wire::pid::partition)
+        return "limits.partitions_per_endpoint, or 256 bytes of a name";
+    if (parameter != 0) return "";
+    return endpoint.entity.is_writer() ? "limits.remote_writers" : "limits.remote_readers";
 }
 
 std::string_view role_of(const Guid& endpoint) {
@@ -39,7 +34,8 @@ void on_unusable_announcement(Context& context,
     if (is_known && endpoint.entity.is_writer() != (side == Side::ingest)) return;
     const std::string subject =
         is_known ? to_string(endpoint) : to_string(announcement.writer.prefix);
-    if (const std::string_view limit = limit_of(announcement); !limit.empty()) {
+    const std::string_view limit = limit_of(endpoint, announcement.error, announcement.parameter);
+    if (!limit.empty()) {
         context.report(make_event(EventKind::ResourceLimit,
                                   {{"limit", std::string(limit)},
                                    {"domain", std::to_string(context.domain)},
@@ -108,10 +104,8 @@ void remark_unusable(const discovery::Sedp& ingest,
     const auto remark = [&](const discovery::Sedp& sedp, bool writers) {
         for (const auto& [guid, endpoint] : sedp.unusable()) {
             if (endpoint.topic != result.topic || guid.entity.is_writer() != writers) continue;
-            const discovery::MalformedAnnouncement announcement{
-                guid, endpoint.error, endpoint.parameter, guid};
             const std::string_view policy = wire::policy_name(endpoint.parameter);
-            const std::string_view limit = limit_of(announcement);
+            const std::string_view limit = limit_of(guid, endpoint.error, endpoint.parameter);
             result.remarks.push_back(fmt::format(
                 "the {} {} is not known: its {} {}",
                 role_of(guid),
