@@ -221,10 +221,11 @@ void DomainRuntime::look_at_network() {
                                                    false};
         std::ignore = store_->submit(command);
     }
-    service_->set_broadcasts(net::broadcasts_of(sockets_.interfaces));
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
-        service_->set_locators(
-            side, sockets_.metatraffic_locators(side), sockets_.user_locators(side), now);
+        participant::Participant& participant = service_->participant_of(side);
+        participant.set_broadcasts(net::broadcasts_of(sockets_.interfaces));
+        participant.set_locators(
+            sockets_.metatraffic_locators(side), sockets_.user_locators(side), now.mono);
     }
     turn();
 }

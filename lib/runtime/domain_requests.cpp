@@ -39,7 +39,8 @@ void DomainRuntime::with_store_status(std::function<void()> done) {
 
 void DomainRuntime::status(std::function<void(DomainStatus)> done) {
     with_store_status([this, done = std::move(done)] {
-        DomainStatus status = service_->status(last_status_, system_now());
+        DomainStatus status =
+            service::domain_status({service_->view(), last_status_, system_now()});
         status.datagrams_sent = datagrams_sent_;
         status.sync_times = store_->sync_times();
         status.queue_depth = store_->queue_depth();
@@ -50,8 +51,10 @@ void DomainRuntime::status(std::function<void(DomainStatus)> done) {
 void DomainRuntime::show(std::string topic, std::function<void(Result<Shown>)> done) {
     with_store_status([this, topic = std::move(topic), done = std::move(done)] {
         Shown shown;
-        shown.topics.push_back(service_->show(topic, last_status_, system_now()));
-        if (shown.topics.front().groups.empty()) shown.near = service_->topics_like(topic);
+        shown.topics.push_back(
+            service::show_topic({service_->view(), last_status_, system_now()}, topic));
+        if (shown.topics.front().groups.empty())
+            shown.near = service::topics_like(service_->view(), topic);
         done(std::move(shown));
     });
 }
@@ -59,15 +62,16 @@ void DomainRuntime::show(std::string topic, std::function<void(Result<Shown>)> d
 void DomainRuntime::explain(std::string topic, std::function<void(Result<Explanation>)> done) {
     with_store_status([this, topic = std::move(topic), done = std::move(done)] {
         Explanation explanation;
-        explanation.topics.push_back(service_->explain(topic, last_status_, system_now()));
+        explanation.topics.push_back(
+            service::explain_topic({service_->view(), last_status_, system_now()}, topic));
         if (explanation.topics.front().is_unknown())
-            explanation.near = service_->topics_like(topic);
+            explanation.near = service::topics_like(service_->view(), topic);
         done(std::move(explanation));
     });
 }
 
 void DomainRuntime::purge(PurgeRequest request, StoreRequests::PurgeDone done) {
-    request.latched = service_->latched(request.topic);
+    request.latched = service::latched(service_->view(), request.topic);
     requests_.purge(std::move(request), std::move(done));
 }
 

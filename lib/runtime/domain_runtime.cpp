@@ -284,7 +284,7 @@ void DomainRuntime::transmit() {
         while (more) {
             transmits_.clear();
             while (transmits_.size() < 64) {
-                auto transmit = service_->next_transmit(side);
+                auto transmit = service_->participant_of(side).next_transmit();
                 more = transmit.has_value();
                 if (!more) break;
                 transmits_.push_back(std::move(*transmit));

@@ -90,7 +90,7 @@ std::vector<TopicRule> rules_for_covered(const Runtime& runtime,
 // A rule that serves what is left out or has only crash cover, for each of its types.
 std::vector<TopicRule> rules_for(const Runtime& runtime,
                                  const std::string& topic,
-                                 const std::vector<service::DomainService::LeftOut>& left_out,
+                                 const std::vector<service::LeftOut>& left_out,
                                  std::string_view origin) {
     std::vector<TopicRule> rules = rules_for_covered(runtime, topic, origin);
     for (const auto& one : left_out) {
@@ -191,9 +191,9 @@ Result<ServeChange> described_topic(const std::string& topic,
 }
 
 Result<ServeChange> stored_topic(const Runtime& runtime, const std::string& topic) {
-    std::vector<service::DomainService::LeftOut> stored;
+    std::vector<service::LeftOut> stored;
     for (const service::DomainService* domain : runtime.services()) {
-        const auto here = domain->stored_and_left_out(topic);
+        const auto here = service::stored_and_left_out(domain->view(), topic);
         stored.insert(stored.end(), here.begin(), here.end());
     }
     if (stored.empty() && !is_served(runtime, topic)) {
@@ -206,10 +206,10 @@ Result<ServeChange> stored_topic(const Runtime& runtime, const std::string& topi
 }
 
 Result<ServeChange> discovered_topic(const Runtime& runtime, const std::string& topic) {
-    std::vector<service::DomainService::LeftOut> written;
+    std::vector<service::LeftOut> written;
     bool any = false;
     for (const service::DomainService* domain : runtime.services()) {
-        for (const auto& writer : domain->written_and_left_out(topic)) {
+        for (const auto& writer : service::written_and_left_out(domain->view(), topic)) {
             any = true;
             if (writer.durability != DurabilityKind::volatile_) written.push_back(writer);
         }

@@ -86,18 +86,6 @@ void DomainService::start(Now now) {
     announce_due_ = after(now.mono, loading_timeout);
 }
 
-void DomainService::set_locators(Side side,
-                                 std::vector<Locator> metatraffic,
-                                 std::vector<Locator> user,
-                                 Now now) {
-    participants_[side]->set_locators(std::move(metatraffic), std::move(user), now.mono);
-}
-
-void DomainService::set_broadcasts(const std::vector<std::uint32_t>& broadcasts) {
-    for (const auto& participant : participants_)
-        participant->set_broadcasts(broadcasts);
-}
-
 void DomainService::set_own_addresses(std::vector<std::uint32_t> addresses) {
     gate_.set_own_addresses(std::move(addresses));
 }
@@ -180,10 +168,6 @@ std::uint64_t DomainService::samples_taken() const {
     return ingest_->recorder().samples_taken();
 }
 
-std::optional<rtps::Transmit> DomainService::next_transmit(Side side) {
-    return participants_[side]->next_transmit();
-}
-
 store::Command* DomainService::front_command() {
     return commands_.empty() ? nullptr : &commands_.front();
 }
@@ -192,13 +176,10 @@ void DomainService::pop_command() {
     commands_.pop_front();
 }
 
-std::vector<LeftOut> DomainService::stored_and_left_out(const std::string& topic) const {
-    return service::stored_and_left_out(topics_->dormant(), topic);
-}
-
 DomainView DomainService::view() const {
     return {options_,
             groups_,
+            topics_->dormant(),
             context_.limits,
             *participants_[Side::ingest],
             *participants_[Side::replay],

@@ -7,10 +7,7 @@
 
 #include "base/time.hpp"
 #include "durability/config.hpp"
-#include "model/explanation.hpp"
 #include "model/reload.hpp"
-#include "model/shown_topic.hpp"
-#include "model/status.hpp"
 #include "participant/participant.hpp"
 #include "service/core/context.hpp"
 #include "service/core/number_reserve.hpp"
@@ -26,7 +23,6 @@
 #include "store/store.hpp"
 
 #include <deque>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -56,12 +52,6 @@ class DomainService {
     // the topics that are served otherwise than before; what is asked of the store for that is on
     // its way.
     [[nodiscard]] std::vector<TopicEffect> reload(Config next, Now now);
-    // Where a participant can be reached from now on; announced at once.
-    void set_locators(Side side,
-                      std::vector<Locator> metatraffic,
-                      std::vector<Locator> user,
-                      Now now);
-    void set_broadcasts(const std::vector<std::uint32_t>& broadcasts);
     void set_own_addresses(std::vector<std::uint32_t> addresses);
     [[nodiscard]] const std::vector<std::uint32_t>& own_addresses() const {
         return gate_.own_addresses();
@@ -96,7 +86,6 @@ class DomainService {
     void turn(Now now);
     [[nodiscard]] MonoTime next_deadline() const;
 
-    [[nodiscard]] std::optional<rtps::Transmit> next_transmit(Side side);
     // The oldest command for the store; to be dropped with pop_command() once it was taken.
     [[nodiscard]] store::Command* front_command();
     void pop_command();
@@ -112,43 +101,15 @@ class DomainService {
     // What the type of a topic is, by that name of the type: for groups that know it from nobody
     // else, now and later.
     void describe_type(const std::string& topic, TypeGiven given);
-    using LeftOut = service::LeftOut;
-    [[nodiscard]] std::vector<LeftOut> stored_and_left_out(const std::string& topic) const;
-    [[nodiscard]] std::vector<LeftOut> written_and_left_out(const std::string& topic) const {
-        return service::written_and_left_out(view(), topic);
-    }
 
-    // What is being served, with the figures the store gave in `store`.
-    [[nodiscard]] DomainStatus status(const store::StoreStatus& store, Now now) const {
-        return domain_status({view(), store, now});
-    }
-    // Why the writers and readers of a topic are served or not; asks those who decide it.
-    [[nodiscard]] TopicExplanation explain(const std::string& topic,
-                                           const store::StoreStatus& store,
-                                           Now now) const {
-        return explain_topic({view(), store, now}, topic);
-    }
-    // The effective contract of the topic's groups, and where each value comes from.
-    [[nodiscard]] ShownTopic show(const std::string& topic,
-                                  const store::StoreStatus& store,
-                                  Now now) const {
-        return show_topic({view(), store, now}, topic);
-    }
-    // What publishers of the topic that are there hold themselves: by source, from that number on.
-    [[nodiscard]] std::map<Guid, SequenceNumber> latched(const std::string& topic) const {
-        return service::latched(view(), topic);
-    }
-    // Names of known topics that are near to one that is not.
-    [[nodiscard]] std::vector<std::string> topics_like(const std::string& topic) const {
-        return service::topics_like(view(), topic);
-    }
+    // For the functions of report/report.hpp.
+    [[nodiscard]] DomainView view() const;
     [[nodiscard]] const ServedGroups& groups() const { return groups_; }
     [[nodiscard]] std::uint32_t domain() const { return options_.domain; }
     [[nodiscard]] const Config& config() const { return options_.config; }
 
   private:
     void announce(Now now);
-    [[nodiscard]] DomainView view() const;
     // domain_events.cpp
     void drain_events(Side side, Now now);
     void on_ingest_event(const participant::ParticipantEvent& event, Now now);

@@ -170,7 +170,7 @@ TEST_CASE("a writer that is not served is told with the rule, its reader with wh
     CHECK_THAT(reader_of(world.daemon().explain("lonely"), lonely).reason,
                Contains("nobody writes it"));
     CHECK(world.daemon().explain("latch").is_unknown());
-    CHECK(world.daemon().service().topics_like("latch").front() == "latched");
+    CHECK(service::topics_like(world.daemon().service().view(), "latch").front() == "latched");
 }
 
 TEST_CASE("a limit that hides writers is mentioned") {

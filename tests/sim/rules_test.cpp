@@ -29,15 +29,15 @@ TEST_CASE("a writer that no rule serves is known as left out until a rule serves
     world.write(writer, 5);
     world.run(2s);
     REQUIRE(world.daemon().service().groups().size() == 0);
-    const auto left_out = world.daemon().service().written_and_left_out("chatter");
+    const auto left_out = service::written_and_left_out(world.daemon().service().view(), "chatter");
     REQUIRE(left_out.size() == 1);
     CHECK(left_out[0].durability == DurabilityKind::transient_local);
-    CHECK(world.daemon().service().written_and_left_out("other").empty());
+    CHECK(service::written_and_left_out(world.daemon().service().view(), "other").empty());
 
     world.config.topics = rules;
     world.reload();
     REQUIRE(world.run_until_kept(writer));
-    CHECK(world.daemon().service().written_and_left_out("chatter").empty());
+    CHECK(service::written_and_left_out(world.daemon().service().view(), "chatter").empty());
 }
 
 TEST_CASE("a stored topic that no rule serves after a restart is known, and served when one does") {
@@ -55,15 +55,15 @@ TEST_CASE("a stored topic that no rule serves after a restart is known, and serv
     const AppReader& reader = world.create_reader(listener, {});
     world.run(3s);
     CHECK(reader.count() == 0);
-    const auto left_out = world.daemon().service().stored_and_left_out("chatter");
+    const auto left_out = service::stored_and_left_out(world.daemon().service().view(), "chatter");
     REQUIRE(left_out.size() == 1);
     CHECK(left_out[0].durability == DurabilityKind::transient_local);
-    CHECK(world.daemon().service().stored_and_left_out("other").empty());
+    CHECK(service::stored_and_left_out(world.daemon().service().view(), "other").empty());
 
     world.config.topics = rules;
     world.reload();
     world.run(3s);
-    CHECK(world.daemon().service().stored_and_left_out("chatter").empty());
+    CHECK(service::stored_and_left_out(world.daemon().service().view(), "chatter").empty());
     CHECK(reader.numbers_of(writer.guid()) == "1 2 3 4 5 6");
     CHECK(world.daemon().events_of(EventKind::ServedFromStoredMeta) == 1);
 }

@@ -78,7 +78,7 @@ void SimDaemon::replace_participants(Now now) {
     take_commands(now);
     service_->goodbye();
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
-        while (auto transmit = service_->next_transmit(side))
+        while (auto transmit = service_->participant_of(side).next_transmit())
             farewell_[side].push_back(std::move(*transmit));
     }
     waiting_.push_back({after(now.mono, store_delay), store::QueryInventory{}});
@@ -102,7 +102,7 @@ void SimDaemon::take_leave() {
 
 std::optional<rtps::Transmit> SimDaemon::next_transmit(service::Side side) {
     auto& leaving = leaving_[side];
-    if (leaving.empty()) return service_->next_transmit(side);
+    if (leaving.empty()) return service_->participant_of(side).next_transmit();
     rtps::Transmit first = std::move(leaving.front());
     leaving.pop_front();
     return first;

@@ -65,9 +65,11 @@ class SimDaemon {
     void stop(Now now, bool goodbye);
 
     [[nodiscard]] const service::DomainService& service() const { return *service_; }
-    [[nodiscard]] DomainStatus status() const { return service_->status(store_->status(), now_); }
+    [[nodiscard]] DomainStatus status() const {
+        return service::domain_status({service_->view(), store_->status(), now_});
+    }
     [[nodiscard]] TopicExplanation explain(const std::string& topic) const {
-        return service_->explain(topic, store_->status(), now_);
+        return service::explain_topic({service_->view(), store_->status(), now_}, topic);
     }
     [[nodiscard]] std::size_t events_of(EventKind kind) const;
     [[nodiscard]] std::vector<Event> events() const { return events_.latest(); }

@@ -1,4 +1,4 @@
-// Read-only reports on a domain. DomainService documents those that it passes on.
+// Read-only reports on a domain.
 #pragma once
 
 #include "model/explanation.hpp"
@@ -27,6 +27,7 @@ struct LateReader;
 struct DomainView {
     const DomainOptions& options;
     const ServedGroups& groups;
+    const std::map<GroupKey, GroupMeta>& dormant;
     const LimitBook& limits;
     const participant::Participant& ingest_side;
     const participant::Participant& replay_side;
@@ -72,16 +73,19 @@ struct LeftOut {
 [[nodiscard]] EndpointOwner owner_of(const DomainSnapshot& domain, Side side, const Guid& endpoint);
 // Where peers reach the daemon.
 [[nodiscard]] std::vector<std::string> addresses(const DomainView& domain);
+// By source, the first number that the topic's live publishers hold themselves.
 [[nodiscard]] std::map<Guid, SequenceNumber> latched(const DomainView& domain,
                                                      const std::string& topic);
-[[nodiscard]] std::vector<LeftOut> stored_and_left_out(const std::map<GroupKey, GroupMeta>& dormant,
+[[nodiscard]] std::vector<LeftOut> stored_and_left_out(const DomainView& domain,
                                                        const std::string& topic);
 [[nodiscard]] std::vector<LeftOut> written_and_left_out(const DomainView& domain,
                                                         const std::string& topic);
 
 // --- explain.cpp
+// Why the writers and readers of a topic are served or not.
 [[nodiscard]] TopicExplanation explain_topic(const DomainSnapshot& domain,
                                              const std::string& topic);
+// Names of known topics that are near to one that is not.
 [[nodiscard]] std::vector<std::string> topics_like(const DomainView& domain,
                                                    const std::string& topic);
 // One sentence for each process whose endpoints cannot be discovered.
@@ -91,6 +95,7 @@ struct LeftOut {
 [[nodiscard]] std::string key_source(const GroupMeta& meta, bool has_key_plan);
 
 // --- show.cpp
+// The effective contract of the topic's groups, and where each value comes from.
 [[nodiscard]] ShownTopic show_topic(const DomainSnapshot& domain, const std::string& topic);
 
 // --- limits.cpp

@@ -304,10 +304,9 @@ DomainStatus domain_status(const DomainSnapshot& domain) {
     return result;
 }
 
-std::vector<LeftOut> stored_and_left_out(const std::map<GroupKey, GroupMeta>& dormant,
-                                         const std::string& topic) {
+std::vector<LeftOut> stored_and_left_out(const DomainView& domain, const std::string& topic) {
     std::vector<LeftOut> result;
-    for (const auto& [key, meta] : dormant) {
+    for (const auto& [key, meta] : domain.dormant) {
         if (key.topic != topic) continue;
         std::optional<Contract> contract;
         if (meta.contract_source == ContractSource::rule) contract = meta.contract;
