@@ -437,7 +437,7 @@ std::optional<ParticipantEvent> Participant::next_event() {
 }
 
 std::int32_t Participant::last_count() const {
-    return outbox_.last_count();
+    return std::max(outbox_.last_count(), options_.first_count - 1);
 }
 
 }  // namespace durability::participant
