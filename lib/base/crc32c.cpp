@@ -68,7 +68,7 @@ class Shift {
                 State state = value << (8 * octet);
                 for (std::size_t i = 0; i < block; i += 8)
                     state = take_word(state, 0);
-                parts_[octet][value] = static_cast<std::uint32_t>(state);
+                parts_[octet][value] = state & 0xffff'ffffU;
             }
         }
     }
@@ -95,7 +95,7 @@ DURABILITY_CRC_TARGET std::uint32_t of_short(ByteView bytes, State state) {
     }
     for (; left > 0; ++at, --left)
         state = take_octet(state, *at);
-    return ~static_cast<std::uint32_t>(state);
+    return ~state & 0xffff'ffffU;
 }
 
 DURABILITY_CRC_TARGET [[gnu::noinline]] std::uint32_t of_long(ByteView bytes, State state) {
