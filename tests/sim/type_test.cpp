@@ -58,6 +58,29 @@ TEST_CASE("a writer with key hashes does not wait for a type, a writer without t
     CHECK(world.run_until_kept(waiting, 5s));
 }
 
+TEST_CASE("withdrawing a topic that failed to open leaves the type timeout of another running") {
+    World world;
+    world.start_daemon();
+    world.loses = has_type_reply;
+    Application& silent = world.start_application(vendor::eclipse);
+    silent.describe_types(world.now());
+    ModelWriter& waiting = world.create_writer(silent, {.keyed = true});
+    REQUIRE(world.run_until([&] { return waiting.matched() == 1; }, 5s));
+    world.write(waiting);
+    world.run(200ms);
+    world.files().fail_all(Call::list, EIO);
+    world.create_writer(silent, {.topic = "failed"});
+    REQUIRE(world.run_until(
+        [&] { return world.daemon().events_of(EventKind::AutoServeFailed) == 1; }, 1s));
+    TopicRule never;
+    never.topic = "failed";
+    never.serve = ServeKind::never;
+    world.config.topics.insert(world.config.topics.begin(), never);
+    REQUIRE(world.reload().size() == 1);
+    CHECK_FALSE(waiting.all_acknowledged());
+    CHECK(world.run_until_kept(waiting, 5s));
+}
+
 // Fast DDS 3 makes key hashes by another rule than Fast DDS 2, and keeps to those it is told.
 TEST_CASE("a stored sample tells a key hash only where its living writer tells one") {
     for (const VendorId writers : both_vendors) {

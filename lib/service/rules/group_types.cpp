@@ -271,7 +271,8 @@ void GroupTypes::plan(ServedGroup& group) {
 }
 
 void GroupTypes::forget(ServedGroup& group) {
-    wait_for(group, {});
+    // Only an open group has a handle of its own.
+    if (group.state == ServedGroup::State::open) wait_for(group, {});
 }
 
 void GroupTypes::on_layout_changed(ServedGroup& group) {
