@@ -6,4 +6,6 @@ if(NOT DURABILITYD_SANITIZE AND NOT DURABILITYD_COVERAGE AND NOT DURABILITYD_FUZ
         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/other_release.sh ${CMAKE_BINARY_DIR} trixie)
     set_tests_properties(package package_debian_13
         PROPERTIES LABELS package SKIP_RETURN_CODE 77)
+    # This test compares latencies, which the changing load of other tests would distort.
+    set_tests_properties(package_debian_13 PROPERTIES RUN_SERIAL TRUE)
 endif()

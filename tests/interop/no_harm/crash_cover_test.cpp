@@ -36,9 +36,11 @@ TEST_CASE("a killed publisher is served on another host and not repeated to a pr
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon();
         Node present(site.remote, vendor, "planner");
-        present.subscribe("/map");
+        const std::string reader = present.subscribe("/map");
         Node server(site.robot, vendor, "map_server");
-        server.latch("/map", "floor");
+        server.advertise("/map");
+        site.robot.await_output({"readers", "/map", "--json"}, reader);
+        server.publish("/map", "floor");
         present.await_value("/map", "floor");
         site.robot.await_stored("/map", "floor");
         server.end(Fate::killed);

@@ -97,9 +97,13 @@ TEST_CASE("two daemons exchange the transforms published while they were apart",
         const std::array hosts{&site.robot, &site.remote};
         for (Host* host : hosts)
             host->start_daemon(requested, "network_lease: 5s\n");
-        latch_and_end(
-            site.robot, {site.robot, vendor, "base"}, "/tf_static", "wheel=1", Fate::ended);
-        site.remote.await_stored("/tf_static", "wheel");
+        Node base(site.robot, vendor, "base");
+        base.latch("/tf_static", "wheel=1");
+        for (const Host* host : hosts) {
+            host->await_stored("/tf_static", "wheel");
+            host->await_output({"events", "--json"}, "PeerServiceFound");
+        }
+        base.end(Fate::ended);
         site.cut_link();
         for (const Host* host : hosts)
             host->await_output({"events", "--json"}, "PeerServiceLost");

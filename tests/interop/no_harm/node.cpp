@@ -52,6 +52,16 @@ std::string Node::latch(const std::string& topic,
     return writer;
 }
 
+void Node::latch_acknowledged(const std::string& topic,
+                              const std::string& value,
+                              const std::string& qos) {
+    advertise(topic, qos);
+    // Cyclone DDS counts a sample written before the match as acknowledged.
+    await_acknowledged(topic);
+    publish(topic, value);
+    await_acknowledged(topic);
+}
+
 void Node::reach(const Node& subscriber, const std::string& topic) {
     const std::string probe = fmt::format("probe-{}", process_->pid());
     const auto has_arrived = [&] {

@@ -20,6 +20,10 @@ class Node {
     std::string latch(const std::string& topic,
                       const std::string& value,
                       const std::string& qos = "");
+    // Returns when a reader has acknowledged the value.
+    void latch_acknowledged(const std::string& topic,
+                            const std::string& value,
+                            const std::string& qos = "");
     // Publishes probes until `subscriber` has one. A volatile subscriber can miss a message for a
     // moment after the match, but not after a probe. received() leaves probes out.
     void reach(const Node& subscriber, const std::string& topic);

@@ -74,10 +74,8 @@ void recalibration(std::string_view rules) {
         }
         first.end(fate);
         Node second(site.robot, vendor, "static_transform_publisher_b7Kd");
-        for (const std::string& topic : topics) {
-            second.latch(topic, "laser=2");
-            second.await_acknowledged(topic);
-        }
+        for (const std::string& topic : topics)
+            second.latch_acknowledged(topic, "laser=2");
         Words frames{"laser=2"};
         if (rules == requested || fate == Fate::killed) frames.emplace_back("camera=1");
         expect_late_subscribers(

@@ -26,6 +26,7 @@ struct Listener {
     bool is_running{true};
     std::size_t history{};
     std::vector<int> allowed_extras{};
+    std::string reader{};  // its GUID
 };
 
 class Day {
@@ -102,7 +103,17 @@ class Day {
         }
     }
 
+    // To the daemon, a reader that it discovers after a crash is a late reader.
+    void await_discovery_of_listeners(const Role& talker) {
+        if (!talker.on_robot || !site_.robot.world().has_daemon()) return;
+        for (const Listener& listener : listeners_) {
+            if (listener.is_latched && hears(listener, talker))
+                site_.robot.await_output({"readers", talker.topic, "--json"}, listener.reader);
+        }
+    }
+
     void end(Talker& talker, Fate fate) {
+        if (fate == Fate::killed) await_discovery_of_listeners(talker.role);
         note(talker.role, std::string(name(fate)));
         talker.node->end(fate);
         talker.node.reset();
@@ -132,7 +143,7 @@ class Day {
         note(role, "subscribes with " + qos);
         listeners_.push_back({role, is_latched, start(role)});
         Listener& listener = listeners_.back();
-        listener.node.subscribe(topic, qos);
+        listener.reader = listener.node.subscribe(topic, qos);
         if (!is_latched) return;
         for (const Talker& talker : talkers_) {
             if (!talker.node || !hears(listener, talker.role)) continue;

@@ -14,10 +14,7 @@ void publish_in_turn(Host& host,
     host.start_daemon(requested_with("scope: writer"));
     for (const auto& [value, qos] : publishers) {
         Node node(host, vendor, value);
-        node.advertise("/state", qos);
-        node.await_acknowledged("/state");
-        node.publish("/state", value);
-        node.await_acknowledged("/state");
+        node.latch_acknowledged("/state", value, qos);
         node.end(Fate::ended);
     }
 }
@@ -81,11 +78,9 @@ TEST_CASE("under exclusive ownership the stronger writer's value is retained", "
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon(requested_with("scope: topic"));
         Node strong(site.robot, vendor, "strong");
-        strong.latch("/speed", "1", "strength=10");
-        strong.await_acknowledged("/speed");
+        strong.latch_acknowledged("/speed", "1", "strength=10");
         Node weak(site.robot, vendor, "weak");
-        weak.latch("/speed", "900", "strength=1");
-        weak.await_acknowledged("/speed");
+        weak.latch_acknowledged("/speed", "900", "strength=1");
         weak.end(Fate::ended);
         strong.end(Fate::ended);
         expect_late_subscribers(site.robot, {{"/speed", {"1"}}}, "depth=10 strength=1");
