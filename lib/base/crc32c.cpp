@@ -98,7 +98,7 @@ DURABILITY_CRC_TARGET std::uint32_t of_short(ByteView bytes, State state) {
     return ~state & 0xffff'ffffU;
 }
 
-DURABILITY_CRC_TARGET [[gnu::noinline]] std::uint32_t of_long(ByteView bytes, State state) {
+[[gnu::noinline]] DURABILITY_CRC_TARGET std::uint32_t of_long(ByteView bytes, State state) {
     static const Shift shift;
     for (; bytes.size() >= 3 * block; bytes = bytes.subspan(3 * block)) {
         const std::uint8_t* const at = bytes.data();

@@ -33,21 +33,22 @@ struct Rule {
     std::uint32_t needs{0};
 };
 // In the order of Command.
-constexpr std::array rules{Rule{"status"},
-                           Rule{"topics"},
-                           Rule{"writers"},
-                           Rule{"readers"},
-                           Rule{"events", after | run},
-                           Rule{"stop", goodbye},
-                           Rule{"purge", topic | writer | instance | domain | dry_run, topic},
-                           Rule{"compact", topic | domain},
-                           Rule{"instances", topic | domain, topic},
-                           Rule{"explain", topic | domain, topic},
-                           Rule{"reload"},
-                           Rule{"show", topic | domain, topic},
-                           Rule{"metrics", format},
-                           Rule{"limits"},
-                           Rule{"rules", topic, topic}};
+constexpr std::array command_rules{
+    Rule{"status"},
+    Rule{"topics"},
+    Rule{"writers"},
+    Rule{"readers"},
+    Rule{"events", after | run},
+    Rule{"stop", goodbye},
+    Rule{"purge", topic | writer | instance | domain | dry_run, topic},
+    Rule{"compact", topic | domain},
+    Rule{"instances", topic | domain, topic},
+    Rule{"explain", topic | domain, topic},
+    Rule{"reload"},
+    Rule{"show", topic | domain, topic},
+    Rule{"metrics", format},
+    Rule{"limits"},
+    Rule{"rules", topic, topic}};
 
 tl::unexpected<Error> refuse(std::string text) {
     return fail(Errc::invalid_argument, std::move(text));
@@ -159,7 +160,7 @@ std::string_view name_of(std::uint32_t member) {
 }
 
 Status check_members(const Request& request, std::uint32_t seen) {
-    const Rule& rule = rules[static_cast<std::size_t>(request.command)];
+    const Rule& rule = command_rules[static_cast<std::size_t>(request.command)];
     for (std::uint32_t member = goodbye; member <= dry_run; member <<= 1U) {
         if ((seen & member & ~rule.takes) != 0)
             return refuse(fmt::format("{} takes no member {}", rule.name, name_of(member)));
@@ -183,11 +184,12 @@ Result<Request> read_request(const Json& json) {
             }
         } else if (key == "command") {
             const auto text = value.is_string() ? value.get<std::string>() : std::string();
-            const auto found = std::find_if(
-                rules.begin(), rules.end(), [&](const Rule& rule) { return rule.name == text; });
-            if (found == rules.end())
+            const auto found = std::find_if(command_rules.begin(),
+                                            command_rules.end(),
+                                            [&](const Rule& rule) { return rule.name == text; });
+            if (found == command_rules.end())
                 return refuse(fmt::format("unknown command {}", quote_if_needed(text)));
-            request.command = static_cast<Command>(found - rules.begin());
+            request.command = static_cast<Command>(found - command_rules.begin());
             named = true;
         } else if (auto read = read_member(key, value, request, seen); !read) {
             return tl::unexpected(read.error());
@@ -202,7 +204,7 @@ Result<Request> read_request(const Json& json) {
 }  // namespace
 
 std::string_view name(Command command) {
-    return rules[static_cast<std::size_t>(command)].name;
+    return command_rules[static_cast<std::size_t>(command)].name;
 }
 
 std::string encode(const Request& request) {

@@ -8,7 +8,7 @@ namespace durability::service {
 namespace {
 
 constexpr std::string_view no_beginning = "the beginning of the set was lost";
-constexpr std::string_view hole = "a sample of the set was lost";
+constexpr std::string_view lost_member = "a sample of the set was lost";
 constexpr std::string_view unusable = "a sample of the set cannot be stored";
 
 // What a member costs beside its payload.
@@ -36,7 +36,7 @@ CoherentSets::Step CoherentSets::on_sample(WriterSets& writer,
     writer.previous_ = number;
     if (writer.name_) {
         // What is missing may have been of it, also when this sample is not.
-        if (!follows) drop(writer, hole);
+        if (!follows) drop(writer, lost_member);
         if (name != writer.name_) step.ended = finish(writer);
     }
     if (!name) return step;
@@ -75,7 +75,7 @@ bool CoherentSets::hold(WriterSets& writer, SetMember member, const SetLimits& l
 }
 
 void CoherentSets::on_missing(WriterSets& writer) {
-    drop(writer, hole);
+    drop(writer, lost_member);
 }
 
 void CoherentSets::on_unusable(WriterSets& writer, SequenceNumber number) {

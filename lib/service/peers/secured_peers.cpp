@@ -13,7 +13,7 @@ namespace {
 // One that talks in clear, to our SEDP endpoints, does so long before.
 constexpr Duration patience = std::chrono::seconds{5};
 
-constexpr std::string_view reason =
+constexpr std::string_view secured_reason =
     "it uses DDS Security (SROS 2), which durabilityd does not speak: its writers and readers are "
     "not known";
 constexpr std::string_view cure =
@@ -35,7 +35,7 @@ void SecuredPeers::tick(Now now) {
         context_.report(context_.domain_event(EventKind::ParticipantSecured,
                                               {{"participant", to_string(prefix)},
                                                {"name", remote->data.entity_name},
-                                               {"reason", std::string(reason)},
+                                               {"reason", std::string(secured_reason)},
                                                {"cure", std::string(cure)}}),
                         to_string(prefix),
                         now);
@@ -61,7 +61,7 @@ std::vector<std::string> SecuredPeers::remarks(Now now) const {
                                      discovery::vendor_name(remote->data.vendor),
                                      name.empty() ? "" : ", ",
                                      printable(name),
-                                     reason,
+                                     secured_reason,
                                      cure));
     }
     return result;
