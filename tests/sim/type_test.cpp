@@ -122,6 +122,33 @@ TEST_CASE("a reader that describes the type otherwise is served, also if it neve
     }
 }
 
+TEST_CASE("a reader with another type id is served after only the daemon's view of it expired") {
+    for (const VendorId readers : both_vendors) {
+        CAPTURE(readers.value);
+        World world;
+        world.start_daemon();
+        const auto publish_and_end = [&] {
+            Application& talker = world.start_application(vendor::eclipse);
+            talker.describe_types(world.now());
+            const Guid writer = world.write_history(talker, 1, {.keyed = true}).guid();
+            world.end_application(talker, Ending::farewell);
+            return writer;
+        };
+        const Guid first = publish_and_end();
+        Application& listener = world.start_application(readers);
+        const AppReader& reader =
+            world.create_reader(listener, {.keyed = true, .describes_type_otherwise = true});
+        world.run(8s);
+        world.isolate(listener);
+        world.run(13s);
+        const Guid second = publish_and_end();
+        world.rejoin(listener);
+        world.run(30s);
+        CHECK(reader.numbers_of(first) == "1");
+        CHECK(reader.numbers_of(second) == "1");
+    }
+}
+
 TEST_CASE("a writer does not wait for a type that nobody describes") {
     World world;
     world.start_daemon();

@@ -30,6 +30,14 @@ bool forgets_acknowledged(const SourceWriter& writer) {
     return discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability);
 }
 
+// A reader that stayed matched while the daemon lost it sends no new ACKNACK to show that its type
+// fits. A replay to an unmatched Cyclone DDS reader would affect its siblings, so that reader must
+// have made progress before.
+bool may_be_matched(const LateReader& reader, const Covered& progress) {
+    return !reader.shares_position() || progress.is_begun || progress.missing.empty() ||
+           progress.missing.front().first > 1;
+}
+
 }  // namespace
 
 void Delivery::enter(LateReader& reader, State state, std::string_view reason) {
@@ -85,8 +93,10 @@ void Delivery::add_reader(LateReader added, Now now) {
         return serve_nothing(reader, "requests VOLATILE");
     }
     const Covered* known = progress_.find(key_, guid);
-    if (known != nullptr)
+    if (known != nullptr) {
         reader.entry = known->is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
+        if (may_be_matched(reader, *known)) reader.types_may_differ = false;
+    }
     for (const auto& [id, writer] : group_.writers)
         open_gap(reader, writer, now.mono);
     if (known != nullptr && known->is_everything()) {
@@ -150,8 +160,9 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
 
 bool Delivery::on_known_by(const Guid& reader, bool has_matched) {
     LateReader& late = readers_.at(reader);
+    const bool was_waiting = !std::exchange(late.knows_us, true) || late.types_may_differ;
     if (has_matched) late.types_may_differ = false;
-    return !late.types_may_differ && !std::exchange(late.knows_us, true);
+    return was_waiting && !late.types_may_differ;
 }
 
 void Delivery::on_delivered(const Guid& reader) {

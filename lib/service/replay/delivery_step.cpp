@@ -164,7 +164,7 @@ Circumstances Delivery::circumstances(const LateReader& reader) const {
         });
     Circumstances result;
     result.type_is_asked_for = group_.types.is_awaited();
-    result.knows_us = reader.knows_us;
+    result.knows_us = reader.knows_us && !reader.types_may_differ;
     result.types_may_differ = reader.types_may_differ;
     result.history_ends = known != nullptr && known->is_there();
     result.other_service_until = reader.left_until;

@@ -33,8 +33,7 @@ LateReader DomainFacts::describe(const ServedGroup& group,
     // A best-effort reader never says that it matches.
     late.types_may_differ = reader.qos.reliability == ReliabilityKind::reliable &&
                             discovery::may_match(group.replay, reader);
-    late.knows_us = !late.types_may_differ &&
-                    from_.replay.sedp().acknowledged_by(prefix, group.replay.guid.entity);
+    late.knows_us = from_.replay.sedp().acknowledged_by(prefix, group.replay.guid.entity);
     return late;
 }
 
