@@ -379,7 +379,12 @@ void ReplayReader::pace(MonoTime now) {
 
 // One datagram's worth at most; false when nothing may be sent now.
 bool ReplayReader::send_next(const ReplayContext& context, bool is_large_held, Outbox& out) {
-    const bool window_open = !traits_.reliable || in_flight_ < replay_pace::window;
+    // Cyclone DDS requests as much of the announced range as an ACKNACK holds, and delays its next
+    // ACKNACK by 100 ms unless all of that has arrived.
+    const bool is_requested = traits_.shares_position && context.singly && !may_be_under_way_ &&
+                              next_send_.value - acked_.value < wire::max_set_bits;
+    const std::size_t window = is_requested ? 3 * replay_pace::window : replay_pace::window;
+    const bool window_open = !traits_.reliable || in_flight_ < window;
     if (!window_open && paced_left_ == 0) return false;
     // Large samples that are under way, or asked for again from their first fragment.
     if (Loaded* const loaded = under_way()) {
