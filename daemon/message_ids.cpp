@@ -50,6 +50,13 @@ constexpr Row rows[] = {
     {EventKind::PolicyIgnored, "693ba6ef17954be387283b907b4d5e93"},
     {EventKind::ParticipantSecured, "8d84f08bbc55469cafc33711123057dd"},
     {EventKind::PeerRefused, "6020a09704cd4dd5912d013a332e561c"},
+    {EventKind::DiscoveryServerFound, "c0bc531090d345dbaa2469d2d054ccda"},
+    {EventKind::DiscoveryServerLost, "38ec1a35a1774fe1b33c2074accf0c08"},
+    {EventKind::HostNameUnresolved, "b7d7459c85ca4be9a5e3d617e5433765"},
+    {EventKind::DatagramsDropped, "1c50ee94f109485aa81461321b6edf20"},
+    {EventKind::LogLinesDropped, "dd657c7dc7fc4aec8c1e11ec0ab5d738"},
+    {EventKind::WriterStalled, "240af09e11ac42f2bd45efe9be3b680a"},
+    {EventKind::ReaderStalled, "da530ce90024413ba88b3491aa7ae091"},
 };
 static_assert(std::size(rows) == event_kind_count);
 

@@ -50,6 +50,13 @@ constexpr Row rows[] = {
     {EventKind::PolicyIgnored, "PolicyIgnored", Severity::warning},
     {EventKind::ParticipantSecured, "ParticipantSecured", Severity::warning},
     {EventKind::PeerRefused, "PeerRefused", Severity::notice},
+    {EventKind::DiscoveryServerFound, "DiscoveryServerFound", Severity::notice},
+    {EventKind::DiscoveryServerLost, "DiscoveryServerLost", Severity::warning},
+    {EventKind::HostNameUnresolved, "HostNameUnresolved", Severity::warning},
+    {EventKind::DatagramsDropped, "DatagramsDropped", Severity::warning},
+    {EventKind::LogLinesDropped, "LogLinesDropped", Severity::warning},
+    {EventKind::WriterStalled, "WriterStalled", Severity::warning},
+    {EventKind::ReaderStalled, "ReaderStalled", Severity::warning},
 };
 static_assert(std::size(rows) == event_kind_count);
 

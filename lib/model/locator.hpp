@@ -12,6 +12,7 @@ enum class LocatorKind : std::int32_t {
     invalid = -1,
     udp_v4 = 1,
     udp_v6 = 2,
+    tcp_v4 = 4,  // of Fast DDS
     shared_memory = 16
 };
 
@@ -23,6 +24,17 @@ struct Locator {
 
     [[nodiscard]] constexpr bool is_udp_v4() const {
         return kind == static_cast<std::int32_t>(LocatorKind::udp_v4) && port > 0 && port <= 65535;
+    }
+    // A TCP locator has the TCP port in the low 16 bits of `port`, and an RTPS port, the logical
+    // port, in the high 16 bits.
+    [[nodiscard]] constexpr bool is_tcp_v4() const {
+        return kind == static_cast<std::int32_t>(LocatorKind::tcp_v4) && physical_port() > 0;
+    }
+    [[nodiscard]] constexpr std::uint16_t physical_port() const {
+        return static_cast<std::uint16_t>(port);
+    }
+    [[nodiscard]] constexpr std::uint16_t logical_port() const {
+        return static_cast<std::uint16_t>(port >> 16U);
     }
     [[nodiscard]] constexpr std::uint32_t ipv4() const {
         return (std::uint32_t{address[12]} << 24U) | (std::uint32_t{address[13]} << 16U) |
@@ -39,6 +51,14 @@ struct Locator {
         for (unsigned i = 0; i < 4; ++i) {
             locator.address[12 + i] = static_cast<std::uint8_t>(ipv4_address >> (24U - 8U * i));
         }
+        return locator;
+    }
+    [[nodiscard]] static constexpr Locator tcp_v4(std::uint32_t ipv4_address,
+                                                  std::uint16_t physical,
+                                                  std::uint16_t logical) {
+        Locator locator = udp_v4(ipv4_address, physical);
+        locator.kind = static_cast<std::int32_t>(LocatorKind::tcp_v4);
+        locator.port |= std::uint32_t{logical} << 16U;
         return locator;
     }
 };

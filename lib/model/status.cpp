@@ -12,6 +12,8 @@ std::string_view name(TopicState state) {
             return "degraded";
         case TopicState::damaged:
             return "damaged";
+        case TopicState::stalled:
+            return "stalled";
         case TopicState::stored:
             return "stored";
         case TopicState::opening:

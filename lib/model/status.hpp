@@ -58,6 +58,7 @@ enum class TopicState : std::uint8_t {
     full,      // a limit leaves no room for what is sent, or for all of it where it belongs
     degraded,  // its files do not take what is sent
     damaged,   // some of its files were damaged, and are set aside
+    stalled,   // a matched writer or reader makes no progress
     stored,    // kept from before; the rules in force do not serve it
     opening,
     left,  // another daemon serves its late readers
@@ -65,7 +66,7 @@ enum class TopicState : std::uint8_t {
     ok,
     not_kept  // seen on the network only
 };
-inline constexpr std::size_t topic_state_count = 10;
+inline constexpr std::size_t topic_state_count = 11;
 [[nodiscard]] std::string_view name(TopicState state);
 
 // Whose a writer or a reader is, as people know it. Empty where nobody said so.
@@ -167,7 +168,7 @@ struct ReaderStatus {
     std::uint64_t sent{0};          // of these, sent at least once
     std::uint64_t acknowledged{0};  // of these, acknowledged
     std::vector<UnowedSamples> not_owed;
-    std::string state;   // "waiting", "replaying", "complete" or "unserved"
+    std::string state;   // "waiting", "replaying", "stalled", "complete" or "unserved"
     std::string reason;  // what it waits for, or why it gets nothing
     std::string cure;    // what helps, where something does
     // Samples that the reader may have had already, and why the last of them were sent.
@@ -189,6 +190,14 @@ struct LimitStatus {
     friend bool operator==(const LimitStatus&, const LimitStatus&) = default;
 };
 
+// One entry of network.discovery_servers.
+struct DiscoveryServerStatus {
+    std::string address;            // as configured
+    bool connected{false};          // the server has answered within its lease
+    std::uint64_t participants{0};  // clients that the server has announced
+    friend bool operator==(const DiscoveryServerStatus&, const DiscoveryServerStatus&) = default;
+};
+
 struct DomainStatus {
     std::uint32_t domain{0};
     GuidPrefix ingest_prefix;
@@ -204,7 +213,8 @@ struct DomainStatus {
     // Since the start:
     std::uint64_t datagrams_received{0};
     std::uint64_t datagrams_sent{0};
-    std::uint64_t malformed{0};  // datagrams that could not be read to their end
+    std::uint64_t datagrams_dropped{0};  // outgoing ones that did not fit a send buffer
+    std::uint64_t malformed{0};          // datagrams that could not be read to their end
     std::uint64_t failed_syncs{0};
     std::uint64_t compactions{0};
     DurationHistogram sync_times;
@@ -213,6 +223,7 @@ struct DomainStatus {
     std::vector<WriterStatus> writers;
     std::vector<ReaderStatus> readers;
     std::vector<LimitStatus> limits;
+    std::vector<DiscoveryServerStatus> discovery_servers;
 };
 
 struct ServiceStatus {
@@ -229,6 +240,7 @@ struct ServiceStatus {
     std::chrono::nanoseconds started{0};        // since 1970-01-01 UTC
     std::chrono::nanoseconds recovery{0};       // from then until everything was served
     bool config_in_force{true};                 // the configuration that was read last was taken
+    std::uint64_t log_lines_dropped{0};         // since the start
     struct EventCount {
         std::string event;
         std::uint64_t count{0};  // since the start, those that were held back included

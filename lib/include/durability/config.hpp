@@ -182,6 +182,7 @@ struct Config {
         bool multicast{true};
         std::vector<std::string> peers;                // "10.0.0.7" or "10.0.0.7:7410"
         std::optional<std::uint16_t> port_base{7400};  // nothing: auto
+        std::vector<std::string> discovery_servers{};  // of Fast DDS: "10.0.0.7:11811"
     } network;
     std::vector<AccessRule> access;
     struct Store {

@@ -57,9 +57,16 @@ enum class EventKind : std::uint8_t {
     PolicyIgnored,
     ParticipantSecured,
     PeerRefused,
+    DiscoveryServerFound,
+    DiscoveryServerLost,
+    HostNameUnresolved,
+    DatagramsDropped,
+    LogLinesDropped,
+    WriterStalled,
+    ReaderStalled,
 };
 inline constexpr std::size_t event_kind_count =
-    static_cast<std::size_t>(EventKind::PeerRefused) + 1;
+    static_cast<std::size_t>(EventKind::ReaderStalled) + 1;
 
 struct Event {
     EventKind kind{};
