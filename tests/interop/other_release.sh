@@ -33,5 +33,5 @@ fi
 build=$(realpath "$1") release=$2
 shift 2
 root=$("$here/../support/debian_root.sh" "$release" \
-    g++ cmake ninja-build cyclonedds-dev cyclonedds-tools libfastdds-dev libfmt-dev)
+    g++ cmake ninja-build cyclonedds-dev cyclonedds-tools libfastdds-dev libfmt-dev fastdds-tools)
 exec unshare -m --propagation private "$0" --mounted "$build" "$release" "$root" "$@"

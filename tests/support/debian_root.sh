@@ -54,5 +54,5 @@ if [ ! -d "$root" ]; then
 fi
 # What nobody used for a month goes.
 touch "$root.lock"
-find "$roots" -name '*.lock' -mtime +30 | while read -r lock; do rm -rf "${lock%.lock}"*; done
+find "$roots" -maxdepth 1 -name '*.lock' -mtime +30 | while read -r lock; do rm -rf "${lock%.lock}"*; done
 echo "$root"
