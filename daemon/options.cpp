@@ -29,8 +29,8 @@ po::options_description described() {
          "DDS domain, repeatable (overrides domains)")
         ("interface,i", po::value<Texts>()->value_name("NAME")->composing(),
          "interface by name or address, repeatable (overrides network.interfaces)")
-        ("peer", po::value<Texts>()->value_name("ADDR[:PORT]")->composing(),
-         "address to announce to by unicast, repeatable (adds to network.peers)")
+        ("peer", po::value<Texts>()->value_name("HOST[:PORT]")->composing(),
+         "host to announce to by unicast, repeatable (adds to network.peers)")
         ("check-config", po::bool_switch(),
          "read and check the configuration, print it with the origin of each value, start nothing")
         ("quiet", po::bool_switch(),

@@ -71,6 +71,19 @@ void check_domains(const Loaded& loaded, std::vector<Problem>& problems) {
     }
 }
 
+// A discovery server ignores domain ids, so its clients cannot be assigned to one of several.
+void check_discovery_servers(const Loaded& loaded, std::vector<Problem>& problems) {
+    const Config& config = loaded.config;
+    if (config.network.discovery_servers.empty() || config.domains.size() < 2) return;
+    add_problem(problems,
+                loaded.problem("network.discovery_servers",
+                               fmt::format("needs a single domain, but domains{} has {}",
+                                           place_of(loaded, "domains"),
+                                           config.domains.size()),
+                               "a discovery server does not keep domains apart; run one daemon "
+                               "for each domain"));
+}
+
 void check_access(const Loaded& loaded, std::vector<Problem>& problems) {
     const Config& config = loaded.config;
     std::map<std::optional<std::uint32_t>, std::size_t> seen;
@@ -201,6 +214,7 @@ void check_consistency(const Loaded& loaded, std::vector<Problem>& problems) {
     const Troubled troubled(problems);
     if (!troubled.at("domains") && !troubled.at("network.port_base"))
         check_domains(loaded, problems);
+    if (!troubled.at("domains")) check_discovery_servers(loaded, problems);
     if (!troubled.at("domains") && !troubled.at("access")) check_access(loaded, problems);
     if (!troubled.at("store")) check_directories(loaded, problems);
     if (!troubled.at("limits")) check_buffers(loaded, problems);

@@ -4,6 +4,7 @@
 #include "base/text.hpp"
 #include "config/quantity.hpp"
 #include "config/schema.hpp"
+#include "model/host_port.hpp"
 #include "model/ipv4.hpp"
 
 #include <fmt/format.h>
@@ -132,14 +133,6 @@ Parsed parse_choice(const Option& option, const Scalar& scalar) {
                      hint};
 }
 
-bool is_peer(std::string_view text) {
-    const auto colon = text.find(':');
-    if (!parse_ipv4(text.substr(0, colon))) return false;
-    if (colon == std::string_view::npos) return true;
-    const auto port = digits(text.substr(colon + 1));
-    return port && *port >= 1 && *port <= 65'535;
-}
-
 // IFNAMSIZ is 16 with the terminating zero. The kernel allows more characters than these; names
 // that use them would need quoting in YAML and shells, and have not been seen.
 bool is_interface(std::string_view text) {
@@ -175,9 +168,9 @@ std::optional<Complaint> check_text(Type type, std::string_view text) {
     if (type == Type::interface_list && !is_interface(text)) {
         return Complaint{shown(text) + " is not an interface name or IPv4 address", {}};
     }
-    if (type == Type::peer_list && !is_peer(text)) {
-        return Complaint{shown(text) + " is not an IPv4 address with or without a port",
-                         "examples: 192.0.2.7, \"192.0.2.7:7410\""};
+    if (type == Type::peer_list) {
+        if (const auto peer = parse_host_port(text); !peer)
+            return Complaint{shown(text) + " " + peer.error().message, peer.error().hint};
     }
     if (type == Type::network_list) {
         if (const auto network = parse_network(text); !network)
@@ -408,7 +401,7 @@ std::string describe_expected(const Option& option) {
         case Type::interface_list:
             return "an interface name or address";
         case Type::peer_list:
-            return "an address with or without a port";
+            return "an address or host name with or without a port";
         case Type::network_list:
             return "an address or a network";
         case Type::domain_or_all:

@@ -387,7 +387,7 @@ TEST_CASE("a key layout names members that are known, the last of them part of t
 }
 
 TEST_CASE("addresses and interfaces are checked") {
-    for (const char* peer : {"localhost",
+    for (const char* peer : {"local host",
                              "192.0.2",
                              "192.0.2.256",
                              "192.0.2.7.1",
@@ -547,6 +547,30 @@ TEST_CASE("a file that cannot be read says why") {
     REQUIRE_FALSE(loaded.has_value());
     CHECK_THAT(to_text(loaded.error()), Contains("larger than 1 MiB"));
     CHECK(load({"", folder.path("absent"), {}}).has_value());
+}
+
+TEST_CASE("peers and discovery servers may be host names") {
+    const auto network = good(
+                             "network:\n  peers: [robot.local, base:7410]\n"
+                             "  discovery_servers: turtlebot4:11811\n")
+                             .config.network;
+    CHECK(network.peers == std::vector<std::string>{"robot.local", "base:7410"});
+    CHECK(network.discovery_servers == std::vector<std::string>{"turtlebot4:11811"});
+    CHECK_THAT(complaint("network: { discovery_servers: [192.0.2.300] }"),
+               Contains("network.discovery_servers[0]: '192.0.2.300' is not an IPv4 address"));
+    CHECK_THAT(complaint("network: { peers: ['2001:db8::7'] }"), Contains("IPv6 is not supported"));
+
+    const auto loaded = load({{}, {}, {{"network.peers", {"robot.local"}, true, "--peer"}}});
+    REQUIRE(loaded.has_value());
+    CHECK(loaded->config.network.peers == std::vector<std::string>{"robot.local"});
+}
+
+TEST_CASE("discovery servers are refused with several domains") {
+    const std::string servers = "network: { discovery_servers: [192.0.2.7] }\n";
+    CHECK(good(servers + "domains: [7]").config.domains == std::vector<std::uint32_t>{7});
+    CHECK_THAT(
+        complaint(servers + "domains: [0, 7]"),
+        Contains("network.discovery_servers: needs a single domain") && Contains(":2 has 2"));
 }
 
 TEST_CASE("the command line is stronger than the file, and peers add up") {

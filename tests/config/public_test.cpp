@@ -56,7 +56,7 @@ TEST_CASE("the defaults are a configuration without problems") {
 TEST_CASE("a configuration made by a program is checked like a file") {
     Config config;
     config.domains = {233};
-    config.network.peers = {"somewhere"};
+    config.network.peers = {"some where"};
     config.network_lease = -1s;
     config.limits.served_groups = 0;
     config.log.level = static_cast<LogLevel>(17);

@@ -1,0 +1,36 @@
+// HOST[:PORT], as network.peers and network.discovery_servers have it. Resolves no name.
+#pragma once
+
+#include <tl/expected.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace durability {
+
+// The port of a Fast DDS discovery server, where none is given.
+inline constexpr std::uint16_t default_discovery_server_port = 11'811;
+
+struct HostPort {
+    std::string host;                      // an IPv4 address or a host name, as written
+    std::optional<std::uint32_t> address;  // in host byte order; empty if `host` is a name
+    std::optional<std::uint16_t> port;     // never 0
+    friend bool operator==(const HostPort&, const HostPort&) = default;
+};
+
+struct HostPortError {
+    std::string message;  // continues a sentence that begins with the refused text
+    std::string hint;     // may be empty
+};
+
+// "192.0.2.7", "192.0.2.7:7410", "robot.local" or "robot.local:11811". A mistyped address, such as
+// "192.0.2.300", is an error and not a name.
+[[nodiscard]] tl::expected<HostPort, HostPortError> parse_host_port(std::string_view text);
+[[nodiscard]] std::string to_string(const HostPort& endpoint);
+
+// "2001:db8::7", "fe80::1%eth0" or "[2001:db8::7]:7410".
+[[nodiscard]] bool is_ipv6_address(std::string_view text);
+
+}  // namespace durability
