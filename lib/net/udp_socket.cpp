@@ -57,6 +57,31 @@ UdpSocket::Arrival arrival_of(::msghdr& header, const ::sockaddr_in& source) {
     return arrival;
 }
 
+// `messages` has an entry for each datagram of `batch`. Returns the number sent.
+std::size_t send_batch(int fd,
+                       ::mmsghdr* messages,
+                       std::span<const Outgoing> batch,
+                       std::vector<Outgoing>* blocked) {
+    constexpr int most_attempts = 4;
+    std::size_t sent = 0;
+    std::size_t done = 0;
+    int attempts = 0;  // to send the next one
+    while (done < batch.size()) {
+        const int count = ::sendmmsg(
+            fd, messages + done, static_cast<unsigned>(batch.size() - done), MSG_DONTWAIT);
+        // The kernel says here, too, what became of an earlier datagram: nobody listens, no
+        // such host. This one has not been tried yet then.
+        if (count < 0 && errno != EAGAIN && ++attempts < most_attempts) continue;
+        attempts = 0;
+        if (count < 0 && (errno == EAGAIN || errno == ENOBUFS) && blocked != nullptr)
+            blocked->push_back(batch[done]);
+        // One that cannot be sent (no route, no room) must not hold up those behind it.
+        done += count > 0 ? static_cast<std::size_t>(count) : 1;
+        sent += count > 0 ? static_cast<std::size_t>(count) : 0;
+    }
+    return sent;
+}
+
 }  // namespace
 
 ReceiveBuffers::ReceiveBuffers() : memory_(new std::uint8_t[count * datagram]) {}
@@ -214,9 +239,8 @@ void UdpSocket::close() {
     descriptor_->close(ignored);
 }
 
-std::size_t UdpSocket::send(std::span<const Outgoing> datagrams) {
+std::size_t UdpSocket::send(std::span<const Outgoing> datagrams, std::vector<Outgoing>* blocked) {
     constexpr std::size_t batch_size = 64;
-    constexpr int most_attempts = 4;
     std::size_t sent = 0;
     for (std::size_t first = 0; first < datagrams.size(); first += batch_size) {
         const auto batch = datagrams.subspan(first, std::min(batch_size, datagrams.size() - first));
@@ -227,8 +251,8 @@ std::size_t UdpSocket::send(std::span<const Outgoing> datagrams) {
         for (std::size_t i = 0; i < batch.size(); ++i) {
             targets[i] = to_sockaddr(batch[i].to);
             // sendmsg does not write to it; the interface predates const.
-            parts[i] = {const_cast<std::uint8_t*>(batch[i].datagram.data()),
-                        batch[i].datagram.size()};
+            parts[i] = {const_cast<std::uint8_t*>(batch[i].message.data()),
+                        batch[i].message.size()};
             ::msghdr& header = messages[i].msg_hdr;
             header.msg_iov = &parts[i];
             header.msg_iovlen = 1;
@@ -246,21 +270,7 @@ std::size_t UdpSocket::send(std::span<const Outgoing> datagrams) {
             info.ipi_spec_dst.s_addr = htonl(batch[i].interface->address);
             std::memcpy(CMSG_DATA(control), &info, sizeof info);
         }
-        std::size_t done = 0;
-        int attempts = 0;  // to send the next one
-        while (done < batch.size()) {
-            const int count = ::sendmmsg(descriptor_->native_handle(),
-                                         messages.data() + done,
-                                         static_cast<unsigned>(batch.size() - done),
-                                         MSG_DONTWAIT);
-            // The kernel says here, too, what became of an earlier datagram: nobody listens, no
-            // such host. This one has not been tried yet then.
-            if (count < 0 && errno != EAGAIN && ++attempts < most_attempts) continue;
-            attempts = 0;
-            // One that cannot be sent (no route, no room) must not hold up those behind it.
-            done += count > 0 ? static_cast<std::size_t>(count) : 1;
-            sent += count > 0 ? static_cast<std::size_t>(count) : 0;
-        }
+        sent += send_batch(descriptor_->native_handle(), messages.data(), batch, blocked);
     }
     return sent;
 }

@@ -8,6 +8,7 @@
 #include "model/locator.hpp"
 #include "net/asio.hpp"
 #include "net/interfaces.hpp"
+#include "net/transport.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -51,11 +52,7 @@ class UdpSocket {
 
     // Calls `ready` on the loop thread each time there is something to read, until close().
     void wait_readable(std::function<void()> ready);
-    struct Arrival {
-        Locator from;
-        std::uint32_t at{0};  // the address of this machine (IPv4, host byte order); 0: a group
-        int interface { 0 };  // its index
-    };
+    using Arrival = net::Arrival;
     // Reads at most ReceiveBuffers::count datagrams; `take` sees each, valid until it returns. The
     // number read; 0 when there was nothing.
     using Take = std::function<void(ByteView, const Arrival&)>;
@@ -65,16 +62,10 @@ class UdpSocket {
     void receive_errors(const std::function<void(const Locator&)>& take);
     void close();
 
-    struct Outgoing {
-        ByteView datagram;
-        Locator to;
-        const Interface* interface {
-            nullptr
-        };  // multicast: the one it leaves by; null: the routing table
-    };
-    // Sends all; what the kernel has no room for is dropped, and the protocol repeats it. The
-    // number sent.
-    std::size_t send(std::span<const Outgoing> datagrams);
+    using Outgoing = net::Outgoing;
+    // Returns the number sent. Datagrams that the kernel has no buffer space for are appended to
+    // `blocked`, unless that is null; those without a route are dropped.
+    std::size_t send(std::span<const Outgoing> datagrams, std::vector<Outgoing>* blocked = nullptr);
 
   private:
     UdpSocket(boost::asio::io_context& context, UniqueFd fd, std::uint16_t port);

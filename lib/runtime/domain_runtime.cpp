@@ -1,7 +1,6 @@
 #include "runtime/domain_runtime.hpp"
 
 #include "base/clock.hpp"
-#include "discovery/named_address.hpp"
 #include "runtime/boot_marker.hpp"
 #include "service/rules/key_finders.hpp"
 #include "store/fs/posix_file_system.hpp"
@@ -11,7 +10,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <ctime>
-#include <map>
 #include <utility>
 
 #include <unistd.h>
@@ -19,8 +17,11 @@
 namespace durability::runtime {
 namespace {
 
-// Batches read from one socket before the others, the store and the timers get their turn.
-constexpr int max_receive_batches = 8;
+std::span<const service::Side> sides_of(std::size_t participant) {
+    static constexpr std::array both{service::Side::ingest, service::Side::replay};
+    if (participant == net::all_participants) return both;
+    return std::span<const service::Side>(both).subspan(participant, 1);
+}
 
 std::string host_name() {
     std::array<char, 256> name{};
@@ -100,6 +101,7 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     options.records = std::move(inventory.records);
     if (auto chosen = runtime->choose_identity(options); !chosen)
         return tl::unexpected(chosen.error());
+    runtime->transports_.emplace(shared.context, shared.buffers, runtime->sockets_);
     auto announce_to = announce_locators(config.network, domain, runtime->sockets_.port_base);
     if (!announce_to) return tl::unexpected(announce_to.error());
     options.announce_to = std::move(*announce_to);
@@ -140,66 +142,39 @@ void DomainRuntime::start() {
 void DomainRuntime::listen() {
     listening_ = true;
     watch_local_sockets();
-    static constexpr std::array both{service::Side::ingest, service::Side::replay};
-    for (const service::Side side : both) {
-        SideSockets& sockets = sockets_.sides[side];
-        const auto one =
-            std::span<const service::Side>(both).subspan(static_cast<std::size_t>(side), 1);
-        for (net::UdpSocket* socket : {sockets.metatraffic.get(), sockets.user.get()}) {
-            socket->wait_readable([this, socket, one] { on_readable(*socket, one); });
-        }
-    }
-    if (sockets_.multicast) {
-        net::UdpSocket* socket = sockets_.multicast.get();
-        socket->wait_readable([this, socket] { on_readable(*socket, both); });
-    }
+    transports_->listen({[this](std::size_t participant, std::span<const net::Incoming> messages) {
+                             receive(participant, messages);
+                         },
+                         [this](std::size_t participant, std::span<const Locator> closed) {
+                             note_refused(participant, closed);
+                         },
+                         [this] { turn(); }});
 }
 
-void DomainRuntime::on_readable(net::UdpSocket& socket, std::span<const service::Side> sides) {
-    read(socket, sides);
-    read_errors(socket, sides);
-    turn();
-}
-
-void DomainRuntime::read(net::UdpSocket& socket, std::span<const service::Side> sides) {
-    for (int batch = 0; batch < max_receive_batches; ++batch) {
-        const Now now = system_now();
-        const std::size_t received = socket.receive(
-            shared_.buffers, [&](ByteView datagram, const net::UdpSocket::Arrival& arrival) {
-                // While participants are replaced nobody is there to be spoken to.
-                if (!service_->announced() || !is_to_be_heard(arrival)) return;
-                for (const service::Side side : sides)
-                    service_->receive(side, datagram, arrival.from, now, arrival.at);
-            });
-        if (received < net::ReceiveBuffers::count) break;
-    }
-}
-
-void DomainRuntime::read_errors(net::UdpSocket& socket, std::span<const service::Side> sides) {
-    std::vector<Locator> closed;
-    socket.receive_errors([&](const Locator& port) { closed.push_back(port); });
-    if (closed.empty()) return;
-    // A process that exited cleanly said goodbye before its port closed, perhaps to another socket.
-    read_all();
-    for (const Locator& port : closed) {
+void DomainRuntime::receive(std::size_t participant, std::span<const net::Incoming> messages) {
+    // While participants are replaced nobody is there to be spoken to.
+    if (!service_->announced()) return;
+    const Now now = system_now();
+    const auto sides = sides_of(participant);
+    for (const auto& [message, arrival] : messages) {
+        if (!is_to_be_heard(arrival)) continue;
         for (const service::Side side : sides)
+            service_->receive(side, message, arrival.from, now, arrival.at);
+    }
+}
+
+void DomainRuntime::note_refused(std::size_t participant, std::span<const Locator> closed) {
+    // A process that exited cleanly said goodbye before its port closed, perhaps to another socket.
+    transports_->poll();
+    for (const Locator& port : closed) {
+        for (const service::Side side : sides_of(participant))
             service_->unreachable(side, port, system_now());
     }
 }
 
-void DomainRuntime::read_all() {
-    static constexpr std::array both{service::Side::ingest, service::Side::replay};
-    for (const service::Side side : both) {
-        SideSockets& sockets = sockets_.sides[side];
-        for (net::UdpSocket* socket : {sockets.metatraffic.get(), sockets.user.get()})
-            read(*socket, {&side, 1});
-    }
-    if (sockets_.multicast) read(*sockets_.multicast, both);
-}
-
 // The sockets are bound to every address. Programs of this machine are heard at each: the kernel
 // names the interface that has it, not loopback.
-bool DomainRuntime::is_to_be_heard(const net::UdpSocket::Arrival& arrival) const {
+bool DomainRuntime::is_to_be_heard(const net::Arrival& arrival) const {
     if (wanted_interfaces_.empty()) return true;
     const std::vector<net::Interface>& used = sockets_.interfaces;
     const std::vector<std::uint32_t>& own = service_->own_addresses();
@@ -246,7 +221,7 @@ void DomainRuntime::turn() {
     constexpr Duration stopped = std::chrono::seconds{1};
     Now now = system_now();
     if (listening_ && now.mono >= after(std::exchange(last_turn_, now.mono), stopped)) {
-        read_all();
+        transports_->poll();
         now = system_now();
     }
     service_->turn(now);
@@ -295,37 +270,18 @@ void DomainRuntime::transmit() {
 }
 
 void DomainRuntime::send(service::Side side, std::span<const rtps::Transmit> transmits) {
-    outgoing_.clear();
-    // As they go out from each of our addresses.
-    std::map<std::pair<const rtps::Transmit*, std::uint32_t>, Buffer> announcements;
-    const auto add =
-        [&](const rtps::Transmit& transmit, const Locator& to, const net::Interface* interface) {
-            ByteView datagram = transmit.datagram;
-            if (transmit.is_announcement) {
-                const std::uint32_t from =
-                    interface != nullptr ? interface->address : net::source_towards(to.ipv4());
-                const auto [one, is_new] =
-                    announcements.try_emplace({&transmit, from}, transmit.datagram);
-                if (is_new) discovery::name_only(one->second, from);
-                datagram = one->second;
-            }
-            outgoing_.push_back({datagram, to, interface});
-        };
-    for (const rtps::Transmit& transmit : transmits) {
-        for (const Locator& to : transmit.to) {
-            if (!to.is_multicast()) {
-                add(transmit, to, nullptr);
-                continue;
-            }
-            // Loopback, which is the last one, first: programs of this host hear all of them and go
-            // by the first, and there every address is named.
-            const std::vector<net::Interface>& used = sockets_.interfaces;
-            for (auto interface = used.rbegin(); interface != used.rend(); ++interface) {
-                if (interface->has_groups()) add(transmit, to, &*interface);
-            }
-        }
-    }
-    datagrams_sent_ += sockets_.sides[side].user->send(outgoing_);
+    if (transmits.empty()) return;
+    const net::SendResult result = transports_->send(side, transmits);
+    if (result.dropped == 0) return;
+    const std::string domain = std::to_string(domain_);
+    shared_.events.report(
+        service::make_event(EventKind::DatagramsDropped,
+                            {{"domain", domain},
+                             {"datagrams", std::to_string(result.dropped)},
+                             {"destination", to_string(result.dropped_to)},
+                             {"cure", "check the link to that host, or raise net.core.wmem_max"}}),
+        domain,
+        system_now());
 }
 
 void DomainRuntime::arm_timer() {
@@ -358,9 +314,7 @@ void DomainRuntime::stop(bool goodbye) {
         // On this host a closed port is reported as soon as the probe is sent.
         service_->probe_covered(system_now());
         transmit();
-        const service::Side side = service::Side::ingest;
-        read_errors(*sockets_.sides[side].user, {&side, 1});
-        read_errors(*sockets_.sides[side].metatraffic, {&side, 1});
+        transports_->poll_errors(service::Side::ingest);
     }
     service_->end(system_now());
     submit_last_commands();
@@ -373,11 +327,7 @@ void DomainRuntime::stop(bool goodbye) {
     answer_open();
     timer_.cancel();
     local_sockets_timer_.cancel();
-    for (SideSockets& side : sockets_.sides) {
-        side.metatraffic->close();
-        side.user->close();
-    }
-    if (sockets_.multicast) sockets_.multicast->close();
+    transports_->close();
     // False: the disk did not answer in time, and the store ends when it does. What was
     // acknowledged is safe all the same.
     std::ignore = store_->stop();

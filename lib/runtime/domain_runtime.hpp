@@ -9,6 +9,7 @@
 #include "durability/error.hpp"
 #include "net/asio.hpp"
 #include "runtime/domain_sockets.hpp"
+#include "runtime/domain_transports.hpp"
 #include "runtime/loop_door.hpp"
 #include "runtime/network_change.hpp"
 #include "runtime/store_requests.hpp"
@@ -99,11 +100,9 @@ class DomainRuntime {
     // be then.
     void with_store_status(std::function<void()> done);
     void listen();
-    void on_readable(net::UdpSocket& socket, std::span<const service::Side> sides);
-    void read(net::UdpSocket& socket, std::span<const service::Side> sides);
-    void read_all();
-    void read_errors(net::UdpSocket& socket, std::span<const service::Side> sides);
-    [[nodiscard]] bool is_to_be_heard(const net::UdpSocket::Arrival& arrival) const;
+    void receive(std::size_t participant, std::span<const net::Incoming> messages);
+    void note_refused(std::size_t participant, std::span<const Locator> closed);
+    [[nodiscard]] bool is_to_be_heard(const net::Arrival& arrival) const;
     void accept(std::vector<store::Completion> completions);
     void note(const store::LoadProgress& load);
     void turn();
@@ -142,6 +141,7 @@ class DomainRuntime {
     boost::asio::steady_timer timer_;
     std::unique_ptr<store::StoreThread> store_;
     DomainSockets sockets_;
+    std::optional<DomainTransports> transports_;  // set when the sockets are bound
     std::vector<std::string> wanted_interfaces_;
     std::vector<std::uint32_t> known_addresses_;  // announced under the present identity
     std::unique_ptr<service::DomainService> service_;
@@ -155,7 +155,6 @@ class DomainRuntime {
     boost::asio::steady_timer local_sockets_timer_;
     std::vector<discovery::LocalSocket> local_sockets_;
     std::vector<net::Interface> host_interfaces_;  // also those that are not in use
-    std::vector<net::UdpSocket::Outgoing> outgoing_;
     std::vector<rtps::Transmit> transmits_;
     store::StoreStatus last_status_;
     StoreRequests requests_;
@@ -169,7 +168,6 @@ class DomainRuntime {
     std::optional<Error> failure_;
     // Handlers posted by the store thread outlive this object by one turn; they look here first.
     std::shared_ptr<bool> alive_{std::make_shared<bool>(true)};
-    std::uint64_t datagrams_sent_{0};
     MonoTime last_turn_{MonoTime::min()};
     bool loading_{false};  // until last_status_ lists every stored group
     bool listening_{false};

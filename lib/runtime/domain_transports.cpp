@@ -1,0 +1,87 @@
+#include "runtime/domain_transports.hpp"
+
+#include "discovery/locator_choice.hpp"
+#include "discovery/named_address.hpp"
+
+namespace durability::runtime {
+namespace {
+
+std::vector<net::UdpTransport::Ports> ports_of(const DomainSockets& sockets) {
+    std::vector<net::UdpTransport::Ports> ports;
+    for (const SideSockets& side : sockets.sides)
+        ports.push_back({side.metatraffic.get(), side.user.get()});
+    return ports;
+}
+
+}  // namespace
+
+DomainTransports::DomainTransports(boost::asio::io_context& context,
+                                   net::ReceiveBuffers& buffers,
+                                   DomainSockets& sockets)
+    : sockets_(sockets), udp_(context, buffers, ports_of(sockets), sockets.multicast.get()) {}
+
+void DomainTransports::listen(const net::Transport::Handlers& handlers) {
+    udp_.listen(handlers);
+}
+
+void DomainTransports::poll() {
+    udp_.poll();
+}
+
+void DomainTransports::close() {
+    udp_.close();
+}
+
+void DomainTransports::poll_errors(service::Side side) {
+    udp_.poll_errors(static_cast<std::size_t>(side));
+}
+
+std::uint32_t DomainTransports::source_towards(std::uint32_t address) {
+    const auto [entry, is_new] = sources_.try_emplace(address);
+    if (is_new) entry->second = net::source_towards(address);
+    return entry->second;
+}
+
+void DomainTransports::add(const rtps::Transmit& transmit,
+                           const Locator& to,
+                           const net::Interface* interface) {
+    net::Outgoing outgoing{transmit.datagram, to, interface};
+    if (transmit.is_announcement) {
+        const std::uint32_t from =
+            interface != nullptr ? interface->address : source_towards(to.ipv4());
+        const auto [copy, is_new] =
+            announcements_.try_emplace({&transmit, from}, transmit.datagram);
+        if (is_new) discovery::name_only(copy->second, from);
+        outgoing.message = copy->second;
+        outgoing.is_speculative = transmit.receiver == unknown_prefix && interface == nullptr &&
+                                  from != to.ipv4() && !discovery::is_loopback(to);
+    }
+    datagrams_.push_back(outgoing);
+}
+
+net::SendResult DomainTransports::send(service::Side side,
+                                       std::span<const rtps::Transmit> transmits) {
+    datagrams_.clear();
+    announcements_.clear();
+    sources_.clear();
+    for (const rtps::Transmit& transmit : transmits) {
+        for (const Locator& to : transmit.to) {
+            if (!to.is_multicast()) {
+                add(transmit, to, nullptr);
+                continue;
+            }
+            // Loopback, the last interface, comes first: programs of this host hear every copy and
+            // use the first one, and the copy on loopback names every address.
+            const std::vector<net::Interface>& used = sockets_.interfaces;
+            for (auto interface = used.rbegin(); interface != used.rend(); ++interface) {
+                if (interface->has_groups()) add(transmit, to, &*interface);
+            }
+        }
+    }
+    const net::SendResult result = udp_.send(static_cast<std::size_t>(side), datagrams_);
+    sent_ += result.sent;
+    dropped_ += result.dropped;
+    return result;
+}
+
+}  // namespace durability::runtime

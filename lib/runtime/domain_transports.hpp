@@ -1,0 +1,50 @@
+// The transports of one domain. Gives each outgoing message to the transport of its locator, and
+// counts what is sent and dropped. Loop thread.
+#pragma once
+
+#include "net/udp/udp_transport.hpp"
+#include "rtps/outbox.hpp"
+#include "runtime/domain_sockets.hpp"
+
+#include <cstdint>
+#include <map>
+#include <span>
+#include <utility>
+#include <vector>
+
+namespace durability::runtime {
+
+class DomainTransports {
+  public:
+    // `sockets` outlives this object. The transports number the participants as service::Side does.
+    DomainTransports(boost::asio::io_context& context,
+                     net::ReceiveBuffers& buffers,
+                     DomainSockets& sockets);
+
+    // See net::Transport for these three.
+    void listen(const net::Transport::Handlers& handlers);
+    void poll();
+    void close();
+    // Reports the closed ports that the network has told of so far.
+    void poll_errors(service::Side side);
+    net::SendResult send(service::Side side, std::span<const rtps::Transmit> transmits);
+
+    [[nodiscard]] std::uint64_t sent() const { return sent_; }
+    [[nodiscard]] std::uint64_t dropped() const { return dropped_; }
+
+  private:
+    void add(const rtps::Transmit& transmit, const Locator& to, const net::Interface* interface);
+    // The address of this machine that the kernel sends from to `address`.
+    [[nodiscard]] std::uint32_t source_towards(std::uint32_t address);
+
+    const DomainSockets& sockets_;
+    net::UdpTransport udp_;
+    // These three hold the current call of send().
+    std::vector<net::Outgoing> datagrams_;
+    std::map<std::pair<const rtps::Transmit*, std::uint32_t>, Buffer> announcements_;  // by source
+    std::map<std::uint32_t, std::uint32_t> sources_;  // by destination
+    std::uint64_t sent_{0};
+    std::uint64_t dropped_{0};
+};
+
+}  // namespace durability::runtime
