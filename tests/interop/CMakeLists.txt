@@ -15,6 +15,7 @@ target_include_directories(interop_test PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 add_dependencies(interop_test durabilityd durabilityctl peer_cyclone peer_fastdds)
 
 add_subdirectory(no_harm)
+add_subdirectory(topologies)
 add_subdirectory(upgrade)
 
 # Some cases of interop_test once more with the Cyclone DDS and Fast DDS of Debian 13. Without a daemon those two do not know

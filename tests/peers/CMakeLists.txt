@@ -52,7 +52,7 @@ target_compile_definitions(peer_cyclone PRIVATE
     CYCLONE_HAS_BATCHING_QOS=$<VERSION_GREATER_EQUAL:${CycloneDDS_VERSION},0.10.5>)
 
 add_executable(peer_fastdds fastdds_keys.cpp fastdds_node.cpp fastdds_peer.cpp fastdds_release.cpp
-    fastdds_types.cpp ${fastdds_3_sources})
+    fastdds_tcp.cpp fastdds_types.cpp ${fastdds_3_sources})
 target_link_libraries(peer_fastdds PRIVATE peer_common ${fastdds_library} fastcdr)
 
 add_library(ros_node_common OBJECT ros_node/main.cpp ros_node/messages.cpp)

@@ -2,6 +2,7 @@
 #include "endpoint.hpp"
 #include "fastdds_listeners.hpp"
 #include "fastdds_node.hpp"
+#include "fastdds_tcp.hpp"
 #include "fastdds_types.hpp"
 #include "output.hpp"
 #include <fastdds/dds/domain/DomainParticipant.hpp>
@@ -16,6 +17,7 @@
 #include <fmt/format.h>
 
 #include <cmath>
+#include <cstdlib>
 #include <random>
 
 namespace peer {
@@ -298,12 +300,24 @@ dds::DomainParticipantQos participant_qos(const Options& options) {
     qos.name("peer_fastdds");
     for (const auto& [name, value] : options.properties)
         qos.properties().properties().emplace_back(name, value);
-    if (!options.loopback && options.address.empty()) return qos;
-    // UDP on one address only. Shared memory would carry the data past the network under test.
+    if (options.participant_lease) {
+        auto& discovery = qos.wire_protocol().builtin.discovery_config;
+        discovery.leaseDuration = duration(*options.participant_lease);
+        discovery.leaseDuration_announcementperiod = duration(*options.participant_lease / 8);
+    }
+    if (!options.discovery_server.empty()) {
+        // NOLINTNEXTLINE(concurrency-mt-unsafe): the first call precedes the middleware's threads
+        ::setenv("ROS_DISCOVERY_SERVER", options.discovery_server.c_str(), 1);
+    }
+    const bool has_one_address = options.loopback || !options.address.empty();
+    if (!has_one_address && options.transport == Transport::udp) return qos;
+    // No shared memory, which would carry the data past the network under test.
     auto udp = std::make_shared<UDPv4TransportDescriptor>();
-    udp->interfaceWhiteList.push_back(options.address.empty() ? "127.0.0.1" : options.address);
+    if (has_one_address)
+        udp->interfaceWhiteList.push_back(options.address.empty() ? "127.0.0.1" : options.address);
     qos.transport().use_builtin_transports = false;
     qos.transport().user_transports.push_back(udp);
+    if (options.transport != Transport::udp) add_tcp(options, qos);
     return qos;
 }
 

@@ -33,6 +33,8 @@ both:  --domain N  --topic NAME  --type unkeyed|keyed|NAME (a type of keys.idl)
        --property NAME=VALUE (Fast DDS: of the participant; repeatable)
        --autodispose yes|no  --loopback yes|no  --seed S  --timeout S  --quiet  --bench
        --address ADDR (UDP on this address alone in place of loopback, at the standard's ports)
+       --transport udp|large_data|easy_mode (Fast DDS; without shared memory)
+       --discovery-server LIST (Fast DDS: as ROS_DISCOVERY_SERVER)  --participant-lease MS (Fast DDS)
        --type-name NAME (announced in place of the type's own; unkeyed and keyed only)
        --type-information yes|no (whether endpoints describe their type)
        --key-hashes yes|no (Cyclone DDS: whether writers send a key hash with each sample)
@@ -107,6 +109,13 @@ bool choice(std::string_view option,
     if (text == yes) return true;
     if (text != no) bad(option, text, fmt::format("{} or {}", no, yes));
     return false;
+}
+
+Transport transport(std::string_view option, std::string_view text) {
+    if (text == "large_data") return Transport::large_data;
+    if (text == "easy_mode") return Transport::easy_mode;
+    if (text != "udp") bad(option, text, "udp, large_data or easy_mode");
+    return Transport::udp;
 }
 
 History history(std::string_view option, std::string_view text) {
@@ -223,6 +232,11 @@ void add_common(std::map<std::string_view, Setter>& table) {
         o.autodispose = choice(k, v, "no", "yes");
     };
     table["--loopback"] = [](auto& o, auto k, auto v) { o.loopback = choice(k, v, "no", "yes"); };
+    table["--transport"] = [](auto& o, auto k, auto v) { o.transport = transport(k, v); };
+    table["--discovery-server"] = [](auto& o, auto, auto v) { o.discovery_server = v; };
+    table["--participant-lease"] = [](auto& o, auto k, auto v) {
+        o.participant_lease = milliseconds(k, v);
+    };
     table["--address"] = [](auto& o, auto, auto v) { o.address = v; };
     table["--seed"] = [](auto& o, auto k, auto v) { o.seed = number<std::uint64_t>(k, v); };
     table["--timeout"] = [](auto& o, auto k, auto v) { o.timeout = seconds(k, v); };

@@ -41,6 +41,12 @@ enum class Representation {
     xcdr2
 };
 
+enum class Transport {
+    udp,
+    large_data,  // participants are announced by UDP multicast, all else goes by TCP
+    easy_mode    // discovery goes by UDP on loopback, samples by TCP
+};
+
 struct History {
     HistoryKind kind{HistoryKind::keep_all};
     std::int32_t depth{1};
@@ -90,6 +96,9 @@ struct Options {
     bool autodispose{true};
     bool loopback{true};
     std::string address;  // of the one interface to use; empty: loopback, or the vendor's choice
+    Transport transport{Transport::udp};  // Fast DDS only, as are the next two
+    std::string discovery_server;         // the value of ROS_DISCOVERY_SERVER
+    std::optional<std::chrono::milliseconds> participant_lease;
     std::uint64_t seed{1};
     std::chrono::milliseconds timeout{30'000};
     bool quiet{false};
