@@ -1,7 +1,7 @@
 #include "store/store.hpp"
 
 #include "store/maintenance/expiry.hpp"
-#include "store/operations/sync_cycle.hpp"
+#include "store/operations/write_retry.hpp"
 #include "store/read/describe.hpp"
 #include "store/recovery/loaded_store.hpp"
 
@@ -19,91 +19,45 @@ bool SyncJob::empty() const {
     return impl_ == nullptr;
 }
 
-// Holds the parts, each of which refers only to earlier ones, and routes commands to them.
+// Holds the parts, each of which refers only to earlier ones. Routes commands to them, and decides
+// the order in which they contribute to a sync job and learn its outcome.
 struct Store::Impl : LoadedStore {
     using LoadedStore::LoadedStore;
 
     Quota quota{files, options, groups, segments};
     SampleReader reader{reporter, arrivals, groups, segments};
-    GroupHealth health{{options, records, recent, reporter, lock, groups, segments}};
-    SegmentWriter writer{{files, options, groups, segments, quota, queue, health}};
-    Committer committer{{files,
-                         options,
-                         records,
-                         recent,
-                         reporter,
-                         lock,
-                         arrivals,
-                         groups,
-                         segments,
-                         health,
-                         writer}};
-    Appender appender{
-        {options, reporter, arrivals, groups, segments, quota, queue, evictor, writer, committer}};
-    Compactor compactor{{files, reporter, groups, segments, quota, queue, writer}};
-    Retirement retirement{{options, reporter, groups, segments, evictor, writer, committer}};
-    Expiry expiry{{arrivals, groups, segments, evictor, writer, retirement}};
-    WriterChanges changes{{groups, segments, evictor, writer, appender, retirement}};
-    Migration migration{
-        {files, options, reporter, lock, groups, segments, quota, health, writer, compactor}};
-    GroupEditor editor{{options, groups, segments, quota, queue, evictor, reader}};
-    GroupLifecycle lifecycle{{files,
-                              options,
-                              records,
-                              lock,
-                              arrivals,
-                              groups,
-                              segments,
-                              quota,
-                              retirement,
-                              changes,
-                              migration,
-                              recovery,
-                              editor}};
-    GroupFiles chores{{files,
-                       options,
-                       arrivals,
-                       groups,
-                       segments,
-                       quota,
-                       health,
-                       compactor,
-                       retirement,
-                       lifecycle}};
-    WriteRetry retry{{records,
-                      lock,
-                      groups,
-                      segments,
-                      quota,
-                      queue,
-                      health,
-                      writer,
-                      committer,
-                      compactor,
-                      chores}};
-    SyncCycle cycle{{records,
-                     lock,
-                     groups,
-                     segments,
-                     quota,
-                     health,
-                     writer,
-                     committer,
-                     compactor,
-                     migration,
-                     recovery,
-                     lifecycle,
-                     chores,
-                     retry}};
+    GroupHealth health{{context, records, recent, lock}};
+    SegmentWriter writer{{context, quota, queue, health}};
+    Committer committer{{context, records, recent, lock, arrivals, health, writer}};
+    Appender appender{{context, arrivals, quota, queue, evictor, writer, committer}};
+    Compactor compactor{{context, quota, queue, writer}};
+    WriterLifecycle writers{{context, evictor, writer, committer, appender}};
+    Expiry expiry{{context, arrivals, evictor, writer, writers}};
+    Migration migration{{context, lock, quota, health, writer, compactor}};
+    GroupEditor editor{{context, quota, queue, evictor, reader}};
+    GroupLifecycle lifecycle{
+        {context, records, lock, arrivals, quota, writers, migration, recovery, editor}};
+    GroupFiles chores{{context, arrivals, quota, health, compactor, writers, lifecycle}};
+    WriteRetry retry{
+        {context, records, lock, quota, queue, health, writer, committer, compactor, chores}};
+
+    // Store documents these four.
+    void settle(Out& out);
+    [[nodiscard]] std::optional<SyncWork> begin_sync(Out& out, bool interval_due);
+    void end_sync(SyncWork& work, Out& out);
+    Status close(Out& out);
+    void add_group_work(SyncWork& job, Out& out);
+    void add_migration_step(SyncWork& job);
+    void drop_removed_groups(Out& out);
 
     void execute(const OpenGroup& command, Out& out) { lifecycle.open_group(command, out); }
     void execute(const RemoveGroup& command, Out& out) { lifecycle.remove_group(command, out); }
     void execute(const SetGroupType& command, Out& out) { editor.set_group_type(command, out); }
     void execute(const PurgeSamples& command, Out& out) { editor.purge(command, out); }
-    void execute(const Append& command, Out& out) { changes.append(command.batch, out); }
-    void execute(const WriterGone& command, Out& out) { changes.gone(command, out); }
-    void execute(const ResumeWriter& command, Out& out) { changes.resume(command, out); }
-    void execute(const WriterRestarted& command, Out& out) { changes.restarted(command, out); }
+    void execute(const Append& command, Out& out) { writers.append(command.batch, out); }
+    void execute(const WriterGone& command, Out& out) { writers.gone(command, out); }
+    void execute(const ResumeWriter& command, Out& out) { writers.resume(command, out); }
+    void execute(const WriterRestarted& command, Out& out) { writers.restarted(command, out); }
     void execute(const ListSamples& command, Out& out) { out.push_back(reader.list(command)); }
     void execute(const ReadSamples& command, Out& out) { out.push_back(reader.read(command, out)); }
     void execute(const ListInstances& command, Out& out) {
@@ -116,7 +70,7 @@ struct Store::Impl : LoadedStore {
         out.push_back(StatusReport{command.ticket, status(command.totals_only)});
     }
     void execute(const QueryInventory& /*command*/, Out& out) {
-        out.push_back(inventory_of(segments, groups, records));
+        out.push_back(inventory_of(context, records));
     }
     void execute(SaveRecord& command, Out& out) { committer.save_record(std::move(command), out); }
     void execute(const EraseRecord& command, Out& /*out*/) {
@@ -150,8 +104,7 @@ struct Store::Impl : LoadedStore {
         quota.offer_space(out);
     }
     [[nodiscard]] StoreStatus status(bool totals_only) const {
-        StoreStatus result =
-            status_of(segments, groups, queue, committer.is_disk_stuck(), totals_only);
+        StoreStatus result = status_of(context, queue, committer.is_disk_stuck(), totals_only);
         result.highest_use.raise_to(quota.highest_use());
         result.disk_bytes += records.size() + recent.size();
         result.failed_syncs = committer.failed_syncs();
@@ -159,6 +112,125 @@ struct Store::Impl : LoadedStore {
         return result;
     }
 };
+
+void Store::Impl::settle(Out& out) {
+    if constexpr (costly_invariants) {
+        segments.check_invariants();
+        groups.check_invariants();
+    }
+    quota.note_use();
+    if (!recovery.is_loading()) compactor.bound_dead_frames();
+    health.report_failures(out);
+    chores.run_memory_work(out);
+    quota.end_backlog(out);
+    groups.report_empty(out);
+
+    committer.commit_written(out);
+    drop_removed_groups(out);
+}
+
+std::optional<SyncWork> Store::Impl::begin_sync(Out& out, bool interval_due) {
+    settle(out);
+    retry.retry_disk_groups(out);
+    const bool all = committer.must_sync_all(interval_due);
+    migration.begin(out);
+    SyncWork job = committer.new_job();
+    add_group_work(job, out);
+    compactor.add_slice_sync(job);
+    add_migration_step(job);
+    retry.add_retried_groups(job, out);
+    committer.complete_job(job, all, out);
+    // At the end of a job the folders are looked at.
+    if (!job.is_empty()) return job;
+    health.check_folders(out);
+    // Nothing of theirs has to be synced.
+    retry.finish_job(job, out);
+    if (!job.healing.empty()) {
+        SyncWork none = committer.new_job();
+        committer.take_watermarks(none, out);
+    }
+    return std::nullopt;
+}
+
+void Store::Impl::end_sync(SyncWork& work, Out& out) {
+    committer.apply_outcome(work, out);
+    for (const Chore& chore : work.chores)
+        chore.done(chore.outcome, out);
+    retry.finish_job(work, out);
+    quota.end_backlog(out);
+
+    committer.commit_job(work, out);
+    drop_removed_groups(out);
+}
+
+Status Store::Impl::close(Out& out) {
+    writer.flush(out);
+    if (Group* const group = migration.stop()) retry.retry_group(*group, out);
+    migration.drop_candidates();
+    committer.close_write_ahead_log();
+    retry.request(out);
+    writer.mark_all_dirty();
+    // A job may leave work for the next.
+    constexpr int most_rounds = 4;
+    for (int round = 0; round < most_rounds; ++round) {
+        auto job = begin_sync(out, true);
+        if (!job) break;
+        run_sync(*job);
+        end_sync(*job, out);
+    }
+    if (lock.is_lost()) return {};  // which was said
+    compactor.abandon_rewrite();
+    writer.flush(out);
+    Status result{};
+    if (!health.degraded_groups().empty())
+        result = fail(Errc::io, groups[health.degraded_groups().front()]->trouble);
+    costly_invariant(
+        [&] {
+            return std::ranges::all_of(segments.slots(), [&](const auto& segment) {
+                return !segment || !segment->file.needs_sync() || segment->obsolete ||
+                       groups[segment->group]->is_degraded();
+            });
+        },
+        "each log is synced, or its topic is degraded");
+    writer.write_final_commit_frames(out);
+    if (auto done = records.sync(); !done && result) result = done;
+    return result;
+}
+
+void Store::Impl::add_group_work(SyncWork& job, Out& out) {
+    for (const GroupHandle handle : groups.with_work()) {
+        Group& group = *groups[handle];
+        if (!group.is_degraded()) committer.add_files_of(job, group, out);
+        // A file that cannot be opened has degraded the group by now.
+        if (!group.is_degraded()) job.chores.push_back(chores.plan(group));
+    }
+}
+
+void Store::Impl::add_migration_step(SyncWork& job) {
+    std::optional<Chore> chore = migration.next_step();
+    if (!chore) return;
+    chore->done = [this](const Status& outcome, Out& out) {
+        if (Group* const group = migration.finish_step(outcome, out))
+            retry.retry_group(*group, out);
+    };
+    job.chores.push_back(std::move(*chore));
+}
+
+// Not before everything that was under way has been finished: it may name them.
+void Store::Impl::drop_removed_groups(Out& out) {
+    for (const GroupHandle handle : chores.take_removed_groups()) {
+        invariant(groups[handle]->by_guid.empty(), "a group that goes has no writers");
+        committer.forget_group(handle);
+        writer.forget_group(handle);
+        quota.forget_group(handle);
+        health.forget_group(handle);
+        segments.forget_group(handle);
+        const std::vector<OpenGroup> waiting = std::move(groups[handle]->opening);
+        groups.remove(handle);
+        for (const OpenGroup& command : waiting)
+            lifecycle.open_group(command, out);
+    }
+}
 
 Store::Store(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Store::~Store() = default;
@@ -201,7 +273,7 @@ std::vector<Record> Store::records(RecordKind kind) const {
 }
 
 Inventory Store::inventory() const {
-    return inventory_of(impl_->segments, impl_->groups, impl_->records);
+    return inventory_of(impl_->context, impl_->records);
 }
 
 StoreStatus Store::status() const {
@@ -209,12 +281,12 @@ StoreStatus Store::status() const {
 }
 
 void Store::settle(std::vector<Completion>& out) {
-    impl_->cycle.settle(out);
+    impl_->settle(out);
 }
 
 SyncJob Store::begin_sync(std::vector<Completion>& out, bool interval_due) {
     SyncJob job;
-    if (auto work = impl_->cycle.begin_sync(out, interval_due))
+    if (auto work = impl_->begin_sync(out, interval_due))
         job.impl_ = std::make_unique<SyncJob::Impl>(SyncJob::Impl{std::move(*work)});
     return job;
 }
@@ -224,7 +296,7 @@ void Store::run(SyncJob& job) {
 }
 
 void Store::end_sync(SyncJob job, std::vector<Completion>& out) {
-    if (job.impl_) impl_->cycle.end_sync(*job.impl_, out);
+    if (job.impl_) impl_->end_sync(*job.impl_, out);
 }
 
 bool Store::degraded() const {
@@ -255,7 +327,7 @@ void Store::on_slow_disk(bool report, std::vector<Completion>& out) {
     impl_->committer.on_slow_disk(report, out);
 }
 Status Store::close(std::vector<Completion>& out) {
-    return impl_->cycle.close(out);
+    return impl_->close(out);
 }
 
 void Store::execute(Command command, std::vector<Completion>& out) {

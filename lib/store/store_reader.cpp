@@ -39,7 +39,7 @@ Result<std::unique_ptr<StoreReader>> StoreReader::open(FileSystem& files,
 }
 
 StoreStatus StoreReader::status() const {
-    return status_of(impl_->segments, impl_->groups, impl_->queue, false, false);
+    return status_of(impl_->context, impl_->queue, false, false);
 }
 
 std::vector<ListedSample> StoreReader::list(GroupHandle group) const {

@@ -14,17 +14,7 @@ using namespace durability::test;
 
 struct Commits : WritableTables {
     ArrivalCounter arrivals{records};
-    Committer committer{{files,
-                         options,
-                         records,
-                         recent,
-                         reporter,
-                         lock,
-                         arrivals,
-                         groups,
-                         segments,
-                         health,
-                         writer}};
+    Committer committer{{context, records, recent, lock, arrivals, health, writer}};
 
     void append() {
         const Arrival arrival = arrivals.take();

@@ -14,7 +14,7 @@ using namespace durability::test;
 
 // One segment with three frames, of which the last is retained.
 struct Compaction : WritableTables {
-    Compactor compactor{{files, reporter, groups, segments, quota, queue, writer}};
+    Compactor compactor{{context, quota, queue, writer}};
     SampleIndex& index{group.histories.front()->index};
     LogId id{0};
     std::uint64_t frame_bytes{0};

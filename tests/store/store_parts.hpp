@@ -42,8 +42,9 @@ struct WritableTables : StoreTables {
     store::Reporter reporter;
     store::DirectoryLock lock{files, options};
     store::CompactionQueue queue{options, groups, segments};
-    store::GroupHealth health{{options, records, recent, reporter, lock, groups, segments}};
-    store::SegmentWriter writer{{files, options, groups, segments, quota, queue, health}};
+    store::StoreContext context{files, options, reporter, groups, segments};
+    store::GroupHealth health{{context, records, recent, lock}};
+    store::SegmentWriter writer{{context, quota, queue, health}};
 
     WritableTables() { REQUIRE(lock.lock_both()); }
 

@@ -17,8 +17,16 @@ using Fields = std::vector<std::pair<std::string_view, std::string>>;
 
 class Reporter {
   public:
-    [[nodiscard]] Event event_of(EventKind kind, Fields fields) const;
-    void report(Out& out, EventKind kind, Fields fields) const;
+    [[nodiscard]] Event event_of(EventKind kind, Fields fields) const {
+        Event event;
+        event.kind = kind;
+        event.fields = std::move(fields);
+        event.wall = now_.time_since_epoch();
+        return event;
+    }
+    void report(Out& out, EventKind kind, Fields fields) const {
+        out.push_back(StoreEvent{event_of(kind, std::move(fields))});
+    }
     [[nodiscard]] WallTime now() const { return now_; }
     void set_time(WallTime now) { now_ = now; }
     void advance_to(WallTime now) { now_ = std::max(now_, now); }

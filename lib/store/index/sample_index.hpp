@@ -83,6 +83,13 @@ class SampleIndex {
         const Position relative = position - base_;
         return chunks_[relative / chunk_entries].data[relative % chunk_entries];
     }
+    // Calls `visit` with each live entry, oldest first.
+    template <class Visit>
+    void for_each(Visit visit) const {
+        for (Position position = first_; position != end_; ++position) {
+            if (!at(position).dead) visit(at(position));
+        }
+    }
     // The first entry, live or dead, whose arrival number is not below `arrival`.
     [[nodiscard]] Position lower_bound(Arrival arrival) const;
 

@@ -35,11 +35,7 @@ struct Rewrite {
     std::vector<Moved> moved;
 };
 
-struct CompactorParts {
-    FileSystem& files_;
-    const Reporter& reporter_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
+struct CompactorParts : StoreContext {
     Quota& quota_;
     CompactionQueue& queue_;
     SegmentWriter& writer_;

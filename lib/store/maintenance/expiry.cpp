@@ -53,7 +53,7 @@ void Expiry::follow_clock(const Sweep& command, Out& out) {
 void Expiry::sweep(const Sweep& command, Out& out) {
     // Since the last one, what some had left may have been replaced.
     for (const auto& group : groups_)
-        retirement_.update_expiry_dates(*group, out);
+        writers_.update_expiry_dates(*group, out);
     for (const auto& owned : groups_) {
         Group& group = *owned;
         if (group.is_degraded() || !group.is_loaded()) continue;
@@ -69,8 +69,7 @@ void Expiry::sweep(const Sweep& command, Out& out) {
         for (const SampleIndex::Entry& entry : evictor_.pending())
             segments_[entry.log].wanted = true;
         evictor_.account(group);
-        group.work.checkpoint = true;
-        groups_.schedule_work(group);
+        groups_.schedule_work(group).checkpoint = true;
     }
 }
 
@@ -87,7 +86,7 @@ void Expiry::expire_due_writers(Group& group, const Sweep& command) {
         for (const LogId id : writer.logs)
             segments_[id].wanted = segments_[id].wanted || segments_[id].dead_bytes() > 0;
     }
-    if (!due.empty()) retirement_.expire_writers(group, due);
+    if (!due.empty()) writers_.expire_writers(group, due);
 }
 
 bool Expiry::is_due(SourceWriter& writer, const Sweep& command) {

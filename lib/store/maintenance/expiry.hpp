@@ -8,19 +8,17 @@
 // that nothing is kept for ever.
 #pragma once
 
-#include "store/maintenance/retirement.hpp"
+#include "store/maintenance/writer_lifecycle.hpp"
 
 #include <optional>
 
 namespace durability::store {
 
-struct ExpiryParts {
+struct ExpiryParts : StoreContext {
     const ArrivalCounter& arrivals_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
     Evictor& evictor_;
     SegmentWriter& writer_;
-    Retirement& retirement_;
+    WriterLifecycle& writers_;
 };
 
 class Expiry : private ExpiryParts {

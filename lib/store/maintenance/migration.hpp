@@ -16,13 +16,8 @@
 
 namespace durability::store {
 
-struct MigrationParts {
-    FileSystem& files_;
-    const StoreOptions& options_;
-    const Reporter& reporter_;
+struct MigrationParts : StoreContext {
     const DirectoryLock& lock_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
     Quota& quota_;
     GroupHealth& health_;
     SegmentWriter& writer_;

@@ -57,24 +57,20 @@ void GroupEditor::purge(const PurgeSamples& command, Out& out) {
                                        group.meta.key.topic,
                                        group.folder)));
     }
-    std::optional<WriterIndex> of_writer;
-    if (command.source_writer) {
-        const SourceWriter* const writer = find_writer(group, *command.source_writer);
-        if (writer == nullptr) return answer(std::uint64_t{0});
-        of_writer = static_cast<WriterIndex>(writer - group.writers.data());
-    }
+    const auto writer_of = [&](const SampleIndex::Entry& entry) -> const SourceWriter& {
+        return group.writers[segments_[entry.log].writer];
+    };
     const auto is_of_instance = [&](const SampleIndex::Entry& entry) {
-        const SampleIndex& index =
-            history_of(group, group.writers[segments_[entry.log].writer]).index;
+        const SampleIndex& index = history_of(group, writer_of(entry)).index;
         return group.meta.key.keyed && entry.instance != SampleIndex::none &&
                index.instance(entry.instance).key.hash == *command.instance;
     };
     const auto is_meant = [&](const SampleIndex::Entry& entry) {
-        return (!of_writer || segments_[entry.log].writer == *of_writer) &&
+        return (!command.source_writer || writer_of(entry).guid == *command.source_writer) &&
                (!command.instance || is_of_instance(entry));
     };
     const auto is_latched = [&](const SampleIndex::Entry& entry) {
-        const auto from = command.latched.find(group.writers[segments_[entry.log].writer].guid);
+        const auto from = command.latched.find(writer_of(entry).guid);
         return from != command.latched.end() && entry.number >= from->second;
     };
     std::uint64_t meant = 0;

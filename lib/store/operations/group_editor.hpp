@@ -4,13 +4,11 @@
 #include "store/read/sample_reader.hpp"
 #include "store/tables/evictor.hpp"
 #include "store/tables/quota.hpp"
+#include "store/tables/store_context.hpp"
 
 namespace durability::store {
 
-struct GroupEditorParts {
-    const StoreOptions& options_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
+struct GroupEditorParts : StoreContext {
     Quota& quota_;
     CompactionQueue& queue_;
     Evictor& evictor_;

@@ -60,17 +60,10 @@ bool GroupFiles::run_now(Group& group, Out& out) {
 }
 
 void GroupFiles::run_memory_work(Out& out) {
-    std::vector<GroupHandle> disk_work;
-    for (const GroupHandle handle : groups_.take_work_order()) {
+    for (const GroupHandle handle : groups_.with_work()) {
         Group& group = *groups_[handle];
-        if (!groups_.has_work(group)) continue;
-        if (group.on_disk() || group.is_degraded()) {
-            disk_work.push_back(handle);
-            continue;
-        }
-        std::ignore = run_now(group, out);
+        if (!group.on_disk() && !group.is_degraded()) std::ignore = run_now(group, out);
     }
-    groups_.requeue_work(disk_work);
 }
 
 Buffer GroupFiles::checkpoint_of(const Group& group) const {
@@ -109,7 +102,7 @@ void GroupFiles::finish(Group& group, GroupWork work, bool swap, const Status& o
         }
         if (!work.obsolete.empty()) quota_.offer_space(out);
         for (const GroupWork::Expired& expired : work.expired)
-            retirement_.finish_expiry(group, expired, out);
+            writers_.finish_expiry(group, expired, out);
     } else {
         if (swap) compactor_.abandon_rewrite();
         if (work.remove) {

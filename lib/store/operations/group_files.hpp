@@ -9,16 +9,12 @@
 
 namespace durability::store {
 
-struct GroupFilesParts {
-    FileSystem& files_;
-    const StoreOptions& options_;
+struct GroupFilesParts : StoreContext {
     const ArrivalCounter& arrivals_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
     Quota& quota_;
     GroupHealth& health_;
     Compactor& compactor_;
-    Retirement& retirement_;
+    WriterLifecycle& writers_;
     GroupLifecycle& lifecycle_;
 };
 

@@ -27,17 +27,16 @@ void GroupLifecycle::open_group(const OpenGroup& command, Out& out) {
     }
     group.meta.storage = command.meta.storage;
     migration_.consider(group.handle);
-    changes_.follow_rule(group, command.meta, out);
+    writers_.follow_rule(group, command.meta, out);
     const bool changed = known != nullptr && takes_effect(group.meta, command.meta) &&
                          editor_.apply_contract(group, command.meta);
-    retirement_.update_expiry_dates(group, out);
+    writers_.update_expiry_dates(group, out);
     if (!changed || !group.has_folder) return answer_opened(command.ticket, group, out);
     // It is served with a disk that does not take the new contract, too.
-    group.work.answers.push_back(
+    groups_.schedule_work(group).answers.push_back(
         [this, &group, ticket = command.ticket](const Status& /*outcome*/, Out& to) {
             answer_opened(ticket, group, to);
         });
-    groups_.schedule_work(group);
 }
 
 void GroupLifecycle::answer_waiting(Group& group, Out& out) {
@@ -57,10 +56,9 @@ void GroupLifecycle::remove_group(const RemoveGroup& command, Out& out) {
     for (WriterIndex index = 0; index < group->writers.size(); ++index) {
         if (group->writers[index].in_use) writers.push_back(index);
     }
-    if (!writers.empty()) retirement_.expire_writers(*group, writers);
+    if (!writers.empty()) writers_.expire_writers(*group, writers);
     group->phase = Group::Phase::leaving;
-    group->work.remove = true;
-    groups_.schedule_work(*group);
+    groups_.schedule_work(*group).remove = true;
 }
 
 Result<GroupHandle> GroupLifecycle::add_group(const GroupMeta& meta, Out& out) {
@@ -104,10 +102,7 @@ Result<GroupHandle> GroupLifecycle::add_group(const GroupMeta& meta, Out& out) {
         groups_.take_back();
         return tl::unexpected(recovered.error());
     }
-    if (added.has_folder) {
-        added.work.meta = true;
-        groups_.schedule_work(added);
-    }
+    if (added.has_folder) groups_.schedule_work(added).meta = true;
     return added.handle;
 }
 

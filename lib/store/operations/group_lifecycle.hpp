@@ -2,23 +2,18 @@
 #pragma once
 
 #include "store/maintenance/migration.hpp"
-#include "store/maintenance/writer_changes.hpp"
+#include "store/maintenance/writer_lifecycle.hpp"
 #include "store/operations/group_editor.hpp"
 #include "store/recovery/recovery.hpp"
 
 namespace durability::store {
 
-struct GroupLifecycleParts {
-    FileSystem& files_;
-    const StoreOptions& options_;
+struct GroupLifecycleParts : StoreContext {
     RecordFile& records_;
     const DirectoryLock& lock_;
     const ArrivalCounter& arrivals_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
     Quota& quota_;
-    Retirement& retirement_;
-    WriterChanges& changes_;
+    WriterLifecycle& writers_;
     Migration& migration_;
     Recovery& recovery_;
     GroupEditor& editor_;

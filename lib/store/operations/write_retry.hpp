@@ -8,11 +8,9 @@
 
 namespace durability::store {
 
-struct WriteRetryParts {
+struct WriteRetryParts : StoreContext {
     RecordFile& records_;
     const DirectoryLock& lock_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
     Quota& quota_;
     CompactionQueue& queue_;
     GroupHealth& health_;

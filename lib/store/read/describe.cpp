@@ -79,13 +79,11 @@ OpenedGroup describe(const SegmentTable& segments, const Group& group) {
     return opened;
 }
 
-Inventory inventory_of(const SegmentTable& segments,
-                       const GroupTable& groups,
-                       const RecordFile& records) {
+Inventory inventory_of(const StoreContext& store, const RecordFile& records) {
     Inventory inventory;
-    inventory.groups.reserve(groups.end_of_handles());
-    for (const auto& group : groups)
-        inventory.groups.push_back(describe(segments, *group));
+    inventory.groups.reserve(store.groups_.end_of_handles());
+    for (const auto& group : store.groups_)
+        inventory.groups.push_back(describe(store.segments_, *group));
     for (const auto& [key, value] : records.table()) {
         if (key.first != RecordKind::store)
             inventory.records.push_back({key.first, key.second, value});
@@ -93,20 +91,19 @@ Inventory inventory_of(const SegmentTable& segments,
     return inventory;
 }
 
-StoreStatus status_of(const SegmentTable& segments,
-                      const GroupTable& groups,
+StoreStatus status_of(const StoreContext& store,
                       const CompactionQueue& queue,
                       bool disk_stuck,
                       bool totals_only) {
     StoreStatus result;
-    for (const auto& group : groups) {
+    for (const auto& group : store.groups_) {
         if (totals_only) break;
         if (group->is_loaded())
-            result.groups.push_back(status_of(segments, *group, queue, disk_stuck));
+            result.groups.push_back(status_of(store.segments_, *group, queue, disk_stuck));
     }
-    result.highest_use = result.use = segments.use();
-    result.disk_bytes = segments.disk_usage().files;
-    result.memory_bytes = segments.memory_usage().files;
+    result.highest_use = result.use = store.segments_.use();
+    result.disk_bytes = store.segments_.disk_usage().files;
+    result.memory_bytes = store.segments_.memory_usage().files;
     return result;
 }
 

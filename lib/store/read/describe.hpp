@@ -3,16 +3,14 @@
 
 #include "store/log/record_file.hpp"
 #include "store/tables/compaction_queue.hpp"
+#include "store/tables/store_context.hpp"
 
 namespace durability::store {
 
 [[nodiscard]] KnownWriter describe(const SegmentTable& segments, const SourceWriter& writer);
 [[nodiscard]] OpenedGroup describe(const SegmentTable& segments, const Group& group);
-[[nodiscard]] Inventory inventory_of(const SegmentTable& segments,
-                                     const GroupTable& groups,
-                                     const RecordFile& records);
-[[nodiscard]] StoreStatus status_of(const SegmentTable& segments,
-                                    const GroupTable& groups,
+[[nodiscard]] Inventory inventory_of(const StoreContext& store, const RecordFile& records);
+[[nodiscard]] StoreStatus status_of(const StoreContext& store,
                                     const CompactionQueue& queue,
                                     bool disk_stuck,
                                     bool totals_only);

@@ -6,6 +6,7 @@
 #include "store/log/recent_file.hpp"
 #include "store/tables/arrival_counter.hpp"
 #include "store/tables/evictor.hpp"
+#include "store/tables/store_context.hpp"
 
 #include <map>
 #include <set>
@@ -14,14 +15,9 @@
 
 namespace durability::store {
 
-struct RecoveryParts {
-    FileSystem& files_;
-    const StoreOptions& options_;
-    const Reporter& reporter_;
+struct RecoveryParts : StoreContext {
     RecentFile& recent_;
     ArrivalCounter& arrivals_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
     CompactionQueue& queue_;
     Evictor& evictor_;
 };

@@ -22,10 +22,10 @@ struct LoadedStore {
     ArrivalCounter arrivals{records};
     GroupTable groups;
     SegmentTable segments{files, options, groups};
+    StoreContext context{files, options, reporter, groups, segments};
     CompactionQueue queue{options, groups, segments};
     Evictor evictor{groups, segments, queue};
-    Recovery recovery{
-        {files, options, reporter, recent, arrivals, groups, segments, queue, evictor}, records};
+    Recovery recovery{{context, recent, arrivals, queue, evictor}, records};
 };
 
 }  // namespace durability::store

@@ -8,9 +8,14 @@
 
 namespace durability::store {
 
-SourceWriter* find_writer(Group& group, const Guid& guid) {
+std::optional<WriterIndex> find_index(const Group& group, const Guid& guid) {
     const auto found = group.by_guid.find(guid);
-    return found == group.by_guid.end() ? nullptr : &group.writers[found->second];
+    return found == group.by_guid.end() ? std::nullopt : std::optional(found->second);
+}
+
+SourceWriter* find_writer(Group& group, const Guid& guid) {
+    const auto index = find_index(group, guid);
+    return index ? &group.writers[*index] : nullptr;
 }
 
 bool is_abandoned(const Group& group) {
@@ -90,14 +95,13 @@ void GroupTable::forget_writer(Group& group, WriterIndex index) {
 }
 
 void GroupTable::restore_work(Group& group, const GroupWork& work) {
-    GroupWork& again = group.work;
+    GroupWork& again = schedule_work(group);
     again.make_folder = again.make_folder || work.make_folder;
     again.checkpoint = again.checkpoint || work.checkpoint;
     again.meta = again.meta || work.meta;
     again.put_away = again.put_away || work.put_away;
     again.obsolete.insert(again.obsolete.begin(), work.obsolete.begin(), work.obsolete.end());
     again.expired.insert(again.expired.begin(), work.expired.begin(), work.expired.end());
-    schedule_work(group);
 }
 
 void GroupTable::report_empty(Out& out) {

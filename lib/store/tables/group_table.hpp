@@ -20,6 +20,7 @@ namespace durability::store {
 
 // Null if the group does not know the writer.
 [[nodiscard]] SourceWriter* find_writer(Group& group, const Guid& guid);
+[[nodiscard]] std::optional<WriterIndex> find_index(const Group& group, const Guid& guid);
 // Whether all writers of the group are retired and have no samples.
 [[nodiscard]] bool is_abandoned(const Group& group);
 // Whether the group is abandoned and no operation on it is in progress.
@@ -39,10 +40,7 @@ namespace durability::store {
 template <class Visit>
 void visit_retained(const Group& group, Visit visit) {
     for (const auto& history : group.histories) {
-        const SampleIndex& index = history->index;
-        for (auto at = index.begin_position(); at != index.end_position(); ++at) {
-            if (!index.at(at).dead) visit(index.at(at), index);
-        }
+        history->index.for_each([&](const auto& entry) { visit(entry, history->index); });
     }
 }
 
@@ -86,7 +84,7 @@ class GroupTable {
     void remove(GroupHandle handle) {
         forget(*places_[handle]);
         places_[handle].reset();
-        with_work_.remove(handle);
+        with_work_.erase(handle);
     }
     void set_folder(Group& group, std::string folder) {
         folders_.erase(group.folder);
@@ -114,17 +112,16 @@ class GroupTable {
     void remove_samples(std::uint64_t count) { total_samples_ -= count; }
     [[nodiscard]] std::uint64_t total_samples() const { return total_samples_; }
 
-    // Schedules the deferred file operations in Group::work.
-    void schedule_work(const Group& group) { with_work_.insert(group.handle); }
+    // Schedules the deferred file operations in Group::work, and returns them for additions.
+    GroupWork& schedule_work(Group& group) {
+        with_work_.insert(group.handle);
+        return group.work;
+    }
     [[nodiscard]] bool has_work(const Group& group) const {
         return with_work_.contains(group.handle);
     }
-    // The caller takes the work of each group, or requeues the group.
-    [[nodiscard]] std::vector<GroupHandle> take_work_order() { return with_work_.take_order(); }
-    void requeue_work(const std::vector<GroupHandle>& handles) {
-        for (const GroupHandle handle : handles)
-            with_work_.requeue(handle);
-    }
+    // A copy, so that the caller may take or schedule work while it iterates.
+    [[nodiscard]] std::vector<GroupHandle> with_work() const { return with_work_.order(); }
     [[nodiscard]] GroupWork take_work(Group& group) {
         with_work_.erase(group.handle);
         return std::exchange(group.work, {});

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <utility>
 #include <vector>
 
 namespace durability::store {
@@ -20,24 +19,19 @@ class IdSet {
         order_.push_back(id);
         return true;
     }
-    // Takes constant time, because the id stays in order(). remove() takes it out there too.
+    // Takes linear time for a member.
     void erase(Id id) {
-        if (contains(id)) members_[id] = 0;
-    }
-    void remove(Id id) {
-        erase(id);
+        if (!contains(id)) return;
+        members_[id] = 0;
         std::erase(order_, id);
     }
     void clear() {
         for (const Id id : order_)
-            erase(id);
+            members_[id] = 0;
         order_.clear();
     }
     [[nodiscard]] bool empty() const { return order_.empty(); }
     [[nodiscard]] const std::vector<Id>& order() const { return order_; }
-    // The ids stay members: the caller erases or requeues each.
-    [[nodiscard]] std::vector<Id> take_order() { return std::exchange(order_, {}); }
-    void requeue(Id id) { order_.push_back(id); }
 
   private:
     std::vector<std::uint8_t> members_;  // by id

@@ -69,7 +69,7 @@ class Quota {
     [[nodiscard]] bool has_backlog(GroupHandle handle) const {
         return backlogged_.contains(handle);
     }
-    void forget_group(GroupHandle handle) { backlogged_.remove(handle); }
+    void forget_group(GroupHandle handle) { backlogged_.erase(handle); }
 
     void note_use() { highest_use_.raise_to(segments_.use()); }
     [[nodiscard]] const StoreUse& highest_use() const { return highest_use_; }

@@ -48,8 +48,7 @@ Status SegmentTable::remove_file(LogId id) {
 void SegmentTable::mark_obsolete(LogId id) {
     Group& group = *groups_[slots_[id]->group];
     slots_[id]->obsolete = true;
-    group.work.obsolete.push_back(id);
-    groups_.schedule_work(group);
+    groups_.schedule_work(group).obsolete.push_back(id);
 }
 
 void SegmentTable::adopt_file(LogId id,

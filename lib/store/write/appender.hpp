@@ -12,12 +12,8 @@
 
 namespace durability::store {
 
-struct AppenderParts {
-    const StoreOptions& options_;
-    Reporter& reporter_;
+struct AppenderParts : StoreContext {
     ArrivalCounter& arrivals_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
     Quota& quota_;
     CompactionQueue& queue_;
     Evictor& evictor_;

@@ -11,16 +11,11 @@
 
 namespace durability::store {
 
-struct CommitterParts {
-    FileSystem& files_;
-    const StoreOptions& options_;
+struct CommitterParts : StoreContext {
     RecordFile& records_;
     RecentFile& recent_;
-    const Reporter& reporter_;
     const DirectoryLock& lock_;
     const ArrivalCounter& arrivals_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
     GroupHealth& health_;
     SegmentWriter& writer_;
 };

@@ -5,21 +5,17 @@
 #include "store/log/directory_lock.hpp"
 #include "store/log/recent_file.hpp"
 #include "store/log/record_file.hpp"
-#include "store/tables/segment_table.hpp"
+#include "store/tables/store_context.hpp"
 
 #include <string>
 #include <vector>
 
 namespace durability::store {
 
-struct GroupHealthParts {
-    const StoreOptions& options_;
+struct GroupHealthParts : StoreContext {
     RecordFile& records_;
     RecentFile& recent_;
-    const Reporter& reporter_;
     DirectoryLock& lock_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
 };
 
 class GroupHealth : private GroupHealthParts {

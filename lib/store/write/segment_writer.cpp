@@ -198,13 +198,10 @@ void SegmentWriter::mark_folder_dirty(Group& group) {
 }
 
 void SegmentWriter::add_dirty_folders(SyncWork& job, bool all) {
-    for (const GroupHandle handle : dirty_folders_.take_order()) {
+    for (const GroupHandle handle : std::vector(dirty_folders_.order())) {
         Group& group = *groups_[handle];
         // Together with its segments: one whose name may be lost is as good as not synced.
-        if (!job.has_group[handle] && (!all || group.is_degraded())) {
-            dirty_folders_.requeue(handle);
-            continue;
-        }
+        if (!job.has_group[handle] && (!all || group.is_degraded())) continue;
         dirty_folders_.erase(handle);
         job.has_group[handle] = true;
         job.folders.push_back({handle, group.folder});

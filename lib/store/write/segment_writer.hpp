@@ -16,11 +16,7 @@ namespace durability::store {
                                    const WriterPolicies& policies,
                                    std::uint32_t salt);
 
-struct SegmentWriterParts {
-    FileSystem& files_;
-    const StoreOptions& options_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
+struct SegmentWriterParts : StoreContext {
     Quota& quota_;
     CompactionQueue& queue_;
     GroupHealth& health_;
@@ -54,7 +50,7 @@ class SegmentWriter : private SegmentWriterParts {
     [[nodiscard]] std::vector<LogId> take_dirty_segments() { return dirty_.take_all(); }
     // Adds the folders of the job's groups; with `all`, those of all healthy groups too.
     void add_dirty_folders(SyncWork& job, bool all);
-    void forget_group(GroupHandle handle) { dirty_folders_.remove(handle); }
+    void forget_group(GroupHandle handle) { dirty_folders_.erase(handle); }
     void check_invariants() const;
 
   private:

@@ -1,0 +1,283 @@
+#include "store/maintenance/writer_lifecycle.hpp"
+
+#include "store/read/describe.hpp"
+
+#include <fmt/format.h>
+
+namespace durability::store {
+
+namespace {
+
+// A publisher that was out of reach is back within this time, or is new.
+constexpr Duration longest_absence = std::chrono::hours{24};
+
+}  // namespace
+
+WallTime saturating_add(WallTime time, Duration delay) {
+    if (delay == infinite_duration) return WallTime::max();
+    if (delay > Duration::zero() && time > WallTime::max() - delay) return WallTime::max();
+    if (delay < Duration::zero() && time < WallTime::min() - delay) return WallTime::min();
+    return time + delay;
+}
+
+void WriterLifecycle::append(const AppendBatch& batch, Out& out) {
+    for (const GroupHandle handle : appender_.append(batch, out))
+        stop_deferring(*groups_[handle], out);
+}
+
+void WriterLifecycle::resume(const ResumeWriter& command, Out& out) {
+    const Guid& guid = command.source_writer;
+    WriterResumed answer{command.ticket, {guid, {}, false, {}}};
+    if (!groups_.contains(command.group)) return out.push_back(answer);
+    Group& group = *groups_[command.group];
+    LiveWriter& live = group.live_writers[guid];
+    live.is_matched = live.is_matched || command.ticket != 0;
+    if (command.qos) {
+        live.qos = command.qos;
+        if (const auto index = find_index(group, guid))
+            change_qos(group, *index, *command.qos, out);
+    }
+    group.deferred.cancel_gone(guid);
+    if (group.ownership.confirm(guid)) retry_deferred(group, out);
+    const auto index = find_index(group, guid);
+    if (index && !segments_.is_leaving(group.writers[*index])) {
+        if (group.writers[*index].retired) reinstate(group, *index, out);
+        answer.writer = describe(segments_, group.writers[*index]);
+    }
+    out.push_back(answer);
+}
+
+void WriterLifecycle::gone(const WriterGone& command, Out& out) {
+    if (!groups_.contains(command.group)) return reporter_.advance_to(command.now);
+    Group& group = *groups_[command.group];
+    const auto is_it = [&](const Guid& guid) { return guid == command.source_writer; };
+    if (group.ownership.confirm(command.source_writer)) {
+        group.ownership.drop_writers(is_it);
+        retry_deferred(group, out);
+    }
+    // Samples of the writer may be among the deferred ones, and its end comes after them.
+    if (!group.deferred.empty()) return group.deferred.add(command);
+    group.ownership.drop_writers(is_it);
+    group.live_writers.erase(command.source_writer);
+    retire(group, command, out);
+}
+
+void WriterLifecycle::restarted(const WriterRestarted& command, Out& out) {
+    if (!groups_.contains(command.group)) return;
+    Group& group = *groups_[command.group];
+    // Deferred samples have the old numbers, which must not be acknowledged after this command.
+    stop_deferring(group, out);
+    committer_.cancel_watermarks(group, command.transport_writer);
+    const auto index = find_index(group, command.source_writer);
+    if (!index) return;
+    writer_.forget_numbers(group, *index, out);
+    writer_.flush(out);
+}
+
+void WriterLifecycle::follow_rule(Group& group, const GroupMeta& next, Out& out) {
+    const Contract& before = group.meta.contract;
+    const bool differs =
+        before.history != next.contract.history || before.depth != next.contract.depth;
+    if (!differs || !takes_effect(group.meta, next)) return;
+    for (WriterIndex index = 0; index < group.writers.size(); ++index) {
+        const SourceWriter& writer = group.writers[index];
+        std::optional<WriterQos> qos = writer.policies.qos();
+        if (!qos || !qos->history || group.live_writers.contains(writer.guid)) continue;
+        qos->history.reset();
+        store_qos(group, index, *qos, out);
+    }
+}
+
+void WriterLifecycle::store_qos(Group& group, WriterIndex index, const WriterQos& qos, Out& out) {
+    SourceWriter& writer = group.writers[index];
+    std::vector<Arrival> retained;
+    history_of(group, writer).index.for_each([&](const SampleIndex::Entry& entry) {
+        if (segments_[entry.log].writer == index) retained.push_back(entry.arrival);
+    });
+    writer.policies.set(qos, retained);
+    if (writer.logs.empty() || segments_.is_leaving(writer))
+        return;  // each new segment begins with it
+    writer.policies.encode(writer_.batch_of(group, index, out));
+    writer_.flush(out);
+}
+
+void WriterLifecycle::change_qos(Group& group, WriterIndex index, const WriterQos& qos, Out& out) {
+    const WriterPolicies& policies = group.writers[index].policies;
+    if (policies.qos() == qos) return;
+    const Contract before = policies.contract(group.meta);
+    store_qos(group, index, qos, out);
+    if (before == policies.contract(group.meta)) return;
+    evictor_.trim_histories(group);
+    // Without a checkpoint, recovery would apply the new history to the older samples.
+    groups_.schedule_work(group).checkpoint = true;
+}
+
+void WriterLifecycle::stop_deferring(Group& group, Out& out) {
+    if (group.deferred.empty()) return;
+    group.ownership.drop_unconfirmed();
+    retry_deferred(group, out);
+}
+
+void WriterLifecycle::retry_deferred(Group& group, Out& out) {
+    for (const DeferredInput::Item& item : group.deferred.take()) {
+        if (const auto* const batch = std::get_if<AppendBatch>(&item)) {
+            append(*batch, out);
+        } else {
+            gone(std::get<WriterGone>(item), out);
+        }
+    }
+}
+
+void WriterLifecycle::retire(Group& group, const WriterGone& command, Out& out) {
+    reporter_.advance_to(command.now);
+    groups_.note_possibly_empty(group.handle);
+    const auto index = find_index(group, command.source_writer);
+    if (!index) return;
+    SourceWriter& writer = group.writers[*index];
+    if (writer.retired || segments_.is_leaving(writer)) return;
+    const Duration delay = delay_of(group, writer);
+    if (delay <= Duration::zero()) return expire_writers(group, {*index});
+    if (writer.logs.empty()) {
+        // Nothing of it was ever stored: there is nothing to keep.
+        out.push_back(WriterForgotten{group.handle, writer.guid});
+        return groups_.forget_writer(group, *index);
+    }
+    if (groups_.retired_writers() >= options_.limits.retired_writers && !reclaim_retired_slot()) {
+        reporter_.report(out,
+                         EventKind::ResourceLimit,
+                         {{"limit", "limits.retired_writers"},
+                          {"topic", group.meta.key.topic},
+                          {"writer", to_string(command.source_writer)},
+                          {"effect", "its history is kept without a date"}});
+        return;
+    }
+
+    // Nothing below is refused. The marker is written before the writer leaves any table, which it
+    // does when its date has come; that it is retired is said when the marker is on disk.
+    groups_.set_retired(writer, true);
+    writer.expiry_this_run = true;
+    writer.delay = delay;
+    writer.expires = saturating_add(command.now, delay);
+    writer_.write_expiry(group, *index, out);
+    writer_.flush(out);
+    const std::string delay_text = delay == infinite_duration
+                                       ? std::string("infinite")
+                                       : fmt::format("{}ms", delay / std::chrono::milliseconds{1});
+    Event event = reporter_.event_of(EventKind::WriterRetired,
+                                     {{"topic", group.meta.key.topic},
+                                      {"writer", to_string(command.source_writer)},
+                                      {"retained", std::to_string(writer.retained)},
+                                      {"delay", delay_text}});
+    committer_.report_when_durable(group, std::move(event));
+}
+
+void WriterLifecycle::reinstate(Group& group, WriterIndex index, Out& out) {
+    SourceWriter& writer = group.writers[index];
+    // Its time is over and its samples are gone, as after a crash amid their removal: its numbers
+    // must not outlive them.
+    if (writer.retained == 0 && reporter_.now() >= writer.expires && !is_replaced(group, writer))
+        writer_.forget_numbers(group, index, out);
+    groups_.set_retired(writer, false);
+    writer.expires = WallTime::max();
+    writer_.write_expiry(group, index, out);
+    writer_.flush(out);
+}
+
+void WriterLifecycle::update_expiry_dates(Group& group, Out& out) {
+    for (WriterIndex index = 0; index < group.writers.size(); ++index) {
+        SourceWriter& writer = group.writers[index];
+        if (!writer.retired) continue;
+        const Duration delay = delay_of(group, writer);
+        if (writer.delay == delay) continue;
+        const bool had_date = writer.delay != infinite_duration;
+        // Without a date it is not known when the writer ended: the delay begins now.
+        const WallTime ended =
+            had_date ? saturating_add(writer.expires, -writer.delay) : reporter_.now();
+        writer.expiry_this_run = writer.expiry_this_run || !had_date;
+        writer.expires = saturating_add(ended, delay);
+        writer.delay = delay;
+        writer_.write_expiry(group, index, out);
+    }
+    writer_.flush(out);
+}
+
+void WriterLifecycle::expire_writers(Group& group, const std::vector<WriterIndex>& writers) {
+    std::vector<bool> obsolete(group.writers.size(), false);
+    bool affected = false;
+    for (const WriterIndex index : writers) {
+        SourceWriter& writer = group.writers[index];
+        obsolete[index] = true;
+        affected = affected || writer.retained > 0;
+        group.work.expired.push_back({index, writer.guid, writer.retained});
+        // Its slot is free at once. What it sends should it come back is new.
+        groups_.set_retired(writer, false);
+        writer.leaving = true;
+        writer.has_active = false;
+        writer.known.clear();
+        writer.synced = writer.last_unregister = writer.passed = {};
+    }
+    if (affected) {
+        evictor_.evict_if(group, [&](const SampleIndex::Entry& entry) {
+            return obsolete[segments_[entry.log].writer];
+        });
+    }
+    evictor_.account(group);
+    // Without the list of what is retained, what these samples had replaced could come back.
+    groups_.schedule_work(group).checkpoint = true;
+    for (const WriterIndex index : writers) {
+        for (const LogId id : group.writers[index].logs) {
+            if (!segments_[id].obsolete) segments_.mark_obsolete(id);
+        }
+    }
+}
+
+void WriterLifecycle::finish_expiry(Group& group, const GroupWork::Expired& expired, Out& out) {
+    SourceWriter& writer = group.writers[expired.writer];
+    if (!writer.in_use || writer.guid != expired.guid || !writer.leaving) return;
+    if (expired.samples > 0) {
+        reporter_.report(out,
+                         EventKind::WriterExpired,
+                         {{"topic", group.meta.key.topic},
+                          {"writer", to_string(writer.guid)},
+                          {"samples", std::to_string(expired.samples)}});
+    }
+    if (writer.logs.empty()) {
+        out.push_back(WriterForgotten{group.handle, writer.guid});
+        groups_.forget_writer(group, expired.writer);
+    } else {
+        // It came back meanwhile, and may have left once more.
+        writer.leaving = segments_.is_leaving(writer);
+    }
+}
+
+Duration WriterLifecycle::delay_of(Group& group, const SourceWriter& writer) {
+    const Duration delay = group.meta.contract.cleanup_delay;
+    if (writer.retained > 0) return delay;
+    return is_replaced(group, writer) ? longest_absence : std::min(delay, longest_absence);
+}
+
+bool WriterLifecycle::is_replaced(Group& group, const SourceWriter& writer) {
+    return writer.retained == 0 && history_of(group, writer).index.size() > 0;
+}
+
+bool WriterLifecycle::reclaim_retired_slot() {
+    // Since the limit was lowered one slot may not be enough.
+    const std::uint64_t needed = groups_.retired_writers() - options_.limits.retired_writers + 1;
+    // A retired writer of which nothing is retained any more keeps only its numbers; it goes first.
+    std::vector<std::pair<Group*, WriterIndex>> empty;
+    for (const auto& group : groups_) {
+        if (group->is_degraded()) continue;
+        for (WriterIndex index = 0; index < group->writers.size() && empty.size() < needed;
+             ++index) {
+            const SourceWriter& writer = group->writers[index];
+            if (writer.in_use && writer.retired && writer.retained == 0)
+                empty.emplace_back(group.get(), index);
+        }
+    }
+    if (empty.size() < needed) return false;
+    for (const auto& [group, index] : empty)
+        expire_writers(*group, {index});
+    return true;
+}
+
+}  // namespace durability::store

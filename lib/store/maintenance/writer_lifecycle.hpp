@@ -1,0 +1,54 @@
+// What follows when a writer comes, changes its QoS, ends, returns or expires. Also stores the
+// input that was deferred until then.
+#pragma once
+
+#include "store/write/appender.hpp"
+
+#include <vector>
+
+namespace durability::store {
+
+[[nodiscard]] WallTime saturating_add(WallTime time, Duration delay);
+
+struct WriterLifecycleParts : StoreContext {
+    Evictor& evictor_;
+    SegmentWriter& writer_;
+    Committer& committer_;
+    Appender& appender_;
+};
+
+class WriterLifecycle : private WriterLifecycleParts {
+  public:
+    explicit WriterLifecycle(const WriterLifecycleParts& parts) : WriterLifecycleParts(parts) {}
+
+    void append(const AppendBatch& batch, Out& out);
+    void resume(const ResumeWriter& command, Out& out);
+    void gone(const WriterGone& command, Out& out);
+    void restarted(const WriterRestarted& command, Out& out);
+    // Call before `next` takes effect. A new history in the contract replaces the own history of
+    // writers that have ended; the service sends the new QoS only of live ones.
+    void follow_rule(Group& group, const GroupMeta& next, Out& out);
+    void update_expiry_dates(Group& group, Out& out);
+    void expire_writers(Group& group, const std::vector<WriterIndex>& writers);
+    // Forgets an expired writer after the removal of its segments, unless it has returned.
+    void finish_expiry(Group& group, const GroupWork::Expired& expired, Out& out);
+
+  private:
+    void store_qos(Group& group, WriterIndex index, const WriterQos& qos, Out& out);
+    void change_qos(Group& group, WriterIndex index, const WriterQos& qos, Out& out);
+    // Takes the unconfirmed owners of the group for gone, and stores what has waited for them.
+    void stop_deferring(Group& group, Out& out);
+    void retry_deferred(Group& group, Out& out);
+    void retire(Group& group, const WriterGone& command, Out& out);
+    // For a retired writer that is back.
+    void reinstate(Group& group, WriterIndex index, Out& out);
+    // How long what is known of a retired writer stays: its samples by the contract that is in
+    // force now, its numbers alone for as long as it may come back.
+    [[nodiscard]] Duration delay_of(Group& group, const SourceWriter& writer);
+    // Whether newer samples may have replaced all of the writer's. Its numbers then stay known, or
+    // a resend would replace the newer samples.
+    [[nodiscard]] bool is_replaced(Group& group, const SourceWriter& writer);
+    [[nodiscard]] bool reclaim_retired_slot();
+};
+
+}  // namespace durability::store
