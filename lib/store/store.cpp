@@ -80,7 +80,7 @@ struct Store::Impl : LoadedStore {
     void execute(const Sweep& command, Out& out) {
         reporter.set_time(command.now);
         expiry.follow_clock(command, out);
-        quota.poll_disk();
+        quota.poll(StorageKind::disk);
         // Dates are judged by what all of the store says about the clock.
         if (recovery.is_loading()) return;
         expiry.sweep(command, out);
@@ -119,7 +119,10 @@ void Store::Impl::settle(Out& out) {
         groups.check_invariants();
     }
     quota.note_use();
-    if (!recovery.is_loading()) compactor.bound_dead_frames();
+    if (!recovery.is_loading()) {
+        compactor.bound_dead_frames(StorageKind::disk);
+        compactor.bound_dead_frames(StorageKind::memory);
+    }
     health.report_failures(out);
     chores.run_memory_work(out);
     quota.end_backlog(out);

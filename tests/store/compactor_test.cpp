@@ -54,8 +54,8 @@ TEST_CASE_METHOD(Compaction, "Compactor keeps the live frames and drops the dead
     REQUIRE(files.rename(rewrite->target_path, segments[id].file.path()));
     compactor.swap_in();
     CHECK(retained_body() == body);
-    CHECK(segments.disk_usage().files < size - frame_bytes);
-    CHECK(segments.disk_usage().dead == 0);
+    CHECK(segments.usage().disk.files < size - frame_bytes);
+    CHECK(segments.usage().disk.dead == 0);
     segments.check_invariants();
 }
 

@@ -4,6 +4,7 @@
 
 #include "store_world.hpp"
 
+#include "store/log/folders.hpp"
 #include "store/repair/salvage.hpp"
 #include "store/repair/verify.hpp"
 
@@ -650,9 +651,8 @@ TEST_CASE("files that were set aside are told from those that were dealt with") 
     }
     CHECK_FALSE(is_set_aside(log + ".repaired"));
     CHECK(name_before(log + ".corrupt-2.repaired-3") == log);
-    CHECK(free_repaired_name("meta.corrupt", [](const std::string& name) {
-              return name == "meta.corrupt.repaired";
-          }) == "meta.corrupt.repaired-2");
+    CHECK(free_name("meta.corrupt", layout::repaired_suffix, {{"meta.corrupt.repaired"}}) ==
+          "meta.corrupt.repaired-2");
 }
 
 TEST_CASE("of numbers that do not ascend, those that are certain decide") {

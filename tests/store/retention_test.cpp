@@ -42,12 +42,12 @@ TEST_CASE("the index keeps exactly what the rule says") {
             std::vector<SampleIndex::Entry> evicted;
             const std::size_t before = index.size();
             const InstanceKey* const instance_key = key ? &*key : nullptr;
-            const Replaced replaced = replaced_by(index, keyed, contract, entry, instance_key);
-            const Admission verdict = admit(index, keyed, contract, entry, instance_key);
-            if (verdict == Admission::admitted)
-                retain(index, keyed, contract, entry, instance_key, evicted);
+            const Replaced replaced = replaced_by(index, contract, {&entry, instance_key});
+            const bool admitted =
+                rejection(index, contract, Arriving{&entry, instance_key}).empty();
+            if (admitted) retain(index, keyed, contract, entry, instance_key, evicted);
             INFO("seed " << seed << " arrival " << arrival);
-            REQUIRE((verdict == Admission::admitted) ==
+            REQUIRE(admitted ==
                     model.retain({arrival, instance, entry.payload_size, writer, 0, operation}));
             if (instance_key == nullptr || !index.is_operation(entry)) {
                 std::uint64_t octets = 0;
@@ -56,8 +56,7 @@ TEST_CASE("the index keeps exactly what the rule says") {
                 REQUIRE(replaced.samples == evicted.size());
                 REQUIRE(replaced.octets == octets);
             }
-            REQUIRE(index.size() ==
-                    before - evicted.size() + (verdict == Admission::admitted ? 1U : 0U));
+            REQUIRE(index.size() == before - evicted.size() + (admitted ? 1U : 0U));
             REQUIRE(index.instance_count() == model.instances());
         }
         std::vector<Arrival> kept;

@@ -1,6 +1,7 @@
 #include "store/index/entry_pool.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <cstdint>
 #include <cstring>
 #include <new>
@@ -23,7 +24,8 @@ EntryPool::Header* EntryPool::block_with_room() {
     return current_ = blocks_.back().get();
 }
 
-void* EntryPool::take() {
+void* EntryPool::do_allocate([[maybe_unused]] std::size_t bytes, std::size_t /*alignment*/) {
+    assert(bytes == piece_bytes_);
     Header* const block = block_with_room();
     ++block->used;
     if (block->free_pieces != nullptr) {
@@ -34,7 +36,7 @@ void* EntryPool::take() {
     return reinterpret_cast<std::byte*>(block) + header_bytes + piece_bytes_ * block->fresh++;
 }
 
-void EntryPool::give(void* piece) {
+void EntryPool::do_deallocate(void* piece, std::size_t /*bytes*/, std::size_t /*alignment*/) {
     // Blocks are aligned to their size, so the address of a piece leads to its block.
     const auto address = reinterpret_cast<std::uintptr_t>(piece);
     auto* const block = reinterpret_cast<Header*>(address & ~std::uintptr_t{block_bytes - 1});

@@ -7,18 +7,17 @@
 #include <cstddef>
 #include <cstdlib>
 #include <memory>
+#include <memory_resource>
 #include <vector>
 
 namespace durability::store {
 
-class EntryPool {
+class EntryPool final : public std::pmr::memory_resource {
   public:
     // `piece_bytes` is a multiple of the alignment of what is put there, and far below a block.
+    // Every allocation has that size.
     explicit EntryPool(std::size_t piece_bytes) : piece_bytes_(piece_bytes) {}
 
-    [[nodiscard]] void* take();
-    // Something take() returned.
-    void give(void* piece);
     // Bytes of all blocks.
     [[nodiscard]] std::size_t memory() const { return blocks_.size() * block_bytes; }
 
@@ -41,6 +40,11 @@ class EntryPool {
         return block.free_pieces != nullptr || block.fresh < pieces();
     }
     Header* block_with_room();
+    void* do_allocate(std::size_t bytes, std::size_t alignment) override;
+    void do_deallocate(void* piece, std::size_t bytes, std::size_t alignment) override;
+    bool do_is_equal(const memory_resource& other) const noexcept override {
+        return this == &other;
+    }
 
     std::size_t piece_bytes_;
     std::vector<Block> blocks_;

@@ -47,27 +47,31 @@ bool has_room(const SampleIndex& index, const Bounds& bounds, std::uint64_t payl
     return payload_size <= bounds.bytes && index.payload_bytes() <= bounds.bytes - payload_size;
 }
 
-Admission check_keep_all(const SampleIndex& index,
-                         const Bounds& bounds,
-                         const Owner& owner,
-                         std::uint64_t payload_size) {
-    if (owner.is_new() && index.instance_count() >= bounds.instances) {
-        return Admission::instances_exhausted;
-    }
-    if (owner.known && owner.values >= bounds.per_instance) {
-        return Admission::samples_per_instance_exhausted;
-    }
-    if (index.size() >= bounds.total) return Admission::samples_exhausted;
-    if (!has_room(index, bounds, payload_size)) return Admission::bytes_exhausted;
-    return Admission::admitted;
-}
+// What the earlier samples of a coherent set add to a history.
+struct Earlier {
+    std::uint64_t instances{0};
+    std::uint64_t samples{0};
+    std::uint64_t bytes{0};
+    std::optional<std::uint64_t> values;  // of the instance at hand; empty: none was of it
+};
 
-using Evicted = std::vector<SampleIndex::Entry>;
-
-void remove_instance(SampleIndex& index, SampleIndex::InstanceId id, Evicted& evicted) {
-    for (std::uint64_t left = index.count_of(id); left > 0; --left) {
-        evicted.push_back(index.pop_oldest_of(id));
-    }
+std::string_view check_limits(const SampleIndex& index,
+                              const Contract& contract,
+                              const Arriving& sample,
+                              const Earlier& earlier) {
+    if (sample.key != nullptr && index.is_operation(*sample.entry)) return {};
+    const Bounds bounds(contract);
+    const std::uint64_t size = sample.entry->payload_size;
+    if (contract.history != ContractHistory::keep_all)
+        return size > bounds.bytes ? "max_bytes" : "";
+    const Owner owner(index, index.is_keyed(), sample.key);
+    if (owner.is_new() && !earlier.values &&
+        index.instance_count() + earlier.instances >= bounds.instances)
+        return "max_instances";
+    if (owner.known && owner.values + earlier.values.value_or(0) >= bounds.per_instance)
+        return "max_samples_per_instance";
+    if (index.size() + earlier.samples >= bounds.total) return "max_samples";
+    return has_room(index, bounds, earlier.bytes + size) ? "" : "max_bytes";
 }
 
 bool begins_with_operation(const SampleIndex& index, SampleIndex::InstanceId id) {
@@ -85,21 +89,6 @@ void reduce_to(SampleIndex& index,
         evicted.push_back(index.pop_oldest_of(id));
 }
 
-void retain_operation(SampleIndex& index,
-                      const Owner& owner,
-                      const Bounds& bounds,
-                      const SampleIndex::Entry& entry,
-                      const InstanceKey* key,
-                      Evicted& evicted,
-                      bool is_elsewhere) {
-    const SampleIndex::Operation older = index.find_operation(owner.id, entry);
-    if (older.position != SampleIndex::none) evicted.push_back(index.take(owner.id, older));
-    const bool no_room =
-        owner.is_new() && index.instance_count() >= bounds.instances && !is_elsewhere;
-    index.append(entry, key);
-    if (no_room) evicted.push_back(index.pop_oldest_of(index.find_instance(*key)));
-}
-
 bool is_above(const SampleIndex& index, const Bounds& bounds) {
     return index.size() > bounds.total ||
            (index.size() > 1 && index.payload_bytes() > bounds.bytes);
@@ -107,32 +96,33 @@ bool is_above(const SampleIndex& index, const Bounds& bounds) {
 
 }  // namespace
 
-std::string_view reason_of(Admission admission) {
-    switch (admission) {
-        case Admission::admitted:
-            return "";
-        case Admission::instances_exhausted:
-            return "max_instances";
-        case Admission::samples_per_instance_exhausted:
-            return "max_samples_per_instance";
-        case Admission::samples_exhausted:
-            return "max_samples";
-        case Admission::bytes_exhausted:
-            return "max_bytes";
-    }
-    return "?";
+std::string_view rejection(const SampleIndex& index,
+                           const Contract& contract,
+                           const Arriving& sample) {
+    return check_limits(index, contract, sample, {});
 }
 
-Admission admit(const SampleIndex& index,
-                bool keyed,
-                const Contract& contract,
-                const SampleIndex::Entry& entry,
-                const InstanceKey* key) {
-    if (key != nullptr && index.is_operation(entry)) return Admission::admitted;
-    const Bounds bounds(contract);
-    if (contract.history == ContractHistory::keep_all)
-        return check_keep_all(index, bounds, Owner(index, keyed, key), entry.payload_size);
-    return entry.payload_size > bounds.bytes ? Admission::bytes_exhausted : Admission::admitted;
+std::string_view rejection(const SampleIndex& index,
+                           const Contract& contract,
+                           std::span<const Arriving> samples) {
+    Earlier earlier;
+    std::map<std::optional<InstanceKey>, std::optional<std::uint64_t>> added;  // values
+    for (const auto& [entry, key] : samples) {
+        auto& values = added[key != nullptr ? std::optional(*key) : std::nullopt];
+        earlier.values = values;
+        const std::string_view limit = check_limits(index, contract, {entry, key}, earlier);
+        if (!limit.empty()) return limit;
+        if (!values && Owner(index, index.is_keyed(), key).is_new()) ++earlier.instances;
+        values = values.value_or(0) + (key != nullptr && index.is_operation(*entry) ? 0 : 1);
+        ++earlier.samples;
+        earlier.bytes += entry->payload_size;
+    }
+    return {};
+}
+
+void remove_instance(SampleIndex& index, SampleIndex::InstanceId id, Evicted& evicted) {
+    for (std::uint64_t left = index.count_of(id); left > 0; --left)
+        evicted.push_back(index.pop_oldest_of(id));
 }
 
 void retain(SampleIndex& index,
@@ -140,13 +130,18 @@ void retain(SampleIndex& index,
             const Contract& contract,
             const SampleIndex::Entry& entry,
             const InstanceKey* key,
-            std::vector<SampleIndex::Entry>& evicted,
+            Evicted& evicted,
             bool is_elsewhere) {
     const Bounds bounds(contract);
     const Owner owner(index, keyed, key);
     const bool keeps_all = contract.history == ContractHistory::keep_all;
     if (key != nullptr && index.is_operation(entry)) {
-        retain_operation(index, owner, bounds, entry, key, evicted, is_elsewhere);
+        const SampleIndex::Operation older = index.find_operation(owner.id, entry);
+        if (older.position != SampleIndex::none) evicted.push_back(index.take(owner.id, older));
+        const bool no_room =
+            owner.is_new() && index.instance_count() >= bounds.instances && !is_elsewhere;
+        index.append(entry, key);
+        if (no_room) evicted.push_back(index.pop_oldest_of(index.find_instance(*key)));
         while (!keeps_all && is_above(index, bounds))
             evicted.push_back(index.pop_oldest());
         return;
@@ -166,43 +161,6 @@ void retain(SampleIndex& index,
     index.append(entry, key);
 }
 
-Admission admit_all(const SampleIndex& index,
-                    bool keyed,
-                    const Contract& contract,
-                    const std::vector<Arriving>& samples) {
-    const Bounds bounds(contract);
-    const bool keeps_all = contract.history == ContractHistory::keep_all;
-    std::uint64_t instances = index.instance_count();
-    std::uint64_t total = index.size();
-    std::uint64_t bytes = index.payload_bytes();
-    std::map<std::optional<InstanceKey>, std::uint64_t> added;  // values
-    for (const auto& [entry, key] : samples) {
-        const bool is_operation = key != nullptr && index.is_operation(*entry);
-        if (!keeps_all) {
-            if (!is_operation && entry->payload_size > bounds.bytes)
-                return Admission::bytes_exhausted;
-            continue;
-        }
-        const Owner owner(index, keyed, key);
-        const auto [values, first] = added.try_emplace(
-            key != nullptr ? std::optional(*key) : std::nullopt, std::uint64_t{0});
-        const bool is_new = owner.is_new() && first;
-        if (!is_operation) {
-            if (is_new && instances >= bounds.instances) return Admission::instances_exhausted;
-            if (owner.known && owner.values + values->second >= bounds.per_instance)
-                return Admission::samples_per_instance_exhausted;
-            if (total >= bounds.total) return Admission::samples_exhausted;
-            if (entry->payload_size > bounds.bytes || bytes > bounds.bytes - entry->payload_size)
-                return Admission::bytes_exhausted;
-            ++values->second;
-        }
-        if (is_new) ++instances;
-        ++total;
-        bytes += entry->payload_size;
-    }
-    return Admission::admitted;
-}
-
 bool has_room_for(const SampleIndex& index,
                   const Contract& contract,
                   std::uint64_t samples,
@@ -212,16 +170,13 @@ bool has_room_for(const SampleIndex& index,
            (index.size() + samples <= bounds.depth && has_room(index, bounds, payload_bytes));
 }
 
-void drop_before(SampleIndex& index, Arrival bound, std::vector<SampleIndex::Entry>& evicted) {
+void drop_before(SampleIndex& index, Arrival bound, Evicted& evicted) {
     while (index.size() > 0 && index.at(index.begin_position()).arrival < bound)
         evicted.push_back(index.pop_oldest());
 }
 
-Replaced replaced_by(SampleIndex& index,
-                     bool keyed,
-                     const Contract& contract,
-                     const SampleIndex::Entry& entry,
-                     const InstanceKey* key) {
+Replaced replaced_by(SampleIndex& index, const Contract& contract, const Arriving& sample) {
+    const SampleIndex::Entry& entry = *sample.entry;
     const Bounds bounds(contract);
     Replaced replaced;
     if (contract.history == ContractHistory::keep_all || entry.payload_size > bounds.bytes)
@@ -234,7 +189,7 @@ Replaced replaced_by(SampleIndex& index,
         --left;
         bytes -= one.payload_size;
     };
-    const Owner owner(index, keyed, key);
+    const Owner owner(index, index.is_keyed(), sample.key);
     const bool takes_place = owner.is_new() && index.instance_count() >= bounds.instances;
     const SampleIndex::InstanceId id = takes_place ? index.oldest_instance() : owner.id;
     Arrival kept = 0;  // from here on that instance stays
@@ -258,7 +213,7 @@ Replaced replaced_by(SampleIndex& index,
     return replaced;
 }
 
-void trim(SampleIndex& index, const Contract& contract, std::vector<SampleIndex::Entry>& evicted) {
+void trim(SampleIndex& index, const Contract& contract, Evicted& evicted) {
     if (contract.history == ContractHistory::keep_all) return;
     const Bounds bounds(contract);
     while (index.instance_count() > bounds.instances) {
@@ -266,20 +221,36 @@ void trim(SampleIndex& index, const Contract& contract, std::vector<SampleIndex:
     }
     // Collected first: evicting moves entries.
     std::vector<SampleIndex::InstanceId> too_many;
-    for (auto position = index.begin_position(); position != index.end_position(); ++position) {
-        const SampleIndex::Entry& entry = index.at(position);
-        if (entry.dead || entry.instance == SampleIndex::none) continue;
-        if (index.instance(entry.instance).oldest == position &&
-            index.values_of(entry.instance) > bounds.depth) {
-            too_many.push_back(entry.instance);
-        }
-    }
+    index.for_each([&](const SampleIndex::Entry& entry) {
+        const SampleIndex::InstanceId id = entry.instance;
+        if (index.values_of(id) > bounds.depth && &index.at(index.instance(id).oldest) == &entry)
+            too_many.push_back(id);
+    });
     for (const SampleIndex::InstanceId id : too_many)
         reduce_to(index, id, bounds.depth, evicted);
     while (index.size() > bounds.total)
         evicted.push_back(index.pop_oldest());
     while (index.size() > 0 && index.payload_bytes() > bounds.bytes)
         evicted.push_back(index.pop_oldest());
+}
+
+void LastRejection::set(const Guid& writer, std::span<const Arriving> samples) {
+    writer_ = writer;
+    samples_.clear();
+    for (const auto& [entry, key] : samples)
+        samples_.emplace_back(*entry, key != nullptr ? std::optional(*key) : std::nullopt);
+}
+
+std::string_view LastRejection::retry(const SampleIndex& index,
+                                      const Contract& contract,
+                                      Arrival stored_before) const {
+    std::vector<Arriving> arriving;
+    for (const auto& [entry, key] : samples_)
+        arriving.push_back({&entry, key ? &*key : nullptr});
+    // Samples that do not even fit into an empty history count only until another one is accepted.
+    const bool never_fit = !rejection(SampleIndex(index.is_keyed()), contract, arriving).empty();
+    if (never_fit && stored_before > samples_.front().first.arrival) return {};
+    return rejection(index, contract, arriving);
 }
 
 }  // namespace durability::store

@@ -6,31 +6,32 @@
 #include "durability/contract.hpp"
 #include "store/index/sample_index.hpp"
 
+#include <optional>
+#include <span>
 #include <vector>
 
 namespace durability::store {
 
-enum class Admission : std::uint8_t {
-    admitted,
-    // KEEP_ALL at a limit
-    instances_exhausted,
-    samples_per_instance_exhausted,
-    samples_exhausted,
-    bytes_exhausted,  // also for a sample that alone is above the quota
-};
-// The name of the limit; empty for `admitted`.
-[[nodiscard]] std::string_view reason_of(Admission admission);
+using Evicted = std::vector<SampleIndex::Entry>;
 
-// Whether the contract takes a sample of the instance `key` (null: none is known, or the topic has
-// no key). Why not, if not.
-[[nodiscard]] Admission admit(const SampleIndex& index,
-                              bool keyed,
-                              const Contract& contract,
-                              const SampleIndex::Entry& entry,
-                              const InstanceKey* key);
+struct Arriving {
+    const SampleIndex::Entry* entry{nullptr};
+    const InstanceKey* key{nullptr};  // null: none is known, or the topic has no key
+};
+
+// The name of the limit by which the contract rejects the sample; empty if it takes it. KEEP_ALL
+// rejects at each limit, and KEEP_LAST only a sample that alone is above max_bytes.
+[[nodiscard]] std::string_view rejection(const SampleIndex& index,
+                                         const Contract& contract,
+                                         const Arriving& sample);
+// The same of all of these, one after the other: samples that are to be kept as a whole or not at
+// all. An operation counts as if it took no other one's place.
+[[nodiscard]] std::string_view rejection(const SampleIndex& index,
+                                         const Contract& contract,
+                                         std::span<const Arriving> samples);
 
 // Makes room for such a sample and appends it. What had to go is added to `evicted`, in that order.
-// Refuses nothing: ask admit() before; what a log holds was admitted once.
+// Refuses nothing: ask rejection() before; what a log holds was admitted once.
 //
 // Limits count values. An operation without one (dispose, unregister) takes the place of the same
 // writer's last one of its kind, and goes with the last value that stood before it; no contract
@@ -42,19 +43,8 @@ void retain(SampleIndex& index,
             const Contract& contract,
             const SampleIndex::Entry& entry,
             const InstanceKey* key,
-            std::vector<SampleIndex::Entry>& evicted,
+            Evicted& evicted,
             bool is_elsewhere = false);
-
-struct Arriving {
-    const SampleIndex::Entry* entry{nullptr};
-    const InstanceKey* key{nullptr};  // null: none is known, or the topic has no key
-};
-// The same of all of these, one after the other: samples that are to be kept as a whole or not at
-// all. An operation counts as if it took no other one's place.
-[[nodiscard]] Admission admit_all(const SampleIndex& index,
-                                  bool keyed,
-                                  const Contract& contract,
-                                  const std::vector<Arriving>& samples);
 
 // What retain() would take out for this value.
 struct Replaced {
@@ -62,10 +52,8 @@ struct Replaced {
     std::uint64_t octets{0};  // of their frames
 };
 [[nodiscard]] Replaced replaced_by(SampleIndex& index,
-                                   bool keyed,
                                    const Contract& contract,
-                                   const SampleIndex::Entry& entry,
-                                   const InstanceKey* key);
+                                   const Arriving& sample);
 
 // Whether so many samples more of a topic without key, of so many octets together, are retained
 // without any eviction.
@@ -74,11 +62,29 @@ struct Replaced {
                                 std::uint64_t samples,
                                 std::uint64_t payload_bytes);
 
+void remove_instance(SampleIndex& index, SampleIndex::InstanceId id, Evicted& evicted);
+
 // Takes out what arrived before `bound`, oldest first.
-void drop_before(SampleIndex& index, Arrival bound, std::vector<SampleIndex::Entry>& evicted);
+void drop_before(SampleIndex& index, Arrival bound, Evicted& evicted);
 
 // Trims what is retained to a contract that has become smaller: whole instances first, then each
 // instance, then the total; oldest first. KEEP_ALL keeps what it has.
-void trim(SampleIndex& index, const Contract& contract, std::vector<SampleIndex::Entry>& evicted);
+void trim(SampleIndex& index, const Contract& contract, Evicted& evicted);
+
+// The sample or coherent set that the contract of a history rejected last. The history is full for
+// as long as the contract would reject the same again.
+class LastRejection {
+  public:
+    void set(const Guid& writer, std::span<const Arriving> samples);
+    [[nodiscard]] const Guid& writer() const { return writer_; }
+    // As rejection(). `stored_before` is above the arrival number of every accepted sample.
+    [[nodiscard]] std::string_view retry(const SampleIndex& index,
+                                         const Contract& contract,
+                                         Arrival stored_before) const;
+
+  private:
+    Guid writer_;
+    std::vector<std::pair<SampleIndex::Entry, std::optional<InstanceKey>>> samples_;
+};
 
 }  // namespace durability::store

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <cassert>
 #include <cstring>
-#include <new>
-#include <type_traits>
 
 namespace durability::store {
 namespace {
@@ -30,46 +28,29 @@ SampleIndex::SampleIndex(bool keyed) : keyed_(keyed) {
     if (!keyed_) instances_.emplace_back();
 }
 
-// The instance of exactly that key, and another one with the same hash that may be meant.
-std::pair<SampleIndex::InstanceId, SampleIndex::InstanceId> SampleIndex::find_both(
-    const InstanceKey& key) const {
-    std::pair<InstanceId, InstanceId> found{none, none};
-    if (table_.empty()) return found;
+void SampleIndex::visit_hash(const KeyHash& hash, auto visit) const {
+    if (table_.empty()) return;
     const std::size_t mask = table_.size() - 1;
-    for (std::size_t slot = hash_of_key(key.hash) & mask; table_[slot] != none;
-         slot = (slot + 1) & mask) {
-        const InstanceKey& known = instances_[table_[slot]].key;
-        if (known.hash != key.hash) continue;
-        if (known.tag == key.tag) {
-            found.first = table_[slot];
-        } else if (known.tag == 0 || key.tag == 0) {
-            found.second = table_[slot];
-        }
+    for (auto slot = hash_of_key(hash) & mask; table_[slot] != none; slot = (slot + 1) & mask) {
+        if (instances_[table_[slot]].key.hash == hash) visit(table_[slot]);
     }
-    return found;
 }
 
 SampleIndex::InstanceId SampleIndex::find_instance(const InstanceKey& key) const {
-    const auto [exact, similar] = find_both(key);
+    InstanceId exact = none;
+    InstanceId similar = none;
+    visit_hash(key.hash, [&](InstanceId id) {
+        const std::uint64_t tag = instances_[id].key.tag;
+        if (tag == key.tag) exact = id;
+        if (tag == 0 || key.tag == 0) similar = id;
+    });
     return exact != none ? exact : similar;
 }
 
 bool SampleIndex::is_ambiguous(const InstanceKey& key) const {
-    if (key.tag != 0 || table_.empty()) return false;
-    const std::size_t mask = table_.size() - 1;
     std::size_t count = 0;
-    for (std::size_t slot = hash_of_key(key.hash) & mask; table_[slot] != none;
-         slot = (slot + 1) & mask) {
-        if (instances_[table_[slot]].key.hash == key.hash) ++count;
-    }
+    if (key.tag == 0) visit_hash(key.hash, [&](InstanceId /*id*/) { ++count; });
     return count > 1;
-}
-
-void SampleIndex::grow_table() {
-    const std::size_t wanted = std::max<std::size_t>(16, table_.size() * 2);
-    for (const InstanceId id : std::exchange(table_, std::vector<InstanceId>(wanted, none))) {
-        if (id != none) add_to_table(id);
-    }
 }
 
 void SampleIndex::add_to_table(InstanceId id) {
@@ -87,15 +68,18 @@ SampleIndex::InstanceId SampleIndex::intern(const InstanceKey& key) {
         if (instances_[known].key.tag == 0) instances_[known].key.tag = key.tag;
         return known;
     }
-    if ((instances_in_use_ + 1) * 3 > table_.size() * 2) grow_table();
-    InstanceId id = none;
-    if (free_instances_.empty()) {
-        id = static_cast<InstanceId>(instances_.size());
-        instances_.emplace_back();
-    } else {
-        id = free_instances_.back();
-        free_instances_.pop_back();
+    if ((instances_in_use_ + 1) * 3 > table_.size() * 2) {
+        const std::size_t larger = std::max<std::size_t>(16, table_.size() * 2);
+        for (const InstanceId id : std::exchange(table_, std::vector<InstanceId>(larger, none))) {
+            if (id != none) add_to_table(id);
+        }
     }
+    if (free_instances_.empty()) {
+        free_instances_.push_back(static_cast<InstanceId>(instances_.size()));
+        instances_.emplace_back();
+    }
+    const InstanceId id = free_instances_.back();
+    free_instances_.pop_back();
     instances_[id] = Instance{key};
     add_to_table(id);
     return id;
@@ -134,35 +118,21 @@ SampleIndex::Position SampleIndex::lower_bound(Arrival arrival) const {
     return low;
 }
 
-SampleIndex::Entry& SampleIndex::push(const Entry& entry) {
-    if (chunks_.empty() || chunks_.back().size == chunk_entries) {
-        Chunk& chunk = chunks_.emplace_back();
-        chunk.pooled = chunks_.size() > small_chunks;
-        if (chunk.pooled) {
-            chunk.data = static_cast<Entry*>(pool_.take());
-        } else if (chunks_.size() > 1) {
-            chunk.own.reserve(chunk_entries);
-        }
+inline SampleIndex::Entry& SampleIndex::push(const Entry& entry) {
+    if (chunks_.empty() || chunks_.back().size() == chunk_entries) {
+        chunks_.emplace_back(chunks_.size() < small_chunks ? std::pmr::new_delete_resource()
+                                                           : &pool_);
+        if (chunks_.size() > 1) chunks_.back().reserve(chunk_entries);
     }
-    Chunk& chunk = chunks_.back();
-    if (chunk.pooled) {
-        new (chunk.data + chunk.size) Entry(entry);
-    } else {
-        chunk.own.push_back(entry);
-        chunk.data = chunk.own.data();
-    }
-    return chunk.data[chunk.size++];
+    return chunks_.back().emplace_back(entry);
 }
 
-void SampleIndex::drop_chunk(std::deque<Chunk>& from) {
-    static_assert(std::is_trivially_destructible_v<Entry>);
-    if (from.front().pooled) pool_.give(from.front().data);
-    from.pop_front();
-}
-
-// Puts the entry at the end of its instance's chain.
-void SampleIndex::link(Position position) {
-    const Entry& entry = at(position);
+void SampleIndex::add(const Entry& entry) {
+    push(entry).next = none;
+    const Position position = end_++;
+    ++live_;
+    payload_bytes_ += entry.payload_size;
+    if (entry.instance == none) return;
     Instance& owner = instances_[entry.instance];
     if (owner.count++ == 0) {
         owner.oldest = position;
@@ -177,16 +147,10 @@ void SampleIndex::link(Position position) {
 
 void SampleIndex::append(Entry entry, const InstanceKey* key) {
     if (end_ >= none - 2 * chunk_entries) rebuild();  // positions begin at zero again
-    entry.next = none;
     entry.dead = false;
     entry.instance = !keyed_ ? unkeyed : key != nullptr ? intern(*key) : none;
-    push(entry);
-    const Position position = end_++;
-    ++live_;
-    payload_bytes_ += entry.payload_size;
-    if (entry.instance == none) return;
-    if (instances_[entry.instance].count == 0) ++instances_in_use_;
-    link(position);
+    if (entry.instance != none && instances_[entry.instance].count == 0) ++instances_in_use_;
+    add(entry);
 }
 
 void SampleIndex::append(std::span<const Entry> row) {
@@ -218,22 +182,15 @@ void SampleIndex::kill(Position position) {
     entry.dead = true;
     --live_;
     payload_bytes_ -= entry.payload_size;
-    if (position == first_) drop_dead_front();
+    while (first_ != end_ && at(first_).dead) {
+        if (++first_ - base_ < chunk_entries) continue;
+        chunks_.pop_front();
+        base_ += chunk_entries;
+    }
     // Dead entries between live ones cost memory and searching; a quarter of them is the bound.
     // Each rebuild is paid for by the evictions since the last one.
     const std::size_t dead = (end_ - first_) - live_;
     if (dead > tolerated_dead && dead > live_ / 4) rebuild();
-}
-
-void SampleIndex::drop_dead_front() {
-    while (first_ != end_ && at(first_).dead) {
-        ++first_;
-        if (first_ - base_ == chunk_entries) {
-            drop_chunk(chunks_);
-            base_ += chunk_entries;
-        }
-    }
-    keyed_hint_ = std::max(keyed_hint_, first_);
 }
 
 SampleIndex::Entry SampleIndex::pop_oldest() {
@@ -301,7 +258,6 @@ SampleIndex::InstanceId SampleIndex::oldest_instance() {
 void SampleIndex::rebuild() {
     std::deque<Chunk> old;
     old.swap(chunks_);
-    const Position skip = first_ - base_;
     for (Instance& owner : instances_) {
         owner.oldest = owner.newest = owner.newest_value = none;
         owner.count = owner.values = 0;
@@ -309,20 +265,11 @@ void SampleIndex::rebuild() {
     base_ = first_ = end_ = keyed_hint_ = 0;
     live_ = 0;
     payload_bytes_ = 0;
-    std::size_t seen = 0;
-    while (!old.empty()) {
-        const Chunk& chunk = old.front();
-        for (std::uint32_t i = 0; i < chunk.size; ++i) {
-            Entry entry = chunk.data[i];
-            if (seen++ < skip || entry.dead) continue;
-            entry.next = none;
-            const Position position = end_++;
-            ++live_;
-            payload_bytes_ += entry.payload_size;
-            push(entry);
-            if (entry.instance != none) link(position);
+    // Chunk by chunk, so that both copies never exist at once.
+    for (; !old.empty(); old.pop_front()) {
+        for (const Entry& entry : old.front()) {
+            if (!entry.dead) add(entry);
         }
-        drop_chunk(old);  // so that both copies never exist at once
     }
     if (!keyed_) {
         instances_in_use_ = instances_[unkeyed].count > 0 ? 1 : 0;
@@ -340,7 +287,7 @@ void SampleIndex::rebuild() {
 std::size_t SampleIndex::memory() const {
     std::size_t bytes = sizeof *this + chunks_.size() * sizeof(Chunk) + pool_.memory();
     for (const Chunk& chunk : chunks_)
-        bytes += chunk.own.capacity() * sizeof(Entry);
+        bytes += chunk.get_allocator().resource() == &pool_ ? 0 : chunk.capacity() * sizeof(Entry);
     return bytes + instances_.capacity() * sizeof(Instance) +
            free_instances_.capacity() * sizeof(InstanceId) + table_.capacity() * sizeof(InstanceId);
 }

@@ -53,6 +53,7 @@ class SampleIndex {
 
     explicit SampleIndex(bool keyed);
 
+    [[nodiscard]] bool is_keyed() const { return keyed_; }
     [[nodiscard]] std::size_t size() const { return live_; }
     // Octets of their payloads.
     [[nodiscard]] std::uint64_t payload_bytes() const { return payload_bytes_; }
@@ -76,12 +77,12 @@ class SampleIndex {
     [[nodiscard]] Position end_position() const { return end_; }
     [[nodiscard]] const Entry& at(Position position) const {
         const Position relative = position - base_;
-        return chunks_[relative / chunk_entries].data[relative % chunk_entries];
+        return chunks_[relative / chunk_entries][relative % chunk_entries];
     }
     // For moving a frame: log and offset may be changed, nothing else.
     [[nodiscard]] Entry& at(Position position) {
         const Position relative = position - base_;
-        return chunks_[relative / chunk_entries].data[relative % chunk_entries];
+        return chunks_[relative / chunk_entries][relative % chunk_entries];
     }
     // Calls `visit` with each live entry, oldest first.
     template <class Visit>
@@ -139,22 +140,16 @@ class SampleIndex {
     static constexpr std::size_t small_chunks = 64;
     // Entries of its own, growing as they are filled (most topics retain a handful of samples), or
     // a full-sized piece of the pool.
-    struct Chunk {
-        Entry* data{nullptr};
-        std::uint32_t size{0};
-        bool pooled{false};
-        std::vector<Entry> own;
-    };
+    using Chunk = std::pmr::vector<Entry>;
 
     InstanceId intern(const InstanceKey& key);
-    void link(Position position);
-    [[nodiscard]] std::pair<InstanceId, InstanceId> find_both(const InstanceKey& key) const;
     void forget(InstanceId id);
-    void grow_table();
+    // Calls `visit` with each instance that has the hash.
+    void visit_hash(const KeyHash& hash, auto visit) const;
     void add_to_table(InstanceId id);
     Entry& push(const Entry& entry);
-    void drop_chunk(std::deque<Chunk>& from);
-    void drop_dead_front();
+    // Pushes and counts an entry, and puts it at the end of its instance's chain.
+    void add(const Entry& entry);
     void rebuild();
     void kill(Position position);
 
@@ -173,5 +168,15 @@ class SampleIndex {
     std::size_t instances_in_use_{0};
     std::vector<InstanceId> table_;  // open addressing, size a power of two, at most 2/3 full
 };
+
+// The entry for a sample that was read from a file, without its log and writer.
+[[nodiscard]] inline SampleIndex::Entry entry_of(const SampleFrame& frame, std::uint64_t offset) {
+    return {.arrival = frame.arrival,
+            .number = {frame.number},
+            .source_timestamp = frame.source_timestamp,
+            .offset8 = static_cast<std::uint32_t>(offset / 8),
+            .payload_size = static_cast<std::uint32_t>(frame.payload.size()),
+            .flags = frame.flags};
+}
 
 }  // namespace durability::store

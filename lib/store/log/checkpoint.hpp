@@ -23,21 +23,13 @@ struct Checkpoint {
 // The whole file.
 [[nodiscard]] Buffer encode_checkpoint(const Checkpoint& checkpoint, const GroupHash& group);
 
-// Nothing when there is no checkpoint file. `scan` says what a file that cannot be used looks like:
-// then the list is empty too.
 struct CheckpointFile {
-    std::optional<Checkpoint> checkpoint;
+    std::optional<Checkpoint> checkpoint;  // empty: `scan` says why, or the file is another group's
     ScanResult scan;
 };
-[[nodiscard]] Result<std::optional<CheckpointFile>> read_checkpoint(FileSystem& files,
-                                                                    const std::string& folder);
-
-// Writes `content` to a private file beside `path`, syncs it, renames it over `path` and syncs the
-// folder (`durable`; without, neither sync).
-Status replace_file(FileSystem& files,
-                    const std::string& folder,
-                    std::string_view name,
-                    Buffer content,
-                    bool durable);
+// Errc::not_found if the folder has no checkpoint.
+[[nodiscard]] Result<CheckpointFile> read_checkpoint(FileSystem& files,
+                                                     const std::string& folder,
+                                                     const GroupHash& group);
 
 }  // namespace durability::store

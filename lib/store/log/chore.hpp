@@ -6,68 +6,47 @@
 
 #include "store/api/commands.hpp"
 #include "store/fs/file_system.hpp"
-#include "store/log/folder_copy.hpp"
+#include "store/log/folders.hpp"
 
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace durability::store {
 
 struct Chore {
-    struct Write {  // made, or emptied, then written as a whole
-        std::string path;
-        Buffer content;
-        bool sync{true};
-    };
-    struct Sync {
-        std::shared_ptr<File> file;
-    };
-    struct Rename {
-        std::string from;
-        std::string to;
-    };
-    struct PutAway {  // the logs in it that were set aside count as dealt with
-        std::string folder;
-    };
-    struct Remove {  // that it is not there is as good
-        std::string path;
-    };
-    struct SyncDirectory {
-        std::string path;
-    };
-    struct RemoveFolder {  // unless there is something in it; the next start tries again
-        std::string path;
-    };
-    struct RemoveAll {  // the folder, with what the store has in it
-        std::string path;
-    };
-    struct Copy {  // a part of it
-        std::shared_ptr<FolderCopy> copy;
-    };
-    using Step = std::
-        variant<Write, Sync, Rename, PutAway, Remove, SyncDirectory, RemoveFolder, RemoveAll, Copy>;
+    // These four add a step each; see folders.hpp and FileSystem for what the steps do.
+    void replace(const std::string& path, Buffer content, bool durable) {
+        steps.emplace_back([path, durable, bytes = std::move(content)](FileSystem& files) {
+            return write_and_rename(files, path, bytes, durable);
+        });
+    }
+    void remove(const std::string& path) {
+        steps.emplace_back([path](FileSystem& files) { return remove_if_present(files, path); });
+    }
+    void sync(const std::shared_ptr<File>& file) {
+        steps.emplace_back([file](FileSystem& /*files*/) { return file->sync(); });
+    }
+    void sync_directory(const std::string& path) {
+        steps.emplace_back([path](FileSystem& files) { return files.sync_directory(path); });
+    }
+    // One step after the other until one fails.
+    [[nodiscard]] Status carry_out(FileSystem& files) const {
+        for (const auto& step : steps) {
+            if (auto result = step(files); !result) return result;
+        }
+        return {};
+    }
 
     // Not begun when a file or folder of this group could not be synced: `done` hears why.
     std::optional<GroupHandle> group;
-    std::vector<Step> steps;
+    // They run on another thread, so each owns what it refers to.
+    std::vector<std::function<Status(FileSystem&)>> steps;
     std::function<void(const Status& outcome, std::vector<Completion>& out)> done;
     Status outcome{};
 };
-
-// The steps that replace a file as a whole (LOG-FORMAT.md, rule 2). `durable` is false for a memory
-// folder, where a power cut takes everything anyway. The folder is left to be synced.
-void add_replacement(std::vector<Chore::Step>& steps,
-                     const std::string& folder,
-                     std::string_view name,
-                     Buffer content,
-                     bool durable);
-
-// One step after the other until one fails. What was written beside for nothing is removed.
-[[nodiscard]] Status carry_out(FileSystem& files, const std::vector<Chore::Step>& steps);
 
 }  // namespace durability::store

@@ -12,10 +12,6 @@ bool NumberSet::contains(SequenceNumber number) const {
 
 void NumberSet::insert(SequenceRange range) {
     if (range.empty()) return;
-    if (!ranges_.empty() && range.first == next(ranges_.back().last)) {
-        ranges_.back().last = range.last;
-        return;
-    }
     // The first range that touches or follows the new one, and the first that lies wholly behind
     // it.
     auto begin = std::lower_bound(
@@ -28,12 +24,7 @@ void NumberSet::insert(SequenceRange range) {
         range.last = std::max(range.last, end->last);
         ++end;
     }
-    if (begin != end) {
-        *begin = range;
-        ranges_.erase(begin + 1, end);
-    } else {
-        ranges_.insert(begin, range);
-    }
+    ranges_.insert(ranges_.erase(begin, end), range);
     if (ranges_.size() > max_ranges) bound_ranges();
 }
 

@@ -20,7 +20,11 @@ class NumberSet {
 
     [[nodiscard]] bool contains(SequenceNumber number) const;
     // O(1) for the number after the greatest, else O(ranges).
-    void insert(SequenceNumber number) { insert(SequenceRange{number, number}); }
+    void insert(SequenceNumber number) {
+        if (ranges_.empty() || number != next(ranges_.back().last))
+            return insert(SequenceRange{number, number});
+        ranges_.back().last = number;
+    }
     void insert(SequenceRange range);
     void clear() { *this = {}; }
     // Zero when there is none.

@@ -13,9 +13,8 @@ std::string parent_of(const std::string& path) {
 // A folder that was just made is on disk before anything in it is relied on.
 Status make_directories(FileSystem& files, const std::string& path) {
     const auto there = files.list(path);
-    if (there || there.error().code != Errc::not_found) {
-        return there ? Status{} : Status(tl::unexpected(there.error()));
-    }
+    if (there) return {};
+    if (there.error().code != Errc::not_found) return tl::unexpected(there.error());
     const std::string parent = parent_of(path);
     if (parent != "." && parent != "/") {
         if (auto above = make_directories(files, parent); !above) return above;
@@ -30,29 +29,22 @@ Status DirectoryLock::lock_both() {
     for (const std::string& folder : {options_.disk_directory, options_.memory_directory}) {
         if (auto made = make_directories(files_, folder); !made) return made;
     }
-    if (auto locked = lock_disk(); !locked) return locked;
-    auto memory = files_.lock(join(options_.memory_directory, layout::lease));
-    if (!memory) return tl::unexpected(std::move(memory.error()));
-    memory_lease_ = std::move(*memory);
-    return {};
+    if (auto locked = lock(options_.disk_directory); !locked) return locked;
+    return lock(options_.memory_directory);
 }
 
-Status DirectoryLock::lock_disk() {
-    auto disk = files_.lock(join(options_.disk_directory, layout::lease));
-    if (!disk) return tl::unexpected(std::move(disk.error()));
-    disk_lease_ = std::move(*disk);
+Status DirectoryLock::lock(const std::string& directory) {
+    auto lease = files_.lock(join(directory, layout::lease));
+    if (!lease) return tl::unexpected(std::move(lease.error()));
+    directories_.push_back(directory);
+    leases_.emplace_back(std::move(*lease));
     return {};
-}
-
-std::vector<std::shared_ptr<Lease>> DirectoryLock::leases() const {
-    std::vector<std::shared_ptr<Lease>> held{disk_lease_, memory_lease_};
-    std::erase(held, nullptr);
-    return held;
 }
 
 const std::string* DirectoryLock::displaced_directory() const {
-    if (disk_lease_ && !disk_lease_->is_in_place()) return &options_.disk_directory;
-    if (memory_lease_ && !memory_lease_->is_in_place()) return &options_.memory_directory;
+    for (std::size_t i = 0; i < leases_.size(); ++i) {
+        if (!leases_[i]->is_in_place()) return &directories_[i];
+    }
     return nullptr;
 }
 

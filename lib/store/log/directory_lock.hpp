@@ -19,8 +19,8 @@ class DirectoryLock {
 
     // Creates the directories if they are missing.
     Status lock_both();
-    Status lock_disk();
-    [[nodiscard]] std::vector<std::shared_ptr<Lease>> leases() const;
+    Status lock(const std::string& directory);
+    [[nodiscard]] const std::vector<std::shared_ptr<Lease>>& leases() const { return leases_; }
     // The directory that was moved, removed or replaced; null if both are in place.
     [[nodiscard]] const std::string* displaced_directory() const;
     // See StoreLost. A lost store never writes again.
@@ -30,8 +30,8 @@ class DirectoryLock {
   private:
     FileSystem& files_;
     const StoreOptions& options_;
-    std::shared_ptr<Lease> disk_lease_;
-    std::shared_ptr<Lease> memory_lease_;
+    std::vector<std::string> directories_;
+    std::vector<std::shared_ptr<Lease>> leases_;  // one for each of directories_
     bool lost_{false};
 };
 

@@ -1,6 +1,6 @@
 #include "store/log/folder_copy.hpp"
 
-#include "store/log/layout.hpp"
+#include "store/log/folders.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -13,10 +13,9 @@ bool is_ours(const DirectoryEntry& entry) {
 }
 
 Status mark_incomplete(FileSystem& files, const std::string& folder) {
-    const auto mark = files.open(join(folder, layout::incomplete), OpenMode::create);
-    if (!mark) return tl::unexpected(mark.error());
+    const Status marked = write_file(files, join(folder, layout::incomplete), {}, false);
     // Before anything else changes in the folder.
-    return files.sync_directory(folder);
+    return marked ? files.sync_directory(folder) : marked;
 }
 
 }  // namespace

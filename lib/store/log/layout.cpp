@@ -40,15 +40,6 @@ bool is_numbered(std::string_view text, std::string_view suffix) {
     return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
-std::string free_name(const std::string& name,
-                      std::string_view suffix,
-                      const std::function<bool(const std::string&)>& is_taken) {
-    std::string target = name + std::string(suffix);
-    for (unsigned n = 2; is_taken(target); ++n)
-        target = fmt::format("{}{}-{}", name, suffix, n);
-    return target;
-}
-
 }  // namespace
 
 GroupHash hash_of(const GroupKey& key) {
@@ -117,16 +108,6 @@ bool is_own_name(std::string_view name) {
 
 std::string_view name_before(std::string_view set_aside) {
     return set_aside.substr(0, set_aside.rfind(layout::corrupt_suffix));
-}
-
-std::string free_corrupt_name(const std::string& name,
-                              const std::function<bool(const std::string&)>& is_taken) {
-    return free_name(name, layout::corrupt_suffix, is_taken);
-}
-
-std::string free_repaired_name(const std::string& set_aside,
-                               const std::function<bool(const std::string&)>& is_taken) {
-    return free_name(set_aside, layout::repaired_suffix, is_taken);
 }
 
 }  // namespace durability::store

@@ -8,7 +8,6 @@
 #include <array>
 #include <compare>
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -58,10 +57,5 @@ inline constexpr std::string_view repaired_suffix = ".repaired";
 [[nodiscard]] bool is_own_name(std::string_view name);
 // What a file that is set aside was called before.
 [[nodiscard]] std::string_view name_before(std::string_view set_aside);
-// The first of these that is not taken: what was set aside before is never replaced.
-[[nodiscard]] std::string free_corrupt_name(
-    const std::string& name, const std::function<bool(const std::string&)>& is_taken);
-[[nodiscard]] std::string free_repaired_name(
-    const std::string& set_aside, const std::function<bool(const std::string&)>& is_taken);
 
 }  // namespace durability::store

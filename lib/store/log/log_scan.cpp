@@ -1,85 +1,27 @@
 #include "store/log/log_scan.hpp"
 
 #include "base/crc32c.hpp"
+#include "store/log/file_window.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
-#include <cstring>
 #include <optional>
 
 namespace durability::store {
 namespace {
 
-constexpr std::size_t read_size = 256U << 10U;  // stays in the second-level cache
-
-// A window over the file that slides forward and grows for a frame larger than itself.
-class Window {
-  public:
-    Window(File& file, std::uint64_t size) : file_(file), size_(size) {}
-
-    // `count` bytes at `offset`, which never decreases and stays inside the file together with
-    // count.
-    Result<const std::uint8_t*> bytes(std::uint64_t offset, std::size_t count) {
-        if (const std::uint8_t* const there = held(offset, count)) return there;
-        return refill(offset, count);
-    }
-    // Null where it would have to read.
-    [[nodiscard]] const std::uint8_t* held(std::uint64_t offset, std::uint64_t count) const {
-        const bool is_there = offset >= start_ && offset + count <= start_ + filled_;
-        return is_there ? buffer_.data() + (offset - start_) : nullptr;
-    }
-
-  private:
-    Result<const std::uint8_t*> refill(std::uint64_t offset, std::size_t count) {
-        const std::size_t kept = offset < start_ + filled_ ? start_ + filled_ - offset : 0;
-        if (kept > 0) std::memmove(buffer_.data(), buffer_.data() + filled_ - kept, kept);
-        // Most logs are small, and there may be thousands of them.
-        const std::size_t usual = std::min<std::uint64_t>(read_size, size_);
-        if (buffer_.size() < std::max(count, usual)) buffer_.resize(std::max(count, usual));
-        start_ = offset;
-        filled_ = kept;
-        const std::uint64_t rest = size_ - offset - kept;
-        const auto want =
-            static_cast<std::size_t>(std::min<std::uint64_t>(buffer_.size() - kept, rest));
-        auto got = file_.read(offset + kept, std::span(buffer_).subspan(kept, want));
-        if (!got) return tl::unexpected(std::move(got.error()));
-        filled_ += *got;
-        if (filled_ < count) return fail(Errc::io, "the file became shorter while it was read");
-        return buffer_.data();
-    }
-
-    File& file_;
-    std::uint64_t size_;
-    Buffer buffer_;
-    std::uint64_t start_{0};
-    std::size_t filled_{0};
-};
-
 // Whether a commit frame behind `bad` vouches for the bytes at `bad`. Frames begin at multiples of
 // eight; a commit frame names its own offset, so that nothing else is taken for one. Without
 // `salt`, where the file header is lost, the frame may be another file's: then too it is no file to
 // remove.
-Result<bool> is_vouched_for(File& file,
-                            std::uint64_t size,
-                            std::uint64_t bad,
-                            std::optional<std::uint32_t> salt) {
-    Window window(file, size);
+bool is_vouched_for(FileWindow& window, std::uint64_t bad, std::optional<std::uint32_t> salt) {
     constexpr auto body = std::uint64_t{commit_frame_size} - frame_header_size;
-    const std::uint64_t begin = (bad + frame_alignment) / frame_alignment * frame_alignment;
-    std::uint64_t next_look = begin;  // for a hole
-    for (std::uint64_t at = begin; at + commit_frame_size <= size; at += frame_alignment) {
-        if (at >= next_look) {
-            const auto data = file.next_data(at);
-            if (!data) return tl::unexpected(data.error());
-            at = std::max(at, *data / frame_alignment * frame_alignment);
-            if (at + commit_frame_size > size) return false;
-            next_look = at + read_size;
-        }
-        const auto bytes = window.bytes(at, commit_frame_size);
-        if (!bytes) return tl::unexpected(bytes.error());
-        const std::uint8_t* const frame = *bytes;
+    for (std::uint64_t at = window.next_place(bad); at + commit_frame_size <= window.size();
+         at = window.next_place(at)) {
+        const std::uint8_t* const frame = window.bytes(at, commit_frame_size);
+        if (frame == nullptr) return false;
         if (frame[0] != body || frame[4] != static_cast<std::uint8_t>(FrameKind::commit)) continue;
         FrameHeader header;
         if (!decode_frame_header(frame, salt.value_or(salt_of(frame)), header) ||
@@ -98,65 +40,19 @@ Result<bool> is_vouched_for(File& file,
 struct Step {
     TailVerdict verdict{TailVerdict::clean};  // torn: not sound, whether torn or damaged is open
     std::string_view reason;
-    std::uint64_t size{0};
 };
+
+constexpr Step unsound{TailVerdict::torn, "frame body checksum"};
+constexpr Step invalid_set{TailVerdict::damaged, "coherent set not valid"};
+// Either the window has an error, or the next step reads the frame.
+constexpr Step not_read{TailVerdict::torn, {}};
 
 struct Frame {
     FrameHeader header{};
     ByteView body;
     bool is_sound{false};
+    [[nodiscard]] std::uint64_t size() const { return frame_size(header.payload_length); }
 };
-
-// What a frame header says, with `left` bytes from there to the end of the file.
-Step judge(const FrameHeader& header, std::uint64_t left) {
-    if (is_from_newer_version(header)) return {TailVerdict::newer, "unknown frame kind or flag", 0};
-    const std::uint64_t size = frame_size(header.payload_length);
-    if (size > left) return {TailVerdict::torn, "frame runs past the end", 0};
-    return {TailVerdict::clean, {}, size};
-}
-
-// The frame at `at`, when the step is clean; its body is not checked yet.
-Result<Step> look_at(
-    Window& window, std::uint64_t at, std::uint64_t file_size, std::uint32_t salt, Frame& frame) {
-    const std::uint64_t left = file_size - at;
-    if (left < frame_header_size) return Step{TailVerdict::torn, "incomplete frame header", 0};
-    auto front = window.bytes(at, frame_header_size);
-    if (!front) return tl::unexpected(std::move(front.error()));
-    if (!decode_frame_header(*front, salt, frame.header)) {
-        return Step{TailVerdict::torn, "frame header checksum", 0};
-    }
-    const Step step = judge(frame.header, left);
-    if (step.verdict != TailVerdict::clean) return step;
-    auto whole = window.bytes(at, static_cast<std::size_t>(step.size));
-    if (!whole) return tl::unexpected(std::move(whole.error()));
-    frame.body = ByteView(*whole + frame_header_size, frame.header.payload_length);
-    return step;
-}
-
-constexpr Step unsound{TailVerdict::torn, "frame body checksum", 0};
-
-// Whether the samples of a set are all there, from `at` on. What ends them is what ends the log in
-// front of the set.
-Result<Step> look_through_set(Window& window,
-                              std::uint64_t at,
-                              std::uint64_t file_size,
-                              std::uint32_t salt,
-                              const SetFrame& set) {
-    if (set.length > file_size - at)
-        return Step{TailVerdict::torn, "coherent set runs past the end", 0};
-    const std::uint64_t end = at + set.length;
-    for (std::uint32_t i = 0; i < set.samples; ++i) {
-        Frame frame;
-        const auto found = look_at(window, at, end, salt, frame);
-        if (!found || found->verdict != TailVerdict::clean) return found;
-        if (crc32c(frame.body) != frame.header.body_crc) return unsound;
-        if (frame.header.kind != FrameKind::sample)
-            return Step{TailVerdict::damaged, "coherent set not valid", 0};
-        at += found->size;
-    }
-    if (at != end) return Step{TailVerdict::damaged, "coherent set not valid", 0};
-    return Step{};
-}
 
 class Walk {
   public:
@@ -166,110 +62,128 @@ class Walk {
           result_(result),
           sink_(sink) {}
 
-    // The next frames that the window holds, and one at least. The processor checks bodies in a row
-    // in half the time that it takes when other work lies between them.
-    Result<Step> step() {
-        const auto first = look_at(
-            window_, result_.good_end, result_.file_size, result_.header.salt, row_.front());
-        if (!first || first->verdict != TailVerdict::clean) return first;
-        auto end = row_.begin() + 1;
-        std::uint64_t at = result_.good_end + first->size;
-        while (end != row_.end()) {
-            const std::uint64_t size = size_of_held(at, *end);
-            if (size == 0) break;
-            at += size;
-            ++end;
+    // Completes the result. Errors are those of reading the file.
+    Status run() {
+        while (result_.verdict == TailVerdict::clean && result_.good_end < result_.file_size) {
+            const Step done = step();
+            result_.verdict = done.verdict;
+            result_.reason = done.reason;
         }
-        for (auto frame = row_.begin(); frame != end; ++frame)
-            frame->is_sound = crc32c(frame->body) == frame->header.body_crc;
-        for (auto frame = row_.begin(); frame != end; ++frame) {
-            if (!frame->is_sound) return unsound;
-            const auto taken = take(*frame);
-            if (!taken || taken->verdict != TailVerdict::clean) return taken;
-        }
-        return Step{};
+        if (!ahead_.status()) return ahead_.status();
+        const auto salt = result_.header_read ? std::optional(result_.header.salt) : std::nullopt;
+        if (result_.verdict == TailVerdict::torn && is_vouched_for(window_, result_.good_end, salt))
+            result_.verdict = TailVerdict::damaged;
+        return window_.status();
     }
 
   private:
-    // Zero where the window ends or something is wrong: the next step looks at that.
-    [[nodiscard]] std::uint64_t size_of_held(std::uint64_t at, Frame& frame) const {
-        const std::uint8_t* const header = window_.held(at, frame_header_size);
-        if (header == nullptr || !decode_frame_header(header, result_.header.salt, frame.header))
-            return 0;
-        const Step step = judge(frame.header, result_.file_size - at);
-        if (step.verdict != TailVerdict::clean || window_.held(at, step.size) == nullptr) return 0;
-        frame.body = ByteView(header + frame_header_size, frame.header.payload_length);
-        return step.size;
+    // Finds the frame at `at`, which must not run past `end`; its body is not checked yet. Without
+    // `may_read` the frames found before stay valid.
+    Step look_at(FileWindow& window,
+                 bool may_read,
+                 std::uint64_t at,
+                 std::uint64_t end,
+                 Frame& frame) const {
+        const auto bytes = [&](std::uint64_t count) {
+            return may_read ? window.bytes(at, count) : window.held(at, count);
+        };
+        if (end - at < frame_header_size) return {TailVerdict::torn, "incomplete frame header"};
+        const std::uint8_t* const front = bytes(frame_header_size);
+        if (front == nullptr) return not_read;
+        if (!decode_frame_header(front, result_.header.salt, frame.header))
+            return {TailVerdict::torn, "frame header checksum"};
+        if (is_from_newer_version(frame.header))
+            return {TailVerdict::newer, "unknown frame kind or flag"};
+        if (frame.size() > end - at) return {TailVerdict::torn, "frame runs past the end"};
+        const std::uint8_t* const whole = bytes(frame.size());
+        if (whole == nullptr) return not_read;
+        frame.body = ByteView(whole + frame_header_size, frame.header.payload_length);
+        return {};
+    }
+
+    // The next frames that the window holds, and one at least. The processor checks bodies in a row
+    // in half the time that it takes when other work lies between them.
+    Step step() {
+        std::size_t count = 0;
+        for (std::uint64_t at = result_.good_end; count < row_.size(); at += row_[count++].size()) {
+            const Step found = look_at(window_, count == 0, at, result_.file_size, row_[count]);
+            if (found.verdict == TailVerdict::clean) continue;
+            if (count == 0) return found;
+            break;  // the next step looks at that frame again
+        }
+        const auto frames = std::span(row_).first(count);
+        for (Frame& frame : frames)
+            frame.is_sound = crc32c(frame.body) == frame.header.body_crc;
+        for (const Frame& frame : frames) {
+            const Step taken = frame.is_sound ? take(frame) : unsound;
+            if (taken.verdict != TailVerdict::clean) return taken;
+        }
+        return {};
     }
 
     // Hands the frame to the sink.
-    Result<Step> take(const Frame& frame) {
+    Step take(const Frame& frame) {
         const std::uint64_t at = result_.good_end;
-        const std::uint64_t size = frame_size(frame.header.payload_length);
         if (frame.header.kind == FrameKind::commit) {
             const auto commit = decode_commit(frame.body);
-            if (!commit || commit->length > commit->offset) {
-                return Step{TailVerdict::damaged, "commit frame not valid", 0};
-            }
+            if (!commit || commit->length > commit->offset)
+                return {TailVerdict::damaged, "commit frame not valid"};
             // Moved here with frames that another file did not take, it speaks about that file.
             if (commit->offset == at) result_.covered = std::max(result_.covered, commit->length);
         }
         if (frame.header.kind == FrameKind::set) {
             const auto set = decode_set(frame.body);
-            if (!set) return Step{TailVerdict::damaged, "coherent set not valid", 0};
-            const auto whole =
-                look_through_set(ahead_, at + size, result_.file_size, result_.header.salt, *set);
-            if (!whole || whole->verdict != TailVerdict::clean) return whole;
+            const Step whole = set ? look_through_set(at + frame.size(), *set) : invalid_set;
+            if (whole.verdict != TailVerdict::clean) return whole;
         }
-        if (!sink_.on_frame(at, frame.header, frame.body)) {
-            return Step{TailVerdict::damaged, "frame content not valid", 0};
-        }
-        result_.good_end += size;
+        if (!sink_.on_frame(at, frame.header, frame.body))
+            return {TailVerdict::damaged, "frame content not valid"};
+        result_.good_end += frame.size();
         ++result_.frames;
-        return Step{};
+        return {};
     }
 
-    Window window_;
-    Window ahead_;  // to the ends of sets
+    // Whether the samples of a set are all there, from `at` on. What ends them is what ends the log
+    // in front of the set.
+    Step look_through_set(std::uint64_t at, const SetFrame& set) {
+        if (set.length > result_.file_size - at)
+            return {TailVerdict::torn, "coherent set runs past the end"};
+        const std::uint64_t end = at + set.length;
+        for (std::uint32_t i = 0; i < set.samples; ++i) {
+            Frame frame;
+            const Step found = look_at(ahead_, true, at, end, frame);
+            if (found.verdict != TailVerdict::clean) return found;
+            if (crc32c(frame.body) != frame.header.body_crc) return unsound;
+            if (frame.header.kind != FrameKind::sample) return invalid_set;
+            at += frame.size();
+        }
+        return at == end ? Step{} : invalid_set;
+    }
+
+    FileWindow window_;
+    FileWindow ahead_;  // to the ends of sets
     ScanResult& result_;
     FrameSink& sink_;
     std::array<Frame, 32> row_;
 };
 
-// Reads the file's own header; the verdict is clean when the frames may be read.
-Result<ScanResult> scan_header(File& file) {
-    ScanResult result;
-    auto size = file.size();
-    if (!size) return tl::unexpected(std::move(size.error()));
-    result.file_size = *size;
-    std::array<std::uint8_t, file_header_size> bytes{};
-    auto got = file.read(0, bytes);
-    if (!got) return tl::unexpected(std::move(got.error()));
-    switch (decode_file_header({bytes.data(), *got}, result.header)) {
+// The verdict is clean when the frames behind the file header may be read.
+Step judge_header(HeaderVerdict verdict) {
+    switch (verdict) {
         case HeaderVerdict::good:
-            result.header_read = true;
-            result.good_end = file_header_size;
-            return result;
+            break;
         case HeaderVerdict::truncated:
             // Too short, or zeros where it should be: the file was being made. Unless something
             // behind says that it had been synced.
-            result.verdict = TailVerdict::torn;
-            result.reason = "incomplete file header";
-            return result;
+            return {TailVerdict::torn, "incomplete file header"};
         case HeaderVerdict::foreign:
-            result.verdict = TailVerdict::foreign;
-            result.reason = "not a file of this store";
-            return result;
+            return {TailVerdict::foreign, "not a file of this store"};
         case HeaderVerdict::newer:
-            result.verdict = TailVerdict::newer;
-            result.reason = "written by a newer version";
-            return result;
+            return {TailVerdict::newer, "written by a newer version"};
         case HeaderVerdict::damaged:
-            result.verdict = TailVerdict::damaged;
-            result.reason = "file header checksum";
-            return result;
+            return {TailVerdict::damaged, "file header checksum"};
     }
-    return result;
+    return {};
 }
 
 }  // namespace
@@ -295,31 +209,43 @@ tl::unexpected<Error> refuse_newer(const std::string& path, const ScanResult& sc
                 fmt::format("read {}: {} at offset {}", path, scan.reason, scan.good_end));
 }
 
+Result<FoundHeader> read_header(File& file) {
+    std::array<std::uint8_t, file_header_size> bytes{};
+    const auto got = file.read(0, bytes);
+    if (!got) return tl::unexpected(got.error());
+    FoundHeader found;
+    found.verdict = decode_file_header({bytes.data(), *got}, found.header);
+    return found;
+}
+
 Result<ScanResult> scan_file(File& file, FrameSink& sink) {
-    auto begun = scan_header(file);
-    if (!begun) return begun;
-    ScanResult result = *begun;
-    Walk walk(file, result, sink);
-    while (result.verdict == TailVerdict::clean && result.good_end < result.file_size) {
-        const auto done = walk.step();
-        if (!done) return tl::unexpected(done.error());
-        result.verdict = done->verdict;
-        result.reason = done->reason;
-    }
-    if (result.verdict == TailVerdict::torn) {
-        std::optional<std::uint32_t> salt;
-        if (result.header_read) salt = result.header.salt;
-        const auto vouched = is_vouched_for(file, result.file_size, result.good_end, salt);
-        if (!vouched) return tl::unexpected(vouched.error());
-        if (*vouched) result.verdict = TailVerdict::damaged;
-    }
+    const auto size = file.size();
+    if (!size) return tl::unexpected(size.error());
+    const auto front = read_header(file);
+    if (!front) return tl::unexpected(front.error());
+    const auto [verdict, reason] = judge_header(front->verdict);
+    const bool is_good = verdict == TailVerdict::clean;
+    ScanResult result{
+        verdict, is_good ? file_header_size : 0, *size, 0, 0, reason, front->header, is_good};
+    if (auto done = Walk(file, result, sink).run(); !done) return tl::unexpected(done.error());
     return result;
 }
 
-Result<ScanResult> scan_path(FileSystem& files, const std::string& path, FrameSink& sink) {
+Result<ScanResult> scan_file(File& file, const OnFrame& on_frame) {
+    struct Adapter final : FrameSink {
+        explicit Adapter(const OnFrame& function) : call(function) {}
+        bool on_frame(std::uint64_t offset, const FrameHeader& header, ByteView body) override {
+            return call(offset, header, body);
+        }
+        const OnFrame& call;
+    } sink(on_frame);
+    return scan_file(file, sink);
+}
+
+Result<ScanResult> scan_path(FileSystem& files, const std::string& path, const OnFrame& on_frame) {
     const auto file = files.open(path, OpenMode::read_only);
     if (!file) return tl::unexpected(file.error());
-    return scan_file(**file, sink);
+    return scan_file(**file, on_frame);
 }
 
 }  // namespace durability::store

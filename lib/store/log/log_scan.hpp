@@ -7,6 +7,7 @@
 #include "store/log/log_format.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -20,6 +21,12 @@ enum class TailVerdict : std::uint8_t {
     foreign,  // not a file of ours
 };
 [[nodiscard]] std::string_view name(TailVerdict verdict);
+
+struct FoundHeader {
+    HeaderVerdict verdict{HeaderVerdict::truncated};
+    FileHeader header{};  // meaningful when the verdict is good
+};
+[[nodiscard]] Result<FoundHeader> read_header(File& file);
 
 struct ScanResult {
     TailVerdict verdict{TailVerdict::clean};
@@ -46,9 +53,12 @@ class FrameSink {
     // not what its kind demands: the frame then counts as damaged.
     virtual bool on_frame(std::uint64_t offset, const FrameHeader& header, ByteView body) = 0;
 };
+// FrameSink::on_frame() as a function.
+using OnFrame = std::function<bool(std::uint64_t offset, const FrameHeader& header, ByteView body)>;
 
 // Errors are those of reading the file.
 [[nodiscard]] Result<ScanResult> scan_file(File& file, FrameSink& sink);
-Result<ScanResult> scan_path(FileSystem& files, const std::string& path, FrameSink& sink);
+[[nodiscard]] Result<ScanResult> scan_file(File& file, const OnFrame& on_frame);
+Result<ScanResult> scan_path(FileSystem& files, const std::string& path, const OnFrame& on_frame);
 
 }  // namespace durability::store

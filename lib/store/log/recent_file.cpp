@@ -2,11 +2,10 @@
 
 #include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
-#include "store/log/checkpoint.hpp"
+#include "store/log/folders.hpp"
 #include "store/log/record_file.hpp"
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <span>
 #include <tuple>
@@ -40,64 +39,55 @@ std::optional<RecentFile::Place> place_of(ByteView key) {
 }
 
 struct Piece {
-    std::uint64_t offset{0};
+    RecentFile::Place place;
     Buffer octets;
 };
 struct LogPieces {
     std::string path;
-    RecentFile::Place place;  // of the first piece
-    std::vector<Piece> pieces;
+    std::vector<Piece> pieces;  // at least one; all have the same salt
     Status outcome{};
 };
 
-class PieceSink final : public FrameSink {
-  public:
-    explicit PieceSink(const std::string& folder) : folder_(folder) {}
-    bool on_frame(std::uint64_t, const FrameHeader& header, ByteView body) override {
+// Sorts the records of the file in `folder` by the logs that they are for.
+Result<ScanResult> read_pieces(FileSystem& files,
+                               const std::string& folder,
+                               std::vector<LogPieces>& logs) {
+    std::map<std::pair<std::string, std::uint32_t>, std::size_t> by_log;
+    const auto on_frame = [&](std::uint64_t, const FrameHeader& header, ByteView body) {
         auto record = decode_record(header, body);
         const auto place = record ? place_of(record->key) : std::nullopt;
         if (!place || record->value.empty()) return false;
         const std::string path =
-            join(join(folder_, group_folder_name(place->group)), log_name(place->log));
-        const auto [at, added] = by_log_.try_emplace({path, place->salt}, logs.size());
-        if (added) logs.push_back({path, *place, {}, {}});
-        logs[at->second].pieces.push_back({place->offset, std::move(record->value)});
+            join(join(folder, group_folder_name(place->group)), log_name(place->log));
+        const auto [at, added] = by_log.try_emplace({path, place->salt}, logs.size());
+        if (added) logs.push_back({path, {}, {}});
+        logs[at->second].pieces.push_back({*place, std::move(record->value)});
         return true;
-    }
-    std::vector<LogPieces> logs;
-
-  private:
-    const std::string& folder_;
-    std::map<std::pair<std::string, std::uint32_t>, std::size_t> by_log_;
-};
+    };
+    return scan_path(files, join(folder, layout::recent), on_frame);
+}
 
 // A log that was removed or replaced since has no more use for them.
 Status put_back(FileSystem& files, const LogPieces& log) {
     const auto file = files.open(log.path, OpenMode::read_write);
-    if (!file) {
-        if (file.error().code == Errc::not_found) return {};
-        return tl::unexpected(file.error());
-    }
-    std::array<std::uint8_t, file_header_size> front{};
-    const auto got = (*file)->read(0, front);
+    if (!file)
+        return file.error().code == Errc::not_found ? Status{} : tl::unexpected(file.error());
+    const auto front = read_header(**file);
     const auto size = (*file)->size();
-    if (!got || !size) return tl::unexpected(got ? size.error() : got.error());
-    FileHeader header;
-    if (decode_file_header({front.data(), *got}, header) != HeaderVerdict::good ||
-        header.salt != log.place.salt) {
+    if (!front || !size) return tl::unexpected(front ? size.error() : front.error());
+    if (front->verdict != HeaderVerdict::good || front->header.salt != log.pieces[0].place.salt)
         return {};
-    }
     std::uint64_t end = *size;
-    for (const Piece& piece : log.pieces) {
+    for (const auto& [place, octets] : log.pieces) {
         // Somebody has cut the file: what is there now is judged as it is.
-        if (piece.offset > end) return {};
-        Buffer there(piece.octets.size());
-        const auto read = (*file)->read(piece.offset, there);
+        if (place.offset > end) return {};
+        Buffer there(octets.size());
+        const auto read = (*file)->read(place.offset, there);
         if (!read) return tl::unexpected(read.error());
-        end = std::max(end, piece.offset + there.size());
+        end = std::max(end, place.offset + there.size());
         // Also what is there: a sync of it may have failed.
-        const bool is_there = *read == there.size() && there == piece.octets;
-        const auto done = (*file)->write(piece.offset, piece.octets);
+        const bool is_there = *read == there.size() && there == octets;
+        const auto done = (*file)->write(place.offset, octets);
         if (!done && !is_there) return done;
     }
     return (*file)->sync();
@@ -111,37 +101,25 @@ Result<ScanResult> RecentFile::open(FileSystem& files,
     files_ = &files;
     folder_ = folder;
     most_ = most;
-    const std::string path = join(folder, layout::recent);
-    const auto file = files.open(path, OpenMode::read_only);
-    if (!file) {
-        if (file.error().code == Errc::not_found) return ScanResult{};
-        return tl::unexpected(file.error());
-    }
-    PieceSink sink(folder);
-    auto scan = scan_file(**file, sink);
+    std::vector<LogPieces> logs;
+    auto scan = read_pieces(files, folder, logs);
+    if (!scan && scan.error().code == Errc::not_found) return ScanResult{};
     if (!scan || scan->verdict == TailVerdict::newer) return scan;
     // A power cut can leave a piece of another file in the place of one that was being made.
     if (scan->header_read && scan->header.type != FileType::recent)
         scan->verdict = TailVerdict::torn;
-    files.for_each(sink.logs.size(),
-                   [&](std::size_t i) { sink.logs[i].outcome = put_back(files, sink.logs[i]); });
+    files.for_each(logs.size(), [&](std::size_t i) { logs[i].outcome = put_back(files, logs[i]); });
     Part left;
-    for (const LogPieces& log : sink.logs) {
+    for (const LogPieces& log : logs) {
         if (log.outcome) continue;
         if (!is_unreadable(log.outcome.error())) return tl::unexpected(log.outcome.error());
         waiting_.emplace(log.path, log.outcome.error());
-        Place place = log.place;
-        for (const Piece& piece : log.pieces) {
-            place.offset = piece.offset;
-            add(left, place, piece.octets);
-        }
+        for (const Piece& piece : log.pieces)
+            add(left, piece.place, piece.octets);
     }
-    Status done;
-    if (!waiting_.empty()) {
-        done = keep(std::move(left.frames));
-    } else if (done = files.remove(path); done) {
-        done = files.sync_directory(folder);
-    }
+    Status done = waiting_.empty() ? files.remove(join(folder, layout::recent))
+                                   : keep(std::move(left.frames));
+    if (done && waiting_.empty()) done = files.sync_directory(folder);
     if (!done) return tl::unexpected(done.error());
     return scan;
 }
@@ -152,8 +130,8 @@ Status RecentFile::keep(Buffer frames) {
     salt_frames(frames, salt_);
     content.insert(content.end(), frames.begin(), frames.end());
     size_ = kept_ = content.size();
-    auto done = replace_file(*files_, folder_, layout::recent, std::move(content), true);
-    if (!done) return done;
+    if (auto done = replace_file(*files_, folder_, layout::recent, content, true); !done)
+        return done;
     auto file = files_->open(join(folder_, layout::recent), OpenMode::read_write);
     if (!file) return tl::unexpected(std::move(file.error()));
     file_ = std::move(*file);

@@ -1,7 +1,8 @@
 #include "store/log/record_file.hpp"
 
+#include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
-#include "store/log/checkpoint.hpp"
+#include "store/log/folders.hpp"
 
 #include <span>
 #include <tuple>
@@ -21,16 +22,14 @@ std::uint64_t size_of(const RecordFile::Key& key, const Buffer& value) {
 
 }  // namespace
 
-bool RecordSink::on_frame(std::uint64_t, const FrameHeader& header, ByteView body) {
-    if (header.kind == FrameKind::commit) return true;
-    const auto entry = decode_record(header, body);
-    if (!entry) return false;
-    if (header.kind == FrameKind::record) {
-        table_[{entry->kind, entry->key}] = entry->value;
-    } else {
-        table_.erase({entry->kind, entry->key});
-    }
-    return true;
+OnFrame record_sink(RecordFile::Table& table) {
+    return [&table](std::uint64_t, const FrameHeader& header, ByteView body) {
+        const auto entry = decode_record(header, body);
+        if (!entry) return header.kind == FrameKind::commit;
+        table.erase({entry->kind, entry->key});
+        if (header.kind == FrameKind::record) table[{entry->kind, entry->key}] = entry->value;
+        return true;
+    };
 }
 
 void encode_record(RecordKind kind, ByteView key, std::optional<ByteView> value, Buffer& out) {
@@ -47,28 +46,26 @@ void encode_record(RecordKind kind, ByteView key, std::optional<ByteView> value,
 std::optional<Record> decode_record(const FrameHeader& header, ByteView body) {
     if (header.kind != FrameKind::record && header.kind != FrameKind::record_erased)
         return std::nullopt;
-    if (body.size() < 8) return std::nullopt;
-    const std::size_t key_size = std::size_t{body[4]} | std::size_t{body[5]} << 8U |
-                                 std::size_t{body[6]} << 16U | std::size_t{body[7]} << 24U;
-    if (key_size > body.size() - 8) return std::nullopt;
-    const ByteView key = body.subspan(8, key_size);
-    const ByteView value = body.subspan(8 + key_size);
-    return Record{static_cast<RecordKind>(body[0]),
-                  Buffer(key.begin(), key.end()),
-                  Buffer(value.begin(), value.end())};
+    ByteReader in(body);
+    const auto kind = static_cast<RecordKind>(in.u8());
+    in.skip(3);
+    const ByteView key = in.take(in.u32());
+    const ByteView value = in.rest();
+    if (!in.ok()) return std::nullopt;
+    return Record{kind, Buffer(key.begin(), key.end()), Buffer(value.begin(), value.end())};
 }
 
 Status RecordFile::open(FileSystem& files, const std::string& folder, ScanResult& scan) {
     files_ = &files;
     folder_ = folder;
     table_.clear();
+    live_ = 0;
     auto file = files.open(path(), OpenMode::read_write);
     if (!file) {
         if (file.error().code != Errc::not_found) return tl::unexpected(std::move(file.error()));
         return rewrite();
     }
-    RecordSink sink(table_);
-    auto found = scan_file(**file, sink);
+    auto found = scan_file(**file, record_sink(table_));
     if (!found) return tl::unexpected(std::move(found.error()));
     scan = *found;
     if (scan.file_size == 0) return rewrite();
@@ -81,7 +78,6 @@ Status RecordFile::open(FileSystem& files, const std::string& folder, ScanResult
     file_ = *file;
     salt_ = scan.header.salt;
     size_ = scan.good_end;
-    live_ = 0;
     for (const auto& [key, value] : table_)
         live_ += size_of(key, value);
     // A file without salt (version 1) does not grow any more.
@@ -134,15 +130,6 @@ Status RecordFile::write(Buffer frame) {
     return {};
 }
 
-Buffer RecordFile::content(std::uint32_t salt) const {
-    Buffer content;
-    encode_file_header({.type = FileType::records, .salt = salt}, content);
-    for (const auto& [key, value] : table_)
-        encode_record(key.first, key.second, ByteView(value), content);
-    salt_frames(std::span(content).subspan(file_header_size), salt);
-    return content;
-}
-
 bool RecordFile::rewrite_due() const {
     return !held_ && !rewriting_ && (broken_ || size_ > 4 * live_ + rewrite_floor);
 }
@@ -151,55 +138,43 @@ Buffer RecordFile::begin_rewrite() {
     rewriting_ = true;
     since_.clear();
     new_salt_ = new_salt();
-    Buffer bytes = content(new_salt_);
-    new_size_ = bytes.size();
-    return bytes;
+    Buffer content;
+    encode_file_header({.type = FileType::records, .salt = new_salt_}, content);
+    for (const auto& [key, value] : table_)
+        encode_record(key.first, key.second, ByteView(value), content);
+    salt_frames(std::span(content).subspan(file_header_size), new_salt_);
+    new_size_ = content.size();
+    return content;
 }
 
 void RecordFile::end_rewrite(const Status& outcome) {
+    held_ = !outcome;
+    std::ignore = adopt_rewrite(outcome);  // else the next job rewrites the file again
+}
+
+Status RecordFile::adopt_rewrite(const Status& outcome) {
     rewriting_ = false;
     // Whether the old file or the new one has the name now: neither is to be appended to.
     broken_ = true;
-    held_ = !outcome;
-    if (!outcome) return;
+    if (!outcome) return outcome;
     auto file = files_->open(path(), OpenMode::read_write);
-    if (!file) return;
-    if (!since_.empty()) {
-        salt_frames(since_, new_salt_);
-        if (auto done = (*file)->write(new_size_, since_); !done) return;
-    }
+    if (!file) return tl::unexpected(std::move(file.error()));
+    dirty_ = !since_.empty();
+    salt_frames(since_, new_salt_);
+    if (auto done = dirty_ ? (*file)->write(new_size_, since_) : Status{}; !done) return done;
     file_ = std::move(*file);
     salt_ = new_salt_;
     size_ = new_size_ + since_.size();
-    dirty_ = !since_.empty();
-    broken_ = false;
-}
-
-Status RecordFile::rewrite() {
-    const std::uint32_t salt = new_salt();
-    Buffer bytes = content(salt);
-    const std::uint64_t size = bytes.size();
-    broken_ = true;  // until everything below has worked
-    if (auto done = replace_file(*files_, folder_, layout::records, std::move(bytes), true); !done)
-        return done;
-    auto file = files_->open(path(), OpenMode::read_write);
-    if (!file) return tl::unexpected(std::move(file.error()));
-    file_ = std::move(*file);
-    salt_ = salt;
-    size_ = size;
-    live_ = size_ - file_header_size;
-    dirty_ = broken_ = held_ = false;
+    broken_ = held_ = false;
     return {};
 }
 
+Status RecordFile::rewrite() {
+    return adopt_rewrite(replace_file(*files_, folder_, layout::records, begin_rewrite(), true));
+}
+
 Status RecordFile::sync() {
-    if (broken_) return rewrite();
-    if (!dirty_) return {};
-    auto done = file_->sync();
-    if (!done) {
-        broken_ = true;
-        return rewrite();
-    }
+    if (broken_ || (dirty_ && !file_->sync())) return rewrite();
     dirty_ = false;
     return {};
 }

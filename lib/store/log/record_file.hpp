@@ -70,7 +70,8 @@ class RecordFile {
   private:
     Status write(Buffer frame);
     Status rewrite();
-    [[nodiscard]] Buffer content(std::uint32_t salt) const;
+    // Continues in the rewritten file, if `outcome` says that it has its name.
+    Status adopt_rewrite(const Status& outcome);
 
     FileSystem* files_{nullptr};
     std::string folder_;
@@ -89,13 +90,6 @@ class RecordFile {
 };
 
 // Applies record frames to a table, which ends with the last value of each key.
-class RecordSink final : public FrameSink {
-  public:
-    explicit RecordSink(RecordFile::Table& table) : table_(table) {}
-    bool on_frame(std::uint64_t offset, const FrameHeader& header, ByteView body) override;
-
-  private:
-    RecordFile::Table& table_;
-};
+[[nodiscard]] OnFrame record_sink(RecordFile::Table& table);
 
 }  // namespace durability::store

@@ -36,14 +36,13 @@ CompactionBegun Compactor::compact(const CompactGroup& command) {
     return {command.ticket, command.group, count};
 }
 
-void Compactor::bound_dead_frames() {
-    bound_dead_frames(StorageKind::disk);
-    bound_dead_frames(StorageKind::memory);
+std::uint64_t Compactor::dead_bound(StorageKind storage) const {
+    return quota_.effective_limit(storage) / part_of_dead;
 }
 
 bool Compactor::is_crowded() const {
-    return segments_.disk_usage().dead > quota_.disk_limit() / part_of_dead ||
-           segments_.memory_usage().dead > quota_.memory_limit() / part_of_dead;
+    return segments_.usage().disk.dead > dead_bound(StorageKind::disk) ||
+           segments_.usage().memory.dead > dead_bound(StorageKind::memory);
 }
 
 bool Compactor::work_due() const {
@@ -59,7 +58,7 @@ void Compactor::do_slice(Out& out) {
 void Compactor::add_slice_sync(SyncWork& job) {
     if (!rewrite_ || rewrite_->stage != Rewrite::Stage::syncing) return;
     Chore chore;
-    chore.steps.emplace_back(Chore::Sync{rewrite_->target});
+    chore.sync(rewrite_->target);
     chore.done = [this](const Status& outcome, Out& /*out*/) {
         if (!rewrite_ || rewrite_->stage != Rewrite::Stage::syncing) return;
         rewrite_->stage = Rewrite::Stage::copying;
@@ -81,20 +80,17 @@ void Compactor::swap_in() {
     Rewrite& job = *rewrite_;
     Segment& segment = segments_[job.log];
     Group& group = *groups_[segment.group];
-    SourceWriter& writer = group.writers[segment.writer];
 
     segments_.adopt_file(job.log, job.target, job.salt, job.size);
     segments_.change_frames(segment, [&] { segment.sample_bytes = job.copied; });
-    SampleIndex& index = history_of(group, writer).index;
-    auto at = job.moved.empty() ? index.end_position() : index.lower_bound(job.moved[0].arrival);
-    for (const Rewrite::Moved& moved : job.moved) {
-        while (at != index.end_position() && index.at(at).arrival < moved.arrival)
+    SampleIndex& index = history_of(group, group.writers[segment.writer]).index;
+    auto at = job.moved.empty() ? index.end_position() : index.lower_bound(job.moved[0].first);
+    for (const auto& [arrival, offset] : job.moved) {
+        while (at != index.end_position() && index.at(at).arrival < arrival)
             ++at;
-        if (at == index.end_position()) break;
-        SampleIndex::Entry& entry = index.at(at);
-        if (entry.arrival == moved.arrival &&
-            invariant(entry.log == job.log, "what is rewritten stands in its log still"))
-            entry.offset8 = static_cast<std::uint32_t>(moved.offset / 8);
+        if (at == index.end_position() || index.at(at).arrival != arrival) continue;
+        if (invariant(index.at(at).log == job.log, "what is rewritten stands in its log still"))
+            index.at(at).offset8 = static_cast<std::uint32_t>(offset / 8);
     }
     segment.copies = {};  // the same job has synced the older segments
     ++compactions_;
@@ -112,11 +108,10 @@ void Compactor::on_removed(LogId id) {
 
 void Compactor::abandon_rewrite() {
     if (!rewrite_) return;
-    const std::string path = rewrite_->target_path;
     segments_[rewrite_->log].wanted = true;
+    std::ignore = files_.remove(rewrite_->target_path);  // else the next start does
     rewrite_.reset();
     segments_.unpin();
-    std::ignore = files_.remove(path);  // else the next start does
 }
 
 void Compactor::abandon_rewrite_of(const Group& group) {
@@ -131,12 +126,9 @@ void Compactor::check_invariants() const {
 }
 
 void Compactor::bound_dead_frames(StorageKind storage) {
-    const bool on_disk = storage == StorageKind::disk;
-    const Usage& usage = on_disk ? segments_.disk_usage() : segments_.memory_usage();
-    std::uint64_t& threshold = on_disk ? disk_threshold_ : memory_threshold_;
-    const std::uint64_t bound =
-        (on_disk ? quota_.disk_limit() : quota_.memory_limit()) / part_of_dead;
-    if (usage.dead <= std::max(bound, threshold)) return;
+    const Usage& usage = segments_.usage()[storage];
+    const std::uint64_t bound = dead_bound(storage);
+    if (usage.dead <= std::max(bound, threshold_[storage])) return;
     std::vector<LogId> candidates;
     for (LogId id = 0; id < segments_.end_of_ids(); ++id) {
         if (segments_.find(id) && groups_[segments_[id].group]->place == storage &&
@@ -152,7 +144,7 @@ void Compactor::bound_dead_frames(StorageKind storage) {
         queue_.request(id);
         if (queue_.is_scheduled(id)) left -= segments_[id].dead_bytes();
     }
-    threshold = left + bound / 2;
+    threshold_[storage] = left + bound / 2;
 }
 
 void Compactor::begin_compaction(LogId id, Out& out) {
@@ -175,16 +167,13 @@ void Compactor::begin_compaction(LogId id, Out& out) {
     writer_.flush(out);
     if (auto opened = segments_.open(segment); !opened || segment.file.failed()) return;
 
-    Rewrite next;
-    next.log = id;
-    next.target_path = segment.file.path() + std::string(layout::temporary_suffix);
-    auto target = files_.open(next.target_path, OpenMode::create);
+    const std::string path = segment.file.path() + std::string(layout::temporary_suffix);
+    const auto target = files_.open(path, OpenMode::create);
     if (!target) return;
-    next.target = std::move(*target);
-    next.salt = new_salt();
-    const Buffer front = segment_front(group, segment.file.name(), writer.policies, next.salt);
-    next.size = front.size();
-    rewrite_ = std::move(next);
+    const std::uint32_t salt = new_salt();
+    const Buffer front = segment_front(group, segment.file.name(), writer.policies, salt);
+    rewrite_ = {
+        .log = id, .target = *target, .target_path = path, .salt = salt, .size = front.size()};
     segments_.pin(id);
     segment.wanted = false;  // what is purged from now on may be copied before
     if (auto done = rewrite_->target->write(0, front); !done) abandon_rewrite();
@@ -232,13 +221,12 @@ void Compactor::continue_rewrite(Out& out) {
             segment.unreadable = true;
             return abandon_rewrite();
         }
-        job.moved.push_back({entry.arrival, job.size + bytes.size()});
+        job.moved.emplace_back(entry.arrival, job.size + bytes.size());
         const auto begin = window.begin() + static_cast<std::ptrdiff_t>(skip);
         bytes.insert(bytes.end(), begin, begin + static_cast<std::ptrdiff_t>(size));
     }
     salt_frames(bytes, segment.file.salt() ^ job.salt);
-    const bool complete = at == index.end_position();
-    write_slice(group, bytes, complete);
+    write_slice(group, bytes, at == index.end_position());
 }
 
 void Compactor::write_slice(const Group& group, const Buffer& bytes, bool complete) {

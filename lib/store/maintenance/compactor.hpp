@@ -28,11 +28,7 @@ struct Rewrite {
     std::uint64_t size{0};
     std::uint64_t copied{0};  // of these, frames of samples
     Arrival cursor{0};
-    struct Moved {
-        Arrival arrival;
-        std::uint64_t offset;
-    };
-    std::vector<Moved> moved;
+    Placements moved{};
 };
 
 struct CompactorParts : StoreContext {
@@ -48,8 +44,8 @@ class Compactor : private CompactorParts {
     [[nodiscard]] CompactionBegun compact(const CompactGroup& command);
     // Queues segments of any size while dead frames exceed their bound, which a nearly full disk
     // lowers.
-    void bound_dead_frames();
-    void reset_thresholds() { disk_threshold_ = memory_threshold_ = 0; }
+    void bound_dead_frames(StorageKind storage);
+    void reset_thresholds() { threshold_ = {}; }
     // Whether dead frames exceed their bound.
     [[nodiscard]] bool is_crowded() const;
     [[nodiscard]] bool work_due() const;
@@ -68,7 +64,7 @@ class Compactor : private CompactorParts {
     void check_invariants() const;
 
   private:
-    void bound_dead_frames(StorageKind storage);
+    [[nodiscard]] std::uint64_t dead_bound(StorageKind storage) const;
     void begin_compaction(LogId id, Out& out);
     void continue_rewrite(Out& out);
     void write_slice(const Group& group, const Buffer& bytes, bool complete);
@@ -76,8 +72,7 @@ class Compactor : private CompactorParts {
 
     std::optional<Rewrite> rewrite_;
     // Dead bytes above which the segments are searched again, after a search that found too little.
-    std::uint64_t disk_threshold_{0};
-    std::uint64_t memory_threshold_{0};
+    ByStorage<std::uint64_t> threshold_;
     std::uint64_t compactions_{0};
 };
 

@@ -108,10 +108,6 @@ bool Expiry::purge_ended_instances(Group& group, History& history, const Sweep& 
     const Duration delay = group.meta.contract.cleanup_delay;
     SampleIndex& index = history.index;
     bool purged = false;
-    const auto remove = [&](SampleIndex& from, SampleIndex::InstanceId id) {
-        for (std::uint64_t left = from.count_of(id); left > 0; --left)
-            evictor_.pending().push_back(from.pop_oldest_of(id));
-    };
     const auto settled = [&](const History::Ending& ending) {
         const SampleIndex::InstanceId id = ending.instance;
         if (index.count_of(id) == 0) return true;
@@ -125,11 +121,11 @@ bool Expiry::purge_ended_instances(Group& group, History& history, const Sweep& 
             const InstanceKey key = index.instance(id).key;
             if (samples_of_instance(group, key).back().arrival != ending.arrival) return true;
             for (const auto& each : group.histories)
-                remove(each->index, each->index.find_instance(key));
-        } else if (!holders_of(segments_, group, samples).have_all_left()) {
+                remove_instance(each->index, each->index.find_instance(key), evictor_.pending());
+        } else if (!holders_of(segments_, group, samples).have_all_left) {
             return false;  // what a writer has left that is gone has a date of its own
         } else {
-            remove(index, id);
+            remove_instance(index, id, evictor_.pending());
         }
         purged = true;
         return true;

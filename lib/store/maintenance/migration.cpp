@@ -1,7 +1,5 @@
 #include "store/maintenance/migration.hpp"
 
-#include "store/log/folders.hpp"
-
 #include <fmt/format.h>
 
 namespace durability::store {
@@ -34,25 +32,25 @@ std::optional<Chore> Migration::next_step() const {
     if (!move_ || move_->waits || lock_.is_lost()) return std::nullopt;
     const Group& group = *groups_[move_->group];
     Chore chore;
-    switch (group.move_stage) {
-        case MoveStage::none:
-            break;
-        case MoveStage::copying:
-            chore.group = group.handle;
-            chore.steps.emplace_back(Chore::Copy{move_->copy});
-            break;
-        case MoveStage::deciding:
-            chore.group = group.handle;
-            if (!group.on_disk())
-                chore.steps.emplace_back(Chore::SyncDirectory{options_.disk_directory});
-            chore.steps.emplace_back(Chore::Remove{join(move_->target, layout::incomplete)});
-            if (group.on_disk())
-                chore.steps.emplace_back(
-                    Chore::Write{join(group.folder, layout::incomplete), {}, false});
-            break;
-        case MoveStage::clearing:
-            chore.steps.emplace_back(Chore::RemoveAll{move_->not_needed});
-            break;
+    if (group.move_stage == MoveStage::clearing) {
+        chore.steps.emplace_back([folder = move_->not_needed](FileSystem& files) {
+            return remove_folder(files, folder);
+        });
+        return chore;
+    }
+    chore.group = group.handle;
+    if (group.move_stage == MoveStage::copying) {
+        chore.steps.emplace_back(
+            [copy = move_->copy](FileSystem& files) { return copy->go_on(files); });
+        return chore;
+    }
+    if (!group.on_disk()) chore.sync_directory(options_.disk_directory);
+    chore.remove(join(move_->target, layout::incomplete));
+    if (group.on_disk()) {
+        chore.steps.emplace_back(
+            [marker = join(group.folder, layout::incomplete)](FileSystem& files) {
+                return write_file(files, marker, {}, false);
+            });
     }
     return chore;
 }

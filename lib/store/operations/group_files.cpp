@@ -1,5 +1,6 @@
 #include "store/operations/group_files.hpp"
 
+#include "store/log/checkpoint.hpp"
 #include "store/log/group_meta.hpp"
 
 #include <tuple>
@@ -13,39 +14,33 @@ Chore GroupFiles::plan(Group& group) {
     const bool swap = finished != nullptr;
     Chore chore;
     chore.group = group.handle;
-    std::vector<Chore::Step>& steps = chore.steps;
     // What has changed before its first sample came is written with that.
     if (!group.has_folder) work.meta = false;
-    const bool remove_folder = work.remove && group.has_folder;
-    if (work.make_folder && durable)
-        steps.emplace_back(Chore::SyncDirectory{options_.disk_directory});
-    if (swap && durable) steps.emplace_back(Chore::Sync{finished->target});
+    if (work.make_folder && durable) chore.sync_directory(options_.disk_directory);
+    if (swap && durable) chore.sync(finished->target);
     // The checkpoint before the metadata: what an old contract had evicted must not come back under
     // a larger one. And before anything is removed: else what that had replaced could come back.
-    add_checkpoint(steps, group, work, swap);
-    if (work.put_away) steps.emplace_back(Chore::PutAway{group.folder});
-    if (work.meta) {
-        add_replacement(
-            steps, group.folder, layout::meta, encode_meta_file(group.meta, group.hash), durable);
+    const bool drops_frames = swap || !work.obsolete.empty();
+    if (group.has_folder && (work.checkpoint || drops_frames)) {
+        chore.replace(join(group.folder, layout::checkpoint), checkpoint_of(group), durable);
+        // Not every file system keeps the order of two names.
+        if (durable && (work.meta || drops_frames)) chore.sync_directory(group.folder);
     }
+    if (work.put_away) {
+        chore.steps.emplace_back([folder = group.folder](FileSystem& files) {
+            return put_away_segments(files, folder);
+        });
+    }
+    if (work.meta)
+        chore.replace(
+            join(group.folder, layout::meta), encode_meta_file(group.meta, group.hash), durable);
     if (swap) {
-        steps.emplace_back(
-            Chore::Rename{finished->target_path, segments_[finished->log].file.path()});
+        chore.steps.emplace_back([from = finished->target_path,
+                                  to = segments_[finished->log].file.path()](FileSystem& files) {
+            return files.rename(from, to);
+        });
     }
-    for (const LogId id : work.obsolete) {
-        if (segments_[id].file.exists())
-            steps.emplace_back(Chore::Remove{segments_[id].file.path()});
-    }
-    if (remove_folder) {
-        // The checkpoint last of what has content, as ever; a folder without segments and metadata
-        // is nobody's.
-        if (durable && !work.obsolete.empty())
-            steps.emplace_back(Chore::SyncDirectory{group.folder});
-        steps.emplace_back(Chore::Remove{join(group.folder, layout::checkpoint)});
-        steps.emplace_back(Chore::Remove{join(group.folder, layout::meta)});
-    }
-    if (!steps.empty() && durable) steps.emplace_back(Chore::SyncDirectory{group.folder});
-    if (remove_folder) steps.emplace_back(Chore::RemoveFolder{group.folder});
+    add_removals(chore, group, work);
     chore.done = [this, &group, work = std::move(work), swap](const Status& outcome, Out& out) {
         finish(group, work, swap, outcome, out);
     };
@@ -54,7 +49,7 @@ Chore GroupFiles::plan(Group& group) {
 
 bool GroupFiles::run_now(Group& group, Out& out) {
     const Chore chore = plan(group);
-    const Status outcome = carry_out(files_, chore.steps);
+    const Status outcome = chore.carry_out(files_);
     chore.done(outcome, out);
     return outcome.has_value();
 }
@@ -78,17 +73,25 @@ Buffer GroupFiles::checkpoint_of(const Group& group) const {
     return encode_checkpoint(checkpoint, group.hash);
 }
 
-void GroupFiles::add_checkpoint(std::vector<Chore::Step>& steps,
-                                const Group& group,
-                                const GroupWork& work,
-                                bool swap) const {
-    const bool durable = group.on_disk();
-    if (group.has_folder && (work.checkpoint || swap || !work.obsolete.empty())) {
-        add_replacement(steps, group.folder, layout::checkpoint, checkpoint_of(group), durable);
-        // Not every file system keeps the order of two names.
-        const bool relied_upon = work.meta || swap || !work.obsolete.empty();
-        if (durable && relied_upon) steps.emplace_back(Chore::SyncDirectory{group.folder});
+void GroupFiles::add_removals(Chore& chore, const Group& group, const GroupWork& work) const {
+    for (const LogId id : work.obsolete) {
+        if (segments_[id].file.exists()) chore.remove(segments_[id].file.path());
     }
+    const bool removes_folder = work.remove && group.has_folder;
+    if (removes_folder) {
+        // The checkpoint last of what has content, as ever; a folder without segments and metadata
+        // is nobody's.
+        if (group.on_disk() && !work.obsolete.empty()) chore.sync_directory(group.folder);
+        chore.remove(join(group.folder, layout::checkpoint));
+        chore.remove(join(group.folder, layout::meta));
+    }
+    if (!chore.steps.empty() && group.on_disk()) chore.sync_directory(group.folder);
+    if (!removes_folder) return;
+    chore.steps.emplace_back([folder = group.folder](FileSystem& files) {
+        std::ignore =
+            files.remove_directory(folder);  // unless it is empty, the next start tries again
+        return Status{};
+    });
 }
 
 void GroupFiles::finish(Group& group, GroupWork work, bool swap, const Status& outcome, Out& out) {

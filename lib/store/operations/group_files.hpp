@@ -36,10 +36,8 @@ class GroupFiles : private GroupFilesParts {
     // must not name a sample that a power cut could still take, nor leave out one that such a
     // sample replaced.
     [[nodiscard]] Buffer checkpoint_of(const Group& group) const;
-    void add_checkpoint(std::vector<Chore::Step>& steps,
-                        const Group& group,
-                        const GroupWork& work,
-                        bool swap) const;
+    // The last steps of a plan: the removals, and the sync of the folder.
+    void add_removals(Chore& chore, const Group& group, const GroupWork& work) const;
     void finish(Group& group, GroupWork work, bool swap, const Status& outcome, Out& out);
 
     std::vector<GroupHandle> removed_groups_;

@@ -91,9 +91,8 @@ Result<GroupHandle> GroupLifecycle::add_group(const GroupMeta& meta, Out& out) {
     group->has_folder = there.has_value();
     // A file of that name that was of no use at the start is kept for whoever wants to look at it.
     if (group->has_folder && files_.open(join(group->folder, layout::meta), OpenMode::read_only)) {
-        if (auto moved = quarantine(files_, group->folder, std::string(layout::meta)); !moved) {
-            return tl::unexpected(moved.error());
-        }
+        const auto moved = quarantine(files_, group->folder, layout::meta);
+        if (!moved) return tl::unexpected(moved.error());
     }
     // The folder may hold segments whose metadata was lost: they belong to this group, and this is
     // it.

@@ -18,11 +18,10 @@ void WriteRetry::retry_disk_groups(Out& out) {
 void WriteRetry::retry_group(Group& group, Out& out) {
     if (lock_.is_lost() || is_being_copied(group)) return;
     writer_.flush(out);
-    const std::uint64_t room =
-        group.on_disk() ? quota_.free_disk_space() : quota_.free_memory_space();
+    const std::uint64_t room = quota_.free_space(group.place);
     // What is dead gives back as much as soon as segments can be rewritten; the reserve is there to
     // do it.
-    if (group.unsafe_bytes > std::max(room, segments_.usage_of(group).dead))
+    if (group.unsafe_bytes > std::max(room, segments_.usage()[group.place].dead))
         return health_.degrade(group, quota_.no_space_error(group), out);
     Moved moved;
     Status done{};
@@ -34,9 +33,7 @@ void WriteRetry::retry_group(Group& group, Out& out) {
         return health_.lose(group.folder, "the folder was removed while in use", out);
     // What is left is moved by the next attempt.
     if (!done) return health_.degrade(group, done.error(), out);
-    if (group.on_disk()) {
-        return GroupHealth::set_healing(group);
-    }
+    if (group.on_disk()) return GroupHealth::set_healing(group);
     if (groups_.has_work(group) && !chores_.run_now(group, out)) return;
     finish_retry(group, out);
 }
@@ -100,16 +97,12 @@ Status WriteRetry::move_pending(Group& group, WriterIndex index, Moved& moved) {
     }
     std::erase_if(frames,
                   [&](const PendingFrame& frame) { return places.contains(frame.arrival); });
-    std::uint64_t offset = 0;
-    const auto made = writer_.create_segment(group, index, frames, offset);
+    const auto made = writer_.create_segment(group, index, frames);
     if (!made) return tl::unexpected(made.error());
 
     // Nothing below can fail: the frames are written to the new file, finish_move() does the rest.
-    for (const PendingFrame& frame : frames) {
-        places.emplace(frame.arrival, Place{*made, offset + frame.lead});
-        offset += frame.bytes.size();
-        segments_.add_frames(segments_[*made], frame.bytes.size() - frame.lead);
-    }
+    for (const auto& [arrival, offset] : *made)
+        places.emplace(arrival, Place{group.writers[index].logs.back(), offset});
     for (const LogId id : all) {
         Segment& segment = segments_[id];
         segment.copies = {};
@@ -130,7 +123,9 @@ void WriteRetry::finish_move(Group& group, const Moved& moved) {
         if (source.file.exists()) std::ignore = segments_.open(source);
         segments_.change_file(source, [&] { source.file.give_up_pending(); });
         // Of one that was never synced nothing is left.
-        if (source.file.safe() == 0) std::ignore = segments_.remove_file(id);
+        if (source.file.safe() > 0) continue;
+        if (!source.file.exists() || remove_if_present(files_, source.file.path()))
+            segments_.release(id);
     }
 }
 

@@ -6,15 +6,13 @@ namespace {
 
 // The limit at which the history rejects samples now; empty when there is none.
 std::string_view limit_reached(const Group& group, const History& history) {
-    const auto known = group.by_guid.find(history.rejection.writer());
-    const SourceWriter* const writer =
-        known == group.by_guid.end() ? nullptr : &group.writers[known->second];
+    const auto index = find_index(group, history.rejection.writer());
+    const SourceWriter* const writer = index ? &group.writers[*index] : nullptr;
     const bool has_ended = writer == nullptr || writer->retired;
     if (has_ended && group.meta.contract.scope != ContractScope::topic) return {};
     const Contract contract =
         has_ended ? group.meta.contract : writer->policies.contract(group.meta);
-    return reason_of(history.rejection.retry(
-        history.index, group.meta.key.keyed, contract, history.newest.arrival));
+    return history.rejection.retry(history.index, contract, history.newest.arrival);
 }
 
 GroupStatus status_of(const SegmentTable& segments,
@@ -102,8 +100,8 @@ StoreStatus status_of(const StoreContext& store,
             result.groups.push_back(status_of(store.segments_, *group, queue, disk_stuck));
     }
     result.highest_use = result.use = store.segments_.use();
-    result.disk_bytes = store.segments_.disk_usage().files;
-    result.memory_bytes = store.segments_.memory_usage().files;
+    result.disk_bytes = store.segments_.usage().disk.files;
+    result.memory_bytes = store.segments_.usage().memory.files;
     return result;
 }
 

@@ -226,8 +226,8 @@ void SampleReader::add_listed(const Group& group,
     if (!may_be_left) return;
     const auto [known, is_new] = holders.try_emplace(sample.instance);
     if (is_new) known->second = holders_of(segments_, group, samples_of_instance(group, key));
-    sample.is_left = known->second.has_left(segments_[entry.log].writer, entry.arrival);
-    sample.is_held = sample.lifecycle == Lifecycle::unregister && known->second.is_held();
+    sample.is_left = entry.arrival <= known->second.left_at[segments_[entry.log].writer];
+    sample.is_held = sample.lifecycle == Lifecycle::unregister && known->second.is_held;
 }
 
 void SampleReader::read_frames(Group& group,
@@ -317,7 +317,7 @@ ListedInstance SampleReader::read_instance(const Group& group,
     listed.key = key;
     if (is_disposed(samples)) {
         listed.state = InstanceState::disposed;
-    } else if (!holders_of(segments_, group, samples).is_held()) {
+    } else if (!holders_of(segments_, group, samples).is_held) {
         listed.state = InstanceState::no_writers;
     }
     for (const SampleIndex::Entry& entry : samples) {

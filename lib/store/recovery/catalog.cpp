@@ -1,5 +1,6 @@
 #include "store/recovery/catalog.hpp"
 
+#include "store/log/folders.hpp"
 #include "store/log/group_meta.hpp"
 #include "store/tables/arbiter.hpp"
 #include "store/tables/instances.hpp"
@@ -7,7 +8,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <queue>
 #include <span>
 #include <tuple>
@@ -15,21 +15,46 @@
 
 namespace durability::store {
 
+void RecoveryParts::report_damage(Out& out,
+                                  const std::string& path,
+                                  const ScanResult& scan,
+                                  Fields more) const {
+    more.insert(more.begin(),
+                {{"file", path},
+                 {"offset", std::to_string(scan.good_end)},
+                 {"reason", std::string(scan.reason)}});
+    reporter_.report(out, EventKind::CorruptLog, std::move(more));
+}
+
+void RecoveryParts::report_torn(Out& out, const std::string& path, const ScanResult& scan) const {
+    reporter_.report(out,
+                     EventKind::TornTailTruncated,
+                     {{"file", path},
+                      {"offset", std::to_string(scan.good_end)},
+                      {"bytes", std::to_string(scan.file_size - scan.good_end)},
+                      {"reason", std::string(scan.reason)}});
+}
+
+void RecoveryParts::remove_leftover(const std::string& path) const {
+    if (!segments_.is_read_only()) std::ignore = files_.remove(path);
+}
+
 // Turns the frames of one log into index entries and into what is known about its writer.
 class GroupLoader::Sink final : public FrameSink {
   public:
-    Sink(GroupLoader& loader, LogId log, SourceWriter& writer)
-        : loader_(loader),
-          log_(log),
-          writer_(writer),
-          keyed_(loader.group_.meta.key.keyed),
-          place_(static_cast<std::uint16_t>(loader.segments_[log].writer)) {}
+    Sink(GroupLoader& loader, LogId log, WriterIndex writer)
+        : loader_(loader), log_(log), place_(writer), writer_(loader.group_.writers[writer]) {}
 
-    // Of the samples since the last call: the log counts them, and what can go on does.
+    // Counts the frames since the last call. Feeds what was collected as soon as nothing that is
+    // still to be read can come in between: a large log need not be collected as a whole.
     void end_batch() {
         loader_.segments_.add_frames(loader_.segments_[log_], std::exchange(bytes_, 0));
-        batch_ = 0;
-        loader_.feed_early();
+        const Collected& collected = loader_.collected_;
+        if (collected.entries.empty()) return;
+        // Arrival numbers ascend within a log.
+        const Arrival last = collected.entries.back().arrival;
+        if (last >= collected.waiting && last < loader_.found_[loader_.next_log_ - 1].next)
+            loader_.feed_collected();
     }
 
     bool on_frame(std::uint64_t offset, const FrameHeader& header, ByteView body) override {
@@ -72,25 +97,17 @@ class GroupLoader::Sink final : public FrameSink {
 
   private:
     bool on_sample(std::uint64_t offset, std::uint8_t flags, ByteView body) {
-        SampleFrame& frame = frame_;
-        if (!decode_sample(flags, body, frame)) return false;
-        writer_.known.insert(SequenceNumber{frame.number});
-        if (is_unregister(flags))
-            writer_.last_unregister =
-                std::max(writer_.last_unregister, SequenceNumber{frame.number});
-        SampleIndex::Entry& entry = loader_.collected_.entries.emplace_back();
-        entry.arrival = frame.arrival;
-        entry.number = {frame.number};
-        entry.source_timestamp = frame.source_timestamp;
+        if (!decode_sample(flags, body, frame_)) return false;
+        Collected& collected = loader_.collected_;
+        SampleIndex::Entry& entry = collected.entries.emplace_back() = entry_of(frame_, offset);
         entry.log = log_;
-        entry.offset8 = static_cast<std::uint32_t>(offset / 8);
-        entry.payload_size = static_cast<std::uint32_t>(frame.payload.size());
-        entry.writer = place_;
-        entry.flags = flags;
-        loader_.collected_.received.push_back(frame.received);
-        if (keyed_) loader_.collected_.keys.push_back(key_of(loader_.group_, frame, writer_.guid));
+        entry.writer = static_cast<std::uint16_t>(place_);
+        writer_.note_number(entry);
+        collected.received.push_back(frame_.received);
+        if (loader_.group_.meta.key.keyed)
+            collected.keys.push_back(key_of(loader_.group_, frame_, writer_.guid));
         bytes_ += frame_size(body.size());
-        if (++batch_ == batch_size) end_batch();
+        if (collected.entries.size() % batch_size == 0) end_batch();
         return true;
     }
 
@@ -98,11 +115,9 @@ class GroupLoader::Sink final : public FrameSink {
 
     GroupLoader& loader_;
     LogId log_;
+    WriterIndex place_;
     SourceWriter& writer_;
-    bool keyed_;
-    std::uint16_t place_;
     SampleFrame frame_;  // here, since clearing it anew costs as much as decoding
-    std::size_t batch_{0};
     std::uint64_t bytes_{0};
 };
 
@@ -129,10 +144,11 @@ Result<bool> GroupLoader::step(Out& out) {
         if (auto done = begin(); !done) return tl::unexpected(std::move(done.error()));
     }
     if (next_log_ < found_.size()) {
-        runs_.push_back(collected_.entries.size());
+        collected_.runs.push_back(collected_.entries.size());
         if (!collected_.entries.empty())
-            waiting_ = std::max(waiting_, collected_.entries.back().arrival);
-        if (auto done = load_log(found_[next_log_++]); !done) return tl::unexpected(done.error());
+            collected_.waiting = std::max(collected_.waiting, collected_.entries.back().arrival);
+        if (auto done = load_log(found_[next_log_++].name); !done)
+            return tl::unexpected(done.error());
         if (next_log_ < found_.size()) return false;
         // Setting a log aside changes what the others amount to, so everything is read again
         // without it; once, however many there are.
@@ -141,19 +157,14 @@ Result<bool> GroupLoader::step(Out& out) {
     }
     feed_collected();
     finish_writers();
-    const auto is_damaged_log = [](const std::string& name) {
-        return awaits_repair(name) && parse_log_name(name_before(name)).has_value();
-    };
-    group_.set_aside = static_cast<std::uint64_t>(std::ranges::count_if(names_, is_damaged_log));
     group_.damaged_files = skipped_.size() + group_.set_aside;
     return true;
 }
 
 void GroupLoader::reset() {
     for (SourceWriter& writer : group_.writers) {
-        const std::vector<LogId> of_writer = writer.logs;
-        for (const LogId id : of_writer)
-            segments_.release(id);
+        while (!writer.logs.empty())
+            segments_.release(writer.logs.front());
         groups_.remove_samples(writer.retained);
     }
     group_.writers.clear();
@@ -163,90 +174,76 @@ void GroupLoader::reset() {
     if (group_.meta.contract.scope == ContractScope::topic) {
         group_.histories.push_back(std::make_unique<History>(group_.meta.key.keyed));
     }
+    group_.taken_segments.clear();
+    group_.set_aside = 0;
     found_.clear();
-    names_.clear();
     next_segment_.clear();
-    with_others_.clear();
-    checkpoint_.reset();
-    checkpoint_at_ = 0;
-    last_fed_ = waiting_ = 0;
+    checkpoint_ = {};
     collected_ = {};
-    runs_.clear();
 }
 
 Status GroupLoader::list_folder() {
-    if (!group_.has_folder) return {};
     auto entries = files_.list(group_.folder);
     if (!entries) return tl::unexpected(std::move(entries.error()));
-    for (const DirectoryEntry& entry : *entries) {
-        names_.insert(entry.name);
-        const std::string path = join(group_.folder, entry.name);
-        const std::string_view name = entry.name;
-        if (entry.kind == FileKind::regular) {
-            if (name == layout::meta || name == layout::checkpoint) continue;
-            // The number of a log that is set aside stays taken, so that the name of a repaired
-            // file is free.
-            const bool aside = is_set_aside(name);
-            if (const auto log = parse_log_name(aside ? name_before(name) : name)) {
-                std::uint32_t& next = next_segment_[log->writer];
-                next = std::max(next, log->segment + 1);
-                if (aside || skipped_.contains(entry.name)) {
-                    with_others_.insert(log->writer);
-                } else {
-                    found_.push_back({*log, entry.name});
-                }
-                continue;
-            }
-            if (aside) continue;
-            if (is_leftover(name)) {
-                if (!segments_.is_read_only()) std::ignore = files_.remove(path);
-                continue;
-            }
+    listing_ = std::move(*entries);
+    for (const auto& [name, kind] : listing_) {
+        const bool aside = is_set_aside(name);
+        const auto log = parse_log_name(aside ? name_before(name) : name);
+        if (log && awaits_repair(name)) ++group_.set_aside;
+        const bool is_ours =
+            log || aside || name == layout::meta || name == layout::checkpoint || is_leftover(name);
+        if (kind != FileKind::regular || !is_ours) {
+            reporter_.report(*out_, EventKind::ForeignFile, {{"file", join(group_.folder, name)}});
+            continue;
         }
-        reporter_.report(*out_, EventKind::ForeignFile, {{"file", path}});
+        if (is_leftover(name)) remove_leftover(join(group_.folder, name));
+        if (!log) continue;
+        // The number of a log that is set aside stays taken, so that the name of a repaired file is
+        // free.
+        next_segment_[log->writer] = std::max(next_segment_[log->writer], log->segment + 1);
+        if (aside || skipped_.contains(name)) {
+            group_.taken_segments.try_emplace(log->writer);  // finish_writers() sets the number
+        } else {
+            found_.push_back({*log});
+        }
     }
     std::ranges::sort(found_, {}, &FoundLog::name);
     return {};
 }
 
 Status GroupLoader::load_checkpoint() {
-    if (!group_.has_folder) return {};
-    auto file = read_checkpoint(files_, group_.folder);
-    if (!file && is_unreadable(file.error())) {
+    const std::string path = join(group_.folder, layout::checkpoint);
+    auto file = read_checkpoint(files_, group_.folder, group_.hash);
+    if (!file) {
+        if (file.error().code == Errc::not_found) return {};
+        if (!is_unreadable(file.error())) return tl::unexpected(std::move(file.error()));
         // As without one. The next list replaces it.
-        reporter_.report(*out_,
-                         EventKind::CorruptLog,
-                         {{"file", join(group_.folder, layout::checkpoint)},
-                          {"reason", file.error().text()},
-                          {"topic", group_.meta.key.topic}});
+        reporter_.report(
+            *out_,
+            EventKind::CorruptLog,
+            {{"file", path}, {"reason", file.error().text()}, {"topic", group_.meta.key.topic}});
         return {};
     }
-    if (!file) return tl::unexpected(std::move(file.error()));
-    if (!*file) return {};
-    if ((*file)->checkpoint && (*file)->scan.header.group == group_.hash) {
-        checkpoint_ = std::move((*file)->checkpoint);
-        arrivals_.note_recovered(checkpoint_->as_of);
-        return {};
-    }
-    if ((*file)->scan.verdict == TailVerdict::newer) {
-        return fail(
-            Errc::version,
-            fmt::format(
-                "read {}: {}", join(group_.folder, layout::checkpoint), (*file)->scan.reason));
-    }
-    return set_aside(std::string(layout::checkpoint), (*file)->scan);
+    if (file->scan.verdict == TailVerdict::newer)
+        return fail(Errc::version, fmt::format("read {}: {}", path, file->scan.reason));
+    if (!file->checkpoint) return set_aside(std::string(layout::checkpoint), file->scan);
+    checkpoint_ = std::move(*file->checkpoint);
+    arrivals_.note_recovered(checkpoint_.as_of);
+    return {};
 }
 
 Status GroupLoader::begin() {
     reset();
-    if (auto done = list_folder(); !done) return done;
-    if (auto done = load_checkpoint(); !done) return done;
+    if (group_.has_folder) {
+        if (auto done = list_folder(); !done) return done;
+        if (auto done = load_checkpoint(); !done) return done;
+    }
     // Of one writer a segment begins where the last one ends, or repeats a little of it. Of several
     // everything is merged.
     if (!found_.empty() && found_.front().name.writer == found_.back().name.writer) {
         found_.back().next = max_arrival;
         for (std::size_t i = found_.size() - 1; i > 0; --i)
-            found_[i - 1].next = std::min(found_[i].next, first_arrival(found_[i]));
+            found_[i - 1].next = std::min(found_[i].next, first_arrival(found_[i].name));
     }
     // The sink holds on to its writer, so the table must not move while logs are read.
     group_.writers.reserve(next_segment_.size());
@@ -257,114 +254,97 @@ Status GroupLoader::begin() {
     return {};
 }
 
-Arrival GroupLoader::first_arrival(const FoundLog& found) const {
-    class FirstSample final : public FrameSink {
-      public:
-        bool on_frame(std::uint64_t, const FrameHeader& header, ByteView body) override {
-            if (header.kind != FrameKind::sample) return true;
-            SampleFrame frame;
-            arrival = decode_sample(header.flags, body, frame) ? frame.arrival : 0;
-            return false;  // enough
-        }
-        Arrival arrival{max_arrival};
+Arrival GroupLoader::first_arrival(const LogName& log) const {
+    Arrival first = max_arrival;
+    const auto on_frame = [&](std::uint64_t, const FrameHeader& header, ByteView body) {
+        if (header.kind != FrameKind::sample) return true;
+        SampleFrame frame;
+        first = decode_sample(header.flags, body, frame) ? frame.arrival : 0;
+        return false;  // enough
     };
-    FirstSample first;
-    return scan_path(files_, join(group_.folder, found.file_name), first) ? first.arrival : 0;
+    return scan_path(files_, path_of(log), on_frame) ? first : 0;
 }
 
 // Somebody has taken away the right to read it, or the disk the sectors.
-Status GroupLoader::leave(const std::string& file_name, const Error& why) {
+Status GroupLoader::leave(const LogName& log, const Error& why) {
+    if (!is_unreadable(why)) return tl::unexpected(why);
     if (why.code == Errc::permission) group_.forbidden = why.text();
-    return leave(file_name, EventKind::CorruptLog, why.text());
+    return leave(log, EventKind::CorruptLog, why.text());
 }
 
 // Left alone, and named.
-Status GroupLoader::leave(const std::string& file_name, EventKind kind, std::string reason) {
+Status GroupLoader::leave(const LogName& log, EventKind kind, std::string reason) {
     reporter_.report(*out_,
                      kind,
-                     {{"file", join(group_.folder, file_name)},
+                     {{"file", path_of(log)},
                       {"reason", std::move(reason)},
                       {"topic", group_.meta.key.topic},
                       {"action", "left as it is"}});
-    skipped_.insert(file_name);
-    if (const auto log = parse_log_name(file_name)) with_others_.insert(log->writer);
+    skipped_.insert(log_name(log));
+    group_.taken_segments.try_emplace(log.writer);
     return {};
 }
 
-Status GroupLoader::load_log(const FoundLog& found) {
-    const std::string path = join(group_.folder, found.file_name);
-    if (const Error* const why = recent_.why_waiting(path)) return leave(found.file_name, *why);
-    auto opened =
-        files_.open(path, segments_.is_read_only() ? OpenMode::read_only : OpenMode::read_write);
-    if (!opened) {
-        // Beside a daemon a file may go between listing and opening.
-        if (segments_.is_read_only() && opened.error().code == Errc::not_found) return {};
-        if (is_unreadable(opened.error())) return leave(found.file_name, opened.error());
-        return tl::unexpected(std::move(opened.error()));
-    }
-    File& file = **opened;
-    std::array<std::uint8_t, file_header_size> bytes{};
-    FileHeader header;
-    const auto got = file.read(0, bytes);
-    if (got && decode_file_header({bytes.data(), *got}, header) == HeaderVerdict::good &&
-        is_misplaced(header, group_.hash, found.name)) {
-        return leave(found.file_name,
+Status GroupLoader::load_log(const LogName& log) {
+    const std::string path = path_of(log);
+    if (const Error* const why = recent_.why_waiting(path)) return leave(log, *why);
+    const bool read_only = segments_.is_read_only();
+    auto file = files_.open(path, read_only ? OpenMode::read_only : OpenMode::read_write);
+    // Beside a daemon a file may go between listing and opening.
+    if (!file && read_only && file.error().code == Errc::not_found) return {};
+    if (!file) return leave(log, file.error());
+    const auto front = read_header(**file);
+    if (front && front->verdict == HeaderVerdict::good &&
+        is_misplaced(front->header, group_.hash, log))
+        return leave(log,
                      EventKind::ForeignFile,
                      "the file header names another writer, segment or topic than the file name");
-    }
 
-    const WriterIndex index = obtain_writer(group_, found.name.writer);
-    SourceWriter& writer = group_.writers[index];
-    const LogId id = segments_.add(
-        group_, index, LogFile(group_.folder, found.name, segments_.safety_for(group_)));
-    Sink sink(*this, id, writer);
-    auto scanned = scan_file(file, sink);
+    const WriterIndex index = obtain_writer(group_, log.writer);
+    const LogId id =
+        segments_.add(group_, index, LogFile(group_.folder, log, segments_.safety_for(group_)));
+    Sink sink(*this, id, index);
+    const auto scan = scan_file(**file, sink);
     sink.end_batch();
-    if (!scanned) {
-        if (!is_unreadable(scanned.error())) return tl::unexpected(std::move(scanned.error()));
+    if (!scan || scan->verdict == TailVerdict::damaged) {
         // What was read of it is in the tables: all again without it.
         any_set_aside_ = true;
-        return leave(found.file_name, scanned.error());
+        return scan ? set_aside(log_name(log), *scan) : leave(log, scan.error());
     }
-    const ScanResult& scan = *scanned;
-    switch (scan.verdict) {
-        case TailVerdict::damaged:
-            any_set_aside_ = true;
-            return set_aside(found.file_name, scan);
-        case TailVerdict::newer:
-            return refuse_newer(path, scan);
-        case TailVerdict::foreign:
-            if (told_.insert(path).second)
-                reporter_.report(*out_, EventKind::ForeignFile, {{"file", path}});
-            segments_.release(id);
-            return {};
-        case TailVerdict::torn:
-            if (!scan.header_read && scan.file_size > largest_unsynced_log()) {
-                segments_.release(id);
-                return leave(
-                    found.file_name, EventKind::ForeignFile, "no log, and too large for a new one");
-            }
-            if (!segments_.is_read_only()) {
-                if (auto cut = cut_tail(path, scan, file); !cut) return cut;
-            }
-            if (!scan.header_read) {
-                segments_.release(id);
-                return {};
-            }
-            break;
-        case TailVerdict::clean:
-            break;
+    if (scan->verdict == TailVerdict::newer) return refuse_newer(path, *scan);
+    if (!scan->header_read) {
+        segments_.release(id);
+        return dismiss(log, *scan);
     }
-    if (auto done = finish_log(id, scan, file); !done) return done;
-    if (segments_.is_read_only() && segments_.open_count() < options_.limits.open_files / 2) {
-        // Beside a daemon the name may soon lead to another file, or to none.
-        segments_.keep_open(id, std::move(*opened));
-    }
+    if (auto done = finish_log(segments_[id], *scan, **file); !done) return done;
+    // Beside a daemon the name may soon lead to another file, or to none.
+    if (read_only && segments_.open_count() < options_.limits.open_files / 2)
+        segments_.keep_open(id, std::move(*file));
     return {};
 }
 
-Status GroupLoader::finish_log(LogId id, const ScanResult& scan, File& file) {
-    Segment& log = segments_[id];
+Status GroupLoader::dismiss(const LogName& log, const ScanResult& scan) {
+    const std::string path = path_of(log);
+    if (scan.verdict == TailVerdict::foreign) {
+        if (told_.insert(path).second)
+            reporter_.report(*out_, EventKind::ForeignFile, {{"file", path}});
+        return {};
+    }
+    if (scan.file_size > largest_unsynced_log())
+        return leave(log, EventKind::ForeignFile, "no log, and too large for a new one");
+    if (segments_.is_read_only()) return {};
+    report_torn(*out_, path, scan);
+    if (auto done = files_.remove(path); !done) return done;
+    return group_.on_disk() ? files_.sync_directory(group_.folder) : Status{};
+}
+
+Status GroupLoader::finish_log(Segment& log, const ScanResult& scan, File& file) {
+    if (scan.verdict == TailVerdict::torn && !segments_.is_read_only()) {
+        report_torn(*out_, log.file.path(), scan);
+        Status cut = file.truncate(scan.good_end);
+        if (cut && group_.on_disk()) cut = file.sync();
+        if (!cut) return cut;
+    }
     segments_.change_file(log,
                           [&] { log.file.adopt(scan.header.salt, scan.good_end, scan.covered); });
     // Segments are read in order. One of an older format does not grow any more.
@@ -378,70 +358,45 @@ Status GroupLoader::finish_log(LogId id, const ScanResult& scan, File& file) {
     if (log.file.safety() == Safety::synced)
         std::ignore = write_again(file, scan.covered, scan.good_end);
     if (auto done = file.sync(); !done) return done;
-    return sync_names();
-}
-
-Status GroupLoader::sync_names() {
+    // The name of the folder, and those in it: once, however many logs need it.
     if (!std::exchange(folders_synced_, true)) {
         if (auto done = files_.sync_directory(options_.disk_directory); !done) return done;
     }
-    if (std::exchange(folder_synced_, true)) return {};
-    return files_.sync_directory(group_.folder);
-}
-
-Status GroupLoader::cut_tail(const std::string& path, const ScanResult& scan, File& file) {
-    const std::uint64_t keep = scan.header_read ? scan.good_end : 0;
-    reporter_.report(*out_,
-                     EventKind::TornTailTruncated,
-                     {{"file", path},
-                      {"offset", std::to_string(keep)},
-                      {"bytes", std::to_string(scan.file_size - keep)},
-                      {"reason", std::string(scan.reason)}});
-    if (!scan.header_read) {
-        if (auto done = files_.remove(path); !done) return done;
-        return group_.on_disk() ? files_.sync_directory(group_.folder) : Status{};
-    }
-    if (auto done = file.truncate(keep); !done) return done;
-    return group_.on_disk() ? file.sync() : Status{};
+    return std::exchange(folder_synced_, true) ? Status{} : files_.sync_directory(group_.folder);
 }
 
 Status GroupLoader::set_aside(const std::string& file_name, const ScanResult& scan) {
-    const std::string target = free_corrupt_name(
-        file_name, [this](const std::string& name) { return names_.contains(name); });
-    reporter_.report(
-        *out_,
-        EventKind::CorruptLog,
-        {{"file", join(group_.folder, file_name)},
-         {"offset", std::to_string(scan.good_end)},
-         {"reason", std::string(scan.reason)},
-         {"topic", group_.meta.key.topic},
-         {"moved_to", segments_.is_read_only() ? std::string() : join(group_.folder, target)}});
+    const std::string path = join(group_.folder, file_name);
+    const std::string target =
+        segments_.is_read_only()
+            ? ""
+            : join(group_.folder, free_name(file_name, layout::corrupt_suffix, listing_));
+    report_damage(*out_, path, scan, {{"topic", group_.meta.key.topic}, {"moved_to", target}});
     if (segments_.is_read_only()) {
         skipped_.insert(file_name);
         return {};
     }
-    auto done = files_.rename(join(group_.folder, file_name), join(group_.folder, target));
-    if (done && group_.on_disk()) done = files_.sync_directory(group_.folder);
-    if (done) names_.insert(target);
-    return done;
+    const Status moved = files_.rename(path, target);
+    return moved && group_.on_disk() ? files_.sync_directory(group_.folder) : moved;
 }
 
 void GroupLoader::feed(std::size_t at) {
     const SampleIndex::Entry& entry = collected_.entries[at];
     const WallTime received = collected_.received[at];
     // After a failed write frames may stand in two files; the first one counts.
-    if (entry.arrival <= last_fed_) return;
-    last_fed_ = entry.arrival;
+    if (entry.arrival <= collected_.last_fed) return;
+    collected_.last_fed = entry.arrival;
     arrivals_.note_recovered(entry.arrival, received);
     Segment& log = segments_[entry.log];
     History& history = history_of(group_, group_.writers[log.writer]);
     const bool keyed = group_.meta.key.keyed;
     const InstanceKey* const key = keyed ? usable(history.index, collected_.keys[at]) : nullptr;
-    if (checkpoint_ && entry.arrival <= checkpoint_->as_of) {
-        const std::vector<Arrival>& kept = checkpoint_->retained;
-        while (checkpoint_at_ < kept.size() && kept[checkpoint_at_] < entry.arrival)
-            ++checkpoint_at_;
-        if (checkpoint_at_ == kept.size() || kept[checkpoint_at_] != entry.arrival) return;
+    if (entry.arrival <= checkpoint_.as_of) {
+        const std::vector<Arrival>& kept = checkpoint_.retained;
+        std::size_t& next = collected_.checkpoint_at;
+        while (next < kept.size() && kept[next] < entry.arrival)
+            ++next;
+        if (next == kept.size() || kept[next] != entry.arrival) return;
         history.index.append(entry, key);
     } else {
         retain(history.index,
@@ -469,9 +424,9 @@ bool GroupLoader::feed_together(std::size_t begin, std::size_t end) {
     Segment& log = segments_[row.front().log];
     const Contract contract = group_.writers[log.writer].policies.contract(group_.meta);
     if (group_.meta.key.keyed || is_exclusive(group_) || contract.max_age != infinite_duration ||
-        (checkpoint_ && row.front().arrival <= checkpoint_->as_of))
+        row.front().arrival <= checkpoint_.as_of)
         return false;
-    Arrival last = last_fed_;
+    Arrival last = collected_.last_fed;
     std::uint64_t payload = 0;
     std::uint64_t frames = 0;
     for (const SampleIndex::Entry& entry : row) {
@@ -485,17 +440,10 @@ bool GroupLoader::feed_together(std::size_t begin, std::size_t end) {
     history.index.append(row);
     const auto received = std::span(collected_.received).subspan(begin, end - begin);
     history.note_received(last, received.back(), contract.max_age, false);
-    last_fed_ = last;
+    collected_.last_fed = last;
     arrivals_.note_recovered(last, std::ranges::max(received));
     segments_.add_retained(log, row.size(), payload, frames);
     return true;
-}
-
-void GroupLoader::feed_early() {
-    if (collected_.entries.empty()) return;
-    // Arrival numbers ascend within a log.
-    const Arrival last = collected_.entries.back().arrival;
-    if (last >= waiting_ && last < found_[next_log_ - 1].next) feed_collected();
 }
 
 void GroupLoader::feed_collected() {
@@ -511,9 +459,10 @@ void GroupLoader::feed_collected() {
         return std::pair(entries[a.at].arrival, a.log) > std::pair(entries[b.at].arrival, b.log);
     };
     std::priority_queue<Run, std::vector<Run>, decltype(later)> queue(later);
-    for (std::size_t i = 0; i < runs_.size(); ++i) {
-        const std::size_t end = i + 1 < runs_.size() ? runs_[i + 1] : entries.size();
-        if (runs_[i] < end) queue.push({runs_[i], end, i});
+    for (std::size_t i = 0; i < collected_.runs.size(); ++i) {
+        const std::size_t end =
+            i + 1 < collected_.runs.size() ? collected_.runs[i + 1] : entries.size();
+        if (collected_.runs[i] < end) queue.push({collected_.runs[i], end, i});
     }
     while (!queue.empty()) {
         Run run = queue.top();
@@ -532,8 +481,8 @@ void GroupLoader::feed_collected() {
     collected_.entries.clear();
     collected_.received.clear();
     collected_.keys.clear();
-    runs_.assign(1, 0);
-    waiting_ = 0;
+    collected_.runs.assign(1, 0);
+    collected_.waiting = 0;
 }
 
 void GroupLoader::finish_writers() {
@@ -542,8 +491,8 @@ void GroupLoader::finish_writers() {
         writer.synced = writer.known.greatest();  // finish_log() saw to it
         groups_.count_if_retired(writer);
     }
-    for (const Guid& guid : with_others_)
-        group_.taken_segments[guid] = next_segment_[guid];
+    for (auto& [guid, next] : group_.taken_segments)
+        next = next_segment_[guid];
     Arbiter(group_, segments_.slots()).finish_recovery();
     group_.evicted = 0;
     queue_.consider_group(group_);

@@ -16,10 +16,21 @@
 namespace durability::store {
 
 struct RecoveryParts : StoreContext {
+    RecordFile& records_;
     RecentFile& recent_;
     ArrivalCounter& arrivals_;
     CompactionQueue& queue_;
     Evictor& evictor_;
+
+    // A CorruptLog event for the place where the scan ended, with `more` fields.
+    void report_damage(Out& out,
+                       const std::string& path,
+                       const ScanResult& scan,
+                       Fields more) const;
+    // A TornTailTruncated event for the bytes behind the valid prefix.
+    void report_torn(Out& out, const std::string& path, const ScanResult& scan) const;
+    // Does nothing in a store that is only inspected. After a failure the next start tries again.
+    void remove_leftover(const std::string& path) const;
 };
 
 class GroupLoader : private RecoveryParts {
@@ -41,10 +52,13 @@ class GroupLoader : private RecoveryParts {
         std::vector<SampleIndex::Entry> entries;
         std::vector<WallTime> received;
         std::vector<std::optional<InstanceKey>> keys;  // of a topic with key
+        std::vector<std::size_t> runs;                 // where the samples of each log begin
+        Arrival waiting{0};                            // the greatest that older logs have here
+        Arrival last_fed{0};
+        std::size_t checkpoint_at{0};  // the checkpoint's first number that is not behind last_fed
     };
     struct FoundLog {
         LogName name;
-        std::string file_name;
         // The least arrival number that a log behind this one may have.
         Arrival next{0};
     };
@@ -58,21 +72,20 @@ class GroupLoader : private RecoveryParts {
     Status load_checkpoint();
     Status begin();
     // Zero where that cannot be said.
-    [[nodiscard]] Arrival first_arrival(const FoundLog& found) const;
-    // Both succeed: the group is loaded without the file.
-    Status leave(const std::string& file_name, const Error& why);
-    Status leave(const std::string& file_name, EventKind kind, std::string reason);
-    Status load_log(const FoundLog& found);
-    Status finish_log(LogId id, const ScanResult& scan, File& file);
-    // That of the folder, and those in it: once, however many logs need it.
-    Status sync_names();
+    [[nodiscard]] Arrival first_arrival(const LogName& log) const;
+    // Both succeed if the file alone is unusable: the group is loaded without it.
+    Status leave(const LogName& log, const Error& why);
+    Status leave(const LogName& log, EventKind kind, std::string reason);
+    Status load_log(const LogName& log);
+    // For a file that has no file header of the store, so no frame was read from it.
+    Status dismiss(const LogName& log, const ScanResult& scan);
+    Status finish_log(Segment& log, const ScanResult& scan, File& file);
     Status set_aside(const std::string& file_name, const ScanResult& scan);
-    Status cut_tail(const std::string& path, const ScanResult& scan, File& file);
+    [[nodiscard]] std::string path_of(const LogName& log) const {
+        return join(group_.folder, log_name(log));
+    }
     // Merges the logs that were collected, in arrival order.
     void feed_collected();
-    // The same as soon as nothing that is still to be read can come in between: a large log need
-    // not be collected as a whole.
-    void feed_early();
     void feed(std::size_t at);
     // From `begin` to `end` of what was collected; they stand in one log.
     // What feed() does with each of them, at once; false where they may differ: nothing was done.
@@ -88,16 +101,11 @@ class GroupLoader : private RecoveryParts {
     bool begun_{false};
     std::size_t next_log_{0};
     std::vector<FoundLog> found_;
-    std::set<std::string> names_;    // of everything in the folder
+    std::vector<DirectoryEntry> listing_;  // of the folder
     std::set<std::string> skipped_;  // left in place: unreadable, misplaced, or we only look on
     std::map<Guid, std::uint32_t> next_segment_;
-    std::set<Guid> with_others_;  // writers of files that are there and not served
-    std::optional<Checkpoint> checkpoint_;
-    std::size_t checkpoint_at_{0};
-    Arrival last_fed_{0};
-    Arrival waiting_{0};  // the greatest that older logs have in collected_
+    Checkpoint checkpoint_;  // covers nothing if the group has none
     Collected collected_;
-    std::vector<std::size_t> runs_;  // where in collected_ the samples of each log begin
 };
 
 }  // namespace durability::store

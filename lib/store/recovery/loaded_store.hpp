@@ -25,7 +25,7 @@ struct LoadedStore {
     StoreContext context{files, options, reporter, groups, segments};
     CompactionQueue queue{options, groups, segments};
     Evictor evictor{groups, segments, queue};
-    Recovery recovery{{context, recent, arrivals, queue, evictor}, records};
+    Recovery recovery{{context, records, recent, arrivals, queue, evictor}};
 };
 
 }  // namespace durability::store

@@ -13,38 +13,21 @@ namespace {
 
 // The metadata of a group as a file holds it: the meta file, or a log whose first frame says the
 // same.
-class MetaSink final : public FrameSink {
-  public:
-    bool on_frame(std::uint64_t, const FrameHeader& header, ByteView body) override {
-        if (header.kind != FrameKind::group) return true;
-        auto decoded = decode_group_meta(body);
-        if (!decoded) return false;
-        if (!meta) meta = std::move(decoded);
-        return true;
-    }
-    std::optional<GroupMeta> meta;
-};
-
 struct FoundMeta {
     std::optional<GroupMeta> meta;
     ScanResult scan;
-    bool exists{false};
 };
 
 Result<FoundMeta> read_meta(FileSystem& files, const std::string& path) {
-    FoundMeta found;
-    auto file = files.open(path, OpenMode::read_only);
-    if (!file) {
-        if (file.error().code == Errc::not_found) return found;
-        return tl::unexpected(std::move(file.error()));
-    }
-    found.exists = true;
-    MetaSink sink;
-    auto scan = scan_file(**file, sink);
-    if (!scan) return tl::unexpected(std::move(scan.error()));
-    found.scan = *scan;
-    found.meta = std::move(sink.meta);
-    return found;
+    std::optional<GroupMeta> meta;
+    const auto scan = scan_path(files, path, [&](auto, const FrameHeader& header, ByteView body) {
+        if (header.kind != FrameKind::group) return true;
+        const auto decoded = decode_group_meta(body);
+        if (!meta) meta = decoded;
+        return decoded.has_value();
+    });
+    if (!scan) return tl::unexpected(scan.error());
+    return FoundMeta{std::move(meta), *scan};
 }
 
 bool is_meta_of(const std::optional<GroupMeta>& meta, const GroupHash& hash) {
@@ -56,6 +39,39 @@ bool is_unborn(const Result<FoundMeta>& segment) {
     return segment && segment->scan.verdict == TailVerdict::torn && segment->scan.frames == 0;
 }
 
+// What the segments of a folder say about its metadata.
+struct MetaSearch {
+    std::optional<GroupMeta> restored;
+    bool any_log{false};        // a segment may hold samples of the group
+    bool any_misplaced{false};  // a segment belongs elsewhere
+};
+
+MetaSearch search_segments(const RecoveryParts& store,
+                           const Group& group,
+                           const std::vector<DirectoryEntry>& entries) {
+    MetaSearch found;
+    for (const auto& [name, kind] : entries) {
+        if (kind != FileKind::regular) continue;
+        if (is_leftover(name)) store.remove_leftover(join(group.folder, name));
+        const auto log = parse_log_name(name);
+        if (!log || found.restored) continue;
+        const auto segment = read_meta(store.files_, join(group.folder, name));
+        // A power cut can leave a piece of another file in the place of a first segment.
+        const bool is_of_another = segment && segment->scan.header_read &&
+                                   is_misplaced(segment->scan.header, group.hash, *log);
+        found.any_log = found.any_log || !(is_of_another || is_unborn(segment));
+        found.any_misplaced = found.any_misplaced || is_of_another;
+        if (segment && is_meta_of(segment->meta, group.hash)) found.restored = segment->meta;
+    }
+    return found;
+}
+
+// A file that the store keeps beside the group folders.
+bool is_domain_file(std::string_view name) {
+    return name == layout::lease || name == layout::records || name == layout::recent ||
+           is_set_aside(name) || is_leftover(name);
+}
+
 }  // namespace
 
 Status Recovery::recover(const Progress& progress, Out& out) {
@@ -63,20 +79,17 @@ Status Recovery::recover(const Progress& progress, Out& out) {
         if (auto done = recover_recent(out); !done) return done;
         if (auto done = recover_records(out); !done) return done;
     }
-    if (auto done = recover_folder(options_.disk_directory, StorageKind::disk, progress, out);
-        !done) {
-        return done;
-    }
-    return recover_folder(options_.memory_directory, StorageKind::memory, progress, out);
+    if (auto done = recover_folder(StorageKind::disk, progress, out); !done) return done;
+    return recover_folder(StorageKind::memory, progress, out);
 }
 
 Status Recovery::recover_group(Group& group, Out& out) {
-    return make_loader(group)->load(out);
+    return GroupLoader(*this, folders_synced_, group).load(out);
 }
 
 Group* Recovery::load_slice(Out& out) {
     Group& group = *groups_[loading_.front()];
-    if (!loader_) loader_ = make_loader(group);
+    if (!loader_) loader_.emplace(static_cast<const RecoveryParts&>(*this), folders_synced_, group);
     invariant(&loader_->group() == &group, "the group that is being read is first in line");
     auto complete = loader_->step(out);
     if (!complete) {
@@ -121,38 +134,21 @@ Status Recovery::recover_recent(Out& out) {
     const std::string path = join(options_.disk_directory, layout::recent);
     if (scan->verdict == TailVerdict::newer) return refuse_newer(path, *scan);
     // A torn one is what a power cut leaves of samples that were never acknowledged.
-    if (scan->verdict != TailVerdict::clean && scan->verdict != TailVerdict::torn) {
-        reporter_.report(out,
-                         EventKind::CorruptLog,
-                         {{"file", path},
-                          {"offset", std::to_string(scan->good_end)},
-                          {"reason", std::string(scan->reason)},
-                          {"action", "removed; each topic has what its own files have"}});
-    }
+    if (scan->verdict != TailVerdict::clean && scan->verdict != TailVerdict::torn)
+        report_damage(
+            out, path, *scan, {{"action", "removed; each topic has what its own files have"}});
     return {};
 }
 
 Status Recovery::recover_records(Out& out) {
     ScanResult scan;
     auto opened = records_.open(files_, options_.disk_directory, scan);
-    if (opened && scan.verdict == TailVerdict::torn) {
-        reporter_.report(out,
-                         EventKind::TornTailTruncated,
-                         {{"file", records_.path()},
-                          {"offset", std::to_string(scan.good_end)},
-                          {"bytes", std::to_string(scan.file_size - scan.good_end)},
-                          {"reason", std::string(scan.reason)}});
-    }
+    if (opened && scan.verdict == TailVerdict::torn) report_torn(out, records_.path(), scan);
     if (!opened && opened.error().code == Errc::corrupt) {
         if (scan.verdict == TailVerdict::newer) return refuse_newer(records_.path(), scan);
-        auto target = quarantine(files_, options_.disk_directory, std::string(layout::records));
+        auto target = quarantine(files_, options_.disk_directory, layout::records);
         if (!target) return tl::unexpected(std::move(target.error()));
-        reporter_.report(out,
-                         EventKind::CorruptLog,
-                         {{"file", records_.path()},
-                          {"offset", std::to_string(scan.good_end)},
-                          {"reason", std::string(scan.reason)},
-                          {"moved_to", *target}});
+        report_damage(out, records_.path(), scan, {{"moved_to", *target}});
         opened = records_.open(files_, options_.disk_directory, scan);
     }
     if (!opened) return opened;
@@ -160,10 +156,8 @@ Status Recovery::recover_records(Out& out) {
     return {};
 }
 
-Status Recovery::recover_folder(const std::string& parent,
-                                StorageKind storage,
-                                const Progress& progress,
-                                Out& out) {
+Status Recovery::recover_folder(StorageKind storage, const Progress& progress, Out& out) {
+    const std::string& parent = directory_of(options_, storage);
     if (parent.empty()) return {};  // a reader that looks at the other folder only
     auto entries = files_.list(parent);
     if (!entries) return tl::unexpected(std::move(entries.error()));
@@ -173,122 +167,99 @@ Status Recovery::recover_folder(const std::string& parent,
             progress(fmt::format("recovering {}: {} of {}", parent, ++done, entries->size()));
         const std::string path = join(parent, entry.name);
         const auto hash = parse_group_folder(entry.name);
-        if (entry.kind != FileKind::directory || !hash) {
-            inspect_other_entry(entry, path, out);
-            continue;
+        if (entry.kind == FileKind::directory && hash) {
+            if (auto added = add_found_group(*hash, storage, out); !added) return added;
+        } else if (entry.kind != FileKind::regular || !is_domain_file(entry.name)) {
+            reporter_.report(out, EventKind::ForeignFile, {{"file", path}});
+        } else if (is_leftover(entry.name)) {
+            remove_leftover(path);
         }
-        // What a move has left: of a topic that is on disk, read first, that counts.
-        const auto incomplete = is_incomplete(files_, path);
-        if (!incomplete) return tl::unexpected(incomplete.error());
-        if (*incomplete || groups_.is_taken(folder_of(options_, *hash, StorageKind::disk))) {
-            if (!segments_.is_read_only()) std::ignore = remove_folder(files_, path);
-            continue;
-        }
-        if (auto added = add_found_group(path, *hash, storage, out); !added) return added;
     }
     return {};
 }
 
-void Recovery::inspect_other_entry(const DirectoryEntry& entry, const std::string& path, Out& out) {
-    const std::string_view name = entry.name;
-    const bool ours = name == layout::lease || name == layout::records || name == layout::recent ||
-                      is_set_aside(name);
-    if (ours && entry.kind == FileKind::regular) return;
-    if (is_leftover(name) && entry.kind == FileKind::regular) {
-        if (!segments_.is_read_only()) std::ignore = files_.remove(path);
-        return;
+Status Recovery::add_found_group(const GroupHash& hash, StorageKind storage, Out& out) {
+    const std::string folder = folder_of(options_, hash, storage);
+    // What a move has left: of a topic that is on disk, read first, that counts.
+    const auto incomplete = is_incomplete(files_, folder);
+    if (!incomplete) return tl::unexpected(incomplete.error());
+    if (*incomplete || groups_.is_taken(folder_of(options_, hash, StorageKind::disk))) {
+        if (!segments_.is_read_only()) std::ignore = remove_folder(files_, folder);
+        return {};
     }
-    reporter_.report(out, EventKind::ForeignFile, {{"file", path}});
-}
-
-Status Recovery::add_found_group(const std::string& path,
-                                 const GroupHash& hash,
-                                 StorageKind storage,
-                                 Out& out) {
-    auto meta = find_meta(path, hash, out);
-    if (!meta) return tl::unexpected(std::move(meta.error()));
-    if (!*meta) return {};
     auto group = std::make_unique<Group>();
-    group->meta = std::move(**meta);
-    group->meta.storage = group->place = storage;
+    group->place = storage;
     group->hash = hash;
-    group->folder = path;
-    if (!segments_.is_read_only()) {
-        // What was restored from a segment is written again.
-        const auto own = files_.open(join(path, layout::meta), OpenMode::read_only);
-        if (!own && own.error().code == Errc::not_found) {
-            const Buffer content = encode_meta_file(group->meta, hash);
-            auto saved = replace_file(files_, path, layout::meta, content, group->on_disk());
-            if (!saved) return saved;
-        }
-    }
+    group->folder = folder;
     group->has_folder = true;
-    if (options_.load_later) group->phase = Group::Phase::loading;
+    const auto found = find_meta(*group, out);
+    if (!found) return tl::unexpected(found.error());
+    if (!*found) return {};
     Group& added = groups_.add(std::move(group));
     if (!options_.load_later) return recover_group(added, out);
-    if (auto readable = check_versions(path); !readable) return readable;
+    added.phase = Group::Phase::loading;
     loading_.push_back(added.handle);
     ++found_groups_;
-    return {};
+    return check_versions(folder);
 }
 
-Result<std::optional<GroupMeta>> Recovery::find_meta(const std::string& folder,
-                                                     const GroupHash& hash,
-                                                     Out& out) {
-    const std::string path = join(folder, layout::meta);
+Result<bool> Recovery::find_meta(Group& group, Out& out) {
+    const std::string path = join(group.folder, layout::meta);
     auto own = read_meta(files_, path);
-    std::string own_reason =
-        own && !own->exists ? "metadata is missing" : "metadata cannot be used";
-    if (!own) {
-        if (!is_unreadable(own.error())) return tl::unexpected(std::move(own.error()));
-        own_reason = own.error().text();
-        own = FoundMeta{};
-        own->exists = true;
+    if (!own && own.error().code == Errc::not_found) return restore_meta(group, {}, out);
+    if (!own && !is_unreadable(own.error())) return tl::unexpected(own.error());
+    ScanResult scan = own ? own->scan : ScanResult{};
+    if (scan.verdict == TailVerdict::newer)
+        return fail(Errc::version, fmt::format("read {}: {}", path, scan.reason));
+    if (own && scan.verdict == TailVerdict::clean && is_meta_of(own->meta, group.hash)) {
+        group.meta = std::move(*own->meta);
+        group.meta.storage = group.place;
+        return true;
     }
-    if (own->exists && own->scan.verdict == TailVerdict::newer) {
-        return fail(Errc::version, fmt::format("read {}: {}", path, own->scan.reason));
-    }
-    if (own->scan.verdict == TailVerdict::clean && is_meta_of(own->meta, hash))
-        return std::move(own->meta);
+    const std::string reason = own ? "metadata cannot be used" : own.error().text();
+    scan.reason = reason;
+    return restore_meta(group, scan, out);
+}
 
-    // Each segment says whose it is. Without segments there is nothing to lose; the next writer
-    // makes it anew.
-    auto entries = files_.list(folder);
+// Each segment says whose it is. Without segments there is nothing to lose; the next writer makes
+// it anew.
+Result<bool> Recovery::restore_meta(Group& group, const std::optional<ScanResult>& own, Out& out) {
+    const std::string& folder = group.folder;
+    const auto entries = files_.list(folder);
     if (!entries) {
-        return skip_unlisted_folder(folder, entries.error(), out);
-    }
-    if (!own->exists && remove_if_litter(folder, *entries)) return std::optional<GroupMeta>{};
-    auto [restored, any_log, any_misplaced] = search_segments(folder, hash, *entries);
-    // The metadata follows the first segment: after a kill in between the segment has all there is.
-    if (own->exists || (any_log && !restored)) {
+        if (!is_unreadable(entries.error())) return tl::unexpected(entries.error());
         reporter_.report(out,
                          EventKind::CorruptLog,
-                         {{"file", path},
-                          {"offset", std::to_string(own->scan.good_end)},
-                          {"reason", own_reason},
-                          {"action", restored ? "restored from a log" : "folder left as it is"}});
+                         {{"file", folder},
+                          {"reason", entries.error().text()},
+                          {"action", "folder left as it is"}});
+        return false;
+    }
+    if (!own && remove_if_litter(folder, *entries)) return false;
+    const auto [restored, any_log, any_misplaced] = search_segments(*this, group, *entries);
+    // The metadata follows the first segment: after a kill in between the segment has all there is.
+    if (own || (any_log && !restored)) {
+        report_damage(out,
+                      join(folder, layout::meta),
+                      own.value_or(ScanResult{.reason = "metadata is missing"}),
+                      {{"action", restored ? "restored from a log" : "folder left as it is"}});
     } else if (any_misplaced && !restored) {
         reporter_.report(out,
                          EventKind::ForeignFile,
                          {{"file", folder}, {"reason", "its logs are those of other topics"}});
     }
-    if (restored && own->exists && !segments_.is_read_only()) {
-        if (auto moved = quarantine(files_, folder, std::string(layout::meta)); !moved) {
-            return tl::unexpected(std::move(moved.error()));
-        }
+    if (!restored) return false;
+    group.meta = *restored;
+    group.meta.storage = group.place;
+    if (segments_.is_read_only()) return true;
+    if (own) {
+        const auto moved = quarantine(files_, folder, layout::meta);
+        if (!moved) return tl::unexpected(moved.error());
     }
-    return restored;
-}
-
-Result<std::optional<GroupMeta>> Recovery::skip_unlisted_folder(const std::string& folder,
-                                                                const Error& error,
-                                                                Out& out) const {
-    if (!is_unreadable(error)) return tl::unexpected(error);
-    reporter_.report(
-        out,
-        EventKind::CorruptLog,
-        {{"file", folder}, {"reason", error.text()}, {"action", "folder left as it is"}});
-    return std::optional<GroupMeta>{};
+    const Buffer content = encode_meta_file(group.meta, group.hash);
+    const Status saved = replace_file(files_, folder, layout::meta, content, group.on_disk());
+    if (!saved) return tl::unexpected(saved.error());
+    return true;
 }
 
 bool Recovery::remove_if_litter(const std::string& folder,
@@ -301,55 +272,24 @@ bool Recovery::remove_if_litter(const std::string& folder,
     };
     if (segments_.is_read_only() || !std::ranges::all_of(entries, is_litter)) return false;
     for (const DirectoryEntry& entry : entries)
-        std::ignore = files_.remove(join(folder, entry.name));
+        remove_leftover(join(folder, entry.name));
     std::ignore = files_.remove_directory(folder);
     return true;
-}
-
-MetaSearch Recovery::search_segments(const std::string& folder,
-                                     const GroupHash& hash,
-                                     const std::vector<DirectoryEntry>& entries) {
-    std::optional<GroupMeta> restored;
-    bool any_log = false;
-    bool any_misplaced = false;
-    for (const DirectoryEntry& entry : entries) {
-        if (entry.kind == FileKind::regular && is_leftover(entry.name) &&
-            !segments_.is_read_only()) {
-            std::ignore = files_.remove(join(folder, entry.name));
-        }
-        const auto name = parse_log_name(entry.name);
-        if (entry.kind != FileKind::regular || !name || restored) continue;
-        auto from_log = read_meta(files_, join(folder, entry.name));
-        // A power cut can leave a piece of another file in the place of a first segment.
-        const bool is_of_another = from_log && from_log->scan.header_read &&
-                                   is_misplaced(from_log->scan.header, hash, *name);
-        any_log = any_log || !(is_of_another || is_unborn(from_log));
-        any_misplaced = any_misplaced || is_of_another;
-        if (from_log && is_meta_of(from_log->meta, hash)) restored = std::move(from_log->meta);
-    }
-    return {std::move(restored), any_log, any_misplaced};
 }
 
 Status Recovery::check_versions(const std::string& folder) {
     auto entries = files_.list(folder);
     if (!entries) return tl::unexpected(std::move(entries.error()));
-    std::array<std::uint8_t, file_header_size> bytes{};
     for (const DirectoryEntry& entry : *entries) {
         if (entry.kind != FileKind::regular || !parse_log_name(entry.name)) continue;
         const std::string path = join(folder, entry.name);
         // What cannot be read is reported when it is to be loaded.
         auto file = files_.open(path, OpenMode::read_only);
-        const auto got = file ? (*file)->read(0, bytes) : Result<std::size_t>(0);
-        FileHeader header;
-        if (got && decode_file_header({bytes.data(), *got}, header) == HeaderVerdict::newer)
+        const auto front = file ? read_header(**file) : FoundHeader{};
+        if (front && front->verdict == HeaderVerdict::newer)
             return fail(Errc::version, fmt::format("read {}: written by a newer version", path));
     }
     return {};
-}
-
-std::unique_ptr<GroupLoader> Recovery::make_loader(Group& group) {
-    const RecoveryParts& parts = *this;
-    return std::make_unique<GroupLoader>(parts, folders_synced_, group);
 }
 
 }  // namespace durability::store

@@ -8,109 +8,118 @@
 namespace durability::store {
 
 // Samples of a damaged file, and whether it says that it is another topic's.
-class GroupRepair::Sink final : public FrameSink {
+class GroupRepair::Sink {
   public:
     Sink(Source& source, const Group& group) : source_(source), group_(group) {}
 
-    bool on_frame(std::uint64_t offset, const FrameHeader& header, ByteView body) override {
-        if (offset != next_ || certain_runs.empty())
-            certain_runs.push_back(offset == file_header_size);
+    bool operator()(std::uint64_t offset, const FrameHeader& header, ByteView body) {
+        if (offset != next_ || certain_runs_.empty())
+            certain_runs_.push_back(offset == file_header_size);
         next_ = offset + frame_size(header.payload_length);
+        const std::size_t run = certain_runs_.size() - 1;
         if (header.kind == FrameKind::commit) {
             // It names its own place, which no copy of another file's bytes does.
             const auto commit = decode_commit(body);
-            if (commit && commit->offset == offset) certain_runs.back() = true;
+            if (commit && commit->offset == offset) certain_runs_.back() = true;
             return commit.has_value();
         }
-        if (header.kind == FrameKind::expiry) {
-            const auto expiry = decode_expiry(body);
-            if (expiry) expiries.emplace_back(certain_runs.size() - 1, *expiry);
-            return expiry.has_value();
-        }
-        if (header.kind == FrameKind::writer_qos) {
-            const auto found = WriterPolicies::decode(body);
-            if (found) policies.emplace_back(certain_runs.size() - 1, *found);
-            return found.has_value();
-        }
+        if (header.kind == FrameKind::expiry) return keep(expiries_, run, decode_expiry(body));
+        if (header.kind == FrameKind::writer_qos)
+            return keep(policies_, run, WriterPolicies::decode(body));
+        if (header.kind == FrameKind::set) return keep(sets_, next_, decode_set(body));
         if (header.kind == FrameKind::group) {
             const auto meta = decode_group_meta(body);
             if (meta && hash_of(meta->key) != group_.hash) other_topic = true;
             return meta.has_value();
         }
-        if (header.kind == FrameKind::set) {
-            const auto set = decode_set(body);
-            if (set) sets.push_back({next_, set->length, set->samples});
-            return set.has_value();
-        }
         if (header.kind != FrameKind::sample) return true;
         SampleFrame frame;
         if (!decode_sample(header.flags, body, frame)) return false;
-        Found found;
-        found.arrival = frame.arrival;
-        found.number = SequenceNumber{frame.number};
-        found.source_timestamp = frame.source_timestamp;
-        found.offset = offset;
-        found.run = certain_runs.size() - 1;
-        found.body_size = header.payload_length;
-        found.payload_size = static_cast<std::uint32_t>(frame.payload.size());
-        found.flags = header.flags;
-        found.key = key_of(group_, frame, source_.log.writer);
-        source_.samples.push_back(found);
+        source_.samples.push_back(
+            {entry_of(frame, offset), offset, run, key_of(group_, frame, source_.log.writer)});
         return true;
     }
+
+    // After the last frame: leaves in the source only what can be trusted.
+    void finish(Arrival unknown_arrival) {
+        for (const auto& [run, expiry] : expiries_) {
+            if (certain_runs_[run]) source_.expiry = expiry;
+        }
+        for (const auto& [run, policies] : policies_) {
+            if (certain_runs_[run]) source_.policies = policies;
+        }
+        remove_half_sets();
+        remove_strays(unknown_arrival);
+    }
     bool other_topic{false};
-    // Whether the frames of a run are where they were written, for each run: from the beginning of
-    // the file, or around a commit frame.
-    std::vector<bool> certain_runs;
-    std::vector<std::pair<std::size_t, ExpiryFrame>> expiries;     // with the run each is in
-    std::vector<std::pair<std::size_t, WriterPolicies>> policies;  // likewise
-    std::vector<FoundSet> sets;
 
   private:
-    std::uint64_t next_{0};
+    static bool keep(auto& frames, std::uint64_t place, const auto& decoded) {
+        if (decoded) frames.emplace_back(place, *decoded);
+        return decoded.has_value();
+    }
+    void count_unreadable(const Found& found) {
+        source_.report.unreadable += sample_frame_size(found.entry.flags, found.entry.payload_size);
+    }
+    // Takes out coherent sets of which not every sample is whole.
+    void remove_half_sets() {
+        std::vector<Found>& samples = source_.samples;
+        for (const auto& [offset, set] : sets_) {
+            const auto begin = std::ranges::lower_bound(samples, offset, {}, &Found::offset);
+            auto end = begin;
+            while (end != samples.end() && end->offset - offset < set.length)
+                ++end;
+            if (end - begin == std::ptrdiff_t{set.samples}) continue;
+            std::for_each(begin, end, [this](const Found& found) { count_unreadable(found); });
+            samples.erase(begin, end);
+        }
+    }
+    // Takes out what cannot be the file's own.
+    void remove_strays(Arrival unknown_arrival) {
+        const std::vector<Found> samples = std::exchange(source_.samples, {});
+        std::vector<Arrival> arrivals;
+        std::vector<bool> certain;
+        for (const Found& found : samples) {
+            const bool possible = found.entry.arrival > 0 && found.entry.arrival < unknown_arrival;
+            arrivals.push_back(possible ? found.entry.arrival : 0);
+            certain.push_back(possible && certain_runs_[found.run]);
+        }
+        const std::vector<bool> fits = fitting(arrivals, certain);
+        for (std::size_t i = 0; i < samples.size(); ++i) {
+            if (fits[i]) source_.samples.push_back(samples[i]);
+            if (!fits[i]) count_unreadable(samples[i]);
+        }
+    }
+
     Source& source_;
     const Group& group_;
+    std::uint64_t next_{0};
+    // Whether the frames of a run are where they were written, for each run: from the beginning of
+    // the file, or around a commit frame.
+    std::vector<bool> certain_runs_;
+    std::vector<std::pair<std::size_t, ExpiryFrame>> expiries_;     // with the run each is in
+    std::vector<std::pair<std::size_t, WriterPolicies>> policies_;  // likewise
+    std::vector<std::pair<std::uint64_t, SetFrame>> sets_;  // with the offset of the first sample
 };
 
-GroupRepair::GroupRepair(FileSystem& files,
-                         const SegmentTable& segments,
-                         ArrivalCounter& arrivals,
-                         Group& group,
-                         bool dry_run,
-                         Arrival unknown_arrival)
-    : files_(files),
-      segments_(segments),
-      arrivals_(arrivals),
-      group_(group),
-      dry_run_(dry_run),
-      unknown_arrival_(unknown_arrival) {}
-
-Status GroupRepair::find_sources() {
-    const auto entries = files_.list(group_.folder);
+Result<std::uint64_t> GroupRepair::measure() {
+    const auto entries = store_.files.list(group_.folder);
     if (!entries) return tl::unexpected(entries.error());
-    std::set<std::string> loaded;
+    std::set<LogName> loaded;
     for (const LogId id : segments_of(group_))
-        loaded.insert(segments_[id].file.path());
-    for (const DirectoryEntry& entry : *entries) {
-        names_.insert(entry.name);
-        if (entry.kind != FileKind::regular) continue;
-        const bool aside = awaits_repair(entry.name);
-        const auto log = parse_log_name(aside ? name_before(entry.name) : entry.name);
-        if (!log || (!aside && loaded.contains(join(group_.folder, entry.name)))) continue;
-        Source source;
-        source.name = entry.name;
+        loaded.insert(store_.segments[id].file.name());
+    std::uint64_t bytes = 0;
+    for (const auto& [name, kind] : *entries) {
+        const bool aside = awaits_repair(name);
+        const auto log = parse_log_name(aside ? name_before(name) : name);
+        if (kind != FileKind::regular || !log || (!aside && loaded.contains(*log))) continue;
+        Source& source = sources_.emplace_back();
+        source.name = name;
         source.log = *log;
         source.in_place = !aside;
-        sources_.push_back(std::move(source));
-    }
-    return {};
-}
-
-Result<std::uint64_t> GroupRepair::measure() {
-    if (auto found = find_sources(); !found) return tl::unexpected(found.error());
-    std::uint64_t bytes = 0;
-    for (Source& source : sources_) {
-        auto file = files_.open(join(group_.folder, source.name), OpenMode::read_only);
+        source.report.path = join(group_.folder, name);
+        source.report.topic = group_.meta.key.topic;
+        auto file = store_.files.open(source.report.path, OpenMode::read_only);
         if (!file) {
             if (auto left = leave(source, file.error()); !left) return tl::unexpected(left.error());
             continue;
@@ -120,189 +129,105 @@ Result<std::uint64_t> GroupRepair::measure() {
         bytes += *size;
         source.file = std::move(*file);
     }
+    // The report names the files that cannot be opened first.
+    std::stable_partition(sources_.begin(), sources_.end(), std::mem_fn(&Source::is_refused));
     return bytes;
 }
 
 // A file that cannot be read is named; the others are repaired.
 Status GroupRepair::leave(Source& source, const Error& why) {
     if (!is_unreadable(why)) return tl::unexpected(why);
-    RepairedFile report;
-    report.path = join(group_.folder, source.name);
-    report.topic = group_.meta.key.topic;
-    report.reason = why.text();
-    source.samples.clear();
-    source.refused = true;
-    source.report = reports_.size();
-    reports_.push_back(std::move(report));
+    source.report.reason = why.text();
     return {};
 }
 
-std::string GroupRepair::refusal(const SalvageResult& result,
+std::string GroupRepair::refusal(const FoundHeader& front,
                                  const Source& source,
                                  bool other_topic) const {
-    if (result.header_verdict == HeaderVerdict::newer) return "written by a newer version";
-    const bool named = result.header_verdict == HeaderVerdict::good;
-    if (named && result.header.type != FileType::log) return "its header says that it is no log";
-    if (named && result.header.writer != source.log.writer)
+    if (front.verdict == HeaderVerdict::newer) return "written by a newer version";
+    const bool named = front.verdict == HeaderVerdict::good;
+    if (named && front.header.type != FileType::log) return "its header says that it is no log";
+    if (named && front.header.writer != source.log.writer)
         return "its header names another writer than the file name";
-    if (named && source.in_place && result.header.segment != source.log.segment)
+    if (named && source.in_place && front.header.segment != source.log.segment)
         return "its header names another segment than the file name";
-    if (other_topic || (named && result.header.group != group_.hash))
+    if (other_topic || (named && front.header.group != group_.hash))
         return "it holds samples of another topic";
-    return {};
-}
-
-std::uint64_t GroupRepair::remove_strays(std::vector<Found>& samples,
-                                         const std::vector<bool>& certain_runs,
-                                         Arrival unknown_arrival) {
-    std::vector<Arrival> arrivals;
-    std::vector<bool> certain;
-    for (const Found& found : samples) {
-        const bool possible = found.arrival > 0 && found.arrival < unknown_arrival;
-        arrivals.push_back(possible ? found.arrival : 0);
-        certain.push_back(possible && certain_runs[found.run]);
-    }
-    const std::vector<bool> fits = fitting(arrivals, certain);
-    std::uint64_t bytes = 0;
-    std::vector<Found> kept;
-    for (std::size_t i = 0; i < samples.size(); ++i) {
-        if (fits[i]) kept.push_back(samples[i]);
-        if (!fits[i]) bytes += frame_size(samples[i].body_size);
-    }
-    samples = std::move(kept);
-    return bytes;
-}
-
-std::uint64_t GroupRepair::remove_half_sets(std::vector<Found>& samples,
-                                            const std::vector<FoundSet>& sets) {
-    std::uint64_t bytes = 0;
-    for (const FoundSet& set : sets) {
-        const auto is_of_set = [&](const Found& found) {
-            return found.offset >= set.begin && found.offset - set.begin < set.length;
-        };
-        const auto begin = std::ranges::find_if(samples, is_of_set);
-        const auto end = std::find_if_not(begin, samples.end(), is_of_set);
-        if (end - begin == std::ptrdiff_t{set.samples}) continue;
-        for (auto at = begin; at != end; ++at)
-            bytes += frame_size(at->body_size);
-        samples.erase(begin, end);
-    }
-    return bytes;
+    // Without a sound header and without a single sample there is nothing that makes it ours.
+    return !named && source.in_place && source.samples.empty() ? "not a file of this store" : "";
 }
 
 Status GroupRepair::read_source(Source& source, const OnWork& on_work, WorkProgress& work) {
-    RepairedFile report;
-    report.path = join(group_.folder, source.name);
-    report.topic = group_.meta.key.topic;
+    RepairedFile& report = source.report;
     work.file = report.path;
     WatchedFile watched(*source.file, on_work, work);
     Sink sink(source, group_);
-    const auto result = salvage(watched, sink);
+    const auto result = salvage(watched, std::ref(sink));
     if (!result) return leave(source, result.error());
     source.salt = result->header.salt;
     work.done += result->file_size;
     report.bytes = result->file_size;
     report.unreadable = result->unreadable;
     report.reason = refusal(*result, source, sink.other_topic);
-    // Without a sound header and without a single sample there is nothing that makes it ours.
-    const bool foreign =
-        source.in_place && source.samples.empty() && result->header_verdict != HeaderVerdict::good;
-    if (report.reason.empty() && foreign) report.reason = "not a file of this store";
-    source.refused = !report.reason.empty();
-
-    for (const auto& [run, expiry] : sink.expiries) {
-        if (sink.certain_runs[run]) source.expiry = expiry;
-    }
-    for (const auto& [run, policies] : sink.policies) {
-        if (sink.certain_runs[run]) source.policies = policies;
-    }
-    report.unreadable += remove_half_sets(source.samples, sink.sets);
-    report.unreadable += remove_strays(source.samples, sink.certain_runs, unknown_arrival_);
+    sink.finish(unknown_arrival_);
     report.found = source.samples.size();
-    source.report = reports_.size();
-    reports_.push_back(std::move(report));
     return {};
-}
-
-// What comes back of a log takes the log's name, which a file that is left may have.
-void GroupRepair::refuse_without_place() {
-    for (Source& source : sources_) {
-        const bool is_taken = std::ranges::any_of(sources_, [&](const Source& other) {
-            return other.in_place && other.refused && other.log == source.log;
-        });
-        if (source.refused || !is_taken) continue;
-        source.refused = true;
-        reports_[source.report].reason = log_name(source.log) + " is in its place, and is left";
-    }
 }
 
 // Which of the arrival numbers in question stand in logs that are whole, retained or not.
-Status GroupRepair::look_for_whole_frames() {
-    struct Looking final : FrameSink {
-        bool on_frame(std::uint64_t, const FrameHeader& header, ByteView body) override {
-            SampleFrame frame;
-            if (header.kind != FrameKind::sample || !decode_sample(header.flags, body, frame))
-                return true;
-            if (wanted.contains(frame.arrival))
-                (*found)[frame.arrival] = {log, SequenceNumber{frame.number}};
-            return true;
-        }
-        std::unordered_set<Arrival> wanted;
-        std::map<Arrival, Whole>* found{nullptr};
-        LogName log;
-    };
-    Looking looking;
-    looking.found = &whole_;
+Result<GroupRepair::WholeFrames> GroupRepair::find_whole_frames() const {
+    std::unordered_set<Arrival> wanted;
     for (const Source& source : sources_) {
-        if (source.refused) continue;
         for (const Found& found : source.samples)
-            looking.wanted.insert(found.arrival);
+            wanted.insert(found.entry.arrival);
     }
-    if (looking.wanted.empty()) return {};
+    WholeFrames whole;
+    if (wanted.empty()) return whole;
     for (const LogId id : segments_of(group_)) {
-        const LogFile& log = segments_[id].file;
-        looking.log = log.name();
-        const auto scanned = scan_path(files_, log.path(), looking);
+        const LogFile& log = store_.segments[id].file;
+        const auto on_sample = [&](std::uint64_t /*offset*/, const SampleFrame& frame) {
+            if (wanted.contains(frame.arrival)) whole[frame.arrival] = {log.name(), {frame.number}};
+        };
+        const auto scanned = scan_path(store_.files, log.path(), sample_sink(on_sample));
         if (!scanned) return tl::unexpected(scanned.error());
     }
-    return {};
+    return whole;
 }
 
-void GroupRepair::note_retained() {
-    std::set<std::pair<Guid, SequenceNumber>> wanted;
+void GroupRepair::judge(const WholeFrames& whole) {
+    // Of each sequence number that was found, whether the store retains it.
+    std::map<std::pair<Guid, SequenceNumber>, bool> is_retained;
     for (const Source& source : sources_) {
         for (const Found& found : source.samples)
-            wanted.emplace(source.log.writer, found.number);
+            is_retained[{source.log.writer, found.entry.number}] = false;
     }
     visit_retained(group_, [&](const SampleIndex::Entry& entry, const SampleIndex&) {
         retained_.insert(entry.arrival);
-        const Guid& writer = group_.writers[segments_[entry.log].writer].guid;
-        if (wanted.contains({writer, entry.number}))
-            retained_numbers_.emplace(writer, entry.number);
+        const Guid& writer = group_.writers[store_.segments[entry.log].writer].guid;
+        const auto known = is_retained.find({writer, entry.number});
+        if (known != is_retained.end()) known->second = true;
     });
-}
-
-void GroupRepair::judge(Source& source) {
-    const auto listed = [this](Arrival arrival) {
-        return checkpoint_ && std::ranges::binary_search(checkpoint_->retained, arrival);
+    std::set<Arrival> taken = retained_;  // arrival numbers that are spoken for
+    const auto listed = [this](const Found& found) {
+        return std::ranges::binary_search(checkpoint_.retained, found.entry.arrival);
     };
-    // A list made after the file was set aside cannot name what only that file has. A log of the
-    // same name is what an earlier repair, cut off, made of it.
-    source.exact = std::ranges::any_of(source.samples, [&](const Found& found) {
-        const auto other = whole_.find(found.arrival);
-        return listed(found.arrival) && (other == whole_.end() || other->second.log == source.log);
-    });
-    for (Found& found : source.samples) {
-        const auto other = whole_.find(found.arrival);
-        const bool elsewhere = other != whole_.end();
-        const bool another = elsewhere && (other->second.log.writer != source.log.writer ||
-                                           other->second.number != found.number);
-        const bool dead =
-            source.exact && found.arrival <= checkpoint_->as_of && !listed(found.arrival);
-        if (another || dead || !taken_.insert(found.arrival).second ||
-            retained_numbers_.contains({source.log.writer, found.number})) {
-            found.fate = Fate::already;
-        } else {
+    for (Source& source : sources_) {
+        // A list made after the file was set aside cannot name what only that file has. A log of
+        // the same name is what an earlier repair, cut off, made of it.
+        source.exact = std::ranges::any_of(source.samples, [&](const Found& found) {
+            const auto other = whole.find(found.entry.arrival);
+            return listed(found) && (other == whole.end() || other->second.first == source.log);
+        });
+        for (Found& found : source.samples) {
+            const std::pair id{source.log.writer, found.entry.number};
+            const auto other = whole.find(found.entry.arrival);
+            const bool elsewhere = other != whole.end();
+            const bool another =
+                elsewhere && id != std::pair(other->second.first.writer, other->second.second);
+            const bool dead =
+                source.exact && found.entry.arrival <= checkpoint_.as_of && !listed(found);
+            if (another || dead || !taken.insert(found.entry.arrival).second || is_retained[id])
+                continue;
             found.fate = elsewhere ? Fate::listed : Fate::added;
         }
     }
@@ -315,10 +240,10 @@ const WriterPolicies& GroupRepair::policies_of(const Guid& guid) const {
     const SourceWriter* const writer = find_writer(group_, guid);
     if (writer != nullptr && writer->policies.qos() && !writer->logs.empty()) {
         newest = &writer->policies;
-        segment = segments_[writer->logs.back()].file.name().segment;
+        segment = store_.segments[writer->logs.back()].file.name().segment;
     }
     for (const Source& source : sources_) {
-        if (source.refused || source.log.writer != guid || !source.policies.qos()) continue;
+        if (source.is_refused() || source.log.writer != guid || !source.policies.qos()) continue;
         if (source.log.segment <= segment) continue;
         newest = &source.policies;
         segment = source.log.segment;
@@ -332,30 +257,18 @@ void GroupRepair::retain_all() {
         SampleIndex::Entry entry;
         const InstanceKey* key;
         Guid writer;
-        Found* found;
     };
     std::vector<Item> items;
     visit_retained(group_, [&](const SampleIndex::Entry& entry, const SampleIndex& index) {
         const bool has_key = group_.meta.key.keyed && entry.instance != SampleIndex::none;
         const InstanceKey* const key = has_key ? &index.instance(entry.instance).key : nullptr;
-        items.push_back({entry, key, group_.writers[segments_[entry.log].writer].guid, nullptr});
-        items.back().entry.instance = items.back().entry.next = SampleIndex::none;
+        items.push_back({entry, key, group_.writers[store_.segments[entry.log].writer].guid});
     });
-    for (Source& source : sources_) {
-        for (Found& found : source.samples) {
-            if (!found.belongs()) continue;
-            SampleIndex::Entry entry;
-            entry.arrival = found.arrival;
-            entry.number = found.number;
-            entry.source_timestamp = found.source_timestamp;
-            entry.payload_size = found.payload_size;
-            entry.flags = found.flags;
-            const auto known = group_.by_guid.find(source.log.writer);
-            entry.writer = static_cast<std::uint16_t>(
-                known != group_.by_guid.end() ? known->second : ~WriterIndex{0});
-            items.push_back({entry, found.key ? &*found.key : nullptr, source.log.writer, &found});
-        }
-    }
+    visit_returning([&](const Source& source, const Found& found) {
+        items.push_back({found.entry, found.key ? &*found.key : nullptr, source.log.writer});
+        items.back().entry.writer = static_cast<std::uint16_t>(
+            find_index(group_, source.log.writer).value_or(~WriterIndex{0}));
+    });
     std::ranges::sort(items, {}, [](const Item& item) { return item.entry.arrival; });
     const bool keyed = group_.meta.key.keyed;
     const bool per_writer = group_.meta.contract.scope != ContractScope::topic;
@@ -371,51 +284,52 @@ void GroupRepair::retain_all() {
                                   std::ranges::any_of(histories, has_it);
         const Contract contract = policies_of(item.writer).contract(group_.meta);
         retain(index, keyed, contract, item.entry, item.key, evicted, is_elsewhere);
+        final_list_.insert(item.entry.arrival);
     }
-    std::unordered_set<Arrival> gone;
     for (const SampleIndex::Entry& entry : evicted)
-        gone.insert(entry.arrival);
-    for (const Item& item : items) {
-        if (!gone.contains(item.entry.arrival)) continue;
-        if (item.found != nullptr) item.found->fate = Fate::already;
-        if (item.found == nullptr) replaced_.insert(item.entry.arrival);
-    }
-}
-
-void GroupRepair::count() {
+        final_list_.erase(entry.arrival);
     for (Source& source : sources_) {
-        RepairedFile& report = reports_[source.report];
-        for (const Found& found : source.samples) {
-            if (found.belongs()) ++report.added;
-            if (found.fate == Fate::already) ++report.already;
+        for (Found& found : source.samples) {
+            if (!final_list_.contains(found.entry.arrival)) found.fate = Fate::already;
         }
-        if (source.refused) continue;
-        report.action = report.added > 0 ? RepairAction::restored : RepairAction::nothing_added;
-        if (report.found == 0) report.reason = "no whole sample is in it";
     }
 }
 
 Status GroupRepair::read(const OnWork& on_work, WorkProgress& work) {
     if (sources_.empty()) return {};
+    std::set<LogName> left_in_place;
     for (Source& source : sources_) {
-        if (source.refused) continue;
-        if (auto done = read_source(source, on_work, work); !done) return done;
+        if (auto done = source.is_refused() ? Status{} : read_source(source, on_work, work); !done)
+            return done;
+        if (source.in_place && source.is_refused()) left_in_place.insert(source.log);
     }
-    refuse_without_place();
-    auto list = read_checkpoint(files_, group_.folder);
-    if (!list && !is_unreadable(list.error())) return tl::unexpected(list.error());
-    if (list && *list && (*list)->checkpoint && (*list)->scan.header.group == group_.hash)
-        checkpoint_ = std::move((*list)->checkpoint);
-    if (auto done = look_for_whole_frames(); !done) return done;
-    note_retained();
-    taken_ = retained_;
     for (Source& source : sources_) {
-        if (source.refused) source.samples.clear();
-        judge(source);
+        // What comes back of a log takes the log's name, which a file that is left may have.
+        if (!source.is_refused() && left_in_place.contains(source.log))
+            source.report.reason = log_name(source.log) + " is in its place, and is left";
+        if (source.is_refused()) source.samples.clear();
     }
+    auto list = read_checkpoint(store_.files, group_.folder, group_.hash);
+    if (!list && list.error().code != Errc::not_found && !is_unreadable(list.error()))
+        return tl::unexpected(list.error());
+    if (list && list->checkpoint) checkpoint_ = std::move(*list->checkpoint);
+    const auto whole = find_whole_frames();
+    if (!whole) return tl::unexpected(whole.error());
+    judge(*whole);
     retain_all();
-    count();
     return {};
+}
+
+void GroupRepair::add_reports(std::vector<RepairedFile>& reports) const {
+    for (const Source& source : sources_) {
+        RepairedFile& report = reports.emplace_back(source.report);
+        if (source.is_refused()) continue;
+        report.added =
+            static_cast<std::uint64_t>(std::ranges::count_if(source.samples, &Found::belongs));
+        report.already = report.found - report.added;
+        report.action = report.added > 0 ? RepairAction::restored : RepairAction::nothing_added;
+        if (report.found == 0) report.reason = "no whole sample is in it";
+    }
 }
 
 }  // namespace durability::store

@@ -17,48 +17,26 @@
 #include <tuple>
 
 namespace durability::store {
-namespace {
-
-constexpr std::size_t copy_size = 1U << 20U;
-
-}  // namespace
-
-// Where the sample frames of a whole log lie.
-struct GroupRepair::PieceSink final : FrameSink {
-    bool on_frame(std::uint64_t offset, const FrameHeader& header, ByteView body) override {
-        SampleFrame frame;
-        if (header.kind == FrameKind::sample && decode_sample(header.flags, body, frame))
-            pieces.push_back({frame.arrival, file, 0, offset, header.payload_length});
-        return true;
-    }
-    File* file{nullptr};
-    std::vector<Piece> pieces;
-};
-
-// Header and body as they are, but for the salt; padding carries nothing and may be damaged too.
-Status GroupRepair::append_frame(const Piece& piece, std::uint32_t salt, Buffer& out) {
-    const std::size_t size = frame_header_size + piece.body_size;
-    const std::size_t begin = out.size();
-    out.resize(begin + frame_size(piece.body_size));
-    const auto got = piece.file->read(piece.offset, std::span(out).subspan(begin, size));
-    if (!got) return tl::unexpected(got.error());
-    if (*got != size) return fail(Errc::io, "the file became shorter while it was read");
-    salt_frames(std::span(out).subspan(begin), piece.salt ^ salt);
-    return {};
-}
 
 Status GroupRepair::copy_frames(const std::vector<Piece>& pieces,
                                 File& target,
                                 std::uint32_t salt,
                                 std::uint64_t& size) {
+    constexpr std::size_t copy_size = 1U << 20U;
     Buffer bytes;
-    Arrival last = 0;
-    for (std::size_t i = 0; i < pieces.size(); ++i) {
-        if (pieces[i].arrival != last) {
-            if (auto read = append_frame(pieces[i], salt, bytes); !read) return read;
-            last = pieces[i].arrival;
-        }
-        if (bytes.size() < copy_size && i + 1 < pieces.size()) continue;
+    for (const Piece& piece : pieces) {
+        // Header and body as they are, but for the salt; padding carries nothing and may be damaged
+        // too.
+        const std::size_t body =
+            sample_fixed_size + optional_size(piece.entry.flags) + piece.entry.payload_size;
+        bytes.resize(bytes.size() + frame_size(body));
+        const auto frame = std::span(bytes).last(frame_size(body));
+        const auto got = piece.file->read(piece.offset, frame.first(frame_header_size + body));
+        if (!got) return tl::unexpected(got.error());
+        if (*got != frame_header_size + body)
+            return fail(Errc::io, "the file became shorter while it was read");
+        salt_frames(frame, piece.salt ^ salt);
+        if (bytes.size() < copy_size && &piece != &pieces.back()) continue;
         if (auto done = target.write(size, bytes); !done) return done;
         size += bytes.size();
         bytes.clear();
@@ -66,81 +44,50 @@ Status GroupRepair::copy_frames(const std::vector<Piece>& pieces,
     return {};
 }
 
-bool GroupRepair::is_last(const LogName& log) const {
-    const auto comes_later = [&](const LogName& other) {
-        return other.writer == log.writer && other.segment > log.segment;
-    };
-    const bool will_be = std::ranges::any_of(sources_, [&](const Source& source) {
-        return comes_later(source.log) &&
-               std::ranges::any_of(source.samples,
-                                   [](const Found& found) { return found.fate == Fate::added; });
-    });
-    return !will_be && std::ranges::none_of(names_, [&](const std::string& name) {
-        const auto other = parse_log_name(name);
-        return other && comes_later(*other);
-    });
-}
-
-std::set<Arrival> GroupRepair::final_list() const {
-    std::set<Arrival> list = retained_;
-    for (const Arrival arrival : replaced_)
-        list.erase(arrival);
-    for (const Source& source : sources_) {
-        for (const Found& found : source.samples) {
-            if (found.belongs()) list.insert(found.arrival);
-        }
-    }
-    return list;
-}
-
 Status GroupRepair::write_list(const std::set<Arrival>& arrivals) {
-    Checkpoint list;
-    list.as_of = arrivals_.next() - 1;
-    list.retained.assign(arrivals.begin(), arrivals.end());
-    return replace_file(
-        files_, group_.folder, layout::checkpoint, encode_checkpoint(list, group_.hash), true);
+    const Checkpoint list{store_.arrivals.next() - 1, {arrivals.begin(), arrivals.end()}};
+    return replace_file(store_.files,
+                        group_.folder,
+                        layout::checkpoint,
+                        encode_checkpoint(list, group_.hash),
+                        true);
 }
 
-// A log of that name from the frames of one that is there already, if any, and what was found.
-Status GroupRepair::write_log(const LogName& log) {
-    const std::string name = log_name(log);
-    const std::string path = join(group_.folder, name);
-    PieceSink base;
-    std::shared_ptr<File> there;
-    const bool is_there =
-        names_.contains(name) && std::ranges::none_of(sources_, [&](const Source& source) {
-            return source.in_place && source.name == name;
-        });
-    if (is_there) {
-        auto opened = files_.open(path, OpenMode::read_only);
-        if (!opened) return tl::unexpected(opened.error());
-        there = std::move(*opened);
-        base.file = there.get();
-        const auto scanned = scan_file(*there, base);
-        if (!scanned) return tl::unexpected(scanned.error());
-        for (Piece& piece : base.pieces)
-            piece.salt = scanned->header.salt;
+void GroupRepair::plan_logs(const Guid& guid,
+                            const std::vector<DirectoryEntry>& entries,
+                            std::vector<NewLog>& logs) const {
+    const SourceWriter* const writer = find_writer(group_, guid);
+    NumberSet known = writer != nullptr ? writer->known : NumberSet{};
+    bool all_known = true;
+    std::map<std::uint32_t, std::vector<Piece>> added;  // by segment
+    visit_returning([&](const Source& source, const Found& found) {
+        if (source.log.writer != guid) return;
+        all_known = all_known && known.contains(found.entry.number);
+        known.insert(found.entry.number);
+        if (found.fate == Fate::added)
+            added[source.log.segment].push_back(
+                {found.entry, source.file.get(), source.salt, found.offset});
+    });
+    std::uint32_t last = added.empty() ? 0 : added.rbegin()->first;
+    std::uint32_t unused = 1;
+    for (const DirectoryEntry& entry : entries) {
+        const bool aside = is_set_aside(entry.name);
+        const auto log = parse_log_name(aside ? name_before(entry.name) : entry.name);
+        if (!log || log->writer != guid) continue;
+        if (!aside) last = std::max(last, log->segment);
+        unused = std::max(unused, log->segment + 1);
     }
-    NumberSet known;
-    const SourceWriter* const writer = find_writer(group_, log.writer);
-    if (writer != nullptr) known = writer->known;
-    for (const Source& source : sources_) {
-        if (source.log.writer != log.writer) continue;
-        for (const Found& found : source.samples) {
-            if (found.belongs()) known.insert(found.number);
-            if (found.fate != Fate::added || source.log != log) continue;
-            base.pieces.push_back(
-                {found.arrival, source.file.get(), source.salt, found.offset, found.body_size});
-        }
+    for (auto& [segment, pieces] : added) {
+        const LogName name{guid, segment};
+        logs.push_back(
+            {name, std::move(pieces), segment == last ? end_of_writer(name, known) : Buffer{}});
     }
-    std::ranges::stable_sort(base.pieces, {}, &Piece::arrival);
-
-    Buffer back;
-    if (is_last(log)) back = end_of_writer(log, known);
-    return write_file(log, base.pieces, std::move(back));
+    // The last segment of a writer says which numbers are not to be stored again.
+    if (!added.contains(last) && writer != nullptr && !all_known)
+        logs.push_back({{guid, unused}, {}, end_of_writer({guid, unused}, known)});
 }
 
-Buffer GroupRepair::end_of_writer(const LogName& log, const NumberSet& known) {
+Buffer GroupRepair::end_of_writer(const LogName& log, const NumberSet& known) const {
     Buffer back;
     encode_marks(known, back);
     // The damaged file was the last to say whether the writer is gone; else the store knows.
@@ -155,113 +102,91 @@ Buffer GroupRepair::end_of_writer(const LogName& log, const NumberSet& known) {
     return back;
 }
 
-Status GroupRepair::write_file(const LogName& log, const std::vector<Piece>& pieces, Buffer back) {
-    const std::string path = join(group_.folder, log_name(log));
+// Merges the pieces with the log of that name, if there is one. Beside, synced, renamed, the folder
+// synced.
+Status GroupRepair::write_log(NewLog log) {
+    FileSystem& files = store_.files;
+    const std::string path = join(group_.folder, log_name(log.name));
+    std::vector<Piece> pieces;
+    const auto there = files.open(path, OpenMode::read_only);
+    if (!there && there.error().code != Errc::not_found) return tl::unexpected(there.error());
+    if (there) {
+        const auto on_sample = [&](std::uint64_t offset, const SampleFrame& frame) {
+            pieces.push_back({entry_of(frame, offset), there->get(), 0, offset});
+        };
+        const auto scanned = scan_file(**there, sample_sink(on_sample));
+        if (!scanned) return tl::unexpected(scanned.error());
+        for (Piece& piece : pieces)
+            piece.salt = scanned->header.salt;
+    }
+    pieces.insert(pieces.end(), log.pieces.begin(), log.pieces.end());
+    sort_by_arrival(pieces, [](const Piece& piece) { return piece.entry.arrival; });
+
     const std::string temporary = path + std::string(layout::temporary_suffix);
-    auto target = files_.open(temporary, OpenMode::create);
+    auto target = files.open(temporary, OpenMode::create);
     if (!target) return tl::unexpected(target.error());
     const std::uint32_t salt = new_salt();
-    const Buffer front = segment_front(group_, log, policies_of(log.writer), salt);
+    const Buffer front = segment_front(group_, log.name, policies_of(log.name.writer), salt);
     std::uint64_t size = front.size();
     Status done = (*target)->write(0, front);
     if (done) done = copy_frames(pieces, **target, salt, size);
-    encode_commit({size + back.size(), size + back.size()}, back);
-    salt_frames(back, salt);
-    if (done) done = (*target)->write(size, back);
+    encode_commit({size + log.back.size(), size + log.back.size()}, log.back);
+    salt_frames(log.back, salt);
+    if (done) done = (*target)->write(size, log.back);
     if (done) done = (*target)->sync();
-    if (done) done = files_.rename(temporary, path);
-    if (!done) {
-        std::ignore = files_.remove(temporary);  // else the next start does
-        return done;
-    }
-    names_.insert(log_name(log));
-    return files_.sync_directory(group_.folder);
+    if (done) done = files.rename(temporary, path);
+    if (done) return files.sync_directory(group_.folder);
+    std::ignore = files.remove(temporary);  // else the next start does
+    return done;
 }
 
-// The last segment of a writer says which numbers are not to be stored again.
-Status GroupRepair::write_marks(const Guid& guid, const std::set<LogName>& written) {
-    SourceWriter* const writer = find_writer(group_, guid);
-    const bool said = std::ranges::any_of(
-        written, [&](const LogName& log) { return log.writer == guid && is_last(log); });
-    if (said || writer == nullptr) return {};
-    bool all_known = true;
-    for (const Source& source : sources_) {
-        if (source.log.writer != guid) continue;
-        for (const Found& found : source.samples) {
-            if (!found.belongs()) continue;
-            all_known = all_known && writer->known.contains(found.number);
-            writer->known.insert(found.number);
-        }
-    }
-    if (all_known) return {};
-    std::uint32_t next = 1;
-    for (const std::string& name : names_) {
-        const auto log = parse_log_name(is_set_aside(name) ? name_before(name) : name);
-        if (log && log->writer == guid) next = std::max(next, log->segment + 1);
-    }
-    return write_file({guid, next}, {}, end_of_writer({guid, next}, writer->known));
-}
-
-Status GroupRepair::put_away(Source& source) {
-    RepairedFile& report = reports_[source.report];
-    const auto is_taken = [this](const std::string& name) { return names_.contains(name); };
-    const std::string target = free_repaired_name(source.name, is_taken);
-    if (auto done = files_.rename(join(group_.folder, source.name), join(group_.folder, target));
-        !done) {
-        return done;
-    }
-    names_.insert(target);
-    report.moved_to = join(group_.folder, target);
-    return {};
-}
-
-Status GroupRepair::write() {
-    if (dry_run_ || sources_.empty()) return {};
-    // A damaged file under its own name makes room first, as the daemon would have had it.
-    for (Source& source : sources_) {
-        if (!source.in_place || source.refused) continue;
-        const auto moved = quarantine(files_, group_.folder, source.name);
-        if (!moved) return tl::unexpected(moved.error());
-        names_.erase(source.name);
-        source.name = moved->substr(group_.folder.size() + 1);
-        source.in_place = false;
-        names_.insert(source.name);
-    }
-    std::set<LogName> logs;
+// Steps 1 to 3.
+Status GroupRepair::write_history() {
     std::set<Guid> writers;
     std::set<Arrival> until_then = retained_;
     bool exact = true;
-    Arrival newest = 0;
-    for (const Source& source : sources_) {
-        for (const Found& found : source.samples) {
-            if (!found.belongs()) continue;
-            if (found.fate == Fate::added) logs.insert(source.log);
-            writers.insert(source.log.writer);
-            newest = std::max(newest, found.arrival);
-            exact = exact && source.exact;
-            // Named by the list in force, it is retained as soon as it is there again.
-            if (source.exact && found.arrival <= checkpoint_->as_of)
-                until_then.insert(found.arrival);
-        }
+    visit_returning([&](const Source& source, const Found& found) {
+        writers.insert(source.log.writer);
+        store_.arrivals.note_recovered(found.entry.arrival);
+        exact = exact && source.exact;
+        // Named by the list in force, it is retained as soon as it is there again.
+        if (source.exact && found.entry.arrival <= checkpoint_.as_of)
+            until_then.insert(found.entry.arrival);
+    });
+    if (writers.empty()) return {};
+    const auto entries = store_.files.list(group_.folder);
+    if (!entries) return tl::unexpected(entries.error());
+    std::vector<NewLog> logs;
+    for (const Guid& writer : writers)
+        plan_logs(writer, *entries, logs);
+    // Logs that only hold marks come after all samples.
+    std::stable_partition(
+        logs.begin(), logs.end(), [](const NewLog& log) { return !log.pieces.empty(); });
+    if (auto done = exact ? Status{} : write_list(until_then); !done) return done;
+    for (NewLog& log : logs) {
+        if (auto done = write_log(std::move(log)); !done) return done;
     }
-    arrivals_.note_recovered(newest);
-    if (!writers.empty()) {
-        if (!exact) {
-            if (auto done = write_list(until_then); !done) return done;
-        }
-        for (const LogName& log : logs) {
-            if (auto done = write_log(log); !done) return done;
-        }
-        for (const Guid& writer : writers) {
-            if (auto done = write_marks(writer, logs); !done) return done;
-        }
-        if (auto done = write_list(final_list()); !done) return done;
-    }
+    return write_list(final_list_);
+}
+
+Status GroupRepair::write() {
+    if (store_.segments.is_read_only() || sources_.empty()) return {};
+    // A damaged file under its own name makes room first, as the daemon would have had it.
     for (Source& source : sources_) {
-        if (source.refused) continue;
-        if (auto done = put_away(source); !done) return done;
+        if (!source.in_place || source.is_refused()) continue;
+        const auto moved = quarantine(store_.files, group_.folder, source.name);
+        if (!moved) return tl::unexpected(moved.error());
+        source.name = moved->substr(group_.folder.size() + 1);
     }
-    return files_.sync_directory(group_.folder);
+    if (auto done = write_history(); !done) return done;
+    for (Source& source : sources_) {
+        if (source.is_refused()) continue;
+        const auto moved =
+            add_suffix(store_.files, group_.folder, source.name, layout::repaired_suffix);
+        if (!moved) return tl::unexpected(moved.error());
+        source.report.moved_to = *moved;
+    }
+    return store_.files.sync_directory(group_.folder);
 }
 
 }  // namespace durability::store

@@ -1,100 +1,64 @@
 #include "store/repair/repair.hpp"
 
-#include "store/recovery/loaded_store.hpp"
+#include "store/log/folders.hpp"
 #include "store/repair/group_repair.hpp"
 
 #include <algorithm>
-#include <memory>
+#include <deque>
 
 namespace durability::store {
 namespace {
 
-// Anything: whether a file that holds no samples can be used is asked, not what is in it.
-struct AnySink final : FrameSink {
-    bool on_frame(std::uint64_t, const FrameHeader&, ByteView) override { return true; }
-};
+using Entries = std::vector<DirectoryEntry>;
 
 class Repairer {
   public:
-    Repairer(FileSystem& files, const RepairOptions& options)
-        : options_(options), store_(files, store_options(options)) {
-        if (options.dry_run) store_.segments.set_read_only();
-    }
+    explicit Repairer(LoadedStore& store) : store_(store) {}
 
-    Result<RepairReport> run(Out& out, const OnWork& on_work);
+    // `entries` are those of the disk folder, after recovery.
+    Status repair_records(const Entries& entries);
+    Status repair_groups(const Entries& entries, const OnWork& on_work);
+    RepairReport report;
 
   private:
-    static StoreOptions store_options(const RepairOptions& options) {
-        StoreOptions result;
-        result.disk_directory = options.directory;
-        result.limits.sample_size = largest_sample;
-        result.limits.open_files = 0;  // no sample is read from the store
-        result.key_finders = options.key_finders;
-        return result;
-    }
-    Status repair_groups(const OnWork& on_work);
-    Status repair_records();
     Status repair_record_file(const std::string& name, const RecordFile::Table& present);
     Status look_at_folder(const std::string& folder, bool served);
     Status leave(const std::string& path, const Error& why);
-    Status put_away(const std::string& folder, const std::string& name, RepairedFile& report);
-    Result<Arrival> first_unknown_arrival();
+    Status put_away(const std::string& folder, const std::string& name, RepairedFile& file);
 
-    const RepairOptions& options_;
-    LoadedStore store_;
-    RepairReport report_;
+    LoadedStore& store_;
+    const std::string& directory_{store_.options.disk_directory};
+    const bool dry_run_{store_.segments.is_read_only()};
 };
 
-Result<RepairReport> Repairer::run(Out& out, const OnWork& on_work) {
-    if (!options_.dry_run) {
-        if (auto locked = store_.lock.lock_disk(); !locked) return tl::unexpected(locked.error());
-    }
-    if (auto done = store_.recovery.recover({}, out); !done) return tl::unexpected(done.error());
-    if (auto done = repair_records(); !done) return tl::unexpected(done.error());
-    if (auto done = repair_groups(on_work); !done) return tl::unexpected(done.error());
-    return std::move(report_);
-}
-
-// Numbers from here on were never given out, as far as the records can be trusted with that.
-Result<Arrival> Repairer::first_unknown_arrival() {
-    const auto entries = store_.files.list(options_.directory);
-    if (!entries) return tl::unexpected(entries.error());
-    const bool damaged = std::ranges::any_of(*entries, [](const DirectoryEntry& entry) {
+Status Repairer::repair_groups(const Entries& entries, const OnWork& on_work) {
+    // Numbers from the ceiling on were never given out, as far as the records can be trusted with
+    // that.
+    const bool damaged = std::ranges::any_of(entries, [](const DirectoryEntry& entry) {
         return is_set_aside(entry.name) && name_before(entry.name) == layout::records;
     });
-    const bool known = store_.arrivals.ceiling() > 0 && !damaged;
-    return known ? store_.arrivals.ceiling() : max_arrival;
-}
-
-Status Repairer::repair_groups(const OnWork& on_work) {
-    const auto bound = first_unknown_arrival();
-    if (!bound) return tl::unexpected(bound.error());
-    std::vector<std::unique_ptr<GroupRepair>> repairs;
+    const Arrival ceiling = store_.arrivals.ceiling();
+    std::deque<GroupRepair> repairs;
     WorkProgress work;
     for (const auto& group : store_.groups) {
-        repairs.push_back(std::make_unique<GroupRepair>(
-            store_.files, store_.segments, store_.arrivals, *group, options_.dry_run, *bound));
-        const auto bytes = repairs.back()->measure();
+        const auto bytes =
+            repairs.emplace_back(store_, *group, ceiling > 0 && !damaged ? ceiling : max_arrival)
+                .measure();
         if (!bytes) return tl::unexpected(bytes.error());
         work.total += *bytes;
     }
-    for (std::size_t i = 0; i < repairs.size(); ++i) {
-        if (auto done = repairs[i]->read(on_work, work); !done) return done;
-        if (auto done = repairs[i]->write(); !done) return done;
-        const auto& files = repairs[i]->files();
-        report_.files.insert(report_.files.end(), files.begin(), files.end());
-        repairs[i].reset();
-        if (auto done = look_at_folder(store_.groups[static_cast<GroupHandle>(i)]->folder, true);
-            !done)
-            return done;
+    for (const auto& group : store_.groups) {
+        if (auto done = repairs.front().read(on_work, work); !done) return done;
+        if (auto done = repairs.front().write(); !done) return done;
+        repairs.front().add_reports(report.files);
+        repairs.pop_front();
+        if (auto done = look_at_folder(group->folder, true); !done) return done;
     }
     // Folders without usable metadata: nobody can say what their samples are.
-    const auto entries = store_.files.list(options_.directory);
-    if (!entries) return tl::unexpected(entries.error());
-    for (const DirectoryEntry& entry : *entries) {
-        const std::string path = join(options_.directory, entry.name);
-        const bool served = store_.groups.is_taken(path);
-        if (entry.kind != FileKind::directory || !parse_group_folder(entry.name) || served)
+    for (const auto& [name, kind] : entries) {
+        const std::string path = join(directory_, name);
+        if (kind != FileKind::directory || !parse_group_folder(name) ||
+            store_.groups.is_taken(path))
             continue;
         if (auto done = look_at_folder(path, false); !done) return done;
     }
@@ -104,10 +68,9 @@ Status Repairer::repair_groups(const OnWork& on_work) {
 // What cannot be read is named; the rest is repaired.
 Status Repairer::leave(const std::string& path, const Error& why) {
     if (!is_unreadable(why)) return tl::unexpected(why);
-    RepairedFile report;
-    report.path = path;
-    report.reason = why.text();
-    report_.files.push_back(std::move(report));
+    RepairedFile& file = report.files.emplace_back();
+    file.path = path;
+    file.reason = why.text();
     return {};
 }
 
@@ -120,111 +83,84 @@ Status Repairer::look_at_folder(const std::string& folder, bool served) {
         const std::string_view before = aside ? name_before(entry.name) : entry.name;
         const bool small = before == layout::meta || before == layout::checkpoint;
         if (entry.kind != FileKind::regular || (!aside && !small) || (served && !small)) continue;
-        RepairedFile report;
-        report.path = join(folder, entry.name);
+        const std::string path = join(folder, entry.name);
+        std::string reason = "the folder's metadata is lost, and no whole log has it";
         if (!aside) {
-            AnySink sink;
-            const auto scan = scan_path(store_.files, report.path, sink);
+            // Whether the file can be used is asked, not what is in it.
+            const auto scan = scan_path(store_.files, path, [](auto, auto, auto) { return true; });
             if (!scan && !is_unreadable(scan.error())) return tl::unexpected(scan.error());
             if (scan && scan->verdict == TailVerdict::clean) continue;
-            if (!scan) report.reason = scan.error().text();
+            if (!scan) reason = scan.error().text();
         }
-        if (!served) {
-            if (report.reason.empty())
-                report.reason = "the folder's metadata is lost, and no whole log has it";
-            report_.files.push_back(std::move(report));
-            continue;
-        }
-        report.action = RepairAction::replaced;
-        report.reason = before == layout::meta ? "restored from a log"
-                                               : "what is kept was worked out from the logs";
-        if (auto done = put_away(folder, entry.name, report); !done) return done;
-        report_.files.push_back(std::move(report));
+        RepairedFile& file = report.files.emplace_back();
+        file.path = path;
+        file.reason = reason;
+        if (!served) continue;
+        file.action = RepairAction::replaced;
+        file.reason = before == layout::meta ? "restored from a log"
+                                             : "what is kept was worked out from the logs";
+        if (auto done = put_away(folder, entry.name, file); !done) return done;
     }
     return {};
 }
 
-Status Repairer::put_away(const std::string& folder,
-                          const std::string& name,
-                          RepairedFile& report) {
-    if (options_.dry_run) return {};
-    const auto entries = store_.files.list(folder);
-    if (!entries) return tl::unexpected(entries.error());
-    const std::string target = free_repaired_name(name, [&](const std::string& wanted) {
-        return std::ranges::any_of(
-            *entries, [&](const DirectoryEntry& entry) { return entry.name == wanted; });
-    });
-    if (auto done = store_.files.rename(join(folder, name), join(folder, target)); !done)
-        return done;
-    report.moved_to = join(folder, target);
+Status Repairer::put_away(const std::string& folder, const std::string& name, RepairedFile& file) {
+    if (dry_run_) return {};
+    const auto moved = add_suffix(store_.files, folder, name, layout::repaired_suffix);
+    if (!moved) return tl::unexpected(moved.error());
+    file.moved_to = *moved;
     return store_.files.sync_directory(folder);
 }
 
-Status Repairer::repair_records() {
-    const auto entries = store_.files.list(options_.directory);
-    if (!entries) return tl::unexpected(entries.error());
-    RecordFile::Table present = store_.records.table();
-    std::vector<std::string> damaged;
-    for (const DirectoryEntry& entry : *entries) {
-        if (entry.kind != FileKind::regular) continue;
-        if (options_.dry_run && entry.name == layout::records) {
-            RecordFile::Table table;
-            RecordSink sink(table);
-            const auto scanned =
-                scan_path(store_.files, join(options_.directory, entry.name), sink);
-            if (!scanned) return tl::unexpected(scanned.error());
-            if (scanned->verdict == TailVerdict::clean || scanned->verdict == TailVerdict::torn) {
-                present = std::move(table);
-            } else {
-                damaged.push_back(entry.name);
-            }
+Status Repairer::repair_records(const Entries& entries) {
+    // A dry run has not opened records.log, which comes before the quarantined ones in `entries`.
+    RecordFile::Table scanned;
+    const RecordFile::Table& present = dry_run_ ? scanned : store_.records.table();
+    for (const auto& [name, kind] : entries) {
+        if (kind != FileKind::regular) continue;
+        if (dry_run_ && name == layout::records) {
+            const auto scan = scan_path(store_.files, join(directory_, name), record_sink(scanned));
+            if (!scan) return tl::unexpected(scan.error());
+            if (scan->verdict == TailVerdict::clean || scan->verdict == TailVerdict::torn) continue;
+            scanned.clear();
+        } else if (!awaits_repair(name) || name_before(name) != layout::records) {
+            continue;
         }
-        if (awaits_repair(entry.name) && name_before(entry.name) == layout::records)
-            damaged.push_back(entry.name);
-    }
-    for (const std::string& name : damaged) {
         if (auto done = repair_record_file(name, present); !done) return done;
-        if (!options_.dry_run) present = store_.records.table();
     }
     return {};
 }
 
 Status Repairer::repair_record_file(const std::string& name, const RecordFile::Table& present) {
-    RepairedFile report;
-    report.path = join(options_.directory, name);
-    const auto file = store_.files.open(report.path, OpenMode::read_only);
-    if (!file) return leave(report.path, file.error());
+    const std::string path = join(directory_, name);
+    const auto opened = store_.files.open(path, OpenMode::read_only);
+    if (!opened) return leave(path, opened.error());
     RecordFile::Table table;
-    RecordSink sink(table);
-    const auto result = salvage(**file, sink);
-    if (!result) return leave(report.path, result.error());
-    report.bytes = result->file_size;
-    report.unreadable = result->unreadable;
-    report.found = table.size();
-    if (result->header_verdict == HeaderVerdict::newer) {
-        report.reason = "written by a newer version";
-        report_.files.push_back(std::move(report));
+    const auto result = salvage(**opened, record_sink(table));
+    if (!result) return leave(path, result.error());
+    RepairedFile& file = report.files.emplace_back();
+    file.path = path;
+    file.bytes = result->file_size;
+    file.unreadable = result->unreadable;
+    file.found = table.size();
+    if (result->verdict == HeaderVerdict::newer) {
+        file.reason = "written by a newer version";
         return {};
     }
     for (const auto& [key, value] : table) {
         // The daemon made itself another identity when it lost the old one; and the store's own
         // numbers are above the old ones already.
         if (present.contains(key) || key.first == RecordKind::store ||
-            key.first == RecordKind::identity) {
-            ++report.already;
+            key.first == RecordKind::identity)
             continue;
-        }
-        ++report.added;
-        if (options_.dry_run) continue;
+        ++file.added;
+        if (dry_run_) continue;
         if (auto done = store_.records.set(key.first, key.second, value); !done) return done;
     }
-    if (!options_.dry_run) {
-        if (auto done = store_.records.sync(); !done) return done;
-    }
-    report.action = report.added > 0 ? RepairAction::restored : RepairAction::nothing_added;
-    if (auto done = put_away(options_.directory, name, report); !done) return done;
-    report_.files.push_back(std::move(report));
-    return {};
+    if (auto done = dry_run_ ? Status{} : store_.records.sync(); !done) return done;
+    file.already = file.found - file.added;
+    file.action = file.added > 0 ? RepairAction::restored : RepairAction::nothing_added;
+    return put_away(directory_, name, file);
 }
 
 }  // namespace
@@ -252,7 +188,22 @@ Result<RepairReport> repair(FileSystem& files,
                             const RepairOptions& options,
                             std::vector<Completion>& out,
                             const OnWork& on_work) {
-    return Repairer(files, options).run(out, on_work);
+    LoadedStore store(files, {});
+    store.options.disk_directory = options.directory;
+    store.options.limits.sample_size = largest_sample;
+    store.options.limits.open_files = 0;  // no sample is read from the store
+    store.options.key_finders = options.key_finders;
+    if (options.dry_run) store.segments.set_read_only();
+    Status done = options.dry_run ? Status{} : store.lock.lock(options.directory);
+    if (done) done = store.recovery.recover({}, out);
+    if (!done) return tl::unexpected(done.error());
+    const auto entries = files.list(options.directory);
+    if (!entries) return tl::unexpected(entries.error());
+    Repairer repairer(store);
+    done = repairer.repair_records(*entries);
+    if (done) done = repairer.repair_groups(*entries, on_work);
+    if (!done) return tl::unexpected(done.error());
+    return std::move(repairer.report);
 }
 
 }  // namespace durability::store

@@ -6,6 +6,7 @@
 #include "store/log/writer_policies.hpp"
 
 #include <charconv>
+#include <tuple>
 
 namespace durability::store {
 namespace {
@@ -58,45 +59,39 @@ class Verifier {
   public:
     Verifier(FileSystem& files, const OnWork& on_work) : files_(files), on_work_(on_work) {}
 
-    // What there is to read, for whoever watches; a file that cannot be opened is reported later.
-    void measure(const std::string& folder, unsigned depth) {
-        const auto entries = files_.list(folder);
-        if (!entries) return;
-        for (const DirectoryEntry& entry : *entries) {
-            const std::string path = join(folder, entry.name);
-            if (entry.kind == FileKind::directory && depth > 0 && is_folder_of_ours(entry.name))
-                measure(path, depth - 1);
-            if (entry.kind != FileKind::regular || !is_read(role_of(entry.name))) continue;
-            const auto file = files_.open(path, OpenMode::read_only);
-            const auto size = file ? (*file)->size() : Result<std::uint64_t>(0);
-            if (size) total_ += *size;
-        }
+    Result<VerifyReport> run(const std::string& folder) {
+        // For whoever watches, a first walk adds up what there is to read. The second reports
+        // errors.
+        if (on_work_) std::ignore = walk(folder, 2);
+        total_ = std::exchange(report_, {}).bytes;
+        if (auto done = walk(folder, 2); !done) return tl::unexpected(std::move(done.error()));
+        return std::move(report_);
     }
 
+  private:
     // A state folder holds domain folders, these hold group folders; nothing of ours is deeper.
     Status walk(const std::string& folder, unsigned depth) {
         auto entries = files_.list(folder);
         if (!entries) return tl::unexpected(std::move(entries.error()));
+        const auto group = parse_group_folder(folder.substr(folder.find_last_of('/') + 1));
         for (const DirectoryEntry& entry : *entries) {
-            const std::string path = join(folder, entry.name);
+            FileReport one;
+            one.path = join(folder, entry.name);
+            Status done;
             if (entry.kind == FileKind::directory && depth > 0 && is_folder_of_ours(entry.name)) {
-                if (auto inner = walk(path, depth - 1); !inner) {
-                    FileReport one;
-                    one.path = path;
-                    one.role = FileRole::folder;
-                    if (auto told = not_read(std::move(one), inner.error()); !told) return told;
-                }
+                one.role = FileRole::folder;
+                done = walk(one.path, depth - 1);
+                if (done) continue;
             } else if (entry.kind == FileKind::regular) {
-                if (auto done = check(path, entry.name); !done) return done;
-            } else {
-                foreign(path);
+                if (entry.name == layout::lease) continue;
+                one.role = role_of(entry.name);
+                if (is_read(one.role)) done = scan(one, group, parse_log_name(entry.name));
             }
+            if (auto added = add(std::move(one), done); !added) return added;
         }
         return {};
     }
-    VerifyReport report;
 
-  private:
     static bool is_folder_of_ours(std::string_view name) {
         if (parse_group_folder(name)) return true;
         unsigned domain = 0;
@@ -115,76 +110,49 @@ class Verifier {
         return is_leftover(name) || name == layout::incomplete ? FileRole::leftover
                                                                : FileRole::foreign;
     }
+    // Leftovers are half-written by nature, and repaired files are known to be damaged.
     static bool is_read(FileRole role) {
         return role != FileRole::foreign && role != FileRole::leftover &&
                role != FileRole::repaired;
     }
 
-    void foreign(const std::string& path) {
-        FileReport one;
-        one.path = path;
-        one.role = FileRole::foreign;
-        one.verdict = TailVerdict::foreign;
-        one.reason = "not a file of this store";
-        ++report.foreign;
-        report.files.push_back(std::move(one));
-    }
-
-    // The others can be checked.
-    Status not_read(FileReport one, const Error& why) {
-        // Beside a running daemon files and folders come and go.
-        if (why.code == Errc::not_found) return {};
-        if (!is_unreadable(why)) return tl::unexpected(why);
-        one.unreadable = true;
-        one.verdict = TailVerdict::damaged;
-        one.reason = why.text();
-        ++report.damaged;
-        report.files.push_back(std::move(one));
-        return {};
-    }
-
-    Status check(const std::string& path, std::string_view name) {
-        if (name == layout::lease) return {};
-        FileReport one;
-        one.path = path;
-        const auto log = parse_log_name(name);
-        one.role = role_of(name);
-        if (one.role == FileRole::foreign) {
-            foreign(path);
-            return {};
+    // `read` is the outcome of reading the file or folder. If it alone is unreadable, the others
+    // can be checked.
+    Status add(FileReport one, const Status& read) {
+        if (!read) {
+            // Beside a running daemon files and folders come and go.
+            if (read.error().code == Errc::not_found) return {};
+            if (!is_unreadable(read.error())) return read;
+            one.unreadable = true;
+            one.verdict = TailVerdict::damaged;
+            one.reason = read.error().text();
+        } else if (one.role == FileRole::foreign) {
+            one.verdict = TailVerdict::foreign;
+            one.reason = "not a file of this store";
         }
-        if (!is_read(one.role)) {
-            // Half-written by nature, or known to be damaged and of no more use.
-            report.files.push_back(std::move(one));
-            return {};
-        }
-        auto file = files_.open(path, OpenMode::read_only);
-        if (!file) return not_read(std::move(one), file.error());
-        if (auto done = scan(**file, one, log); !done)
-            return not_read(std::move(one), done.error());
-        report.bytes += one.bytes;
-        report.samples += one.samples;
+        report_.bytes += one.bytes;
+        report_.samples += one.samples;
         const TailVerdict verdict =
             one.role == FileRole::set_aside ? TailVerdict::damaged : one.verdict;
-        if (verdict == TailVerdict::torn) ++report.torn;
-        if (verdict == TailVerdict::foreign) ++report.foreign;
-        if (verdict == TailVerdict::damaged || verdict == TailVerdict::newer) ++report.damaged;
-        report.files.push_back(std::move(one));
+        if (verdict == TailVerdict::torn) ++report_.torn;
+        if (verdict == TailVerdict::foreign) ++report_.foreign;
+        if (verdict == TailVerdict::damaged || verdict == TailVerdict::newer) ++report_.damaged;
+        report_.files.push_back(std::move(one));
         return {};
     }
 
-    // Of the folder that a file lies in.
-    static std::string_view folder_name(std::string_view path) {
-        const std::size_t end = path.find_last_of('/');
-        if (end == std::string_view::npos) return {};
-        const std::size_t before = path.find_last_of('/', end - 1);
-        const std::size_t begin = before == std::string_view::npos ? 0 : before + 1;
-        return path.substr(begin, end - begin);
-    }
-
-    Status scan(File& file, FileReport& one, const std::optional<LogName>& name) {
+    // `group` is what the name of the folder says, and `name` what that of the file says.
+    Status scan(FileReport& one,
+                const std::optional<GroupHash>& group,
+                const std::optional<LogName>& name) {
+        const auto file = files_.open(one.path, OpenMode::read_only);
+        if (!file) return tl::unexpected(file.error());
+        if (!total_) {
+            one.bytes = (*file)->size().value_or(0);
+            return {};
+        }
         CheckingSink sink;
-        WatchedFile watched(file, on_work_, {report.bytes, total_, one.path});
+        WatchedFile watched(**file, on_work_, {report_.bytes, *total_, one.path});
         const auto scanned = scan_file(watched, sink);
         if (!scanned) return tl::unexpected(scanned.error());
         one.verdict = scanned->verdict;
@@ -199,7 +167,6 @@ class Verifier {
         one.topic = sink.topic;
         if (!scanned->header_read) return {};
         if (scanned->header.type == FileType::log) one.writer = scanned->header.writer;
-        const auto group = parse_group_folder(folder_name(one.path));
         if (name && (!group || is_misplaced(scanned->header, *group, *name))) {
             // Renamed or copied here: not served, not touched.
             one.verdict = TailVerdict::foreign;
@@ -212,7 +179,8 @@ class Verifier {
 
     FileSystem& files_;
     const OnWork& on_work_;
-    std::uint64_t total_{0};
+    std::optional<std::uint64_t> total_;  // bytes; empty during the first walk
+    VerifyReport report_;
 };
 
 }  // namespace
@@ -244,10 +212,7 @@ std::string_view name(FileRole role) {
 }
 
 Result<VerifyReport> verify(FileSystem& files, const std::string& folder, const OnWork& on_work) {
-    Verifier verifier(files, on_work);
-    if (on_work) verifier.measure(folder, 2);
-    if (auto done = verifier.walk(folder, 2); !done) return tl::unexpected(std::move(done.error()));
-    return std::move(verifier.report);
+    return Verifier(files, on_work).run(folder);
 }
 
 }  // namespace durability::store

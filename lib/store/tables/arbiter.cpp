@@ -1,6 +1,7 @@
 #include "store/tables/arbiter.hpp"
 
-#include <algorithm>
+#include "store/tables/instances.hpp"
+
 #include <limits>
 
 namespace durability::store {
@@ -128,11 +129,8 @@ void Arbiter::prune() {
     for (const auto& history : group_.histories)
         retained += history->index.instance_count();
     if (group_.ownership.instances() <= retained + spare_claims) return;
-    group_.ownership.drop_instances([this](const InstanceKey& key) {
-        return std::ranges::none_of(group_.histories, [&](const auto& history) {
-            return retained_instance(history->index, &key) != nullptr;
-        });
-    });
+    group_.ownership.drop_instances(
+        [this](const InstanceKey& key) { return !is_retained(group_, key); });
 }
 
 }  // namespace durability::store

@@ -13,31 +13,20 @@ struct Moving {
     std::optional<History::Ending> ending;
 };
 
-void collect_retained(const History& history,
-                      bool keyed,
-                      const FoundKeys& found,
-                      std::vector<Moving>& all) {
-    auto ending = history.endings.begin();
-    for (auto at = history.index.begin_position(); at != history.index.end_position(); ++at) {
-        const SampleIndex::Entry& entry = history.index.at(at);
-        if (entry.dead) continue;
-        Moving moving{entry, std::nullopt, std::nullopt};
-        if (keyed && entry.instance != SampleIndex::none) {
-            moving.key = history.index.instance(entry.instance).key;
-        }
-        const auto late = found.find(entry.arrival);
-        if (late != found.end()) moving.key = late->second.key;
-        if (late != found.end() && (entry.flags & sample_flag::lifecycle_mask) != 0) {
-            moving.ending =
-                History::Ending{SampleIndex::none, entry.arrival, late->second.received, false};
-        }
-        // Both are in arrival order.
-        while (ending != history.endings.end() && ending->arrival < entry.arrival)
-            ++ending;
-        if (ending != history.endings.end() && ending->arrival == entry.arrival)
-            moving.ending = *ending;
-        all.push_back(moving);
-    }
+// `found` has keys that the index lacks.
+Moving moving_of(const History& history, const SampleIndex::Entry& entry, const FoundKeys& found) {
+    Moving moving{entry, std::nullopt, std::nullopt};
+    if (history.index.is_keyed() && entry.instance != SampleIndex::none)
+        moving.key = history.index.instance(entry.instance).key;
+    const auto late = found.find(entry.arrival);
+    if (late != found.end()) moving.key = late->second.key;
+    if (late != found.end() && (entry.flags & sample_flag::lifecycle_mask) != 0)
+        moving.ending = {SampleIndex::none, entry.arrival, late->second.received, false};
+    const auto ending =
+        std::ranges::lower_bound(history.endings, entry.arrival, {}, &History::Ending::arrival);
+    if (ending != history.endings.end() && ending->arrival == entry.arrival)
+        moving.ending = *ending;
+    return moving;
 }
 
 }  // namespace
@@ -89,14 +78,19 @@ Holders holders_of(const SegmentTable& segments,
                    const Group& group,
                    const std::vector<SampleIndex::Entry>& samples) {
     Holders holders;
+    std::set<WriterIndex> writing;  // the last thing each writer did with the instance counts
     for (const SampleIndex::Entry& entry : samples) {
         const WriterIndex writer = segments[entry.log].writer;
-        // The last thing each writer did with the instance counts.
-        Holder& holder = holders.writers[writer];
-        holder.retired = group.writers[writer].retired;
-        holder.unregistered = is_unregister(entry.flags);
-        if (holder.unregistered) holder.left_at = entry.arrival;
+        if (is_unregister(entry.flags)) {
+            writing.erase(writer);
+            holders.left_at[writer] = entry.arrival;
+        } else {
+            writing.insert(writer);
+        }
     }
+    holders.have_all_left = writing.empty();
+    holders.is_held = std::ranges::any_of(
+        writing, [&](WriterIndex writer) { return !group.writers[writer].retired; });
     return holders;
 }
 
@@ -133,7 +127,8 @@ void make_histories(const SegmentTable& segments, Group& group, const FoundKeys&
     const bool keyed = group.meta.key.keyed;
     std::vector<Moving> all;
     for (const auto& history : group.histories) {
-        collect_retained(*history, keyed, found, all);
+        history->index.for_each(
+            [&](const auto& entry) { all.push_back(moving_of(*history, entry, found)); });
     }
     std::ranges::sort(all, {}, [](const Moving& moving) { return moving.entry.arrival; });
     const bool per_writer = group.meta.contract.scope != ContractScope::topic;
@@ -148,10 +143,9 @@ void make_histories(const SegmentTable& segments, Group& group, const FoundKeys&
         History& history = history_of(group, group.writers[segments[moving.entry.log].writer]);
         const InstanceKey* const key = usable(history.index, moving.key);
         history.index.append(moving.entry, key);
-        if (moving.ending && key != nullptr) {
-            moving.ending->instance = history.index.find_instance(*key);
-            history.add_ending(*moving.ending);
-        }
+        if (moving.ending && key != nullptr)
+            history.note_ending(
+                *key, moving.entry.arrival, moving.ending->since, moving.ending->this_run);
     }
 }
 
@@ -181,13 +175,10 @@ std::uint64_t number_of(const InstanceKey& key) {
 
 void History::note_ending(const InstanceKey& key, Arrival arrival, WallTime since, bool this_run) {
     const SampleIndex::InstanceId id = index.find_instance(key);
-    if (id != SampleIndex::none) add_ending({id, arrival, since, this_run});
-}
-
-void History::add_ending(const Ending& ending) {
-    invariant(endings.empty() || endings.back().arrival < ending.arrival,
+    if (id == SampleIndex::none) return;
+    invariant(endings.empty() || endings.back().arrival < arrival,
               "endings are kept in arrival order");
-    endings.push_back(ending);
+    endings.push_back({id, arrival, since, this_run});
 }
 
 void History::note_received(Arrival arrival, WallTime received, Duration max_age, bool this_run) {
@@ -199,22 +190,6 @@ void History::note_received(Arrival arrival, WallTime received, Duration max_age
         if (due) ages.push_back(newest);
     }
     newest = {arrival + 1, received, this_run};
-}
-
-bool Holders::is_held() const {
-    return std::ranges::any_of(writers, [](const auto& entry) {
-        return !entry.second.unregistered && !entry.second.retired;
-    });
-}
-
-bool Holders::have_all_left() const {
-    return std::ranges::all_of(writers,
-                               [](const auto& entry) { return entry.second.unregistered; });
-}
-
-bool Holders::has_left(WriterIndex writer, Arrival arrival) const {
-    const auto known = writers.find(writer);
-    return known != writers.end() && arrival <= known->second.left_at;
 }
 
 }  // namespace durability::store

@@ -11,17 +11,10 @@
 namespace durability::store {
 
 // Who wrote an instance, by what is retained of it, and who still does.
-struct Holder {
-    bool unregistered{false};  // and did not write it since
-    bool retired{false};
-    Arrival left_at{0};  // when it last unregistered
-};
 struct Holders {
-    std::map<WriterIndex, Holder> writers;
-    [[nodiscard]] bool is_held() const;
-    [[nodiscard]] bool have_all_left() const;
-    // The writer has unregistered the instance since what arrived then, or with it.
-    [[nodiscard]] bool has_left(WriterIndex writer, Arrival arrival) const;
+    bool is_held{false};       // by a writer that is not retired, and has not unregistered it since
+    bool have_all_left{true};  // the last sample of each writer is an unregister
+    std::map<WriterIndex, Arrival> left_at;  // when each writer last unregistered
 };
 // Keys that were found after their samples had been stored.
 struct FoundKey {

@@ -1,5 +1,7 @@
 #include "store/tables/quota.hpp"
 
+#include "store/log/folders.hpp"
+
 #include <fmt/format.h>
 
 #include <cerrno>
@@ -25,7 +27,7 @@ bool fits_below(std::uint64_t limit, std::uint64_t used, const Cost& cost) {
 std::string_view Quota::exceeded_limit(const Group& group, const Cost& cost) {
     if (cost.samples > space_below(options_.limits.total_samples, groups_.total_samples()))
         return "limits.total_samples";
-    if (!fits_below(byte_limit(group), segments_.usage_of(group).live, cost))
+    if (!fits_below(byte_limit(group.place), segments_.usage()[group.place].live, cost))
         return group.on_disk() ? "limits.total_bytes_disk" : "limits.total_bytes_memory";
     if (!group.on_disk() && cost.written > 0 && !fits_in_memory(cost))
         return "the size of store.runtime_directory";
@@ -33,37 +35,22 @@ std::string_view Quota::exceeded_limit(const Group& group, const Cost& cost) {
 }
 
 std::string_view Quota::exceeded_limit_after_move(const Group& group) {
-    Usage of_group;
-    for (const LogId id : segments_of(group)) {
-        of_group.files += segments_[id].file.size();
-        of_group.live += segments_[id].live_bytes;
+    const StorageKind to = group.on_disk() ? StorageKind::memory : StorageKind::disk;
+    const Usage moving = segments_.usage_of(group);
+    const std::uint64_t live = segments_.usage()[to].live + moving.live;
+    if (to == StorageKind::disk) {
+        if (live > byte_limit(to)) return "limits.total_bytes_disk";
+        return moving.files > free_space(to) ? "limits.reserve_disk" : "";
     }
-    const auto is_above = [&](std::uint64_t limit, const Usage& usage) {
-        return usage.live > limit || of_group.live > limit - usage.live;
-    };
-    if (group.on_disk()) {
-        poll_memory();
-        if (is_above(options_.limits.total_bytes_memory, segments_.memory_usage()))
-            return "limits.total_bytes_memory";
-        if (is_above(memory_quota_, segments_.memory_usage()) ||
-            of_group.files > free_memory_space())
-            return "the size of store.runtime_directory";
-        return "";
-    }
-    if (is_above(options_.limits.total_bytes_disk, segments_.disk_usage()))
-        return "limits.total_bytes_disk";
-    return of_group.files > free_disk_space() ? "limits.reserve_disk" : "";
+    poll(to);
+    if (live > byte_limit(to)) return "limits.total_bytes_memory";
+    const bool fits = live <= quota_.memory && moving.files <= free_space(to);
+    return fits ? "" : "the size of store.runtime_directory";
 }
 
 bool Quota::reserve_space(const Group& group, std::uint64_t size) {
-    std::uint64_t& room = group.on_disk() ? disk_budget_ : memory_budget_;
-    if (size > room) {
-        if (group.on_disk()) {
-            poll_disk();
-        } else {
-            poll_memory();
-        }
-    }
+    std::uint64_t& room = budget_[group.place];
+    if (size > room) poll(group.place);
     if (size > room) return false;
     room -= size;
     return true;
@@ -79,26 +66,26 @@ Error Quota::no_space_error(const Group& group) const {
                         options_.limits.reserve_disk)};
 }
 
-void Quota::poll_disk() {
-    const std::uint64_t free = free_disk_space();
-    disk_budget_ = std::min(free, bytes_between_polls());
-    disk_quota_ = free / 3 * 2 + segments_.disk_usage().files / 3 * 2;
+void Quota::poll(StorageKind storage) {
+    // Others write to the file system too, so the answer is good for a part of it only; at least
+    // for the largest sample, where there is space for it.
+    constexpr std::uint64_t least = 16U << 20U;
+    const std::uint64_t free = free_space(storage);
+    budget_[storage] = std::min(free, std::max(least, 2 * options_.limits.sample_size));
+    // The rest is for samples that replace others: these go when the new ones are there.
+    quota_[storage] = free / 3 * 2 + segments_.usage()[storage].files / 3 * 2;
 }
 
-std::uint64_t Quota::free_disk_space() const {
-    const auto free = files_.free_bytes(options_.disk_directory);
+std::uint64_t Quota::free_space(StorageKind storage) const {
+    const auto free = files_.free_bytes(directory_of(options_, storage));
     // What is not to be had is left to the writes to find out.
     if (!free) return unlimited;
-    return *free - std::min(*free, options_.limits.reserve_disk);
-}
-
-std::uint64_t Quota::free_memory_space() const {
-    const auto free = files_.free_bytes(options_.memory_directory);
-    if (!free) return unlimited;
-    // It is small: a part of it is left to others.
+    std::uint64_t reserve = options_.limits.reserve_disk;
+    // A memory file system is small: a part of it is left to others.
     constexpr std::uint64_t part = 16;
-    const std::uint64_t reserve = (*free + segments_.memory_usage().files) / part;
-    return *free - std::min({*free, reserve, options_.limits.reserve_disk});
+    if (storage == StorageKind::memory)
+        reserve = std::min(reserve, (*free + segments_.usage().memory.files) / part);
+    return space_below(*free, reserve);
 }
 
 bool Quota::pause(Group& group,
@@ -115,13 +102,12 @@ bool Quota::pause(Group& group,
 
 void Quota::offer_space(Out& out) {
     std::uint64_t samples = 0;
-    Cost on_disk;
-    Cost in_memory;
+    ByStorage<Cost> offered;
     std::erase_if(paused_, [this](const auto& one) { return !groups_.contains(one.first.first); });
     for (auto& [name, writer] : paused_) {
         if (writer.was_told) continue;
         const Group& group = *groups_[name.first];
-        Cost& before = group.on_disk() ? on_disk : in_memory;
+        Cost& before = offered[group.place];
         const Cost together{samples + writer.cost.samples,
                             before.octets + writer.cost.octets,
                             before.written + writer.cost.written};
@@ -155,36 +141,23 @@ void Quota::check_invariants() const {
         invariant(groups_[handle] != nullptr, "a group under backpressure exists");
 }
 
-std::uint64_t Quota::byte_limit(const Group& group) const {
-    return group.on_disk() ? options_.limits.total_bytes_disk : options_.limits.total_bytes_memory;
+std::uint64_t Quota::byte_limit(StorageKind storage) const {
+    const Limits& limits = options_.limits;
+    return storage == StorageKind::disk ? limits.total_bytes_disk : limits.total_bytes_memory;
 }
 
 bool Quota::fits_in_memory(const Cost& cost) {
     const auto has_room = [&] {
-        return cost.written <= memory_budget_ &&
-               fits_below(memory_quota_, segments_.memory_usage().live, cost);
+        return cost.written <= budget_.memory &&
+               fits_below(quota_.memory, segments_.usage().memory.live, cost);
     };
     if (has_room()) return true;
-    poll_memory();
+    poll(StorageKind::memory);
     return has_room();
 }
 
 bool Quota::is_above_limit(const Group& group, const Cost& cost) const {
-    return cost.samples > options_.limits.total_samples || cost.octets > byte_limit(group);
-}
-
-std::uint64_t Quota::bytes_between_polls() const {
-    // Others write to the file system too, so the answer is good for a part of it only; at least
-    // for the largest sample, where there is space for it.
-    constexpr std::uint64_t least = 16U << 20U;
-    return std::max(least, 2 * options_.limits.sample_size);
-}
-
-void Quota::poll_memory() {
-    const std::uint64_t free = free_memory_space();
-    memory_budget_ = std::min(free, bytes_between_polls());
-    // The rest is for samples that replace others: these go when the new ones are there.
-    memory_quota_ = free / 3 * 2 + segments_.memory_usage().files / 3 * 2;
+    return cost.samples > options_.limits.total_samples || cost.octets > byte_limit(group.place);
 }
 
 }  // namespace durability::store

@@ -38,14 +38,13 @@ class Quota {
     // False if `size` more bytes would use up the file system's reserve.
     [[nodiscard]] bool reserve_space(const Group& group, std::uint64_t size);
     [[nodiscard]] Error no_space_error(const Group& group) const;
-    void poll_disk();
-    [[nodiscard]] std::uint64_t free_disk_space() const;
-    [[nodiscard]] std::uint64_t free_memory_space() const;
-    [[nodiscard]] std::uint64_t disk_limit() const {
-        return std::min(options_.limits.total_bytes_disk, disk_quota_);
-    }
-    [[nodiscard]] std::uint64_t memory_limit() const {
-        return std::min(options_.limits.total_bytes_memory, memory_quota_);
+    // Asks the file system how much is free.
+    void poll(StorageKind storage);
+    // Without the reserve.
+    [[nodiscard]] std::uint64_t free_space(StorageKind storage) const;
+    // The configured limit, or less on a small file system.
+    [[nodiscard]] std::uint64_t effective_limit(StorageKind storage) const {
+        return std::min(byte_limit(storage), quota_[storage]);
     }
 
     // Applies backpressure to the entry's writer. False if waiting cannot help, and the sample must
@@ -80,24 +79,20 @@ class Quota {
         Cost cost;
         bool was_told{false};  // that its sample fits now
     };
-    [[nodiscard]] std::uint64_t byte_limit(const Group& group) const;
+    [[nodiscard]] std::uint64_t byte_limit(StorageKind storage) const;
     [[nodiscard]] bool fits_in_memory(const Cost& cost);
     // Whether `cost` would not even fit into an empty store.
     [[nodiscard]] bool is_above_limit(const Group& group, const Cost& cost) const;
-    [[nodiscard]] std::uint64_t bytes_between_polls() const;
-    void poll_memory();
 
     FileSystem& files_;
     const StoreOptions& options_;
     const GroupTable& groups_;
     const SegmentTable& segments_;
     // Bytes that may be written before the file system is polled again.
-    std::uint64_t disk_budget_{0};
-    std::uint64_t memory_budget_{0};
+    ByStorage<std::uint64_t> budget_;
     // Two thirds of the bytes available to the store. They bound dead frames, and retained samples
     // in memory.
-    std::uint64_t disk_quota_{unlimited};
-    std::uint64_t memory_quota_{unlimited};
+    ByStorage<std::uint64_t> quota_{unlimited, unlimited};
     std::map<TransportWriter, Paused> paused_;
     IdSet backlogged_;
     StoreUse highest_use_;

@@ -9,7 +9,7 @@ LogId SegmentTable::add(Group& group, WriterIndex writer, LogFile file) {
     }
     const LogId id = free_.back();
     free_.pop_back();
-    mutable_usage(group).files += file.size();
+    usage_[group.place].files += file.size();
     group.unsafe_bytes += file.pending_bytes();
     pending_bytes_ += file.pending_bytes();
     if (file.file) {
@@ -29,20 +29,10 @@ void SegmentTable::release(LogId id) {
     std::erase(group.writers[segment.writer].logs, id);
     group.unsafe_bytes -= segment.file.pending_bytes();
     pending_bytes_ -= segment.file.pending_bytes();
-    mutable_usage(group).files -= segment.file.size();
+    usage_[group.place].files -= segment.file.size();
     change_frames(segment, [&] { segment.live_bytes = segment.sample_bytes = 0; });
     slots_[id].reset();
     free_.push_back(id);
-}
-
-Status SegmentTable::remove_file(LogId id) {
-    Segment& segment = *slots_[id];
-    if (segment.file.exists()) {
-        auto done = files_.remove(segment.file.path());
-        if (!done && done.error().code != Errc::not_found) return done;
-    }
-    release(id);
-    return {};
 }
 
 void SegmentTable::mark_obsolete(LogId id) {
@@ -62,19 +52,14 @@ void SegmentTable::adopt_file(LogId id,
 }
 
 void SegmentTable::switch_storage(Group& group) {
-    const std::vector<LogId> all = segments_of(group);
-    const auto count = [&](auto change) {
-        Usage& usage = mutable_usage(group);
-        for (const LogId id : all) {
-            change(usage.files, slots_[id]->file.size());
-            change(usage.live, slots_[id]->live_bytes);
-            change(usage.dead, slots_[id]->dead_bytes());
-        }
-    };
-    count([](std::uint64_t& sum, std::uint64_t part) { sum -= part; });
+    const Usage moved = usage_of(group);
+    Usage& from = usage_[group.place];
     group.place = group.on_disk() ? StorageKind::memory : StorageKind::disk;
-    count([](std::uint64_t& sum, std::uint64_t part) { sum += part; });
-    for (const LogId id : all) {
+    for (const auto bytes : {&Usage::files, &Usage::live, &Usage::dead}) {
+        from.*bytes -= moved.*bytes;
+        usage_[group.place].*bytes += moved.*bytes;
+    }
+    for (const LogId id : segments_of(group)) {
         Segment& segment = *slots_[id];
         change_file(segment, [&] { segment.file.go_on_in(group.folder, safety_for(group)); });
         segment.serial = next_serial_++;
@@ -136,10 +121,17 @@ void SegmentTable::keep_open(LogId id, std::shared_ptr<File> file) {
     if (std::ranges::find(open_, id) == open_.end()) open_.push_back(id);
 }
 
+Usage SegmentTable::usage_of(const Group& group) const {
+    Usage sum;
+    for (const LogId id : segments_of(group))
+        sum.add(*slots_[id]);
+    return sum;
+}
+
 StoreUse SegmentTable::use() const {
     return {groups_.total_samples(),
-            disk_usage_.live,
-            memory_usage_.live,
+            usage_.disk.live,
+            usage_.memory.live,
             groups_.retired_writers(),
             open_count(),
             pending_bytes_};
@@ -196,12 +188,7 @@ std::vector<PendingFrame> SegmentTable::pending_frames(const std::vector<LogId>&
         }
     }
     // Segments come in order: the original comes before its copy.
-    std::ranges::stable_sort(frames, {}, &PendingFrame::arrival);
-    // Not std::ranges::unique: clang 14 cannot compile what libstdc++ 12 returns from it.
-    const auto twice = std::unique(frames.begin(), frames.end(), [](const auto& a, const auto& b) {
-        return a.arrival == b.arrival;
-    });
-    frames.erase(twice, frames.end());
+    sort_by_arrival(frames, [](const PendingFrame& frame) { return frame.arrival; });
     return frames;
 }
 
@@ -227,18 +214,14 @@ SequenceNumber SegmentTable::last_durable(const SourceWriter& writer) const {
 }
 
 void SegmentTable::check_invariants() const {
-    Usage on_disk;
-    Usage in_memory;
+    ByStorage<Usage> sums;
     std::uint64_t pending = 0;
     for (const auto& segment : slots_) {
         if (!segment) continue;
-        Usage& usage = groups_[segment->group]->on_disk() ? on_disk : in_memory;
-        usage.files += segment->file.size();
-        usage.live += segment->live_bytes;
-        usage.dead += segment->dead_bytes();
+        sums[groups_[segment->group]->place].add(*segment);
         pending += segment->file.pending_bytes();
     }
-    invariant(on_disk == disk_usage_ && in_memory == memory_usage_ && pending == pending_bytes_,
+    invariant(sums.disk == usage_.disk && sums.memory == usage_.memory && pending == pending_bytes_,
               "octets in use are those of the logs");
     for (const LogId id : open_)
         invariant(slots_[id] != nullptr, "an open segment is in the table");

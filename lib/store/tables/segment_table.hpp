@@ -13,11 +13,26 @@
 
 namespace durability::store {
 
+// One value for the disk folder and one for the memory folder.
+template <class T>
+struct ByStorage {
+    T disk{};
+    T memory{};
+    T& operator[](StorageKind kind) { return kind == StorageKind::disk ? disk : memory; }
+    const T& operator[](StorageKind kind) const {
+        return kind == StorageKind::disk ? disk : memory;
+    }
+};
 // The bytes that the segments of one storage kind take.
 struct Usage {
     std::uint64_t files{0};  // whole files
     std::uint64_t live{0};   // frames of retained samples
     std::uint64_t dead{0};   // frames of evicted samples
+    void add(const Segment& segment) {
+        files += segment.file.size();
+        live += segment.live_bytes;
+        dead += segment.dead_bytes();
+    }
     bool operator==(const Usage&) const = default;
 };
 // The frame of a sample that is not known to be safe; in front of the first sample of a
@@ -31,6 +46,16 @@ struct PendingFrame {
     // It stands in an older segment too, which is not among those asked for or has it safe.
     bool is_copy{false};
 };
+// Of frames with the same arrival number only the first stays.
+template <class Frame>
+void sort_by_arrival(std::vector<Frame>& frames, auto arrival_of) {
+    std::ranges::stable_sort(frames, {}, arrival_of);
+    const auto is_same = [&](const Frame& a, const Frame& b) {
+        return arrival_of(a) == arrival_of(b);
+    };
+    // Not std::ranges::unique: clang 14 cannot compile what libstdc++ 12 returns from it.
+    frames.erase(std::unique(frames.begin(), frames.end(), is_same), frames.end());
+}
 // Which frames are asked for.
 enum class Lacking : std::uint8_t {
     own_sync,  // their log was not synced since
@@ -54,7 +79,6 @@ class SegmentTable {
     [[nodiscard]] LogId add(Group& group, WriterIndex writer, LogFile file);
     // Frees the id, and leaves the file alone.
     void release(LogId id);
-    Status remove_file(LogId id);
     // Schedules the removal of the segment's file.
     void mark_obsolete(LogId id);
     // Continues the segment in a rewritten, synced file of `size` bytes.
@@ -87,14 +111,14 @@ class SegmentTable {
         const std::uint64_t pending = segment.file.pending_bytes();
         change();
         Group& group = *groups_[segment.group];
-        mutable_usage(group).files += segment.file.size() - size;
+        usage_[group.place].files += segment.file.size() - size;
         group.unsafe_bytes += segment.file.pending_bytes() - pending;
         pending_bytes_ += segment.file.pending_bytes() - pending;
     }
     // Calls `change`, which may alter the live and dead bytes, and updates the totals.
     template <class Change>
     void change_frames(Segment& segment, Change change) {
-        Usage& usage = mutable_usage(*groups_[segment.group]);
+        Usage& usage = usage_[groups_[segment.group]->place];
         usage.live -= segment.live_bytes;
         usage.dead -= segment.dead_bytes();
         change();
@@ -119,11 +143,8 @@ class SegmentTable {
         change_frames(segment, [&] { segment.live_bytes += frames; });
         groups_.add_samples(samples);
     }
-    [[nodiscard]] const Usage& disk_usage() const { return disk_usage_; }
-    [[nodiscard]] const Usage& memory_usage() const { return memory_usage_; }
-    [[nodiscard]] const Usage& usage_of(const Group& group) const {
-        return group.on_disk() ? disk_usage_ : memory_usage_;
-    }
+    [[nodiscard]] const ByStorage<Usage>& usage() const { return usage_; }
+    [[nodiscard]] Usage usage_of(const Group& group) const;
     // Bytes that are kept in memory until they are durable.
     [[nodiscard]] std::uint64_t pending_bytes() const { return pending_bytes_; }
     [[nodiscard]] StoreUse use() const;
@@ -145,9 +166,6 @@ class SegmentTable {
     void check_invariants() const;
 
   private:
-    Usage& mutable_usage(const Group& group) {
-        return group.on_disk() ? disk_usage_ : memory_usage_;
-    }
     void sync_least_used(std::size_t count);
 
     FileSystem& files_;
@@ -159,8 +177,7 @@ class SegmentTable {
     std::vector<LogId> open_;
     std::uint64_t next_serial_{1};
     std::uint64_t use_counter_{0};
-    Usage disk_usage_;
-    Usage memory_usage_;
+    ByStorage<Usage> usage_;
     std::uint64_t pending_bytes_{0};
     LogId pinned_{0};
     std::shared_ptr<File> pinned_file_;  // null: no segment is pinned

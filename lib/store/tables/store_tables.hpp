@@ -6,9 +6,8 @@
 #include "store/api/commands.hpp"
 #include "store/api/key_finder.hpp"
 #include "store/index/deferred_input.hpp"
-#include "store/index/last_rejection.hpp"
 #include "store/index/ownership.hpp"
-#include "store/index/sample_index.hpp"
+#include "store/index/retention.hpp"
 #include "store/log/dedup.hpp"
 #include "store/log/folder_copy.hpp"
 #include "store/log/layout.hpp"
@@ -50,7 +49,6 @@ struct History {
     };
     void note_received(Arrival arrival, WallTime received, Duration max_age, bool this_run);
     void note_ending(const InstanceKey& key, Arrival arrival, WallTime since, bool this_run);
-    void add_ending(const Ending& ending);
 
     SampleIndex index;
     std::vector<Ending> endings;  // by arrival
@@ -79,6 +77,12 @@ struct SourceWriter {
     SequenceNumber synced;           // everything known up to it was on disk together
     WriterPolicies policies;
     std::uint64_t rejected{0};  // samples, since the store was opened
+
+    // Makes the sample's number known.
+    void note_number(const SampleIndex::Entry& sample) {
+        known.insert(sample.number);
+        if (is_unregister(sample.flags)) last_unregister = std::max(last_unregister, sample.number);
+    }
 };
 
 // A writer between ResumeWriter and WriterGone. It becomes a SourceWriter with its first sample.
@@ -169,6 +173,9 @@ struct Group {
     [[nodiscard]] bool is_healing() const { return health == Health::healing; }
 };
 
+// Arrival numbers of samples, ascending, with the offsets of their frames in one file.
+using Placements = std::vector<std::pair<Arrival, std::uint64_t>>;
+
 struct Segment {
     Segment(LogFile log_file, GroupHandle of_group, WriterIndex of_writer, std::uint64_t its_serial)
         : file(std::move(log_file)),
@@ -185,7 +192,7 @@ struct Segment {
     std::uint64_t live_bytes{0};    // of those that are retained
     std::uint64_t live_frames{0};
     // Frames of older segments that stand in this one too, until those are known to be safe.
-    std::vector<std::pair<Arrival, std::uint64_t>> copies;  // by arrival
+    Placements copies;
     [[nodiscard]] bool has_copy_of(Arrival arrival) const {
         return std::ranges::binary_search(
             copies, arrival, {}, [](const auto& copy) { return copy.first; });

@@ -130,11 +130,10 @@ bool Appender::store_sample(Group& group,
 
     History& history = history_of(group, group.writers[index]);
     const Arriving arriving{&sample.indexed, usable(history.index, sample.meta.key)};
-    const Admission admission = admit(
-        history.index, group.meta.key.keyed, sample.contract(group), sample.indexed, arriving.key);
-    if (admission != Admission::admitted) {
+    const std::string_view refusal = rejection(history.index, sample.contract(group), arriving);
+    if (!refusal.empty()) {
         history.rejection.set(entry.meta.id.writer, {&arriving, 1});
-        reject(group, index, number, reason_of(admission));
+        reject(group, index, number, refusal);
         return true;
     }
     write_sample(group, writer_.segment_for(group, index, sample.size, out), sample);
@@ -241,7 +240,7 @@ void Appender::discard(Group& group, const Incoming& sample) {
     // The writer itself may still deliver what is not taken from another daemon.
     if (sample.entry->must_be_newest) return;
     Arbiter(group, segments_.slots()).record(sample.candidate(group), sample.ruling);
-    note_number(group.writers[sample.writer], sample);
+    group.writers[sample.writer].note_number(sample.indexed);
     // Else the sample would be asked for again after a restart, when the owner may be gone.
     due_marks_.emplace(group.handle, sample.writer);
 }
@@ -282,13 +281,6 @@ void Appender::write_due_marks(Out& out) {
     due_marks_.clear();
 }
 
-void Appender::note_number(SourceWriter& writer, const Incoming& sample) {
-    const SequenceNumber number = sample.meta.id.number;
-    writer.known.insert(number);
-    if (is_unregister(sample.indexed.flags))
-        writer.last_unregister = std::max(writer.last_unregister, number);
-}
-
 void Appender::reject(Group& group,
                       WriterIndex index,
                       SequenceNumber number,
@@ -314,11 +306,9 @@ std::string_view Appender::refusal_of(Group& group, std::span<const Incoming> sa
         if (sample.entry->payload.size() > options_.limits.sample_size) return "limits.sample_size";
         arriving.push_back({&sample.indexed, usable(known, sample.meta.key)});
     }
-    const Admission admission =
-        admit_all(known, group.meta.key.keyed, samples.front().contract(group), arriving);
-    if (admission != Admission::admitted)
-        history.rejection.set(samples.front().meta.id.writer, arriving);
-    return reason_of(admission);
+    const std::string_view limit = rejection(known, samples.front().contract(group), arriving);
+    if (!limit.empty()) history.rejection.set(samples.front().meta.id.writer, arriving);
+    return limit;
 }
 
 Cost Appender::cost_of(Group& group, const Incoming& sample) {
@@ -330,8 +320,7 @@ Cost Appender::cost_of(Group& group, const Incoming& sample) {
         if (is_retained(group, *key)) return {};
         return {1, sample.size, written};
     }
-    const Replaced old =
-        replaced_by(known, group.meta.key.keyed, sample.contract(group), sample.indexed, key);
+    const Replaced old = replaced_by(known, sample.contract(group), {&sample.indexed, key});
     return {old.samples > 0 ? 0U : 1U, sample.size - std::min(sample.size, old.octets), written};
 }
 
@@ -343,7 +332,7 @@ bool Appender::handle_over_quota(
     if (usable(known, sample.meta.key) != nullptr && known.is_operation(sample.indexed)) {
         // Of an instance that is not retained it need not be known that it has ended.
         Arbiter(group, segments_.slots()).record(sample.candidate(group), sample.ruling);
-        note_number(group.writers[index], sample);
+        group.writers[index].note_number(sample.indexed);
         return true;
     }
     const std::string_view by_contract = refusal_of(group, {&sample, 1});
@@ -393,7 +382,7 @@ void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
     if (sample.meta.lifecycle != Lifecycle::data && key != nullptr) {
         history.note_ending(*key, sample.indexed.arrival, received, true);
     }
-    note_number(writer, sample);
+    writer.note_number(sample.indexed);
     segments_.add_frames(segment, sample.size);
     segments_.add_retained(segment, 1, sample.entry->payload.size(), sample.size);
     ++group.appended;

@@ -61,7 +61,6 @@ class Appender : private AppenderParts {
     void note_detour(Group& group, WriterIndex index, const AppendBatch::Entry& entry, Out& out);
     void settle_number(Group& group, WriterIndex index, SequenceNumber number);
     void write_due_marks(Out& out);
-    static void note_number(SourceWriter& writer, const Incoming& sample);
     // A rejected number counts as known, so it is not requested again.
     static void reject(Group& group,
                        WriterIndex index,

@@ -2,6 +2,14 @@
 
 namespace durability::store {
 
+namespace {
+
+Uncommitted take_uncommitted(Group& group) {
+    return {group.handle, std::exchange(group.waiting, {}), std::exchange(group.reports, {})};
+}
+
+}  // namespace
+
 void Committer::add_watermark(Group& group, const Guid& writer, SequenceNumber number) {
     // Samples of one writer come in rows; beyond a few writers a second mark for one is cheaper
     // than searching for the first.
@@ -18,10 +26,7 @@ void Committer::add_watermark(Group& group, const Guid& writer, SequenceNumber n
 }
 
 void Committer::cancel_watermarks(Group& group, const Guid& writer) {
-    const auto is_of_it = [&](const Committed::Mark& mark) {
-        return mark.transport_writer == writer;
-    };
-    std::erase_if(group.waiting, is_of_it);
+    std::erase_if(group.waiting, [&](const auto& mark) { return mark.transport_writer == writer; });
     restarted_in_job_.emplace_back(group.handle, writer);
 }
 
@@ -46,19 +51,17 @@ void Committer::save_record(SaveRecord command, Out& out) {
 }
 
 void Committer::commit_written(Out& out) {
-    Committed committed;
-    std::vector<GroupHandle> awaiting_sync;
+    std::vector<Uncommitted> done;
     for (const GroupHandle handle : std::exchange(waiting_groups_, {})) {
         Group& group = *groups_[handle];
         if (group.is_degraded()) continue;  // resume_commits() lists the group again
         if (group.on_disk() && options_.sync == SyncPolicy::commit) {
-            awaiting_sync.push_back(handle);
-            continue;
+            waiting_groups_.push_back(handle);
+        } else {
+            done.push_back(take_uncommitted(group));
         }
-        commit(std::exchange(group.waiting, {}), std::exchange(group.reports, {}), committed, out);
     }
-    waiting_groups_ = std::move(awaiting_sync);
-    emit(std::move(committed), out);
+    commit(std::move(done), out);
 }
 
 bool Committer::must_sync_all(bool interval_due) const {
@@ -96,18 +99,13 @@ void Committer::complete_job(SyncWork& job, bool all, Out& out) {
 
 // Marks of groups that do not wait for this job are committed.
 void Committer::take_watermarks(SyncWork& job, Out& out) {
-    Committed committed;
+    std::vector<Uncommitted> done;
     for (const GroupHandle handle : std::exchange(waiting_groups_, {})) {
         Group& group = *groups_[handle];
         if (group.is_degraded()) continue;  // resume_commits() lists the group again
-        if (job.has_group[handle]) {
-            job.marks.emplace_back(handle, std::exchange(group.waiting, {}));
-            job.reports.emplace_back(handle, std::exchange(group.reports, {}));
-            continue;
-        }
-        commit(std::exchange(group.waiting, {}), std::exchange(group.reports, {}), committed, out);
+        (job.has_group[handle] ? job.uncommitted : done).push_back(take_uncommitted(group));
     }
-    emit(std::move(committed), out);
+    commit(std::move(done), out);
 }
 
 void Committer::apply_outcome(SyncWork& work, Out& out) {
@@ -143,28 +141,23 @@ void Committer::apply_outcome(SyncWork& work, Out& out) {
 }
 
 void Committer::commit_job(SyncWork& work, Out& out) {
-    Committed committed;
-    for (std::size_t i = 0; i < work.marks.size(); ++i) {
-        Group& group = *groups_[work.marks[i].first];
-        auto& marks = work.marks[i].second;
-        std::erase_if(marks, [this](const Committed::Mark& mark) {
+    for (Uncommitted& one : work.uncommitted) {
+        Group& group = *groups_[one.group];
+        std::erase_if(one.marks, [this](const Committed::Mark& mark) {
             const TransportWriter writer{mark.group, mark.transport_writer};
             return std::ranges::find(restarted_in_job_, writer) != restarted_in_job_.end();
         });
-        auto& reports = work.reports[i].second;
         if (group.is_degraded()) {
             // They come before what waits already.
-            std::move(group.waiting.begin(), group.waiting.end(), std::back_inserter(marks));
-            group.waiting = std::move(marks);
-            std::move(group.reports.begin(), group.reports.end(), std::back_inserter(reports));
-            group.reports = std::move(reports);
+            group.waiting.insert(group.waiting.begin(), one.marks.begin(), one.marks.end());
+            group.reports.insert(group.reports.begin(), one.reports.begin(), one.reports.end());
+            one = {};
             continue;
         }
         costly_invariant([&] { return is_durable_before(group, work.next_arrival); },
                          "what is acknowledged is on disk");
-        commit(marks, std::move(reports), committed, out);
     }
-    emit(std::move(committed), out);
+    commit(std::move(work.uncommitted), out);
 }
 
 void Committer::on_slow_disk(bool stuck, Out& out) {
@@ -273,9 +266,8 @@ void Committer::add_records(SyncWork& job, Out& out) {
     }
     if (records_.rewrite_due()) {
         Chore chore;
-        add_replacement(
-            chore.steps, options_.disk_directory, layout::records, records_.begin_rewrite(), true);
-        chore.steps.emplace_back(Chore::SyncDirectory{options_.disk_directory});
+        chore.replace(records_.path(), records_.begin_rewrite(), true);
+        chore.sync_directory(options_.disk_directory);
         chore.done = [this, tickets = record_tickets_](const Status& outcome, Out& to) {
             records_.end_rewrite(outcome);
             if (lock_.is_lost()) records_.give_up();
@@ -335,16 +327,13 @@ void Committer::apply_item(const SyncWork& work,
     synced = std::max(synced, item.through);
 }
 
-void Committer::commit(const std::vector<Committed::Mark>& marks,
-                       std::vector<Event> reports,
-                       Committed& committed,
-                       Out& out) {
-    for (Event& event : reports)
-        out.push_back(StoreEvent{std::move(event)});
-    committed.marks.insert(committed.marks.end(), marks.begin(), marks.end());
-}
-
-void Committer::emit(Committed committed, Out& out) const {
+void Committer::commit(std::vector<Uncommitted> groups, Out& out) const {
+    Committed committed;
+    for (Uncommitted& one : groups) {
+        for (Event& event : one.reports)
+            out.push_back(StoreEvent{std::move(event)});
+        committed.marks.insert(committed.marks.end(), one.marks.begin(), one.marks.end());
+    }
     if (committed.marks.empty()) return;
     committed.last_arrival = arrivals_.next() - 1;
     out.push_back(std::move(committed));

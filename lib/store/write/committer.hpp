@@ -69,12 +69,7 @@ class Committer : private CommitterParts {
                     SyncWork::Item& item,
                     std::vector<LogId>& repeating,
                     Out& out);
-    // Emits the events, and collects the watermarks in `committed`.
-    static void commit(const std::vector<Committed::Mark>& marks,
-                       std::vector<Event> reports,
-                       Committed& committed,
-                       Out& out);
-    void emit(Committed committed, Out& out) const;
+    void commit(std::vector<Uncommitted> groups, Out& out) const;
     // Whether the samples in the writer's older segments are synced.
     [[nodiscard]] bool is_durable_before(const SourceWriter& writer, LogId segment) const;
     [[nodiscard]] bool is_durable_before(const Group& group, Arrival arrival) const;

@@ -39,18 +39,11 @@ LogId SegmentWriter::active_segment(Group& group, WriterIndex index, Out& out, s
     if (!group.is_degraded() || group.is_healing()) {
         // The next segment's marks must not be on disk before the samples they speak about: what is
         // not yet durable stands in both, and counts once (LOG-FORMAT.md, section 6).
-        const std::vector<PendingFrame> unsafe =
-            segments_.pending_originals(writer.logs, Lacking::own_sync);
-        std::uint64_t offset = 0;
-        auto made = create_segment(group, index, unsafe, offset);
+        auto made = create_segment(
+            group, index, segments_.pending_originals(writer.logs, Lacking::own_sync));
         if (made) {
-            Segment& segment = segments_[*made];
-            for (const PendingFrame& frame : unsafe) {
-                segment.copies.emplace_back(frame.arrival, offset + frame.lead);
-                segments_.add_frames(segment, frame.bytes.size() - frame.lead);
-                offset += frame.bytes.size();
-            }
-            return *made;
+            segments_[writer.logs.back()].copies = std::move(*made);
+            return writer.logs.back();
         }
         health_.degrade(group, made.error(), out);
     }
@@ -72,10 +65,9 @@ LogId SegmentWriter::segment_for(Group& group, WriterIndex index, std::uint64_t 
     return id;
 }
 
-Result<LogId> SegmentWriter::create_segment(Group& group,
-                                            WriterIndex index,
-                                            const std::vector<PendingFrame>& content,
-                                            std::uint64_t& content_offset) {
+Result<Placements> SegmentWriter::create_segment(Group& group,
+                                                 WriterIndex index,
+                                                 const std::vector<PendingFrame>& content) {
     SourceWriter& writer = group.writers[index];
     LogFile file(group.folder, {writer.guid, writer.next_segment}, segments_.safety_for(group));
     const std::uint32_t salt = new_salt();
@@ -87,11 +79,12 @@ Result<LogId> SegmentWriter::create_segment(Group& group,
         encode_marks(writer.known.below(lowest.number), front);
         salt_frames(std::span(front).subspan(at), salt);
     }
-    content_offset = front.size();
+    Placements placements;
     // Behind the content: whoever reads that a number is known has read the sample too.
     Buffer frames;
     for (const PendingFrame& frame : content) {
         const std::size_t at = frames.size();
+        placements.emplace_back(frame.arrival, front.size() + at + frame.lead);
         frames.insert(frames.end(), frame.bytes.begin(), frame.bytes.end());
         salt_frames(std::span(frames).subspan(at), frame.salt);
     }
@@ -116,11 +109,13 @@ Result<LogId> SegmentWriter::create_segment(Group& group,
     file.adopt_written(salt, front.size(), std::move(frames));
     file.file = std::move(*handle);
     const LogId id = segments_.add(group, index, std::move(file));
+    for (const PendingFrame& frame : content)
+        segments_.add_frames(segments_[id], frame.bytes.size() - frame.lead);
     ++writer.next_segment;
     writer.has_active = true;
     mark_dirty(id);
     mark_folder_dirty(group);
-    return id;
+    return placements;
 }
 
 void SegmentWriter::add_to_batch(LogId id) {
@@ -198,7 +193,8 @@ void SegmentWriter::mark_folder_dirty(Group& group) {
 }
 
 void SegmentWriter::add_dirty_folders(SyncWork& job, bool all) {
-    for (const GroupHandle handle : std::vector(dirty_folders_.order())) {
+    const std::vector<GroupHandle> dirty = dirty_folders_.order();
+    for (const GroupHandle handle : dirty) {
         Group& group = *groups_[handle];
         // Together with its segments: one whose name may be lost is as good as not synced.
         if (!job.has_group[handle] && (!all || group.is_degraded())) continue;
@@ -218,8 +214,9 @@ std::uint64_t SegmentWriter::segment_bytes(const Group& group) const {
     if (group.on_disk()) return options_.segment_bytes;
     // There is little space: what is replaced is to go with its whole segment, without a copy.
     constexpr std::uint64_t part_of_log = 32;
-    return std::min(options_.segment_bytes,
-                    std::max(options_.compaction_floor, quota_.memory_limit() / part_of_log));
+    return std::min(
+        options_.segment_bytes,
+        std::max(options_.compaction_floor, quota_.effective_limit(group.place) / part_of_log));
 }
 
 // With the first segment. What is acknowledged waits for the metadata too: both are of the next

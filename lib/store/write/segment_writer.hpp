@@ -30,11 +30,10 @@ class SegmentWriter : private SegmentWriterParts {
     // segment added to the batch. Without free space the bytes wait in memory.
     [[nodiscard]] LogId segment_for(Group& group, WriterIndex index, std::uint64_t size, Out& out);
     // Makes the next segment of the writer's log: header, metadata, `content`, marks. Written; the
-    // next job syncs it and the folder.
-    Result<LogId> create_segment(Group& group,
-                                 WriterIndex index,
-                                 const std::vector<PendingFrame>& content,
-                                 std::uint64_t& content_offset);
+    // next job syncs it and the folder. Returns where `content` stands, which counts as dead.
+    Result<Placements> create_segment(Group& group,
+                                      WriterIndex index,
+                                      const std::vector<PendingFrame>& content);
     // Where to encode a frame of the writer that needs no reserved space; flush() writes it.
     [[nodiscard]] Buffer& batch_of(Group& group, WriterIndex index, Out& out);
     void write_expiry(Group& group, WriterIndex index, Out& out);

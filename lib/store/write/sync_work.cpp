@@ -39,7 +39,7 @@ void run_sync(SyncWork& work) {
         }
         const auto failed = chore.group ? work.failed.find(*chore.group) : work.failed.end();
         chore.outcome = failed != work.failed.end() ? Status(tl::unexpected(failed->second))
-                                                    : carry_out(files, chore.steps);
+                                                    : chore.carry_out(files);
     });
 }
 

@@ -15,6 +15,13 @@
 
 namespace durability::store {
 
+// The watermarks of a group, and the events that are reported with them.
+struct Uncommitted {
+    GroupHandle group{0};
+    std::vector<Committed::Mark> marks;
+    std::vector<Event> reports;
+};
+
 struct SyncWork {
     struct Item {
         LogId log{0};
@@ -45,8 +52,7 @@ struct SyncWork {
     std::uint64_t records_size{0};
     Status records_outcome{};
     std::set<std::uint64_t> record_tickets;
-    std::vector<std::pair<GroupHandle, std::vector<Committed::Mark>>> marks;
-    std::vector<std::pair<GroupHandle, std::vector<Event>>> reports;
+    std::vector<Uncommitted> uncommitted;
     std::vector<GroupHandle> healing;
     // The first error of each group in this job.
     std::map<GroupHandle, Error> failed;
