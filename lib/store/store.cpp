@@ -25,7 +25,7 @@ struct Store::Impl : LoadedStore {
     using LoadedStore::LoadedStore;
 
     Quota quota{files, options, groups, segments};
-    SampleReader reader{reporter, arrivals, groups, segments};
+    SampleReader reader{context, arrivals};
     GroupHealth health{{context, records, recent, lock}};
     SegmentWriter writer{{context, quota, queue, health}};
     Committer committer{{context, records, recent, lock, arrivals, health, writer}};
@@ -34,26 +34,25 @@ struct Store::Impl : LoadedStore {
     WriterLifecycle writers{{context, evictor, writer, committer, appender}};
     Expiry expiry{{context, arrivals, evictor, writer, writers}};
     Migration migration{{context, lock, quota, health, writer, compactor}};
-    GroupEditor editor{{context, quota, queue, evictor, reader}};
-    GroupLifecycle lifecycle{
-        {context, records, lock, arrivals, quota, writers, migration, recovery, editor}};
+    GroupLifecycle lifecycle{{context,
+                              records,
+                              lock,
+                              arrivals,
+                              quota,
+                              queue,
+                              evictor,
+                              writers,
+                              migration,
+                              recovery,
+                              reader}};
     GroupFiles chores{{context, arrivals, quota, health, compactor, writers, lifecycle}};
     WriteRetry retry{
         {context, records, lock, quota, queue, health, writer, committer, compactor, chores}};
 
-    // Store documents these four.
-    void settle(Out& out);
-    [[nodiscard]] std::optional<SyncWork> begin_sync(Out& out, bool interval_due);
-    void end_sync(SyncWork& work, Out& out);
-    Status close(Out& out);
-    void add_group_work(SyncWork& job, Out& out);
-    void add_migration_step(SyncWork& job);
-    void drop_removed_groups(Out& out);
-
     void execute(const OpenGroup& command, Out& out) { lifecycle.open_group(command, out); }
     void execute(const RemoveGroup& command, Out& out) { lifecycle.remove_group(command, out); }
-    void execute(const SetGroupType& command, Out& out) { editor.set_group_type(command, out); }
-    void execute(const PurgeSamples& command, Out& out) { editor.purge(command, out); }
+    void execute(const SetGroupType& command, Out& out) { lifecycle.set_group_type(command, out); }
+    void execute(const PurgeSamples& command, Out& out) { lifecycle.purge(command, out); }
     void execute(const Append& command, Out& out) { writers.append(command.batch, out); }
     void execute(const WriterGone& command, Out& out) { writers.gone(command, out); }
     void execute(const ResumeWriter& command, Out& out) { writers.resume(command, out); }
@@ -93,7 +92,7 @@ struct Store::Impl : LoadedStore {
         options.limits = command.limits;
         options.key_finders = command.key_finders;
         recovery.restart_group();
-        editor.update_keys(command, out);
+        lifecycle.update_keys(command, out);
         review_limits(out);
     }
 
@@ -111,129 +110,129 @@ struct Store::Impl : LoadedStore {
         result.compactions = compactor.compactions();
         return result;
     }
+
+    // Store documents settle(), begin_sync(), end_sync() and close().
+    void settle(Out& out) {
+        if constexpr (costly_invariants) {
+            segments.check_invariants();
+            groups.check_invariants();
+        }
+        quota.note_use();
+        if (!recovery.is_loading()) {
+            compactor.bound_dead_frames(StorageKind::disk);
+            compactor.bound_dead_frames(StorageKind::memory);
+        }
+        health.report_failures(out);
+        chores.run_memory_work(out);
+        quota.end_backlog(out);
+        groups.report_empty(out);
+
+        committer.commit_written(out);
+        drop_removed_groups(out);
+    }
+
+    [[nodiscard]] std::optional<SyncWork> begin_sync(Out& out, bool interval_due) {
+        settle(out);
+        retry.retry_disk_groups(out);
+        const bool all = committer.must_sync_all(interval_due);
+        migration.begin(out);
+        SyncWork job = committer.new_job();
+        add_group_work(job, out);
+        compactor.add_slice_sync(job);
+        add_migration_step(job);
+        retry.add_retried_groups(job, out);
+        committer.complete_job(job, all, out);
+        // At the end of a job the folders are looked at.
+        if (!job.is_empty()) return job;
+        health.check_folders(out);
+        // Nothing of theirs has to be synced.
+        retry.finish_job(job, out);
+        if (!job.healing.empty()) {
+            SyncWork none = committer.new_job();
+            committer.take_watermarks(none, out);
+        }
+        return std::nullopt;
+    }
+
+    void end_sync(SyncWork& work, Out& out) {
+        committer.apply_outcome(work, out);
+        for (const Chore& chore : work.chores)
+            chore.done(chore.outcome, out);
+        retry.finish_job(work, out);
+        quota.end_backlog(out);
+
+        committer.commit_job(work, out);
+        drop_removed_groups(out);
+    }
+
+    Status close(Out& out) {
+        writer.flush(out);
+        if (Group* const group = migration.stop()) retry.retry_group(*group, out);
+        committer.close_write_ahead_log();
+        retry.request(out);
+        writer.mark_all_dirty();
+        // A job may leave work for the next.
+        constexpr int most_rounds = 4;
+        for (int round = 0; round < most_rounds; ++round) {
+            auto job = begin_sync(out, true);
+            if (!job) break;
+            run_sync(*job);
+            end_sync(*job, out);
+        }
+        if (lock.is_lost()) return {};  // which was said
+        compactor.abandon_rewrite();
+        writer.flush(out);
+        Status result{};
+        if (!health.degraded_groups().empty())
+            result = fail(Errc::io, groups[health.degraded_groups().front()]->trouble);
+        costly_invariant(
+            [&] {
+                return std::ranges::all_of(segments.slots(), [&](const auto& segment) {
+                    return !segment || !segment->file.needs_sync() || segment->obsolete ||
+                           groups[segment->group]->is_degraded();
+                });
+            },
+            "each log is synced, or its topic is degraded");
+        writer.write_final_commit_frames(out);
+        if (auto done = records.sync(); !done && result) result = done;
+        return result;
+    }
+
+    void add_group_work(SyncWork& job, Out& out) {
+        for (const GroupHandle handle : groups.with_work()) {
+            Group& group = *groups[handle];
+            if (!group.is_degraded()) committer.add_files_of(job, group, out);
+            // A file that cannot be opened has degraded the group by now.
+            if (!group.is_degraded()) job.chores.push_back(chores.plan(group));
+        }
+    }
+
+    void add_migration_step(SyncWork& job) {
+        std::optional<Chore> chore = migration.next_step();
+        if (!chore) return;
+        chore->done = [this](const Status& outcome, Out& out) {
+            if (Group* const group = migration.finish_step(outcome, out))
+                retry.retry_group(*group, out);
+        };
+        job.chores.push_back(std::move(*chore));
+    }
+
+    // Not before everything that was under way has been finished: it may name them.
+    void drop_removed_groups(Out& out) {
+        for (const GroupHandle handle : chores.take_removed_groups()) {
+            invariant(groups[handle]->by_guid.empty(), "a group that goes has no writers");
+            committer.forget_group(handle);
+            writer.forget_group(handle);
+            quota.forget_group(handle);
+            health.forget_group(handle);
+            segments.forget_group(handle);
+            const std::vector<OpenGroup> waiting = std::move(groups[handle]->opening);
+            groups.remove(handle);
+            for (const OpenGroup& command : waiting)
+                lifecycle.open_group(command, out);
+        }
+    }
 };
-
-void Store::Impl::settle(Out& out) {
-    if constexpr (costly_invariants) {
-        segments.check_invariants();
-        groups.check_invariants();
-    }
-    quota.note_use();
-    if (!recovery.is_loading()) {
-        compactor.bound_dead_frames(StorageKind::disk);
-        compactor.bound_dead_frames(StorageKind::memory);
-    }
-    health.report_failures(out);
-    chores.run_memory_work(out);
-    quota.end_backlog(out);
-    groups.report_empty(out);
-
-    committer.commit_written(out);
-    drop_removed_groups(out);
-}
-
-std::optional<SyncWork> Store::Impl::begin_sync(Out& out, bool interval_due) {
-    settle(out);
-    retry.retry_disk_groups(out);
-    const bool all = committer.must_sync_all(interval_due);
-    migration.begin(out);
-    SyncWork job = committer.new_job();
-    add_group_work(job, out);
-    compactor.add_slice_sync(job);
-    add_migration_step(job);
-    retry.add_retried_groups(job, out);
-    committer.complete_job(job, all, out);
-    // At the end of a job the folders are looked at.
-    if (!job.is_empty()) return job;
-    health.check_folders(out);
-    // Nothing of theirs has to be synced.
-    retry.finish_job(job, out);
-    if (!job.healing.empty()) {
-        SyncWork none = committer.new_job();
-        committer.take_watermarks(none, out);
-    }
-    return std::nullopt;
-}
-
-void Store::Impl::end_sync(SyncWork& work, Out& out) {
-    committer.apply_outcome(work, out);
-    for (const Chore& chore : work.chores)
-        chore.done(chore.outcome, out);
-    retry.finish_job(work, out);
-    quota.end_backlog(out);
-
-    committer.commit_job(work, out);
-    drop_removed_groups(out);
-}
-
-Status Store::Impl::close(Out& out) {
-    writer.flush(out);
-    if (Group* const group = migration.stop()) retry.retry_group(*group, out);
-    migration.drop_candidates();
-    committer.close_write_ahead_log();
-    retry.request(out);
-    writer.mark_all_dirty();
-    // A job may leave work for the next.
-    constexpr int most_rounds = 4;
-    for (int round = 0; round < most_rounds; ++round) {
-        auto job = begin_sync(out, true);
-        if (!job) break;
-        run_sync(*job);
-        end_sync(*job, out);
-    }
-    if (lock.is_lost()) return {};  // which was said
-    compactor.abandon_rewrite();
-    writer.flush(out);
-    Status result{};
-    if (!health.degraded_groups().empty())
-        result = fail(Errc::io, groups[health.degraded_groups().front()]->trouble);
-    costly_invariant(
-        [&] {
-            return std::ranges::all_of(segments.slots(), [&](const auto& segment) {
-                return !segment || !segment->file.needs_sync() || segment->obsolete ||
-                       groups[segment->group]->is_degraded();
-            });
-        },
-        "each log is synced, or its topic is degraded");
-    writer.write_final_commit_frames(out);
-    if (auto done = records.sync(); !done && result) result = done;
-    return result;
-}
-
-void Store::Impl::add_group_work(SyncWork& job, Out& out) {
-    for (const GroupHandle handle : groups.with_work()) {
-        Group& group = *groups[handle];
-        if (!group.is_degraded()) committer.add_files_of(job, group, out);
-        // A file that cannot be opened has degraded the group by now.
-        if (!group.is_degraded()) job.chores.push_back(chores.plan(group));
-    }
-}
-
-void Store::Impl::add_migration_step(SyncWork& job) {
-    std::optional<Chore> chore = migration.next_step();
-    if (!chore) return;
-    chore->done = [this](const Status& outcome, Out& out) {
-        if (Group* const group = migration.finish_step(outcome, out))
-            retry.retry_group(*group, out);
-    };
-    job.chores.push_back(std::move(*chore));
-}
-
-// Not before everything that was under way has been finished: it may name them.
-void Store::Impl::drop_removed_groups(Out& out) {
-    for (const GroupHandle handle : chores.take_removed_groups()) {
-        invariant(groups[handle]->by_guid.empty(), "a group that goes has no writers");
-        committer.forget_group(handle);
-        writer.forget_group(handle);
-        quota.forget_group(handle);
-        health.forget_group(handle);
-        segments.forget_group(handle);
-        const std::vector<OpenGroup> waiting = std::move(groups[handle]->opening);
-        groups.remove(handle);
-        for (const OpenGroup& command : waiting)
-            lifecycle.open_group(command, out);
-    }
-}
 
 Store::Store(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Store::~Store() = default;

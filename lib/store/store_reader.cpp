@@ -14,7 +14,7 @@ constexpr std::size_t bytes_at_once = 1U << 20U;
 
 struct StoreReader::Impl : LoadedStore {
     using LoadedStore::LoadedStore;
-    SampleReader reader{reporter, arrivals, groups, segments};
+    SampleReader reader{context, arrivals};
 };
 
 StoreReader::StoreReader(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -43,9 +43,7 @@ StoreStatus StoreReader::status() const {
 }
 
 std::vector<ListedSample> StoreReader::list(GroupHandle group) const {
-    ListSamples command;
-    command.group = group;
-    return impl_->reader.list(command).samples;
+    return impl_->reader.list({.group = group}).samples;
 }
 
 InstancesListed StoreReader::instances(const ListInstances& command, std::vector<Completion>& out) {
@@ -55,17 +53,13 @@ InstancesListed StoreReader::instances(const ListInstances& command, std::vector
 void StoreReader::for_each(GroupHandle group,
                            const std::function<bool(const ReadSample&)>& visit,
                            std::vector<Completion>& out) {
-    ListSamples page;
-    page.group = group;
-    page.max_entries = samples_at_once;
+    ListSamples page{.group = group, .max_entries = samples_at_once};
     for (bool more = true; more;) {
         const SamplesListed listed = impl_->reader.list(page);
         more = listed.more && !listed.samples.empty();
         if (more) page.from = listed.samples.back().arrival + 1;
         for (std::size_t next = 0; next < listed.samples.size();) {
-            ReadSamples command;
-            command.group = group;
-            command.max_octets = bytes_at_once;
+            ReadSamples command{0, group, {}, bytes_at_once};
             for (std::size_t i = next; i < listed.samples.size(); ++i)
                 command.arrivals.push_back(listed.samples[i].arrival);
             const SamplesRead answer = impl_->reader.read(command, out);

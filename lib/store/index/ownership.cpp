@@ -38,12 +38,8 @@ Ownership::Standing Ownership::standing(const InstanceKey& instance,
 
 void Ownership::add(const InstanceKey& instance, const Claim& claim) {
     std::vector<Claim>& claims = claims_[known_key(instance)];
-    const auto own = std::ranges::find(claims, claim.writer, &Claim::writer);
-    if (own == claims.end()) {
-        claims.push_back(claim);
-    } else {
-        *own = claim;
-    }
+    std::erase_if(claims, [&](const Claim& other) { return other.writer == claim.writer; });
+    claims.push_back(claim);
 }
 
 void Ownership::drop_claims(const InstanceKey& instance,

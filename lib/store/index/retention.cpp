@@ -136,8 +136,7 @@ void retain(SampleIndex& index,
     const Owner owner(index, keyed, key);
     const bool keeps_all = contract.history == ContractHistory::keep_all;
     if (key != nullptr && index.is_operation(entry)) {
-        const SampleIndex::Operation older = index.find_operation(owner.id, entry);
-        if (older.position != SampleIndex::none) evicted.push_back(index.take(owner.id, older));
+        if (const auto older = index.take_operation(owner.id, entry)) evicted.push_back(*older);
         const bool no_room =
             owner.is_new() && index.instance_count() >= bounds.instances && !is_elsewhere;
         index.append(entry, key);
@@ -154,9 +153,8 @@ void retain(SampleIndex& index,
         remove_instance(index, index.oldest_instance(), evicted);
     }
     if (owner.known && owner.count > 0) reduce_to(index, owner.id, bounds.depth - 1, evicted);
-    while (index.size() >= bounds.total)
-        evicted.push_back(index.pop_oldest());
-    while (index.size() > 0 && !has_room(index, bounds, entry.payload_size))
+    while (index.size() >= bounds.total ||
+           (index.size() > 0 && !has_room(index, bounds, entry.payload_size)))
         evicted.push_back(index.pop_oldest());
     index.append(entry, key);
 }
@@ -228,9 +226,7 @@ void trim(SampleIndex& index, const Contract& contract, Evicted& evicted) {
     });
     for (const SampleIndex::InstanceId id : too_many)
         reduce_to(index, id, bounds.depth, evicted);
-    while (index.size() > bounds.total)
-        evicted.push_back(index.pop_oldest());
-    while (index.size() > 0 && index.payload_bytes() > bounds.bytes)
+    while (index.size() > bounds.total || index.payload_bytes() > bounds.bytes)
         evicted.push_back(index.pop_oldest());
 }
 

@@ -1,5 +1,7 @@
 #include "store/index/sample_index.hpp"
 
+#include <boost/iterator/counting_iterator.hpp>
+
 #include <algorithm>
 #include <cassert>
 #include <cstring>
@@ -105,17 +107,9 @@ void SampleIndex::forget(InstanceId id) {
 }
 
 SampleIndex::Position SampleIndex::lower_bound(Arrival arrival) const {
-    Position low = first_;
-    Position high = end_;
-    while (low < high) {
-        const Position middle = low + (high - low) / 2;
-        if (at(middle).arrival < arrival) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    using Positions = boost::counting_iterator<Position>;
+    const auto is_older = [&](Position position) { return at(position).arrival < arrival; };
+    return *std::partition_point(Positions(first_), Positions(end_), is_older);
 }
 
 inline SampleIndex::Entry& SampleIndex::push(const Entry& entry) {
@@ -217,31 +211,24 @@ SampleIndex::Entry SampleIndex::pop_oldest_of(InstanceId id) {
     return entry;
 }
 
-SampleIndex::Operation SampleIndex::find_operation(InstanceId id, const Entry& like) const {
-    if (id == none || instances_[id].count == 0) return {};
-    const Instance& owner = instances_[id];
+std::optional<SampleIndex::Entry> SampleIndex::take_operation(InstanceId id, const Entry& like) {
+    if (count_of(id) == 0) return std::nullopt;
+    Instance& owner = instances_[id];
     const auto is_like = [&](const Entry& entry) {
         return entry.writer == like.writer &&
                ((entry.flags ^ like.flags) & sample_flag::lifecycle_mask) == 0;
     };
-    Operation found;
-    found.before = owner.newest_value;
-    found.position = found.before == none ? owner.oldest : at(found.before).next;
-    while (found.position != none && !is_like(at(found.position))) {
-        found.before = found.position;
-        found.position = at(found.position).next;
-    }
-    return found;
-}
-
-SampleIndex::Entry SampleIndex::take(InstanceId id, const Operation& operation) {
-    if (operation.before == none) return pop_oldest_of(id);
-    Instance& owner = instances_[id];
-    const Entry entry = at(operation.position);
-    at(operation.before).next = entry.next;
-    if (owner.newest == operation.position) owner.newest = operation.before;
+    Position before = owner.newest_value;  // in the instance; none: `position` is the oldest
+    Position position = before == none ? owner.oldest : at(before).next;
+    while (position != none && !is_like(at(position)))
+        before = std::exchange(position, at(position).next);
+    if (position == none) return std::nullopt;
+    if (before == none) return pop_oldest_of(id);
+    const Entry entry = at(position);
+    at(before).next = entry.next;
+    if (owner.newest == position) owner.newest = before;
     --owner.count;  // what stands before it stays
-    kill(operation.position);
+    kill(position);
     return entry;
 }
 

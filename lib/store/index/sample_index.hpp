@@ -107,28 +107,21 @@ class SampleIndex {
     [[nodiscard]] bool is_operation(const Entry& entry) const {
         return keyed_ && !holds_value(entry.flags);
     }
-    // The operation `like`'s writer did after the newest value of the instance, with the same
-    // lifecycle bits; none when there is none.
-    struct Operation {
-        Position position{none};
-        Position before{none};  // in the instance; none: it is the oldest
-    };
-    [[nodiscard]] Operation find_operation(InstanceId id, const Entry& like) const;
-    Entry take(InstanceId id, const Operation& operation);
+    // Takes out the operation that `like`'s writer did after the newest value of the instance, with
+    // the same lifecycle bits, if there is one.
+    std::optional<Entry> take_operation(InstanceId id, const Entry& like);
     // The instance of the oldest sample that has one; none when there is none.
     [[nodiscard]] InstanceId oldest_instance();
     // Takes out every sample for which `doomed` holds, oldest first. O(size).
-    template <class Predicate, class Sink>
-    void remove_if(Predicate doomed, Sink sink) {
-        bool any = false;
-        for (Position at_position = first_; at_position != end_; ++at_position) {
-            Entry& entry = at(at_position);
+    void remove_if(auto doomed, std::vector<Entry>& removed) {
+        const std::size_t before = removed.size();
+        for (Position position = first_; position != end_; ++position) {
+            Entry& entry = at(position);
             if (entry.dead || !doomed(std::as_const(entry))) continue;
-            sink(std::as_const(entry));
+            removed.push_back(entry);
             entry.dead = true;
-            any = true;
         }
-        if (any) rebuild();
+        if (removed.size() > before) rebuild();
     }
 
     // Memory held, in bytes.

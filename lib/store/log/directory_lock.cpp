@@ -1,26 +1,22 @@
 #include "store/log/directory_lock.hpp"
 
+#include <filesystem>
+
 namespace durability::store {
 
 namespace {
-
-std::string parent_of(const std::string& path) {
-    const std::size_t slash = path.find_last_of('/');
-    if (slash == std::string::npos) return ".";
-    return slash == 0 ? "/" : path.substr(0, slash);
-}
 
 // A folder that was just made is on disk before anything in it is relied on.
 Status make_directories(FileSystem& files, const std::string& path) {
     const auto there = files.list(path);
     if (there) return {};
     if (there.error().code != Errc::not_found) return tl::unexpected(there.error());
-    const std::string parent = parent_of(path);
-    if (parent != "." && parent != "/") {
+    const auto parent = std::filesystem::path(path).parent_path();
+    if (parent.has_relative_path() && parent != ".") {
         if (auto above = make_directories(files, parent); !above) return above;
     }
     if (auto made = files.make_directory(path); !made) return made;
-    return files.sync_directory(parent);
+    return files.sync_directory(parent.empty() ? "." : parent.string());
 }
 
 }  // namespace

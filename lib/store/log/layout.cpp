@@ -15,16 +15,6 @@ bool is_lower_hex(std::string_view text) {
     return text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
 }
 
-std::optional<std::array<std::uint8_t, 16>> parse_octets(std::string_view text) {
-    if (text.size() != 32 || !is_lower_hex(text)) return std::nullopt;
-    std::array<std::uint8_t, 16> octets{};
-    for (std::size_t i = 0; i < octets.size(); ++i) {
-        const char* const at = text.data() + 2 * i;
-        std::from_chars(at, at + 2, octets[i], 16);
-    }
-    return octets;
-}
-
 bool is_plain_name(std::string_view name) {
     return name == layout::records || name == layout::recent || name == layout::meta ||
            name == layout::checkpoint || parse_log_name(name).has_value();
@@ -57,7 +47,13 @@ std::string group_folder_name(const GroupHash& hash) {
 }
 
 std::optional<GroupHash> parse_group_folder(std::string_view name) {
-    return parse_octets(name);
+    if (name.size() != 32 || !is_lower_hex(name)) return std::nullopt;
+    GroupHash octets{};
+    for (std::size_t i = 0; i < octets.size(); ++i) {
+        const char* const at = name.data() + 2 * i;
+        std::from_chars(at, at + 2, octets[i], 16);
+    }
+    return octets;
 }
 
 std::string log_name(const LogName& name) {
@@ -69,7 +65,7 @@ std::optional<LogName> parse_log_name(std::string_view name) {
     if (name.size() != 32 + 1 + 8 + suffix.size() || name[32] != '-' || !name.ends_with(suffix)) {
         return std::nullopt;
     }
-    const auto octets = parse_octets(name.substr(0, 32));
+    const auto octets = parse_group_folder(name.substr(0, 32));  // also 32 hex digits
     const std::string_view digits = name.substr(33, 8);
     if (!octets || !is_lower_hex(digits)) return std::nullopt;
     LogName result{guid_from_octets(*octets), 0};

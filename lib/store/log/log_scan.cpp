@@ -56,7 +56,7 @@ struct Frame {
 
 class Walk {
   public:
-    Walk(File& file, ScanResult& result, FrameSink& sink)
+    Walk(File& file, ScanResult& result, const OnFrame& sink)
         : window_(file, result.file_size),
           ahead_(file, result.file_size),
           result_(result),
@@ -136,7 +136,7 @@ class Walk {
             const Step whole = set ? look_through_set(at + frame.size(), *set) : invalid_set;
             if (whole.verdict != TailVerdict::clean) return whole;
         }
-        if (!sink_.on_frame(at, frame.header, frame.body))
+        if (!sink_(at, frame.header, frame.body))
             return {TailVerdict::damaged, "frame content not valid"};
         result_.good_end += frame.size();
         ++result_.frames;
@@ -163,7 +163,7 @@ class Walk {
     FileWindow window_;
     FileWindow ahead_;  // to the ends of sets
     ScanResult& result_;
-    FrameSink& sink_;
+    const OnFrame& sink_;
     std::array<Frame, 32> row_;
 };
 
@@ -218,7 +218,7 @@ Result<FoundHeader> read_header(File& file) {
     return found;
 }
 
-Result<ScanResult> scan_file(File& file, FrameSink& sink) {
+Result<ScanResult> scan_file(File& file, const OnFrame& on_frame) {
     const auto size = file.size();
     if (!size) return tl::unexpected(size.error());
     const auto front = read_header(file);
@@ -227,19 +227,12 @@ Result<ScanResult> scan_file(File& file, FrameSink& sink) {
     const bool is_good = verdict == TailVerdict::clean;
     ScanResult result{
         verdict, is_good ? file_header_size : 0, *size, 0, 0, reason, front->header, is_good};
-    if (auto done = Walk(file, result, sink).run(); !done) return tl::unexpected(done.error());
+    if (auto done = Walk(file, result, on_frame).run(); !done) return tl::unexpected(done.error());
     return result;
 }
 
-Result<ScanResult> scan_file(File& file, const OnFrame& on_frame) {
-    struct Adapter final : FrameSink {
-        explicit Adapter(const OnFrame& function) : call(function) {}
-        bool on_frame(std::uint64_t offset, const FrameHeader& header, ByteView body) override {
-            return call(offset, header, body);
-        }
-        const OnFrame& call;
-    } sink(on_frame);
-    return scan_file(file, sink);
+Result<ScanResult> scan_file(File& file, FrameSink& sink) {
+    return scan_file(file, std::bind_front(&FrameSink::on_frame, &sink));
 }
 
 Result<ScanResult> scan_path(FileSystem& files, const std::string& path, const OnFrame& on_frame) {

@@ -59,12 +59,12 @@ void Expiry::sweep(const Sweep& command, Out& out) {
         if (group.is_degraded() || !group.is_loaded()) continue;
         expire_due_writers(group, command);
         Arbiter(group, segments_.slots()).prune();
-        bool purged = purge_lifespan(group, command.now);
+        purge_lifespan(group, command.now);
         for (const auto& history : group.histories) {
-            purged = purge_ended_instances(group, *history, command) || purged;
-            purged = purge_aged(group, *history, command) || purged;
+            purge_ended_instances(group, *history, command);
+            purge_aged(group, *history, command);
         }
-        if (!purged) continue;
+        if (evictor_.pending().empty()) continue;
         // What has expired leaves the disk too, however little it is.
         for (const SampleIndex::Entry& entry : evictor_.pending())
             segments_[entry.log].wanted = true;
@@ -104,10 +104,9 @@ bool Expiry::has_passed(WallTime since, Duration delay, bool this_run, const Swe
            (last_sweep_ && command.mono - first_sweep_ >= delay);
 }
 
-bool Expiry::purge_ended_instances(Group& group, History& history, const Sweep& command) {
+void Expiry::purge_ended_instances(Group& group, History& history, const Sweep& command) {
     const Duration delay = group.meta.contract.cleanup_delay;
     SampleIndex& index = history.index;
-    bool purged = false;
     const auto settled = [&](const History::Ending& ending) {
         const SampleIndex::InstanceId id = ending.instance;
         if (index.count_of(id) == 0) return true;
@@ -127,29 +126,24 @@ bool Expiry::purge_ended_instances(Group& group, History& history, const Sweep& 
         } else {
             remove_instance(index, id, evictor_.pending());
         }
-        purged = true;
         return true;
     };
     std::erase_if(history.endings, settled);
-    return purged;
 }
 
-bool Expiry::purge_lifespan(Group& group, WallTime now) {
+void Expiry::purge_lifespan(Group& group, WallTime now) {
     const auto can_expire = [&](const SourceWriter& writer) {
         return writer.retained > 0 && writer.policies.can_expire(group.meta);
     };
-    if (std::ranges::none_of(group.writers, can_expire)) return false;
-    return evictor_.evict_if(group, [&](const SampleIndex::Entry& entry) {
+    if (std::ranges::none_of(group.writers, can_expire)) return;
+    evictor_.evict_if(group, [&](const SampleIndex::Entry& entry) {
         return is_expired(segments_, group, entry, now);
     });
 }
 
-bool Expiry::purge_aged(Group& group, History& history, const Sweep& command) {
+void Expiry::purge_aged(Group& group, History& history, const Sweep& command) {
     const Duration max_age = group.meta.contract.max_age;
-    if (max_age == infinite_duration) {
-        history.ages.clear();
-        return false;
-    }
+    if (max_age == infinite_duration) return history.ages.clear();
     const auto is_over = [&](const History::AgeMark& mark) {
         return has_passed(mark.since, max_age, mark.this_run, command);
     };
@@ -159,9 +153,7 @@ bool Expiry::purge_aged(Group& group, History& history, const Sweep& command) {
         history.ages.pop_front();
     }
     if (history.newest.arrival != 0 && is_over(history.newest)) bound = history.newest.arrival;
-    const std::size_t before = evictor_.pending().size();
     drop_before(history.index, bound, evictor_.pending());
-    return evictor_.pending().size() > before;
 }
 
 }  // namespace durability::store

@@ -37,9 +37,10 @@ class Expiry : private ExpiryParts {
                                   Duration delay,
                                   bool this_run,
                                   const Sweep& command) const;
-    [[nodiscard]] bool purge_ended_instances(Group& group, History& history, const Sweep& command);
-    [[nodiscard]] bool purge_lifespan(Group& group, WallTime now);
-    [[nodiscard]] bool purge_aged(Group& group, History& history, const Sweep& command);
+    // These three leave what they evict in Evictor::pending().
+    void purge_ended_instances(Group& group, History& history, const Sweep& command);
+    void purge_lifespan(Group& group, WallTime now);
+    void purge_aged(Group& group, History& history, const Sweep& command);
 
     std::optional<Now> last_sweep_;
     MonoTime first_sweep_{};  // valid once last_sweep_ is set

@@ -86,6 +86,7 @@ Group* Migration::finish_step(const Status& outcome, Out& out) {
 }
 
 Group* Migration::stop() {
+    misplaced_.clear();
     return move_ ? cancel(*groups_[move_->group]) : nullptr;
 }
 

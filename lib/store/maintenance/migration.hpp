@@ -36,9 +36,8 @@ class Migration : private MigrationParts {
     // Returns the group if it may be written again, else null. The caller then retries its pending
     // writes.
     [[nodiscard]] Group* finish_step(const Status& outcome, Out& out);
-    // Cancels the running migration. Returns the same as finish_step().
+    // Cancels the running and the pending migrations. Returns the same as finish_step().
     [[nodiscard]] Group* stop();
-    void drop_candidates() { misplaced_.clear(); }
     void check_invariants() const;
 
   private:

@@ -1,9 +1,10 @@
-// Opens and removes groups.
+// Opens, changes and removes groups. A change is a new contract, a type that becomes known, or a
+// purge.
 #pragma once
 
 #include "store/maintenance/migration.hpp"
 #include "store/maintenance/writer_lifecycle.hpp"
-#include "store/operations/group_editor.hpp"
+#include "store/read/sample_reader.hpp"
 #include "store/recovery/recovery.hpp"
 
 namespace durability::store {
@@ -13,10 +14,12 @@ struct GroupLifecycleParts : StoreContext {
     const DirectoryLock& lock_;
     const ArrivalCounter& arrivals_;
     Quota& quota_;
+    CompactionQueue& queue_;
+    Evictor& evictor_;
     WriterLifecycle& writers_;
     Migration& migration_;
     Recovery& recovery_;
-    GroupEditor& editor_;
+    SampleReader& reader_;
 };
 
 class GroupLifecycle : private GroupLifecycleParts {
@@ -27,8 +30,15 @@ class GroupLifecycle : private GroupLifecycleParts {
     // Executes the OpenGroup commands that waited while the group was loading or leaving.
     void answer_waiting(Group& group, Out& out);
     void remove_group(const RemoveGroup& command, Out& out);
+    void set_group_type(const SetGroupType& command, Out& out);
+    void update_keys(const Reconfigure& command, Out& out);
+    void purge(const PurgeSamples& command, Out& out);
 
   private:
+    // False if the contract is unchanged, and nothing has to be saved.
+    [[nodiscard]] bool apply_contract(Group& group, const GroupMeta& meta);
+    void find_missing_keys(Group& group, Out& out);
+    void save_purge(Group& group, const SamplesPurged& answer, bool put_away, Out& out);
     Result<GroupHandle> add_group(const GroupMeta& meta, Out& out);
     void answer_opened(std::uint64_t ticket, const Group& group, Out& out) const;
 };

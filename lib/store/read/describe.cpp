@@ -52,8 +52,7 @@ GroupStatus status_of(const SegmentTable& segments,
     one.appended = group.appended;
     one.duplicates = group.duplicates;
     one.evicted = group.evicted;
-    for (const auto& [limit, samples] : group.refused)
-        one.refused.push_back({std::string(limit), samples});
+    one.refused = group.refused;
     one.trouble = group.trouble;
     if (one.trouble.empty() && disk_stuck && group.on_disk()) one.trouble = "the disk is silent";
     one.degraded = !one.trouble.empty();

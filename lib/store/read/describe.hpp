@@ -3,7 +3,6 @@
 
 #include "store/log/record_file.hpp"
 #include "store/tables/compaction_queue.hpp"
-#include "store/tables/store_context.hpp"
 
 namespace durability::store {
 

@@ -87,10 +87,6 @@ std::vector<Wanted> find_wanted(const Group& group, const ReadSamples& command) 
     return wanted;
 }
 
-std::string read_failure(const Status& opened, const Result<std::size_t>& got) {
-    return !opened ? opened.error().text() : !got ? got.error().text() : "the frame is damaged";
-}
-
 }  // namespace
 
 SamplesListed SampleReader::list(const ListSamples& command) {
@@ -252,7 +248,7 @@ void SampleReader::read_frames(Group& group,
         const std::uint64_t from = wanted[begin].begin();
         Buffer& buffer = buffers.emplace_back(wanted[end - 1].end() - from);
         const Status opened = segment.file.exists() ? segments_.open(segment) : Status{};
-        const auto got = opened ? segment.file.read(from, buffer) : Result<std::size_t>(0);
+        const auto got = opened ? segment.file.read(from, buffer) : tl::unexpected(opened.error());
         for (; begin < end; ++begin) {
             const Wanted& one = wanted[begin];
             ReadSample& result = samples[one.result];
@@ -271,7 +267,7 @@ void SampleReader::read_frames(Group& group,
                 result.payload = frame.payload;
                 continue;
             }
-            const std::string reason = read_failure(opened, got);
+            const std::string reason = got ? "the frame is damaged" : got.error().text();
             reporter_.report(out,
                              EventKind::ReplayWriteFailed,
                              {{"topic", group.meta.key.topic},

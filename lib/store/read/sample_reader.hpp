@@ -13,13 +13,10 @@ namespace durability::store {
 
 struct Wanted;
 
-class SampleReader {
+class SampleReader : private StoreContext {
   public:
-    SampleReader(const Reporter& reporter,
-                 const ArrivalCounter& arrivals,
-                 GroupTable& groups,
-                 SegmentTable& segments)
-        : reporter_(reporter), arrivals_(arrivals), groups_(groups), segments_(segments) {}
+    SampleReader(const StoreContext& context, const ArrivalCounter& arrivals)
+        : StoreContext(context), arrivals_(arrivals) {}
 
     [[nodiscard]] SamplesListed list(const ListSamples& command);
     [[nodiscard]] SamplesRead read(const ReadSamples& command, Out& out);
@@ -49,10 +46,7 @@ class SampleReader {
                                                std::size_t max_payload,
                                                Out& out);
 
-    const Reporter& reporter_;
     const ArrivalCounter& arrivals_;
-    GroupTable& groups_;
-    SegmentTable& segments_;
     // The large sample that was read last. Readers share its bytes while one of them still holds
     // them.
     ReadSample last_large_;

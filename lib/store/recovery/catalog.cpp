@@ -40,7 +40,7 @@ void RecoveryParts::remove_leftover(const std::string& path) const {
 }
 
 // Turns the frames of one log into index entries and into what is known about its writer.
-class GroupLoader::Sink final : public FrameSink {
+class GroupLoader::Sink {
   public:
     Sink(GroupLoader& loader, LogId log, WriterIndex writer)
         : loader_(loader), log_(log), place_(writer), writer_(loader.group_.writers[writer]) {}
@@ -57,7 +57,7 @@ class GroupLoader::Sink final : public FrameSink {
             loader_.feed_collected();
     }
 
-    bool on_frame(std::uint64_t offset, const FrameHeader& header, ByteView body) override {
+    bool operator()(std::uint64_t offset, const FrameHeader& header, ByteView body) {
         switch (header.kind) {
             case FrameKind::sample:
                 return on_sample(offset, header.flags, body);
@@ -304,7 +304,7 @@ Status GroupLoader::load_log(const LogName& log) {
     const LogId id =
         segments_.add(group_, index, LogFile(group_.folder, log, segments_.safety_for(group_)));
     Sink sink(*this, id, index);
-    const auto scan = scan_file(**file, sink);
+    const auto scan = scan_file(**file, std::ref(sink));
     sink.end_batch();
     if (!scan || scan->verdict == TailVerdict::damaged) {
         // What was read of it is in the tables: all again without it.
@@ -450,19 +450,18 @@ void GroupLoader::feed_collected() {
     struct Run {
         std::size_t at;
         std::size_t end;
-        std::size_t log;
     };
     const auto& entries = collected_.entries;
     // Of a frame that stands in two segments the one in the older segment counts, so that the
     // segments of a writer stay in arrival order whatever is compacted.
     const auto later = [&entries](const Run& a, const Run& b) {
-        return std::pair(entries[a.at].arrival, a.log) > std::pair(entries[b.at].arrival, b.log);
+        return std::pair(entries[a.at].arrival, a.at) > std::pair(entries[b.at].arrival, b.at);
     };
     std::priority_queue<Run, std::vector<Run>, decltype(later)> queue(later);
     for (std::size_t i = 0; i < collected_.runs.size(); ++i) {
         const std::size_t end =
             i + 1 < collected_.runs.size() ? collected_.runs[i + 1] : entries.size();
-        if (collected_.runs[i] < end) queue.push({collected_.runs[i], end, i});
+        if (collected_.runs[i] < end) queue.push({collected_.runs[i], end});
     }
     while (!queue.empty()) {
         Run run = queue.top();

@@ -6,7 +6,6 @@
 #include "store/log/recent_file.hpp"
 #include "store/tables/arrival_counter.hpp"
 #include "store/tables/evictor.hpp"
-#include "store/tables/store_context.hpp"
 
 #include <map>
 #include <set>

@@ -25,10 +25,6 @@ class CheckingSink final : public FrameSink {
                 ++samples;
                 return true;
             }
-            case FrameKind::commit:
-                return decode_commit(body).has_value();
-            case FrameKind::set:
-                return decode_set(body).has_value();
             case FrameKind::marks:
                 return decode_marks(body).has_value();
             case FrameKind::writer_qos:
@@ -40,6 +36,8 @@ class CheckingSink final : public FrameSink {
                 if (meta) topic = meta->key.topic;
                 return meta.has_value();
             }
+            case FrameKind::commit:  // scan_file() has decoded commit and set frames
+            case FrameKind::set:
             case FrameKind::checkpoint:
                 return true;
             case FrameKind::checkpoint_end:

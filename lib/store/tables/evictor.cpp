@@ -21,7 +21,7 @@ void Evictor::account(Group& group) {
     pending_.clear();
 }
 
-bool Evictor::evict_if(Group& group, const std::function<bool(const SampleIndex::Entry&)>& goes) {
+void Evictor::evict_if(Group& group, const std::function<bool(const SampleIndex::Entry&)>& goes) {
     // Disposes that go, by their instances.
     std::set<InstanceKey> ended;
     visit_retained(group, [&](const SampleIndex::Entry& entry, const SampleIndex& index) {
@@ -34,22 +34,17 @@ bool Evictor::evict_if(Group& group, const std::function<bool(const SampleIndex:
         std::erase_if(samples, goes);
         return is_disposed(samples);
     });
-    const std::size_t before = pending_.size();
     for (const auto& history : group.histories) {
         SampleIndex& index = history->index;
-        const auto is_ended = [&](const SampleIndex::Entry& entry) {
-            return !ended.empty() && entry.instance != SampleIndex::none &&
-                   ended.contains(index.instance(entry.instance).key);
+        const auto is_evicted = [&](const SampleIndex::Entry& entry) {
+            return goes(entry) || (!ended.empty() && entry.instance != SampleIndex::none &&
+                                   ended.contains(index.instance(entry.instance).key));
         };
-        index.remove_if(
-            [&](const SampleIndex::Entry& entry) { return goes(entry) || is_ended(entry); },
-            [&](const SampleIndex::Entry& entry) {
-                // What lies in the segment of another writer leaves the disk too.
-                segments_[entry.log].wanted = true;
-                pending_.push_back(entry);
-            });
+        index.remove_if(is_evicted, pending_);
     }
-    return pending_.size() > before;
+    // What lies in the segment of another writer leaves the disk too.
+    for (const SampleIndex::Entry& entry : pending_)
+        segments_[entry.log].wanted = true;
 }
 
 bool Evictor::trim_histories(Group& group) {

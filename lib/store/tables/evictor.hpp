@@ -17,8 +17,8 @@ class Evictor {
     [[nodiscard]] std::vector<SampleIndex::Entry>& pending() { return pending_; }
     void account(Group& group);
     // Evicts the samples for which `goes` holds; account() must follow. A disposed instance that
-    // would be alive without them is evicted whole. False if there were none.
-    bool evict_if(Group& group, const std::function<bool(const SampleIndex::Entry&)>& goes);
+    // would be alive without them is evicted whole.
+    void evict_if(Group& group, const std::function<bool(const SampleIndex::Entry&)>& goes);
     // Trims each history to its contract, and a shared one to the deepest among its writers. False
     // if nothing was evicted.
     bool trim_histories(Group& group);

@@ -52,34 +52,24 @@ WriterIndex obtain_writer(Group& group, const Guid& guid) {
         if (last.in_use && last.guid == guid) return group.last_writer;
     }
     const auto [at, added] = group.by_guid.try_emplace(guid, 0);
-    if (added) {
-        if (group.free_writers.empty()) {
-            at->second = static_cast<WriterIndex>(group.writers.size());
-            group.writers.emplace_back();
-        } else {
-            at->second = group.free_writers.back();
-            group.free_writers.pop_back();
-        }
-        SourceWriter& writer = group.writers[at->second];
-        const std::uint32_t own_history = writer.history;
-        writer = SourceWriter{};
-        writer.guid = guid;
-        const auto live = group.live_writers.find(guid);
-        if (live != group.live_writers.end() && live->second.qos)
-            writer.policies.set(*live->second.qos, {});
-        if (const auto taken = group.taken_segments.find(guid); taken != group.taken_segments.end())
-            writer.next_segment = taken->second;
-        if (group.meta.contract.scope != ContractScope::topic) {
-            // A free place keeps its (empty) history; a new place gets a new one.
-            if (at->second < group.histories.size()) {
-                writer.history = own_history;
-            } else {
-                writer.history = static_cast<std::uint32_t>(group.histories.size());
-                group.histories.push_back(std::make_unique<History>(group.meta.key.keyed));
-            }
-        }
+    if (!added) return group.last_writer = at->second;
+    const bool per_writer = group.meta.contract.scope != ContractScope::topic;
+    if (group.free_writers.empty()) {
+        group.free_writers.push_back(static_cast<WriterIndex>(group.writers.size()));
+        group.writers.emplace_back();
+        // A free place keeps its (empty) history; a new place gets a new one.
+        if (per_writer) group.histories.push_back(std::make_unique<History>(group.meta.key.keyed));
     }
-    group.last_writer = at->second;
+    group.last_writer = at->second = group.free_writers.back();
+    group.free_writers.pop_back();
+    SourceWriter& writer = group.writers[at->second] = SourceWriter{};
+    writer.guid = guid;
+    writer.history = per_writer ? at->second : 0;
+    const auto live = group.live_writers.find(guid);
+    if (live != group.live_writers.end() && live->second.qos)
+        writer.policies.set(*live->second.qos, {});
+    if (const auto taken = group.taken_segments.find(guid); taken != group.taken_segments.end())
+        writer.next_segment = taken->second;
     return at->second;
 }
 
@@ -87,9 +77,7 @@ void GroupTable::forget_writer(Group& group, WriterIndex index) {
     SourceWriter& writer = group.writers[index];
     if (writer.retired) --retired_writers_;
     group.by_guid.erase(writer.guid);
-    const std::uint32_t history = writer.history;
     writer = SourceWriter{};
-    writer.history = history;
     writer.in_use = false;
     group.free_writers.push_back(index);
 }

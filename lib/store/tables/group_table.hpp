@@ -82,7 +82,8 @@ class GroupTable {
         return *places_.emplace_back(std::move(group));
     }
     void remove(GroupHandle handle) {
-        forget(*places_[handle]);
+        by_key_.erase(places_[handle]->meta.key);
+        folders_.erase(places_[handle]->folder);
         places_[handle].reset();
         with_work_.erase(handle);
     }
@@ -93,7 +94,7 @@ class GroupTable {
     }
     // The group added last, of which nobody has heard: its handle is given out again.
     void take_back() {
-        forget(*places_.back());
+        remove(places_.back()->handle);
         places_.pop_back();
     }
 
@@ -134,11 +135,6 @@ class GroupTable {
     void check_invariants() const;
 
   private:
-    void forget(const Group& group) {
-        by_key_.erase(group.meta.key);
-        folders_.erase(group.folder);
-    }
-
     Places places_;
     std::map<GroupKey, GroupHandle> by_key_;
     std::unordered_set<std::string> folders_;

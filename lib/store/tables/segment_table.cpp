@@ -16,7 +16,9 @@ LogId SegmentTable::add(Group& group, WriterIndex writer, LogFile file) {
         file.last_used = ++use_counter_;
         open_.push_back(id);
     }
-    slots_[id] = std::make_unique<Segment>(std::move(file), group.handle, writer, next_serial_++);
+    const std::uint64_t serial = next_serial_++;
+    slots_[id] =
+        std::make_unique<Segment>(Segment{std::move(file), group.handle, writer, serial, serial});
     group.writers[writer].logs.push_back(id);
     return id;
 }

@@ -184,4 +184,14 @@ class SegmentTable {
     std::vector<std::pair<GroupHandle, Error>> failures_;
 };
 
+// The references that the parts above the tables have in common. Each part names the other parts
+// that it needs in a struct derived from this one.
+struct StoreContext {
+    FileSystem& files_;
+    const StoreOptions& options_;
+    Reporter& reporter_;
+    GroupTable& groups_;
+    SegmentTable& segments_;
+};
+
 }  // namespace durability::store

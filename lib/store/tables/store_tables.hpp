@@ -161,10 +161,8 @@ struct Group {
     std::uint64_t appended{0};
     std::uint64_t duplicates{0};
     std::uint64_t evicted{0};
-    std::uint64_t rejected_in_batch{0};
-    std::vector<std::pair<std::string_view, std::uint64_t>> refused;  // by limit; few
+    std::vector<LimitCount> refused;  // by limit; few
     bool key_unresolved_told{false};
-    std::string_view reject_reason;
     WriterIndex last_writer{0};  // samples of one writer come in rows
     [[nodiscard]] bool on_disk() const { return place == StorageKind::disk; }
     [[nodiscard]] bool is_loaded() const { return phase != Phase::loading; }
@@ -177,12 +175,6 @@ struct Group {
 using Placements = std::vector<std::pair<Arrival, std::uint64_t>>;
 
 struct Segment {
-    Segment(LogFile log_file, GroupHandle of_group, WriterIndex of_writer, std::uint64_t its_serial)
-        : file(std::move(log_file)),
-          group(of_group),
-          writer(of_writer),
-          generation(its_serial),
-          serial(its_serial) {}
     LogFile file;
     GroupHandle group;
     WriterIndex writer;
@@ -192,7 +184,7 @@ struct Segment {
     std::uint64_t live_bytes{0};    // of those that are retained
     std::uint64_t live_frames{0};
     // Frames of older segments that stand in this one too, until those are known to be safe.
-    Placements copies;
+    Placements copies{};
     [[nodiscard]] bool has_copy_of(Arrival arrival) const {
         return std::ranges::binary_search(
             copies, arrival, {}, [](const auto& copy) { return copy.first; });

@@ -35,7 +35,6 @@ struct Appender::Incoming {
 
 std::set<GroupHandle> Appender::append(const AppendBatch& batch, Out& out) {
     arrivals_.reserve(batch.entries().size());
-    std::set<GroupHandle> with_rejects;
     std::set<GroupHandle> overfull;
     const std::span<const AppendBatch::Entry> entries(batch.entries());
     for (std::size_t i = 0; i < entries.size();) {
@@ -51,25 +50,21 @@ std::set<GroupHandle> Appender::append(const AppendBatch& batch, Out& out) {
         }
         if (quota_.is_paused(name)) continue;  // it comes again
         Group& group = *groups_[handle];
-        const bool had_rejects = group.rejected_in_batch > 0;
         if (!take(group, some, out)) {
             if (group.deferred.bytes() > options_.limits.uncommitted_bytes / 4)
                 overfull.insert(handle);
             continue;
         }
-        if (!had_rejects && group.rejected_in_batch > 0) with_rejects.insert(handle);
         committer_.add_watermark(group, name.second, some.back().transport_number);
     }
     write_due_marks(out);
     writer_.flush(out);
-    for (const GroupHandle handle : with_rejects) {
-        Group& group = *groups_[handle];
+    for (const auto& [handle, rejected] : std::exchange(rejected_, {})) {
         reporter_.report(out,
                          EventKind::SampleRejected,
-                         {{"topic", group.meta.key.topic},
-                          {"count", std::to_string(group.rejected_in_batch)},
-                          {"limit", std::string(group.reject_reason)}});
-        group.rejected_in_batch = 0;
+                         {{"topic", groups_[handle]->meta.key.topic},
+                          {"count", std::to_string(rejected.first)},
+                          {"limit", std::string(rejected.second)}});
     }
     return overfull;
 }
@@ -81,11 +76,11 @@ bool Appender::take(Group& group, std::span<const AppendBatch::Entry> entries, O
     }
     const AppendBatch::Entry& entry = entries.back();
     if (entry.kind == AppendBatch::Kind::mark) {
-        const auto known = group.by_guid.find(entry.transport_writer);
-        if (known == group.by_guid.end()) return true;
-        SourceWriter& writer = group.writers[known->second];
+        const auto known = find_index(group, entry.transport_writer);
+        if (!known) return true;
+        SourceWriter& writer = group.writers[*known];
         writer.passed = std::max(writer.passed, entry.transport_number);
-        settle_number(group, known->second, entry.transport_number);
+        settle_number(group, *known, entry.transport_number);
         return true;
     }
     const SequenceNumber number = entry.meta.id.number;
@@ -287,15 +282,10 @@ void Appender::reject(Group& group,
                       std::string_view reason) {
     group.writers[index].known.insert(number);
     ++group.writers[index].rejected;
-    ++group.rejected_in_batch;
-    group.reject_reason = reason;
-    const auto known = std::ranges::find(
-        group.refused, reason, &std::pair<std::string_view, std::uint64_t>::first);
-    if (known != group.refused.end()) {
-        ++known->second;
-    } else {
-        group.refused.emplace_back(reason, 1);
-    }
+    rejected_[group.handle] = {rejected_[group.handle].first + 1, reason};
+    auto known = std::ranges::find(group.refused, reason, &LimitCount::limit);
+    if (known == group.refused.end()) known = group.refused.insert(known, {std::string(reason), 0});
+    ++known->samples;
 }
 
 std::string_view Appender::refusal_of(Group& group, std::span<const Incoming> samples) {

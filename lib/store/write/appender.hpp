@@ -62,10 +62,7 @@ class Appender : private AppenderParts {
     void settle_number(Group& group, WriterIndex index, SequenceNumber number);
     void write_due_marks(Out& out);
     // A rejected number counts as known, so it is not requested again.
-    static void reject(Group& group,
-                       WriterIndex index,
-                       SequenceNumber number,
-                       std::string_view reason);
+    void reject(Group& group, WriterIndex index, SequenceNumber number, std::string_view reason);
     // Why the contract, or the largest size of a sample, forbids one of them for good; empty when
     // nothing does.
     [[nodiscard]] std::string_view refusal_of(Group& group, std::span<const Incoming> samples);
@@ -83,6 +80,8 @@ class Appender : private AppenderParts {
     void report_unresolved(Group& group, const SampleMeta& meta, Out& out);
 
     std::set<std::pair<GroupHandle, WriterIndex>> due_marks_;  // written at the end of the batch
+    // How many samples of the batch each group has rejected, and the last limit.
+    std::map<GroupHandle, std::pair<std::uint64_t, std::string_view>> rejected_;
 };
 
 }  // namespace durability::store

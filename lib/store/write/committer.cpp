@@ -115,9 +115,8 @@ void Committer::apply_outcome(SyncWork& work, Out& out) {
     health_.check_folders(out);
     if (!work.recent_outcome) recent_.close();
     std::vector<LogId> repeating;  // samples of older segments
-    for (SyncWork::Item& item : work.items) {
+    for (SyncWork::Item& item : work.items)
         apply_item(work, item, repeating, out);
-    }
     for (const LogId id : repeating) {
         const SourceWriter& writer = groups_[segments_[id].group]->writers[segments_[id].writer];
         if (segments_.has_failed(writer)) continue;  // then what is durable here is needed
@@ -129,15 +128,11 @@ void Committer::apply_outcome(SyncWork& work, Out& out) {
         health_.degrade(*groups_[handle], error, out);
     for (const GroupHandle handle : work.lost_folders)
         writer_.mark_folder_dirty(*groups_[handle]);
-    if (work.records) {
-        if (work.records_outcome) {
-            records_.on_synced(work.records_size);
-            answer_records(work.record_tickets, {}, out);
-        } else {
-            // Answered when a new file has taken it, or has not.
-            records_.on_sync_failed();
-        }
-    }
+    if (!work.records) return;
+    // The tickets are answered when a new file has taken the records, or has not.
+    if (!work.records_outcome) return records_.on_sync_failed();
+    records_.on_synced(work.records_size);
+    answer_records(work.record_tickets, {}, out);
 }
 
 void Committer::commit_job(SyncWork& work, Out& out) {

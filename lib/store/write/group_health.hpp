@@ -5,7 +5,7 @@
 #include "store/log/directory_lock.hpp"
 #include "store/log/recent_file.hpp"
 #include "store/log/record_file.hpp"
-#include "store/tables/store_context.hpp"
+#include "store/tables/segment_table.hpp"
 
 #include <string>
 #include <vector>
