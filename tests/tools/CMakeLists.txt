@@ -11,6 +11,10 @@ durabilityd_add_test(topic_names_test LABELS tools PRIVATE_NETWORK
     LIBS durability::control durability::store)
 add_dependencies(topic_names_test durabilityd durabilityctl)
 durabilityd_add_test(web_test LABELS tools SOURCES web_test.cpp LIBS durability_ctl)
+durabilityd_add_test(setup_test LABELS tools
+    SOURCES setup_test.cpp ../support/fake_daemon.cpp ../support/pseudo_terminal.cpp
+    LIBS durability::config durability::control util)
+add_dependencies(setup_test durabilityctl)
 # The help of both programs is what completion offers.
 add_test(NAME completion COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/completion.sh ${CMAKE_SOURCE_DIR}
     $<TARGET_FILE:durabilityctl> $<TARGET_FILE:durabilityd>)

@@ -125,7 +125,7 @@ TEST_CASE("every command says what can be done where no daemon answers") {
         CAPTURE(command->name);
         // These look at files, and need no daemon; top wants a terminal first, and web waits.
         if (command->name == "verify" || command->name == "repair" || command->name == "dump" ||
-            command->name == "top" || command->name == "web") {
+            command->name == "setup" || command->name == "top" || command->name == "web") {
             continue;
         }
         const Ran ran = run_tool(typed(*command, {"--socket", "/nonexistent/control.sock"}));

@@ -40,7 +40,7 @@ _durabilityctl() {
                 ((i++))
                 ;;
             --socket=* | --state-dir=* | --domain=*) where+=("$(dequote "${words[i]}" 2>/dev/null)") ;;
-            --writer | --instance | --related | --payload | --since | --event | --topic | --format | --listen)
+            --writer | --instance | --related | --payload | --since | --event | --topic | --format | --listen | --config | -c)
                 # A word of its own in COMP_WORDS where "=" stands between.
                 [[ ${words[i + 1]-} == = ]] && ((i++))
                 ((i++))
@@ -52,7 +52,7 @@ _durabilityctl() {
     # xargs removes quotes and backslashes without expanding anything.
     topic=$(xargs printf %s <<<"$topic" 2>/dev/null)
     case $prev in
-        --socket)
+        --socket | --config | -c)
             _filedir
             return
             ;;

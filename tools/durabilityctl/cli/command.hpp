@@ -41,6 +41,7 @@ enum class Takes : std::uint32_t {
     wide = 1U << 21U,          // --wide
     yes = 1U << 22U,           // --yes
     listen = 1U << 23U,        // --listen ADDRESS[:PORT]
+    config = 1U << 24U,        // --config FILE
 };
 [[nodiscard]] constexpr Takes operator|(Takes a, Takes b) {
     return static_cast<Takes>(static_cast<std::uint32_t>(a) | static_cast<std::uint32_t>(b));
@@ -73,6 +74,7 @@ struct Arguments {
     std::string event;                     // empty: every kind
     std::string topic;                     // of events; empty: all
     std::string listen;                    // empty: not given
+    std::string config_file;               // empty: not given
     bool watch{false};
     bool wide{false};
     bool prometheus{false};
@@ -118,6 +120,7 @@ Outcome run_repair(const Arguments& arguments);
 Outcome run_purge(const Arguments& arguments);
 Outcome run_compact(const Arguments& arguments);
 Outcome run_reload(const Arguments& arguments);
+Outcome run_setup(const Arguments& arguments);
 Outcome run_keep(const Arguments& arguments);
 Outcome run_forget(const Arguments& arguments);
 Outcome run_stop(const Arguments& arguments);

@@ -140,6 +140,14 @@ constexpr std::array all_commands{
             at_rest | Takes::names | Takes::domain | Takes::utc,
             run_instances},
     Command{"Control",
+            "setup",
+            "",
+            "Set domain and discovery from your ROS 2 environment.",
+            0,
+            0,
+            Takes::socket | Takes::config | Takes::dry_run | Takes::yes,
+            run_setup},
+    Command{"Control",
             "keep",
             "TOPIC",
             "Make a latched topic survive its node and a reboot.",
@@ -216,6 +224,9 @@ constexpr std::array named_options{
                 "--socket PATH     control socket (default: that of the configuration)"},
     NamedOption{
         "state-dir", Takes::state_dir, "--state-dir DIR   the store in DIR, without a daemon"},
+    NamedOption{"config",
+                Takes::config,
+                "--config FILE     configuration file (default: the installed one)"},
     NamedOption{"json", Takes::json, "--json            for programs"},
     NamedOption{"names", Takes::names, "--names           names, GUIDs or hashes only, one a line"},
     NamedOption{"domain", Takes::domain, "--domain N        this DDS domain only"},
@@ -258,6 +269,7 @@ po::options_description described() {
     options.add_options()
         ("socket", po::value<std::string>(), "")
         ("state-dir", po::value<std::string>(), "")
+        ("config,c", po::value<std::string>(), "")
         ("json", po::bool_switch(), "")
         ("names", po::bool_switch(), "")
         ("goodbye", po::bool_switch(), "")
@@ -323,6 +335,8 @@ Status check(const Command& command, const Arguments& arguments, const po::varia
                                  command.name,
                                  printable(arguments.words[command.max_words], 60)));
     }
+    if (map.count("config") > 0 && arguments.config_file.empty())
+        return usage("--config names no file");
     if (!arguments.socket.empty() && !arguments.state_dir.empty()) {
         return usage("--socket asks a daemon, --state-dir opens a store: give one of them");
     }
@@ -436,6 +450,7 @@ Result<Arguments> collect(const po::variables_map& map) {
             return tl::unexpected(read.error());
     }
     arguments.listen = text_of(map, "listen");
+    arguments.config_file = text_of(map, "config");
     const bool about = arguments.help || arguments.version;
     if (arguments.command.empty() && about) return arguments;
     if (arguments.command.empty()) arguments.command = "status";

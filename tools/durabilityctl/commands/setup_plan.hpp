@@ -1,0 +1,28 @@
+// Which options make the daemon meet the nodes of a ROS 2 environment. A variable that is not set
+// changes no option, because sudo or a different shell may have lost it. Pure.
+#pragma once
+
+#include "durabilityctl/sources/ros_discovery.hpp"
+
+#include "config/list_edit.hpp"
+#include "durability/config.hpp"
+
+#include <string>
+#include <vector>
+
+namespace durability::ctl {
+
+struct PlannedSetting {
+    config::ListEdit wanted;
+    std::vector<std::string> current;
+    [[nodiscard]] bool is_change() const { return wanted.values != current; }
+};
+
+struct SetupPlan {
+    std::vector<PlannedSetting> settings;  // also those that the configuration has already
+    std::vector<std::string> notes;        // sentences on options that stay, but may not fit
+};
+
+[[nodiscard]] SetupPlan plan_setup(const RosDiscovery& nodes, const Config& config);
+
+}  // namespace durability::ctl

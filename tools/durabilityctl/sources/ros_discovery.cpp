@@ -1,0 +1,239 @@
+#include "durabilityctl/sources/ros_discovery.hpp"
+
+#include "base/text.hpp"
+#include "model/host_port.hpp"
+#include "model/ipv4.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <sstream>
+
+namespace durability::ctl {
+namespace {
+
+constexpr std::uint32_t highest_ros_domain = 232;
+
+constexpr const char* domain_variable = "ROS_DOMAIN_ID";
+constexpr const char* localhost_variable = "ROS_LOCALHOST_ONLY";
+constexpr const char* range_variable = "ROS_AUTOMATIC_DISCOVERY_RANGE";
+constexpr const char* peers_variable = "ROS_STATIC_PEERS";
+constexpr const char* servers_variable = "ROS_DISCOVERY_SERVER";
+constexpr const char* easy_mode_variable = "ROS2_EASY_MODE";
+
+// Iron added the discovery range and static peers; Kilted removed ROS_LOCALHOST_ONLY.
+constexpr std::array<std::string_view, 5> releases_before_iron{
+    "dashing", "eloquent", "foxy", "galactic", "humble"};
+constexpr std::array<std::string_view, 3> releases_since_kilted{"kilted", "lyrical", "rolling"};
+
+// Where Fast DDS runs the discovery server of a domain.
+std::uint16_t server_port_of_domain(std::uint32_t domain) {
+    return static_cast<std::uint16_t>(7'402 + 250 * domain);
+}
+
+// An empty position in a list means nothing, or a server id that is skipped.
+std::vector<std::string> entries_of_list(const std::string& list) {
+    std::vector<std::string> entries;
+    std::istringstream stream(list);
+    for (std::string entry; std::getline(stream, entry, ';');) {
+        if (!entry.empty()) entries.push_back(entry);
+    }
+    return entries;
+}
+
+// "UDPv4:[192.0.2.7]:11811" is "192.0.2.7:11811".
+std::string without_udp_prefix(std::string entry) {
+    constexpr std::string_view prefix = "UDPv4:[";
+    const std::size_t bracket = entry.find(']');
+    if (!entry.starts_with(prefix) || bracket == std::string::npos) return entry;
+    return entry.erase(bracket, 1).substr(prefix.size());
+}
+
+// Why the daemon cannot reach a host that the nodes can; empty if there is no such reason.
+std::string_view unsupported_transport(const std::string& entry) {
+    if (entry.starts_with("TCPv")) return "a discovery server over TCP is not supported";
+    if (entry.starts_with("UDPv6:") || is_ipv6_address(entry)) return "IPv6 is not supported";
+    return {};
+}
+
+tl::unexpected<Error> unusable(std::string_view variable,
+                               std::string_view value,
+                               std::string_view reason) {
+    return fail(Errc::configuration,
+                fmt::format("{}: '{}' {}", variable, printable(value, 80), reason));
+}
+
+Result<HostPort> host_in(std::string_view variable, const std::string& entry) {
+    auto host = parse_host_port(entry);
+    if (host) return *std::move(host);
+    return unusable(
+        variable,
+        entry,
+        host.error().message + "; the form is HOST[:PORT], with semicolons between hosts");
+}
+
+Result<std::string> server_in(const std::string& entry) {
+    std::string text = without_udp_prefix(entry);
+    // Since Fast DDS 3.2 a port below 420 is a domain id.
+    constexpr std::uint16_t lowest_port = 420;
+    const bool is_domain_0 = text.ends_with(":0");
+    if (is_domain_0) text.resize(text.size() - 2);
+    auto server = host_in(servers_variable, text);
+    if (!server) return tl::unexpected(server.error());
+    std::uint16_t port = is_domain_0 ? 0 : server->port.value_or(default_discovery_server_port);
+    if (port < lowest_port) {
+        if (port > highest_ros_domain)
+            return unusable(
+                servers_variable, entry, "has neither a port nor a domain id after the colon");
+        port = server_port_of_domain(port);
+    }
+    return fmt::format("{}:{}", server->address == 0U ? "127.0.0.1" : server->host, port);
+}
+
+Result<std::string> peer_in(const std::string& entry) {
+    const auto peer = host_in(peers_variable, entry);
+    if (!peer) return tl::unexpected(peer.error());
+    return entry;
+}
+
+class DiscoveryReader {
+  public:
+    explicit DiscoveryReader(RosEnvironment environment) : environment_(std::move(environment)) {}
+
+    Result<RosDiscovery> read() && {
+        ignore_unknown_variables();
+        if (auto read = read_domain(); !read) return tl::unexpected(read.error());
+        read_range();
+        if (auto read = read_servers(); !read) return tl::unexpected(read.error());
+        if (!result_.servers.empty()) ignore(peers_variable, "the nodes use a discovery server");
+        if (auto read = read_hosts(peers_variable, peer_in, result_.peers); !read)
+            return tl::unexpected(read.error());
+        return std::move(result_);
+    }
+
+  private:
+    [[nodiscard]] std::string value(std::string_view name) const {
+        const auto found = environment_.find(name);
+        return found == environment_.end() ? std::string() : found->second.value;
+    }
+
+    void ignore(const std::string& name, std::string_view reason) {
+        if (environment_.erase(name) > 0)
+            result_.notes.push_back(fmt::format("{} is ignored: {}.", name, reason));
+    }
+
+    // The variables that this distribution or this middleware does not read.
+    void ignore_unknown_variables() {
+        const std::string distribution = value("ROS_DISTRO");
+        const std::string unread = fmt::format("ROS 2 {} does not read it", distribution);
+        if (std::ranges::count(releases_before_iron, distribution) > 0) {
+            ignore(range_variable, unread);
+            ignore(peers_variable, unread);
+        }
+        if (std::ranges::count(releases_since_kilted, distribution) > 0)
+            ignore(localhost_variable, unread);
+
+        const std::string middleware = value("RMW_IMPLEMENTATION");
+        if (middleware.empty() || middleware.starts_with("rmw_fast")) return;
+        ignore(servers_variable, "only Fast DDS reads it");
+        ignore(easy_mode_variable, "only Fast DDS reads it");
+        if (middleware.starts_with("rmw_zenoh"))
+            result_.notes.emplace_back(
+                "rmw_zenoh does not use DDS, so the daemon cannot serve these nodes.");
+    }
+
+    Status read_domain() {
+        const std::string text = value(domain_variable);
+        if (text.empty()) return {};
+        // As rcl does: "010" is octal, and text after a number other than 0 is ignored.
+        char* end = nullptr;
+        const unsigned long number = std::strtoul(text.c_str(), &end, 0);
+        if ((number == 0 && *end != '\0') || number > highest_ros_domain)
+            return unusable(domain_variable, text, "is not a number from 0 to 232");
+        if (text != std::to_string(number)) {
+            result_.notes.push_back(fmt::format(
+                "ROS 2 reads {} '{}' as {}.", domain_variable, printable(text, 80), number));
+        }
+        result_.domain = static_cast<std::uint32_t>(number);
+        return {};
+    }
+
+    void read_range() {
+        if (value(localhost_variable) == "1") {
+            result_.localhost_only = true;
+            ignore(range_variable, "ROS_LOCALHOST_ONLY takes precedence");
+            ignore(peers_variable, "ROS_LOCALHOST_ONLY takes precedence");
+            return;
+        }
+        if (value(localhost_variable) != "0")
+            ignore(localhost_variable, "only the value 1 enables it");
+
+        const std::string range = value(range_variable);
+        if (range.empty() || range == "SUBNET") return;
+        if (range == "OFF" || range == "SYSTEM_DEFAULT") {
+            const std::string reason = "the discovery range is " + range;
+            ignore(peers_variable, reason);
+            if (range == "OFF")
+                result_.notes.emplace_back(
+                    "With the discovery range OFF the nodes do not discover the daemon.");
+            return;
+        }
+        result_.localhost_only = true;
+        if (range != "LOCALHOST") {
+            result_.notes.push_back(
+                fmt::format("ROS 2 reads the invalid discovery range '{}' as LOCALHOST.",
+                            printable(range, 80)));
+        }
+    }
+
+    Status read_servers() {
+        if (!parse_ipv4(value(easy_mode_variable)))
+            ignore(easy_mode_variable, "Fast DDS takes only an IPv4 address there");
+        if (!value(easy_mode_variable).empty()) {
+            // The address is that of another server. The nodes are clients of the one on this host.
+            result_.servers = {
+                fmt::format("127.0.0.1:{}", server_port_of_domain(result_.domain.value_or(0)))};
+            ignore(servers_variable, "ROS2_EASY_MODE takes precedence");
+            return {};
+        }
+        if (auto read = read_hosts(servers_variable, server_in, result_.servers); !read)
+            return read;
+        const std::string list = value(servers_variable);
+        if (list.empty() || !result_.servers.empty()) return {};
+        const auto entries = entries_of_list(list);
+        return unusable(servers_variable,
+                        list,
+                        entries.empty() ? "names no server"
+                                        : fmt::format("cannot be used: {}",
+                                                      unsupported_transport(entries.front())));
+    }
+
+    Status read_hosts(const char* variable,
+                      decltype(peer_in)& parse,
+                      std::vector<std::string>& hosts) {
+        for (const std::string& entry : entries_of_list(value(variable))) {
+            if (const std::string_view reason = unsupported_transport(entry); !reason.empty()) {
+                result_.notes.push_back(fmt::format(
+                    "'{}' in {} is left out: {}.", printable(entry, 80), variable, reason));
+                continue;
+            }
+            const auto host = parse(entry);
+            if (!host) return tl::unexpected(host.error());
+            if (std::ranges::count(hosts, *host) == 0) hosts.push_back(*host);
+        }
+        return {};
+    }
+
+    RosEnvironment environment_;
+    RosDiscovery result_;
+};
+
+}  // namespace
+
+Result<RosDiscovery> discovery_of(const RosEnvironment& environment) {
+    return DiscoveryReader(environment).read();
+}
+
+}  // namespace durability::ctl

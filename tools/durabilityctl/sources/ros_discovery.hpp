@@ -1,0 +1,27 @@
+// How the nodes that run with a ROS 2 environment discover each other, by the rules of rcl,
+// rmw_fastrtps and Fast DDS. Pure.
+#pragma once
+
+#include "durabilityctl/sources/ros_environment.hpp"
+
+#include "durability/error.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace durability::ctl {
+
+struct RosDiscovery {
+    std::optional<std::uint32_t> domain;  // empty: not set, so the nodes use domain 0
+    bool localhost_only{false};           // no automatic discovery beyond this host
+    std::vector<std::string> peers;       // HOST[:PORT]
+    std::vector<std::string> servers;     // HOST:PORT
+    std::vector<std::string> notes;       // sentences on values that are ignored or surprising
+};
+
+// Errors: configuration, for a value that the nodes or the daemon cannot use.
+[[nodiscard]] Result<RosDiscovery> discovery_of(const RosEnvironment& environment);
+
+}  // namespace durability::ctl

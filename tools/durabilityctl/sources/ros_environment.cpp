@@ -1,0 +1,94 @@
+#include "durabilityctl/sources/ros_environment.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <fstream>
+#include <sstream>
+
+#include <unistd.h>
+
+namespace durability::ctl {
+namespace {
+
+constexpr std::array<std::string_view, 8> ros_variable_names{"ROS_DISTRO",
+                                                             "RMW_IMPLEMENTATION",
+                                                             "ROS_DOMAIN_ID",
+                                                             "ROS_LOCALHOST_ONLY",
+                                                             "ROS_AUTOMATIC_DISCOVERY_RANGE",
+                                                             "ROS_STATIC_PEERS",
+                                                             "ROS_DISCOVERY_SERVER",
+                                                             "ROS2_EASY_MODE"};
+
+struct Ancestor {
+    pid_t pid{0};
+    std::string name;
+    pid_t parent{0};  // 0: none, or unknown
+};
+
+Ancestor ancestor_with(pid_t pid) {
+    Ancestor process{pid, {}, 0};
+    // "812 (sudo) S 790 ..."; the name may contain parentheses.
+    std::string stat;
+    std::getline(std::ifstream(fmt::format("/proc/{}/stat", pid)), stat, '\0');
+    const std::size_t open = stat.find('(');
+    const std::size_t close = stat.rfind(')');
+    if (open == std::string::npos || close == std::string::npos) return process;
+    process.name = stat.substr(open + 1, close - open - 1);
+    char state = 0;
+    std::istringstream(stat.substr(close + 1)) >> state >> process.parent;
+    return process;
+}
+
+RosEnvironment initial_environment_of(const Ancestor& process) {
+    RosEnvironment found;
+    std::ifstream entries(fmt::format("/proc/{}/environ", process.pid));
+    for (std::string entry; std::getline(entries, entry, '\0');) {
+        const std::size_t equals = entry.find('=');
+        const std::string name = entry.substr(0, equals);
+        if (equals == std::string::npos || std::ranges::count(ros_variable_names, name) == 0)
+            continue;
+        found.try_emplace(name,
+                          RosVariable{entry.substr(equals + 1),
+                                      fmt::format("{}, process {}", process.name, process.pid)});
+    }
+    return found;
+}
+
+// The kernel shows the environment that a process was started with. For sudo that is what the
+// user's shell had exported. For the shell itself it lacks what .bashrc exports, so shells are
+// skipped.
+RosEnvironment environment_before_sudo() {
+    constexpr int most_ancestors = 32;
+    pid_t pid = ::getppid();
+    for (int i = 0; i < most_ancestors && pid > 0; ++i) {
+        const Ancestor process = ancestor_with(pid);
+        if (process.name == "sudo" || process.name == "sudo-rs" || process.name == "su") {
+            if (RosEnvironment found = initial_environment_of(process); !found.empty())
+                return found;
+        }
+        pid = process.parent;
+    }
+    return {};
+}
+
+}  // namespace
+
+RosEnvironment read_ros_environment() {
+    RosEnvironment environment;
+    for (const std::string_view name : ros_variable_names) {
+        if (const char* const value = std::getenv(std::string(name).c_str()))
+            environment.try_emplace(std::string(name), RosVariable{value, {}});
+    }
+    const auto is_empty = [](const auto& variable) { return variable.second.value.empty(); };
+    // With ROS_DISTRO the environment is complete: sudo -E kept it, or root sourced ROS 2.
+    const auto distribution = environment.find("ROS_DISTRO");
+    if (distribution == environment.end() || is_empty(*distribution))
+        environment.merge(environment_before_sudo());
+    std::erase_if(environment, is_empty);
+    return environment;
+}
+
+}  // namespace durability::ctl

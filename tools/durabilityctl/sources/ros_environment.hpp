@@ -1,0 +1,20 @@
+// The ROS 2 variables of whoever runs the program, also when sudo has removed them.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+
+namespace durability::ctl {
+
+struct RosVariable {
+    std::string value;   // never empty: ROS 2 treats an empty variable as unset
+    std::string origin;  // "sudo, process 812"; empty: this program's own environment
+};
+using RosEnvironment = std::map<std::string, RosVariable, std::less<>>;
+
+// The variables that affect discovery, and those that name the distribution and the middleware.
+[[nodiscard]] RosEnvironment read_ros_environment();
+
+}  // namespace durability::ctl
