@@ -230,6 +230,10 @@ constexpr std::array domain_figures{
                  Kind::counter,
                  "Datagrams that could not be read to their end.",
                  &DomainStatus::malformed},
+    DomainFigure{"datagrams_dropped",
+                 Kind::counter,
+                 "Outgoing datagrams that did not fit a send buffer.",
+                 &DomainStatus::datagrams_dropped},
     DomainFigure{"store_queue_depth",
                  Kind::gauge,
                  "Commands that wait for the store.",
@@ -295,6 +299,23 @@ void put_limits(const ServiceStatus& status, Page& page) {
         [](const LimitStatus& limit) { return Figure(limit.refused); });
 }
 
+void put_discovery_servers(const ServiceStatus& status, Page& page) {
+    const auto put = [&](std::string_view name, std::string_view help, auto value) {
+        page.begin(name, Kind::gauge, help);
+        for (const DomainStatus& domain : status.domains) {
+            for (const DiscoveryServerStatus& server : domain.discovery_servers)
+                page.add({of_domain(domain), {"server", server.address}},
+                         static_cast<std::uint64_t>(server.*value));
+        }
+    };
+    put("discovery_server_connected",
+        "Whether a discovery server answers.",
+        &DiscoveryServerStatus::connected);
+    put("discovery_server_participants",
+        "Clients that a discovery server has announced.",
+        &DiscoveryServerStatus::participants);
+}
+
 void put_domains(const ServiceStatus& status, Page& page) {
     for (const DomainFigure& figure : domain_figures) {
         page.begin(figure.name, figure.kind, figure.help);
@@ -334,7 +355,7 @@ void put_domains(const ServiceStatus& status, Page& page) {
     for (const DomainStatus& domain : status.domains) {
         put_states(page,
                    domain,
-                   {"waiting", "replaying", "complete", "unserved"},
+                   {"waiting", "replaying", "stalled", "complete", "unserved"},
                    domain.readers,
                    [](const ReaderStatus& reader) { return reader.state; });
     }
@@ -374,7 +395,10 @@ std::string metrics_text(const ServiceStatus& status,
     page.begin("events", Kind::counter, "Events, those that were held back included.");
     for (const auto& [event, count] : status.events)
         page.add({{"event", event}}, count);
+    page.begin("log_lines_dropped", Kind::counter, "Log lines that the log did not take in time.");
+    page.add({}, status.log_lines_dropped);
     put_domains(status, page);
+    put_discovery_servers(status, page);
     put_topics(status, page);
     return page.take();
 }

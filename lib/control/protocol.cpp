@@ -216,6 +216,7 @@ ServiceStatus read_status(const Json& data) {
     status.started = std::chrono::nanoseconds(data.value("started_ns", std::int64_t{0}));
     status.recovery = std::chrono::nanoseconds(data.value("recovery_ns", std::int64_t{0}));
     status.config_in_force = data.value("config_in_force", true);
+    status.log_lines_dropped = data.value("log_lines_dropped", std::uint64_t{0});
     for (const Json& row : data.value("domains", Json::array())) {
         DomainStatus& domain = domain_of(status, row);
         domain.ingest_prefix = get_prefix(row, "ingest_prefix");
@@ -235,6 +236,12 @@ ServiceStatus read_status(const Json& data) {
         domain.malformed = row.value("malformed", std::uint64_t{0});
         domain.failed_syncs = row.value("failed_syncs", std::uint64_t{0});
         domain.compactions = row.value("compactions", std::uint64_t{0});
+        domain.datagrams_dropped = row.value("datagrams_dropped", std::uint64_t{0});
+        for (const Json& server : row.value("discovery_servers", Json::array())) {
+            domain.discovery_servers.push_back({get_name(server, "address"),
+                                                server.value("connected", false),
+                                                server.value("participants", std::uint64_t{0})});
+        }
     }
     for (const Json& row : data.value("topics", Json::array())) {
         domain_of(status, row).topics.push_back(read_topic(row));

@@ -183,6 +183,16 @@ Json domain_json(const DomainStatus& domain) {
     json["malformed"] = domain.malformed;
     json["failed_syncs"] = domain.failed_syncs;
     json["compactions"] = domain.compactions;
+    json["datagrams_dropped"] = domain.datagrams_dropped;
+    Json servers = Json::array();
+    for (const DiscoveryServerStatus& server : domain.discovery_servers) {
+        Json one;
+        put_name(one, "address", server.address);
+        one["connected"] = server.connected;
+        one["participants"] = server.participants;
+        servers.push_back(std::move(one));
+    }
+    json["discovery_servers"] = std::move(servers);
     return json;
 }
 
@@ -210,6 +220,7 @@ std::string encode_data(Command command, const ServiceStatus& status) {
     data["started_ns"] = status.started.count();
     data["recovery_ns"] = status.recovery.count();
     data["config_in_force"] = status.config_in_force;
+    data["log_lines_dropped"] = status.log_lines_dropped;
     Json domains = Json::array();
     Json topics = Json::array();
     Json writers = Json::array();

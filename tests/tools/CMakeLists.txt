@@ -11,6 +11,11 @@ durabilityd_add_test(topic_names_test LABELS tools PRIVATE_NETWORK
     LIBS durability::control durability::store)
 add_dependencies(topic_names_test durabilityd durabilityctl)
 durabilityd_add_test(web_test LABELS tools SOURCES web_test.cpp LIBS durability_ctl)
+# Network problems as the program shows them, and requests as browsers send them.
+durabilityd_add_test(network_views_test LABELS tools PRIVATE_NETWORK
+    SOURCES network_views_test.cpp ../support/fake_daemon.cpp ../support/exposition.cpp
+    LIBS durability::control)
+add_dependencies(network_views_test durabilityctl)
 durabilityd_add_test(setup_test LABELS tools
     SOURCES setup_test.cpp ../support/fake_daemon.cpp ../support/pseudo_terminal.cpp
     LIBS durability::config durability::control util)

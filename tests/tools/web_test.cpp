@@ -104,13 +104,23 @@ void tell_grid(GridPicture& picture,
 
 TEST_CASE("a page of others that reaches this machine by name gets nothing") {
     const Site local(true);
-    for (const char* host :
-         {"localhost", "localhost:7480", "127.0.0.1:7480", "127.1.2.3", "[::1]:7480"}) {
+    for (const char* host : {"localhost",
+                             "LOCALHOST",
+                             "LocalHost.:7480",
+                             "localhost:7480",
+                             "127.0.0.1:7480",
+                             "127.1.2.3",
+                             "[::1]:7480"}) {
         CAPTURE(host);
         CHECK(answer(local, "/", host).status == 200);
     }
-    for (const char* host :
-         {"", "evil.example:7480", "127.0.0.1.evil.example", "localhost.evil.example", "[::2]"}) {
+    for (const char* host : {"",
+                             ".",
+                             "LOCALHOST.evil.example.",
+                             "evil.example:7480",
+                             "127.0.0.1.evil.example",
+                             "localhost.evil.example",
+                             "[::2]"}) {
         CAPTURE(host);
         CHECK(answer(local, "/", host).status == 421);
         CHECK(answer(local, "/api/overview", host).status == 421);

@@ -89,6 +89,11 @@ void put_back(const fs::path& file, const std::optional<std::string>& text) {
     }
 }
 
+// A stalled writer or reader does not keep a topic from moving to its storage.
+bool is_store_trouble(TopicState state) {
+    return is_trouble(state) && state != TopicState::stalled;
+}
+
 // What is there of the topic: a row for each type and partition.
 std::vector<TopicStatus> rows_of(const ServiceStatus& status, const TopicSelector& topic) {
     std::vector<TopicStatus> rows;
@@ -139,7 +144,7 @@ Status reload(const Arguments& arguments, const TopicSelector& topic) {
         const auto moves = row.storage == StorageKind::memory ? TopicEffect::Kind::to_disk
                                                               : TopicEffect::Kind::to_memory;
         return row.state == TopicState::opening ||
-               (!is_trouble(row.state) &&
+               (!is_store_trouble(row.state) &&
                 std::ranges::any_of(effects, [&](const TopicEffect& effect) {
                     return effect.kind == moves && effect.topic == row.topic &&
                            effect.type == row.type;
@@ -296,7 +301,7 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule, Sto
     const TopicStatus* other = nullptr;  // of a type that has a rule of its own
     bool is_kept = rows.empty();
     for (const TopicStatus& row : rows) {
-        const bool is_held_up = is_trouble(row.state) && row.state != TopicState::damaged;
+        const bool is_held_up = is_store_trouble(row.state) && row.state != TopicState::damaged;
         const bool is_requested = is_ruled(row) || !row.crash_cover;
         if (is_served(row) && is_requested && row.storage == wanted && !is_held_up) {
             samples += row.retained_samples;

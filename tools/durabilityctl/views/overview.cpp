@@ -71,12 +71,39 @@ std::string headline_of(const std::vector<TopicLine>& topics) {
 
 // A reader that something could be done for.
 void add_unserved(const ReaderStatus& reader, std::vector<Concern>& concerns) {
-    if (reader.cure.empty()) return;
+    const bool is_stalled = reader.state == "stalled";
+    if (reader.cure.empty() && !is_stalled) return;
     concerns.push_back({people_name(reader.topic),
-                        fmt::format("{} gets nothing: {}",
+                        fmt::format("{} {}: {}",
                                     people_name(reader.owner, to_string(reader.guid)),
+                                    is_stalled ? "makes no progress" : "gets nothing",
                                     printable(reader.reason, 400)),
                         printable(reader.cure, 400)});
+}
+
+void add_network(const DomainStatus& domain, Overview& overview) {
+    for (const DiscoveryServerStatus& server : domain.discovery_servers) {
+        const std::string address = printable(server.address);
+        if (server.connected) {
+            overview.notes.push_back(
+                fmt::format("Discovery server {} answers and has announced {}.",
+                            address,
+                            counted(server.participants, "participant")));
+        } else {
+            overview.concerns.push_back(
+                {"",
+                 fmt::format(
+                     "Discovery server {} does not answer, so its new clients are not discovered.",
+                     address),
+                 "start the server, or correct network.discovery_servers and restart the daemon"});
+        }
+    }
+    if (domain.datagrams_dropped > 0) {
+        overview.notes.push_back(
+            fmt::format("Domain {} has dropped {} since the start, because a send buffer was full.",
+                        domain.domain,
+                        counted(domain.datagrams_dropped, "outgoing datagram")));
+    }
 }
 
 // Of a topic that the rules leave out: what is stored of it from before.
@@ -87,6 +114,26 @@ TopicLine* stored_line(std::vector<TopicLine>& lines,
         return line.state == TopicState::stored && line.domain == domain && line.topic == topic;
     });
     return found == lines.end() ? nullptr : &*found;
+}
+
+void add_topics(const DomainStatus& domain, bool several, Overview& overview) {
+    for (const auto* topics : {&domain.topics, &domain.not_kept}) {
+        for (const TopicStatus& topic : *topics) {
+            TopicLine* const stored = topic.state == TopicState::not_kept
+                                          ? stored_line(overview.topics, domain.domain, topic.topic)
+                                          : nullptr;
+            if (stored != nullptr) {
+                stored->publishers += topic.publishers;
+                stored->late_readers += topic.readers;
+                continue;
+            }
+            TopicLine line =
+                line_of(topic, domain.domain, line_name(topic, domain.domain, several));
+            if (is_trouble(line.state))
+                overview.concerns.push_back({line.name, line.reason, printable(topic.cure, 400)});
+            overview.topics.push_back(std::move(line));
+        }
+    }
 }
 
 }  // namespace
@@ -137,7 +184,8 @@ std::string advice_for(const TopicStatus& topic) {
 
 bool is_trouble(TopicState state) {
     return state == TopicState::failed || state == TopicState::full ||
-           state == TopicState::degraded || state == TopicState::damaged;
+           state == TopicState::degraded || state == TopicState::damaged ||
+           state == TopicState::stalled;
 }
 
 std::string people_name(const std::string& topic) {
@@ -173,27 +221,16 @@ Overview overview_of(const ServiceStatus& status) {
                                      "from before is in force.",
                                      "'sudo durabilityctl reload' names the mistake"});
     }
+    for (const DomainStatus& domain : status.domains)
+        add_network(domain, overview);
+    if (status.log_lines_dropped > 0) {
+        overview.notes.push_back(fmt::format(
+            "The daemon has dropped {} since the start, because the log did not keep up.",
+            counted(status.log_lines_dropped, "log line")));
+    }
     const bool several = status.domains.size() > 1;
     for (const DomainStatus& domain : status.domains) {
-        for (const auto* topics : {&domain.topics, &domain.not_kept}) {
-            for (const TopicStatus& topic : *topics) {
-                TopicLine* const stored =
-                    topic.state == TopicState::not_kept
-                        ? stored_line(overview.topics, domain.domain, topic.topic)
-                        : nullptr;
-                if (stored != nullptr) {
-                    stored->publishers += topic.publishers;
-                    stored->late_readers += topic.readers;
-                    continue;
-                }
-                TopicLine line =
-                    line_of(topic, domain.domain, line_name(topic, domain.domain, several));
-                if (is_trouble(line.state))
-                    overview.concerns.push_back(
-                        {line.name, line.reason, printable(topic.cure, 400)});
-                overview.topics.push_back(std::move(line));
-            }
-        }
+        add_topics(domain, several, overview);
         for (const ReaderStatus& reader : domain.readers)
             add_unserved(reader, overview.concerns);
         for (const std::string& sentence : domain.hidden)

@@ -50,6 +50,7 @@ struct Overview {
     std::string headline;
     std::vector<Concern> concerns;
     std::vector<TopicLine> topics;
+    std::vector<std::string> notes;  // sentences that need no action
 };
 
 [[nodiscard]] Overview overview_of(const ServiceStatus& status);
@@ -63,7 +64,7 @@ struct Overview {
 [[nodiscard]] std::string keep_suggestion(const std::string& topic);
 // What the operator can do about the topic's state; may be empty.
 [[nodiscard]] std::string advice_for(const TopicStatus& topic);
-// Samples are kept out, or were lost.
+// Samples are kept out, were lost, or do not reach a reader.
 [[nodiscard]] bool is_trouble(TopicState state);
 // "/map" for "rt/map"; every other name as it is, made safe.
 [[nodiscard]] std::string people_name(const std::string& topic);

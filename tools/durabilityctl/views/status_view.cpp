@@ -171,6 +171,9 @@ std::string overview_text(const Overview& overview) {
         text += fmt::format("  and {} more\n", overview.concerns.size() - shown);
     if (!overview.topics.empty()) text += "\n" + topics_text(overview.topics);
     text += withheld_text(overview.topics);
+    if (!overview.notes.empty()) text += "\n";
+    for (const std::string& note : overview.notes)
+        text += wrapped(note);
     const auto at_risk = std::ranges::find_if(overview.topics, [](const TopicLine& line) {
         return line.name.starts_with('/') &&
                (line.survives == Survival::node || line.survives == Survival::crash) &&

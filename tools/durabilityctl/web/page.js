@@ -74,7 +74,8 @@ function overview(said) {
       make('h2', {}, 'Needs attention'), make('ul', {}, said.concerns.map(concern))) : '',
     said.topics.length ? make('table', {role: 'table', id: 'topics'},
       make('thead', {role: 'rowgroup'}, make('tr', {role: 'row'}, titles)),
-      make('tbody', {role: 'rowgroup'}, said.topics.map(topic_row))) : '');
+      make('tbody', {role: 'rowgroup'}, said.topics.map(topic_row))) : '',
+    said.notes.map((note) => quiet(note)));
 }
 
 // The messages of a topic

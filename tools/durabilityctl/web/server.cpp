@@ -34,7 +34,10 @@ namespace http = beast::http;
 using asio::ip::tcp;
 
 constexpr long most_connections = 64;
-constexpr std::uint32_t largest_header = 8U << 10U;
+// Browsers send the cookies of every program on localhost, whatever its port. Beast takes no field
+// of 64 KiB.
+constexpr std::uint32_t largest_header = 60U << 10U;
+constexpr std::size_t longest_host = 254 + 6;  // a host name and a port
 constexpr auto longest_wait =
     std::chrono::seconds{15};  // for a request, and for its answer to leave
 constexpr auto between_looks = std::chrono::seconds{1};
@@ -84,6 +87,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
         http::async_read(
             stream_, buffer_, *parser_, [self = shared_from_this()](auto error, std::size_t) {
                 if (!error) self->answer();
+                if (error == http::error::header_limit || error == http::error::buffer_overflow)
+                    self->refuse_large_header();
             });
     }
 
@@ -94,6 +99,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
         const WebRequest asked{text(request.method_string()),
                                text(request.target()),
                                text(request[http::field::host])};
+        // Like any malformed request, this one closes the connection.
+        if (asked.host.size() > longest_host) return;
         auto answer = shared_.site.answer(asked, system_now().wall);
         if (auto* ready = std::get_if<WebAnswer>(&answer)) return write(std::move(*ready));
         asio::post(shared_.store_reader,
@@ -113,6 +120,32 @@ class Connection : public std::enable_shared_from_this<Connection> {
         http::async_write(stream_, response_, [self = shared_from_this()](auto error, std::size_t) {
             if (!error && self->response_.keep_alive()) self->read();
         });
+    }
+
+    void refuse_large_header() {
+        WebAnswer answer;
+        answer.status = 431;
+        answer.body =
+            "The request header is too large. Delete this host's cookies in the browser.\n";
+        http::request<http::empty_body> request;
+        request.keep_alive(false);
+        response_ = response_of(std::move(answer), request);
+        stream_.expires_after(longest_wait);
+        http::async_write(
+            stream_, response_, [self = shared_from_this()](beast::error_code error, std::size_t) {
+                if (!error) self->stream_.socket().shutdown(tcp::socket::shutdown_send, error);
+                if (!error) self->discard_input();
+            });
+    }
+
+    // Closing a socket with unread input resets the connection, and the client loses the response.
+    // The stream's deadline ends this loop.
+    void discard_input() {
+        buffer_.clear();
+        stream_.async_read_some(buffer_.prepare(largest_header),
+                                [self = shared_from_this()](auto error, std::size_t) {
+                                    if (!error) self->discard_input();
+                                });
     }
 
     Shared& shared_;

@@ -2,6 +2,8 @@
 
 #include "durabilityctl/web/files.hpp"
 
+#include "config/quantity.hpp"
+
 namespace durability::ctl {
 namespace {
 
@@ -26,7 +28,9 @@ std::string_view name_of(std::string_view host) {
 }
 
 bool names_this_machine(std::string_view host) {
-    const std::string_view name = name_of(host);
+    // Host names ignore case, and a fully qualified one may end with a dot.
+    std::string name = config::lower_case(name_of(host));
+    if (name.ends_with('.')) name.pop_back();
     const bool is_number = name.find_first_not_of("0123456789.") == std::string_view::npos;
     return name == "localhost" || name == "[::1]" || (is_number && name.starts_with("127."));
 }
@@ -57,10 +61,12 @@ std::variant<WebAnswer, Site::Later> Site::answer(const WebRequest& request, Wal
     }
     if (request.method != "GET" && request.method != "HEAD")
         return refusal(405, "This page is for reading: GET and HEAD.");
+    // Links from other programs often carry a query, which the page does not need.
+    const std::string path = request.target.substr(0, request.target.find('?'));
     for (const PageFile& file : page_files) {
-        if (file.path == request.target) return WebAnswer{200, file.type, std::string(file.text)};
+        if (file.path == path) return WebAnswer{200, file.type, std::string(file.text)};
     }
-    if (request.target == "/api/overview") return json_answer(overview_json(seen_));
+    if (path == "/api/overview") return json_answer(overview_json(seen_));
     if (const auto id = topic_behind("/api/topic?", request.target))
         return json_answer(topic_json(seen_, *id, now));
     if (const auto id = topic_behind("/api/messages?", request.target)) {

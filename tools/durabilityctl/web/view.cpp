@@ -213,6 +213,7 @@ std::string overview_json(const Seen& seen) {
     for (const Concern& concern : overview.concerns)
         json["concerns"].push_back(
             {{"about", concern.about}, {"text", concern.text}, {"cure", concern.cure}});
+    json["notes"] = overview.notes;
     json["topics"] = Json::array();
     for (const TopicLine& line : overview.topics) {
         json["topics"].push_back({{"path", path_of({line.domain, line.topic})},
