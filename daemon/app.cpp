@@ -8,6 +8,7 @@
 #include "daemon/event_followers.hpp"
 #include "daemon/event_sink.hpp"
 #include "daemon/exit_status.hpp"
+#include "daemon/log_output.hpp"
 #include "daemon/log_setup.hpp"
 #include "daemon/metrics_file.hpp"
 #include "daemon/notify.hpp"
@@ -105,8 +106,14 @@ Status act_as_owner_of_store(const Config::Store& store) {
 
 class App {
   public:
-    App(const Options& options, const config::Loaded& loaded, const EventSink& sink)
-        : options_(options), loaded_(loaded), sink_(sink) {}
+    App(const Options& options,
+        const config::Loaded& loaded,
+        OutputThread& log_output,
+        const EventSink& sink)
+        : options_(options), loaded_(loaded), log_output_(log_output), sink_(sink) {}
+    App(const App&) = delete;
+    App& operator=(const App&) = delete;
+    ~App();
 
     int run();
 
@@ -117,6 +124,8 @@ class App {
     ReloadVerdict reload();
     ReloadVerdict carry_out(ReloadPlan plan);
     void on_request(const control::Request& request, ControlServer::Answer answer);
+    void report_dropped_log_lines();
+    void with_status(std::function<void(const ServiceStatus&)> done);
     void with_metrics(control::MetricsFormat format, std::function<void(std::string)> done);
     void write_metrics();
     void stop(std::string_view reason, bool goodbye);
@@ -124,7 +133,9 @@ class App {
 
     const Options& options_;
     config::Loaded loaded_;  // in force
+    OutputThread& log_output_;
     const EventSink& sink_;
+    Notifier notifier_;
     // Destroyed from the last to the first: the loop outlives what waits on it.
     std::unique_ptr<runtime::Runtime> runtime_;
     std::unique_ptr<boost::asio::signal_set> signals_;
@@ -136,6 +147,15 @@ class App {
     bool stopping_{false};
     int exit_status_{exit_ok};
 };
+
+App::~App() {
+    log_output_.on_resume(nullptr);
+    // Asio restores the default action. A store thread that a hung disk left behind does not block
+    // these signals, so another SIGTERM would kill the process through that thread.
+    signals_.reset();
+    for (const int signal : {SIGTERM, SIGINT, SIGHUP})
+        handle(signal, SIG_IGN);
+}
 
 void App::write(EventKind kind,
                 std::vector<std::pair<std::string_view, std::string>> fields) const {
@@ -156,11 +176,11 @@ Status App::start() {
     };
     hooks.on_trace = [](std::string_view line) { log(LogLevel::trace, line); };
     hooks.on_status = [this](std::string_view line) {
-        notify_status(line);
+        notifier_.status(line);
         if (supervision_) supervision_->note_progress();
         log(LogLevel::debug, line);
     };
-    hooks.extend_startup = [] { notify_extend_startup(startup_extension); };
+    hooks.extend_startup = [this] { notifier_.extend_startup(startup_extension); };
     hooks.on_failure = [this](const Error& error) {
         log(LogLevel::error, error.text());
         exit_status_ = exit_status(error.code);
@@ -176,6 +196,7 @@ Status App::start() {
     signals_ =
         std::make_unique<boost::asio::signal_set>(runtime_->context(), SIGTERM, SIGINT, SIGHUP);
     wait_for_signal();
+    report_dropped_log_lines();
     followers_ = std::make_unique<EventFollowers>(
         runtime_->context(),
         [this] { return runtime_->events(); },
@@ -192,8 +213,25 @@ Status App::start() {
     return {};
 }
 
+void App::report_dropped_log_lines() {
+    log_output_.on_resume([this, &loop = runtime_->context()](std::uint64_t lines) {
+        boost::asio::post(loop, [this, lines] {
+            write(EventKind::LogLinesDropped, {{"lines", std::to_string(lines)}});
+        });
+    });
+}
+
+void App::with_status(std::function<void(const ServiceStatus&)> done) {
+    runtime_->status([this, done = std::move(done)](ServiceStatus status) {
+        status.rules_directory = sources_of(options_).conf_d;
+        status.domains_origin = loaded_.origin("domains");
+        status.log_lines_dropped = log_output_.dropped();
+        done(status);
+    });
+}
+
 void App::with_metrics(control::MetricsFormat format, std::function<void(std::string)> done) {
-    runtime_->status([this, format, done = std::move(done)](const ServiceStatus& status) {
+    with_status([this, format, done = std::move(done)](const ServiceStatus& status) {
         done(control::metrics_text(status, counters_, format));
     });
 }
@@ -234,10 +272,10 @@ void App::on_signal(int signal) {
 }
 
 ReloadVerdict App::reload() {
-    notify_reloading();
+    notifier_.reloading();
     const ReloadVerdict verdict = carry_out(plan_reload(loaded_, sources_of(options_)));
     runtime_->report(reload_event(verdict));
-    notify_ready();
+    notifier_.ready();
     return verdict;
 }
 
@@ -263,12 +301,9 @@ void App::on_request(const control::Request& request, ControlServer::Answer answ
         case Command::writers:
         case Command::readers:
         case Command::limits:
-            return runtime_->status(
-                [this, answer, command = request.command](ServiceStatus status) {
-                    status.rules_directory = sources_of(options_).conf_d;
-                    status.domains_origin = loaded_.origin("domains");
-                    answer(encode_reply(control::encode_data(command, status)));
-                });
+            return with_status([answer, command = request.command](const ServiceStatus& status) {
+                answer(encode_reply(control::encode_data(command, status)));
+            });
         case Command::events:
             return followers_->ask(request, std::move(answer));
         case Command::metrics:
@@ -306,7 +341,7 @@ void App::on_request(const control::Request& request, ControlServer::Answer answ
 void App::stop(std::string_view reason, bool goodbye) {
     if (stopping_) return;
     stopping_ = true;
-    notify_stopping();
+    notifier_.stopping();
     write(EventKind::Stopping, {{"reason", std::string(reason)}});
     control_->close();
     supervision_.reset();
@@ -333,8 +368,8 @@ int App::run() {
            {"store", loaded_.config.store.directory},
            {"runtime", loaded_.config.store.runtime_directory},
            {"pid", std::to_string(::getpid())}});
-    notify_ready();
-    supervision_ = std::make_unique<Supervision>(*runtime_);
+    notifier_.ready();
+    supervision_ = std::make_unique<Supervision>(*runtime_, notifier_);
     runtime_->context().run();
     block_signals();
     return exit_status_;
@@ -361,12 +396,14 @@ std::string refusal_text(const Error& error) {
     return text;
 }
 
-int run(const Options& options, const config::Loaded& loaded) {
-    const EventSink sink;
-    log_to_stderr(loaded.config.log.level, sink.journal());
+int run(const Options& options, const config::Loaded& loaded, std::string warnings) {
     prepare_signals();
+    OutputThread log_output("durab-log", log_queue_bytes);
+    if (!warnings.empty()) log_output.post(stderr_write(std::move(warnings)));
+    const EventSink sink(log_output);
+    log_to_stderr(log_output, loaded.config.log.level, sink.journal());
     keep_freed_memory();
-    return App(options, loaded, sink).run();
+    return App(options, loaded, log_output, sink).run();
 }
 
 }  // namespace durability::daemon

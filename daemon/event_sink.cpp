@@ -1,7 +1,7 @@
 #include "daemon/event_sink.hpp"
 
+#include "daemon/log_output.hpp"
 #include "daemon/message_ids.hpp"
-#include "daemon/stderr_line.hpp"
 
 #include <fmt/format.h>
 
@@ -12,11 +12,7 @@
 #include <vector>
 
 #include <sys/stat.h>
-#include <sys/uio.h>
 #include <unistd.h>
-
-#define SD_JOURNAL_SUPPRESS_LOCATION  // the location would be this file for every event
-#include <systemd/sd-journal.h>
 
 namespace durability::daemon {
 namespace {
@@ -46,7 +42,7 @@ constexpr std::array<KnownField, 6> known_fields{{{"domain", "DDS_DOMAIN"},
                                                   {"reader", "DDS_READER_GUID"},
                                                   {"errno", "ERRNO"}}};
 
-void to_journal(const Event& event) {
+std::vector<std::string> journal_fields(const Event& event) {
     std::vector<std::string> fields;
     fields.push_back("MESSAGE=" + to_line(event));
     fields.push_back(fmt::format("MESSAGE_ID={}", message_id(event.kind)));
@@ -58,12 +54,7 @@ void to_journal(const Event& event) {
     // Values may hold any octets: the journal stores fields with their length.
     for (const auto& [key, value] : event.fields)
         fields.push_back(journal_field(key) + '=' + value);
-    std::vector<iovec> parts;
-    for (std::string& field : fields)
-        parts.push_back({field.data(), field.size()});
-    // Its result says nothing: it is a success even when nobody listens. The stream was checked
-    // before.
-    std::ignore = ::sd_journal_sendv(parts.data(), static_cast<int>(parts.size()));
+    return fields;
 }
 
 }  // namespace
@@ -87,12 +78,12 @@ std::string journal_field(std::string_view key) {
     return field;
 }
 
-EventSink::EventSink()
-    : journal_(is_journal_stream(std::getenv("JOURNAL_STREAM"), STDERR_FILENO)) {}
+EventSink::EventSink(OutputThread& output)
+    : output_(output), journal_(is_journal_stream(std::getenv("JOURNAL_STREAM"), STDERR_FILENO)) {}
 
 void EventSink::write(const Event& event) const {
-    if (journal_) return to_journal(event);
-    write_to_stderr(to_line(event) + "\n");
+    output_.post(journal_ ? journal_write(journal_fields(event))
+                          : stderr_write(to_line(event) + "\n"));
 }
 
 }  // namespace durability::daemon

@@ -2,6 +2,7 @@
 // line on stderr. Rate limits are the service's business.
 #pragma once
 
+#include "daemon/output_thread.hpp"
 #include "durability/event.hpp"
 
 namespace durability::daemon {
@@ -9,11 +10,12 @@ namespace durability::daemon {
 class EventSink {
   public:
     // Looks once whether stderr is the journal's stream.
-    EventSink();
+    explicit EventSink(OutputThread& output);
     [[nodiscard]] bool journal() const { return journal_; }
     void write(const Event& event) const;
 
   private:
+    OutputThread& output_;
     bool journal_{false};
 };
 

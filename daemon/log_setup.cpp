@@ -1,6 +1,6 @@
 #include "daemon/log_setup.hpp"
 
-#include "daemon/stderr_line.hpp"
+#include "daemon/log_output.hpp"
 
 // The only file that includes the logging library: it takes seconds to compile.
 #include <spdlog/sinks/base_sink.h>
@@ -45,21 +45,28 @@ std::string_view priority_prefix(LogLevel level) {
 }
 
 class StderrSink final : public spdlog::sinks::base_sink<std::mutex> {
+  public:
+    explicit StderrSink(OutputThread& output) : output_(output) {}
+
+  private:
     void sink_it_(const spdlog::details::log_msg& message) override {
         spdlog::memory_buf_t line;
         formatter_->format(message, line);
-        write_to_stderr({line.data(), line.size()});
+        output_.post(stderr_write({line.data(), line.size()}));
     }
     void flush_() override {}
+
+    OutputThread& output_;
 };
 
 bool behind_journal = false;
 
 }  // namespace
 
-void log_to_stderr(LogLevel level, bool journal) {
+void log_to_stderr(OutputThread& output, LogLevel level, bool journal) {
     behind_journal = journal;
-    auto logger = std::make_shared<spdlog::logger>("durabilityd", std::make_shared<StderrSink>());
+    auto logger =
+        std::make_shared<spdlog::logger>("durabilityd", std::make_shared<StderrSink>(output));
     logger->set_pattern(journal ? "%v" : "durabilityd: %l: %v");
     logger->set_level(level_of(level));
     spdlog::set_default_logger(std::move(logger));

@@ -54,16 +54,16 @@ int run_program(int argc, const char* const* argv) {
             });
         return usage ? exit_usage : exit_configuration;
     }
-    print_error(config::to_text(loaded->warnings));
     std::ifstream mountinfo("/proc/self/mountinfo");
     const auto sandbox = check_private_tmp(*loaded, mountinfo);
-    print_error(config::to_text(sandbox));
-    if (config::has_error(sandbox)) return exit_configuration;
-    if (options->check_config) {
-        print_error(config::to_text(check_surroundings(*loaded)));
-        return options->quiet ? exit_ok : print(effective_configuration(*loaded));
-    }
-    return run(*options, *loaded);
+    const std::string problems = config::to_text(loaded->warnings) + config::to_text(sandbox);
+    const bool is_refused = config::has_error(sandbox);
+    // A daemon that is going to serve must not wait for standard error.
+    if (!is_refused && !options->check_config) return run(*options, *loaded, problems);
+    print_error(problems);
+    if (is_refused) return exit_configuration;
+    print_error(config::to_text(check_surroundings(*loaded)));
+    return options->quiet ? exit_ok : print(effective_configuration(*loaded));
 }
 
 }  // namespace

@@ -1,7 +1,6 @@
 #include "daemon/supervision.hpp"
 
 #include "base/clock.hpp"
-#include "daemon/notify.hpp"
 
 #include <chrono>
 #include <utility>
@@ -13,8 +12,11 @@ constexpr auto status_interval = std::chrono::seconds{1};
 
 }  // namespace
 
-Supervision::Supervision(runtime::Runtime& runtime)
-    : runtime_(runtime), status_timer_(runtime.context()), watchdog_timer_(runtime.context()) {
+Supervision::Supervision(runtime::Runtime& runtime, Notifier& notifier)
+    : runtime_(runtime),
+      notifier_(notifier),
+      status_timer_(runtime.context()),
+      watchdog_timer_(runtime.context()) {
     if (const auto interval = watchdog_interval()) {
         watchdog_.emplace(*interval);
         look_after_threads();
@@ -39,14 +41,14 @@ void Supervision::note_activity() {
 }
 
 void Supervision::note_progress() const {
-    if (watchdog_ && !closed_) notify_watchdog();
+    if (watchdog_ && !closed_) notifier_.watchdog();
 }
 
 void Supervision::show_status() {
     shown_activity_ = runtime_.activity();
     runtime_.summary([this, alive = alive_](const runtime::Summary& summary) {
         if (!*alive || closed_) return;
-        if (const auto line = status_.update(summary, system_now().mono)) notify_status(*line);
+        if (const auto line = status_.update(summary, system_now().mono)) notifier_.status(*line);
     });
 }
 
@@ -75,7 +77,7 @@ void Supervision::look_after_threads() {
         runtime_.report(std::move(event));
     }
     if (step.ping) {
-        notify_watchdog();
+        notifier_.watchdog();
         runtime_.ask_pulses();
     }
     watchdog_timer_.expires_after(step.next - now);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "base/time.hpp"
+#include "daemon/notify.hpp"
 #include "daemon/status_line.hpp"
 #include "daemon/watchdog.hpp"
 #include "net/asio.hpp"
@@ -16,8 +17,8 @@ namespace durability::daemon {
 
 class Supervision {
   public:
-    // `runtime` outlives this.
-    explicit Supervision(runtime::Runtime& runtime);
+    // Both arguments outlive this.
+    Supervision(runtime::Runtime& runtime, Notifier& notifier);
     Supervision(const Supervision&) = delete;
     Supervision& operator=(const Supervision&) = delete;
     ~Supervision();
@@ -34,6 +35,7 @@ class Supervision {
     void look_after_threads();
 
     runtime::Runtime& runtime_;
+    Notifier& notifier_;
     boost::asio::steady_timer status_timer_;
     boost::asio::steady_timer watchdog_timer_;
     StatusLine status_;

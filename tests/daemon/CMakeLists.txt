@@ -3,6 +3,7 @@ durabilityd_add_test(daemon_parts_test LABELS unit threads
     SOURCES options_test.cpp check_config_test.cpp event_sink_test.cpp control_server_test.cpp store_requests_test.cpp descriptor_limit_test.cpp
         network_change_test.cpp reload_test.cpp rule_book_test.cpp status_line_test.cpp thread_settings_test.cpp watchdog_test.cpp
         control_clients_test.cpp event_followers_test.cpp metrics_file_test.cpp refusal_text_test.cpp private_tmp_test.cpp
+        output_thread_test.cpp
     LIBS durability_daemon)
 
 durabilityd_add_test(daemon_test LABELS daemon threads PRIVATE_NETWORK
@@ -10,6 +11,12 @@ durabilityd_add_test(daemon_test LABELS daemon threads PRIVATE_NETWORK
         watch_test.cpp ../support/exposition.cpp ../support/notify_socket.cpp ../support/prepared_store.cpp
     LIBS durability::control durability::store durability::base)
 add_dependencies(daemon_test durabilityd durabilityctl)
+
+# The daemon with a journal, a standard error or a service manager that does not read.
+durabilityd_add_test(blocked_output_test LABELS daemon threads PRIVATE_NETWORK
+    SOURCES blocked_output_test.cpp ../support/notify_socket.cpp
+    LIBS durability::control)
+add_dependencies(blocked_output_test durabilityd)
 
 # The library in a program of its own, which has its disk and its network in hand.
 durabilityd_add_test(embedded_test LABELS daemon threads PRIVATE_NETWORK

@@ -1,18 +1,14 @@
 #include "daemon/event_sink.hpp"
 
 #include "daemon/message_ids.hpp"
-#include "daemon/stderr_line.hpp"
 #include "support/file_content.hpp"
 #include "support/places.hpp"
 
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <array>
 #include <set>
 
-#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -73,30 +69,6 @@ TEST_CASE("every kind of event has an id of its own and stands in the manual pag
             manual,
             Contains(fmt::format(".It Sy {} Pq {}\n", name(kind), severity_name(severity(kind)))));
     }
-}
-
-TEST_CASE("a stream that nobody reads holds up nobody") {
-    std::array<int, 2> ends{};
-    REQUIRE(::pipe(ends.data()) == 0);
-    const int before = ::dup(STDERR_FILENO);
-    REQUIRE(::dup2(ends[1], STDERR_FILENO) == STDERR_FILENO);
-    const int size = ::fcntl(ends[1], F_GETPIPE_SZ);
-    const std::string line(1'000, 'x');
-    const int lines = 2 * size / static_cast<int>(line.size());
-    for (int i = 0; i < lines; ++i)
-        write_to_stderr(line + "\n");
-    std::string text(static_cast<std::size_t>(size), ' ');
-    text.resize(static_cast<std::size_t>(::read(ends[0], text.data(), text.size())));
-    const auto written = std::count(text.begin(), text.end(), '\n');
-    write_to_stderr("next\n");
-    text.resize(1'000);
-    text.resize(static_cast<std::size_t>(::read(ends[0], text.data(), text.size())));
-    REQUIRE(::dup2(before, STDERR_FILENO) == STDERR_FILENO);
-    for (const int fd : {before, ends[0], ends[1]})
-        ::close(fd);
-    CHECK(written > 0);
-    CHECK(text == fmt::format("durabilityd: {} lines are missing here: nobody read them\nnext\n",
-                              lines - written));
 }
 
 }  // namespace event_sink_test

@@ -1,5 +1,6 @@
 // Under a service manager: the unit's own command lines, readiness, status, reload, watchdog, end.
 #include "house.hpp"
+#include "standstill.hpp"
 
 #include "control/client.hpp"
 #include "support/notify_socket.hpp"
@@ -13,13 +14,9 @@
 #include <filesystem>
 #include <fstream>
 #include <sstream>
-#include <stdexcept>
 #include <string>
 #include <tuple>
 #include <utility>
-
-#include <sys/ptrace.h>
-#include <sys/wait.h>
 
 namespace service_manager_test {
 
@@ -93,37 +90,6 @@ class Service {
     House house;
     NotifySocket manager;
     std::unique_ptr<Process> daemon;
-};
-
-// One thread of a process stands still from construction to destruction.
-class Standstill {
-  public:
-    Standstill(pid_t process, const std::string& thread) {
-        const std::string tasks = "/proc/" + std::to_string(process) + "/task";
-        for (const auto& task : std::filesystem::directory_iterator(tasks)) {
-            std::ifstream comm(task.path() / "comm");
-            std::string name;
-            std::getline(comm, name);
-            if (name == thread) thread_ = std::stoi(task.path().filename().string());
-        }
-        if (thread_ == 0) throw std::runtime_error("no thread " + thread);
-        if (::ptrace(PTRACE_SEIZE, thread_, nullptr, nullptr) != 0) return;
-        held_ = true;
-        ::ptrace(PTRACE_INTERRUPT, thread_, nullptr, nullptr);
-        int status = 0;
-        ::waitpid(thread_, &status, __WALL);
-    }
-    ~Standstill() { end(); }
-    Standstill(const Standstill&) = delete;
-    Standstill& operator=(const Standstill&) = delete;
-    [[nodiscard]] bool held() const { return held_; }
-    void end() {
-        if (std::exchange(held_, false)) ::ptrace(PTRACE_DETACH, thread_, nullptr, nullptr);
-    }
-
-  private:
-    pid_t thread_{0};
-    bool held_{false};
 };
 
 }  // namespace
