@@ -1,5 +1,6 @@
 // `durabilityctl keep` and `forget` beside rules that somebody else wrote.
 #include "house.hpp"
+#include "standstill.hpp"
 
 #include "support/file_content.hpp"
 #include "support/prepared_store.hpp"
@@ -45,6 +46,7 @@ class Robot : public House {
     [[nodiscard]] bool has_rule(const std::string& name) const {
         return std::filesystem::exists(path("conf.d/keep-" + name + ".yaml"));
     }
+    [[nodiscard]] Process& daemon() const { return *daemon_; }
 
   private:
     std::unique_ptr<Process> daemon_;
@@ -109,6 +111,21 @@ TEST_CASE("keep says when a topic has no room where it is to be kept") {
     CHECK_THAT(keep.output,
                Contains("/large") && Contains("stays on disk") && Contains("make room"));
     CHECK(robot.has_rule("large"));
+}
+
+TEST_CASE("keep waits for a disk that takes several seconds for one sync") {
+    const Robot robot;
+    REQUIRE(robot.run({"keep", "/map"}).status == 0);
+    Standstill slow_disk(robot.daemon().pid(), "durab-sync");
+    if (!slow_disk.held()) return skip_test("a process may not trace another here");
+    Process keep({program_path("durabilityctl"),
+                  {"keep", "--until-reboot", "/map", "--socket", robot.path("run/control.sock")},
+                  {}});
+    REQUIRE(robot.daemon().wait_line("event=StoreDegraded", patience));
+    CHECK_FALSE(keep.wait(std::chrono::seconds{1}));
+    slow_disk.end();
+    CHECK(exit_of(keep) == 0);
+    CHECK_THAT(keep.output(), Contains("/map survives its node, until the machine is started"));
 }
 
 TEST_CASE("keep takes a pattern, and says what is kept by it") {

@@ -94,6 +94,11 @@ bool is_store_trouble(TopicState state) {
     return is_trouble(state) && state != TopicState::stalled;
 }
 
+// After 5 s in one sync the store calls the topic degraded, but the sync may still succeed.
+bool waits_for_sync(const TopicStatus& row) {
+    return row.state == TopicState::degraded && row.reason.ends_with("the disk is silent");
+}
+
 // What is there of the topic: a row for each type and partition.
 std::vector<TopicStatus> rows_of(const ServiceStatus& status, const TopicSelector& topic) {
     std::vector<TopicStatus> rows;
@@ -143,7 +148,7 @@ Status reload(const Arguments& arguments, const TopicSelector& topic) {
     const auto is_on_its_way = [&](const TopicStatus& row) {
         const auto moves = row.storage == StorageKind::memory ? TopicEffect::Kind::to_disk
                                                               : TopicEffect::Kind::to_memory;
-        return row.state == TopicState::opening ||
+        return row.state == TopicState::opening || waits_for_sync(row) ||
                (!is_store_trouble(row.state) &&
                 std::ranges::any_of(effects, [&](const TopicEffect& effect) {
                     return effect.kind == moves && effect.topic == row.topic &&
