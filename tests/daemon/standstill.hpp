@@ -3,13 +3,17 @@
 
 #include "support/wait_until.hpp"
 
+#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <stdexcept>
 #include <string>
+#include <thread>
 #include <utility>
 
+#include <linux/futex.h>
 #include <sys/ptrace.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 
 namespace durability::test {
@@ -32,9 +36,13 @@ class Standstill {
         if (!wait_until(find_thread, patience)) throw std::runtime_error("no thread " + thread);
         if (::ptrace(PTRACE_SEIZE, thread_, nullptr, nullptr) != 0) return;
         held_ = true;
-        ::ptrace(PTRACE_INTERRUPT, thread_, nullptr, nullptr);
-        int status = 0;
-        ::waitpid(thread_, &status, __WALL);
+        interrupt();
+        // A thread that is stopped while it holds a lock would stop the other threads too.
+        for (int i = 0; i < 1'000 && !is_idle(tasks); ++i) {
+            ::ptrace(PTRACE_CONT, thread_, nullptr, nullptr);
+            std::this_thread::sleep_for(std::chrono::milliseconds{10});
+            interrupt();
+        }
     }
     ~Standstill() { end(); }
     Standstill(const Standstill&) = delete;
@@ -50,6 +58,20 @@ class Standstill {
     }
 
   private:
+    void interrupt() const {
+        ::ptrace(PTRACE_INTERRUPT, thread_, nullptr, nullptr);
+        ::waitpid(thread_, nullptr, __WALL);
+    }
+    // Whether the thread waits on a condition variable.
+    [[nodiscard]] bool is_idle(const std::string& tasks) const {
+        long call = -1;
+        unsigned long address = 0;
+        int operation = 0;
+        std::ifstream(tasks + "/" + std::to_string(thread_) + "/syscall") >> call >> std::hex >>
+            address >> operation;
+        return call == SYS_futex && (operation & FUTEX_CMD_MASK) == FUTEX_WAIT_BITSET;
+    }
+
     pid_t thread_{0};
     bool held_{false};
 };
