@@ -130,6 +130,7 @@ void SampleIndex::add(const Entry& entry) {
     Instance& owner = instances_[entry.instance];
     if (owner.count++ == 0) {
         owner.oldest = position;
+        ++instances_in_use_;
     } else {
         at(owner.newest).next = position;
     }
@@ -143,7 +144,6 @@ void SampleIndex::append(Entry entry, const InstanceKey* key) {
     if (end_ >= none - 2 * chunk_entries) rebuild();  // positions begin at zero again
     entry.dead = false;
     entry.instance = !keyed_ ? unkeyed : key != nullptr ? intern(*key) : none;
-    if (entry.instance != none && instances_[entry.instance].count == 0) ++instances_in_use_;
     add(entry);
 }
 
@@ -250,7 +250,7 @@ void SampleIndex::rebuild() {
         owner.count = owner.values = 0;
     }
     base_ = first_ = end_ = keyed_hint_ = 0;
-    live_ = 0;
+    live_ = instances_in_use_ = 0;
     payload_bytes_ = 0;
     // Chunk by chunk, so that both copies never exist at once.
     for (; !old.empty(); old.pop_front()) {
@@ -258,16 +258,10 @@ void SampleIndex::rebuild() {
             if (!entry.dead) add(entry);
         }
     }
-    if (!keyed_) {
-        instances_in_use_ = instances_[unkeyed].count > 0 ? 1 : 0;
-        return;
-    }
     // Instances that lost their last sample leave the table.
     for (std::size_t slot = 0; slot < table_.size(); ++slot) {
-        while (table_[slot] != none && instances_[table_[slot]].count == 0) {
+        while (table_[slot] != none && instances_[table_[slot]].count == 0)
             forget(table_[slot]);
-            --instances_in_use_;
-        }
     }
 }
 

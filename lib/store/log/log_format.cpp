@@ -48,8 +48,7 @@ void put_frame_header(std::uint8_t* at,
 }  // namespace
 
 void encode_file_header(const FileHeader& header, Buffer& out) {
-    Buffer bytes;
-    ByteWriter writer(bytes);
+    ByteWriter writer(out);
     writer.bytes(magic);
     writer.u8(static_cast<std::uint8_t>(header.type));
     writer.u32(header.version);
@@ -59,8 +58,7 @@ void encode_file_header(const FileHeader& header, Buffer& out) {
     writer.bytes(to_octets(header.writer));
     writer.bytes(header.group);
     writer.u32(header.segment);
-    writer.u32(crc32c(bytes));
-    out.insert(out.end(), bytes.begin(), bytes.end());
+    writer.u32(crc32c(ByteView(out).last(writer.size())));
 }
 
 HeaderVerdict decode_file_header(ByteView bytes, FileHeader& header) {

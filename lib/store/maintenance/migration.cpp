@@ -16,15 +16,13 @@ void Migration::begin(Out& out) {
     if (lock_.is_lost() || misplaced_.empty()) return;
     writer_.flush(out);
     for (auto at = misplaced_.begin(); at != misplaced_.end() && !move_;) {
-        const GroupHandle handle = *at;
-        Group* const group = groups_.contains(handle) ? groups_[handle].get() : nullptr;
+        Group* const group = groups_.contains(*at) ? groups_[*at].get() : nullptr;
         if (group != nullptr && (group->is_degraded() || groups_.has_work(*group))) {
             ++at;  // its files are not as they will be
             continue;
         }
         at = misplaced_.erase(at);
-        if (group == nullptr) continue;
-        try_move(*group, out);
+        if (group != nullptr) try_move(*group, out);
     }
 }
 
@@ -150,8 +148,8 @@ void Migration::change_place(Group& group) {
         writer.synced = std::min(writer.known.greatest(), segments_.last_durable(writer));
     if (group.place != group.meta.storage) misplaced_.insert(group.handle);
     // Its name is to last, and what its metadata say is to be true.
-    group.work.make_folder = group.work.meta = true;
-    groups_.schedule_work(group);
+    GroupWork& work = groups_.schedule_work(group);
+    work.make_folder = work.meta = true;
     writer_.mark_folder_dirty(group);
 }
 

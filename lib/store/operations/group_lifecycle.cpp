@@ -83,9 +83,8 @@ void GroupLifecycle::set_group_type(const SetGroupType& command, Out& out) {
     group.meta.qos.type_information = command.type_information;
     group.meta.type_objects = command.type_objects;
     if (options_.key_finders) group.keys = options_.key_finders(group.meta);
-    group.work.meta = true;
+    groups_.schedule_work(group).meta = true;
     find_missing_keys(group, out);
-    groups_.schedule_work(group);
 }
 
 void GroupLifecycle::update_keys(const Reconfigure& command, Out& out) {
@@ -161,15 +160,15 @@ void GroupLifecycle::save_purge(Group& group,
                                 bool put_away,
                                 Out& out) {
     evictor_.account(group);
-    group.work.put_away = group.work.put_away || put_away;
-    group.work.checkpoint = true;
-    group.work.answers.push_back([this, answer](const Status& outcome, Out& to) {
+    GroupWork& work = groups_.schedule_work(group);
+    work.put_away = work.put_away || put_away;
+    work.checkpoint = true;
+    work.answers.push_back([this, answer](const Status& outcome, Out& to) {
         SamplesPurged purged = answer;
         if (!outcome) purged.samples = tl::unexpected(outcome.error());
         to.push_back(std::move(purged));
         groups_.note_possibly_empty(answer.group);
     });
-    groups_.schedule_work(group);
     queue_.consider_group(group);
     quota_.offer_space(out);
 }

@@ -87,7 +87,7 @@ Status WriteRetry::move_pending(Group& group, WriterIndex index, Moved& moved) {
     std::vector<PendingFrame> frames = segments_.pending_originals(all, Lacking::own_sync);
     // What stands in a younger segment and is durable there stays there, so that the segments of a
     // writer stay in arrival order.
-    Places& places = moved.places;
+    auto& places = moved.places;
     for (const LogId id : all) {
         const Segment& segment = segments_[id];
         if (segment.obsolete) continue;
@@ -130,7 +130,7 @@ void WriteRetry::finish_move(Group& group, const Moved& moved) {
 }
 
 void WriteRetry::relocate(Group& group, const Moved& moved) {
-    const Places& places = moved.places;
+    const auto& places = moved.places;
     if (places.empty() || moved.from.empty()) return;
     Arrival first = max_arrival;
     for (const auto& [arrival, place] : places)

@@ -38,11 +38,10 @@ class WriteRetry : private WriteRetryParts {
         LogId log{0};
         std::uint64_t offset{0};
     };
-    using Places = std::unordered_map<Arrival, Place>;
     // What could not be written to these logs, and where it stands now.
     struct Moved {
         std::vector<LogId> from;
-        Places places;
+        std::unordered_map<Arrival, Place> places;
     };
 
     void retry_all(StorageKind storage, Out& out);

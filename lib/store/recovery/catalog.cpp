@@ -127,17 +127,6 @@ std::uint64_t GroupLoader::largest_unsynced_log() const {
            2 * (std::min(options_.limits.uncommitted_bytes, most) + options_.limits.sample_size);
 }
 
-Status GroupLoader::load(Out& out) {
-    while (true) {
-        const auto complete = step(out);
-        if (!complete) {
-            reset();  // the group may go, so nothing may be left that belongs to it
-            return tl::unexpected(complete.error());
-        }
-        if (*complete) return {};
-    }
-}
-
 Result<bool> GroupLoader::step(Out& out) {
     out_ = &out;
     if (!begun_) {

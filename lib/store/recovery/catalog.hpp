@@ -42,8 +42,8 @@ class GroupLoader : private RecoveryParts {
     // Reads the next log; true when the group is complete. After an error the group is not to be
     // used. Errors: version (a file of a newer format), io.
     Result<bool> step(Out& out);
-    // All of it at once.
-    Status load(Out& out);
+    // Takes all that was read out of the tables.
+    void reset();
 
   private:
     // Samples that were read and are not in the index yet.
@@ -66,7 +66,6 @@ class GroupLoader : private RecoveryParts {
     // A new log is synced before it is longer: it has its segment, and repeats what others wait
     // for.
     [[nodiscard]] std::uint64_t largest_unsynced_log() const;
-    void reset();
     Status list_folder();
     Status load_checkpoint();
     Status begin();

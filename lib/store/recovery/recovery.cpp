@@ -84,7 +84,13 @@ Status Recovery::recover(const Progress& progress, Out& out) {
 }
 
 Status Recovery::recover_group(Group& group, Out& out) {
-    return GroupLoader(*this, folders_synced_, group).load(out);
+    GroupLoader loader(*this, folders_synced_, group);
+    Result<bool> complete = false;
+    while (complete && !*complete)
+        complete = loader.step(out);
+    if (complete) return {};
+    loader.reset();  // the group may go, so nothing may be left that belongs to it
+    return tl::unexpected(complete.error());
 }
 
 Group* Recovery::load_slice(Out& out) {

@@ -25,11 +25,11 @@ InstanceKey claimed_instance(const Arbiter::Candidate& sample) {
 Ownership::StrengthOf Arbiter::strengths(const Candidate& sample) const {
     return [this, &sample](const Guid& guid) -> std::int64_t {
         constexpr auto weakest = std::int64_t{std::numeric_limits<std::int32_t>::min()} - 1;
-        const auto found = group_.by_guid.find(guid);
-        if (found == group_.by_guid.end()) return weakest;
-        const WriterPolicies& policies = group_.writers[found->second].policies;
+        const auto index = find_index(group_, guid);
+        if (!index) return weakest;
+        const WriterPolicies& policies = group_.writers[*index].policies;
         // Another daemon does not say how strong the writer was, so a live owner keeps its value.
-        if (sample.from_daemon && found->second == sample.writer && !policies.qos()) return weakest;
+        if (sample.from_daemon && *index == sample.writer && !policies.qos()) return weakest;
         return policies.strength(group_.meta);
     };
 }
