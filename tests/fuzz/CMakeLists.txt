@@ -24,6 +24,7 @@ function(durabilityd_add_fuzz_target name)
 endfunction()
 
 durabilityd_add_fuzz_target(wire_message CORPUS wire_message.hex captures.hex LIBS durability::wire)
+durabilityd_add_fuzz_target(tcp_frame CORPUS tcp_frame.hex LIBS durability::wire)
 durabilityd_add_fuzz_target(parameter_list CORPUS parameter_list.hex LIBS durability::wire)
 durabilityd_add_fuzz_target(type_object CORPUS type_object.hex LIBS durability::types)
 durabilityd_add_fuzz_target(value CORPUS value.hex type_object.hex LIBS durability::types)
