@@ -85,6 +85,7 @@ std::optional<Location> decode_location(ByteView bytes) {
 }
 
 bool could_discover(const Location& writer, const Location& reader) {
+    if (!overlap(writer.scope, reader.scope)) return false;
     if (writer.is_local && reader.is_local) return true;
     // Also within another host: the data would leave that host on its way through the daemon.
     if (writer.is_confined || reader.is_confined) return false;

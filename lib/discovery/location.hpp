@@ -3,6 +3,7 @@
 #pragma once
 
 #include "base/bytes.hpp"
+#include "discovery/scope.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -38,14 +39,16 @@ struct Location {
     // and the rest. Both are empty if that is unknown.
     std::vector<Network> networks{};
     std::vector<Network> other_networks{};
+    Scope scope{};  // not part of encode(): it is stored in a record of its own
     friend bool operator==(const Location&, const Location&) = default;
 };
 
 [[nodiscard]] Buffer encode(const Location& location);
 [[nodiscard]] std::optional<Location> decode_location(ByteView bytes);
 
-// False if confinement or separate networks keep the two apart. `writer` may be old: networks count
-// as separate only if the daemon's host was on both at once, so an address change separates nobody.
+// False if scope, confinement or separate networks keep the two apart. `writer` may be old:
+// networks count as separate only if the daemon's host was on both at once, so an address change
+// separates nobody.
 [[nodiscard]] bool could_discover(const Location& writer, const Location& reader);
 // Like could_discover(), and the reader is on the writer's host or on a network that the writer
 // had.

@@ -5,14 +5,33 @@
 namespace durability::discovery {
 namespace {
 
-bool is_usable_unicast(const Locator& locator, std::span<const std::uint32_t> broadcasts) {
-    constexpr std::uint32_t everybody = 0xffffffffU;
-    return locator.is_udp_v4() && !locator.is_multicast() && locator.ipv4() != 0 &&
-           locator.ipv4() != everybody &&
-           std::ranges::find(broadcasts, locator.ipv4()) == broadcasts.end();
+bool is_unicast(const Locator& locator) {
+    constexpr std::uint32_t first_group = 0xe0000000U;
+    return (locator.is_udp_v4() && !locator.is_multicast()) ||
+           (locator.is_tcp_v4() && locator.ipv4() < first_group);
+}
+
+// The higher the better; 0 for a locator that must not be used.
+int rank_of(const Locator& locator,
+            const std::optional<Locator>& came_from,
+            std::span<const std::uint32_t> broadcasts) {
+    if (!is_unicast(locator) || locator.ipv4() == 0 || is_broadcast(locator, broadcasts)) return 0;
+    const bool same_address = came_from && came_from->ipv4() == locator.ipv4();
+    if (locator.is_tcp_v4()) {
+        if (came_from) return same_address ? 3 : 0;
+        return is_loopback(locator) ? 1 : 3;
+    }
+    if (same_address) return 5;
+    return is_loopback(locator) ? 2 : 4;
 }
 
 }  // namespace
+
+bool is_broadcast(const Locator& locator, std::span<const std::uint32_t> broadcasts) {
+    constexpr std::uint32_t everybody = 0xffffffffU;
+    return locator.ipv4() == everybody ||
+           std::ranges::find(broadcasts, locator.ipv4()) != broadcasts.end();
+}
 
 bool is_loopback(const Locator& locator) {
     return (locator.ipv4() >> 24U) == 127U;
@@ -35,7 +54,7 @@ std::vector<Locator> reached_at(std::span<const Locator> unicast,
     std::vector<Locator> result(unicast.begin(), unicast.end());
     if (!heard_at || !is_loopback(*heard_at)) return result;
     for (Locator& one : result) {
-        if (one.is_udp_v4() && !one.is_multicast()) one.address = heard_at->address;
+        if (is_unicast(one)) one.address = heard_at->address;
     }
     return result;
 }
@@ -52,9 +71,7 @@ std::vector<Locator> choose_locators(std::span<const Locator> unicast,
     const Locator* best = nullptr;
     int best_rank = 0;
     for (const Locator& locator : unicast) {
-        if (!is_usable_unicast(locator, broadcasts)) continue;
-        const bool same_address = came_from && came_from->ipv4() == locator.ipv4();
-        const int rank = same_address ? 3 : (is_loopback(locator) ? 1 : 2);
+        const int rank = rank_of(locator, came_from, broadcasts);
         if (rank > best_rank) {
             best = &locator;
             best_rank = rank;

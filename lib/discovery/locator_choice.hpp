@@ -10,6 +10,8 @@
 
 namespace durability::discovery {
 
+// Whether the address is 255.255.255.255 or one of `broadcasts` (host byte order).
+[[nodiscard]] bool is_broadcast(const Locator& locator, std::span<const std::uint32_t> broadcasts);
 [[nodiscard]] bool is_loopback(const Locator& locator);
 // Whether they are loopback addresses; false when there are none.
 [[nodiscard]] bool keeps_to_loopback(std::span<const Locator> unicast);
@@ -24,9 +26,9 @@ namespace durability::discovery {
 // One locator, because a process listens on each of them and would get everything twice. In this
 // order: `current` while it is still announced (no flapping between the interfaces of one host);
 // the one with the address a datagram of the participant came from, since that path is known to
-// work; the first that is not loopback; the first. Unicast before multicast. Only UDPv4, and no
-// address that reaches everybody: neither 255.255.255.255 nor one of `broadcasts` (those of our
-// interfaces, host byte order). Nothing when there is none.
+// work; the first that is not loopback; the first. Unicast before multicast. UDPv4 before
+// TCPv4, and TCP only at the address that a datagram came from, if one came. No address that
+// reaches everybody: see is_broadcast(). Nothing when there is none.
 [[nodiscard]] std::vector<Locator> choose_locators(std::span<const Locator> unicast,
                                                    std::span<const Locator> multicast,
                                                    const std::optional<Locator>& came_from,

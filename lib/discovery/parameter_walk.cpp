@@ -29,7 +29,10 @@ Complaint unknown_parameter(std::uint16_t id) {
 Complaint append_locator(ByteView value, std::endian order, std::vector<Locator>& out) {
     const auto locator = wire::decode_locator(value, order);
     if (!locator) return locator.error();
-    if (locator->is_udp_v4() && out.size() < max_locators_per_list) out.push_back(*locator);
+    // A TCP locator without a logical port is not of Fast DDS, and means another framing.
+    const bool is_usable =
+        locator->is_udp_v4() || (locator->is_tcp_v4() && locator->logical_port() != 0);
+    if (is_usable && out.size() < max_locators_per_list) out.push_back(*locator);
     return std::nullopt;
 }
 

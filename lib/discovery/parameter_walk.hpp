@@ -65,8 +65,8 @@ template <class Visit>
     return std::nullopt;
 }
 
-// Appends what we can send to (UDPv4); other kinds and what exceeds max_locators_per_list are
-// skipped.
+// Appends what we can send to (UDPv4, and TCPv4 of Fast DDS); other kinds and what exceeds
+// max_locators_per_list are skipped.
 [[nodiscard]] Complaint append_locator(ByteView value,
                                        std::endian order,
                                        std::vector<Locator>& out);

@@ -20,6 +20,30 @@ bool names_host(std::string_view property) {
     return property == "__Hostname" || property == "fastdds.physical_data.host";
 }
 
+constexpr std::string_view server_role_property = "PARTICIPANT_TYPE";
+constexpr std::array<std::pair<std::string_view, ServerRole>, 4> server_roles{
+    {{"CLIENT", ServerRole::client},
+     {"SUPER_CLIENT", ServerRole::super_client},
+     {"SERVER", ServerRole::server},
+     {"BACKUP", ServerRole::server}}};
+
+ServerRole server_role_named(std::string_view name) {
+    for (const auto& [text, role] : server_roles) {
+        if (text == name) return role;
+    }
+    return ServerRole::none;
+}
+
+Properties properties_to_send(const ParticipantData& data) {
+    Properties properties = data.properties;
+    for (const auto& [text, role] : server_roles) {
+        if (role != data.server_role) continue;
+        properties.emplace_back(server_role_property, text);
+        break;
+    }
+    return properties;
+}
+
 class ParticipantDecoder {
   public:
     ParticipantDecoder(const wire::StringLimits& limits, VendorId sender) : limits_(limits) {
@@ -108,6 +132,8 @@ class ParticipantDecoder {
         auto list = wire::decode_property_list(value, order, limits_);
         if (!list) return;
         for (auto& property : *list) {
+            if (property.first == server_role_property)
+                data_.server_role = server_role_named(property.second);
             if (!property.first.starts_with(own_property_prefix) &&
                 !names_program(property.first) && !names_host(property.first))
                 continue;
@@ -182,7 +208,8 @@ Buffer encode_participant(const ParticipantData& data) {
     }
     if (data.is_secured) list.octets(pid::identity_token, some_identity);
     if (!data.entity_name.empty()) list.string(pid::entity_name, data.entity_name);
-    if (!data.properties.empty()) list.properties(pid::property_list, data.properties);
+    if (const Properties properties = properties_to_send(data); !properties.empty())
+        list.properties(pid::property_list, properties);
     list.finish();
     return out;
 }

@@ -34,9 +34,11 @@ inline constexpr std::uint32_t type_reply_writer = 1U << 14U;
 inline constexpr std::uint32_t type_reply_reader = 1U << 15U;
 inline constexpr std::uint32_t type_lookup =
     type_request_writer | type_request_reader | type_reply_writer | type_reply_reader;
+// The endpoints of SPDP and SEDP.
+inline constexpr std::uint32_t discovery = 0x0000003fU;
 // What this implementation has.
 inline constexpr std::uint32_t own =
-    0x0000003fU | participant_message_writer | participant_message_reader | type_lookup;
+    discovery | participant_message_writer | participant_message_reader | type_lookup;
 }  // namespace builtin_endpoint
 
 // What a participant says of itself in pairs of name and value (PID_PROPERTY_LIST, 9.6.3.1).
@@ -44,7 +46,16 @@ using Properties = std::vector<std::pair<std::string, std::string>>;
 // Of others' properties only those are kept that other daemons give, and those that say whose a
 // participant is.
 inline constexpr std::string_view own_property_prefix = "durabilityd.";
+inline constexpr std::string_view own_role_property = "durabilityd.role";
 inline constexpr std::size_t max_own_properties = 16;
+
+// The property PARTICIPANT_TYPE of Fast DDS.
+enum class ServerRole : std::uint8_t {
+    none,  // simple discovery
+    client,
+    super_client,  // a client that is told of all topics
+    server
+};
 
 struct ParticipantData {
     Guid guid;  // the entity is always 000001c1
@@ -62,6 +73,7 @@ struct ParticipantData {
     std::string entity_name;
     bool is_secured{false};  // it has an identity to prove (DDS Security)
     Properties properties;
+    ServerRole server_role{ServerRole::none};
     friend bool operator==(const ParticipantData&, const ParticipantData&) = default;
 };
 

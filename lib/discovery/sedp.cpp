@@ -100,6 +100,24 @@ void Sedp::remove_participant(GuidPrefix prefix, LossReason reason) {
                       events_);
 }
 
+// Clients of a discovery server exchange participant messages, but no SEDP.
+void Sedp::ask(GuidPrefix prefix, rtps::Outbox& outbox) {
+    const bool has_sedp =
+        (endpoints_.endpoints_of(prefix) & builtin_endpoint::publications_reader) != 0;
+    BuiltinTopic& topic = has_sedp ? publications_.topic : messages_;
+    topic.writer.ask({prefix, topic.reader.id()}, outbox);
+}
+
+void Sedp::add_relayed(EndpointData data) {
+    if (is_user_defined(data.guid.entity)) table_.put(std::move(data), events_);
+}
+
+void Sedp::refuse_relayed(UnusableEndpoint endpoint) {
+    const Guid announcer{endpoint.guid.prefix,
+                         announcements_of(endpoint.guid.entity).topic.writer.id()};
+    refuse(announcer, std::move(endpoint));
+}
+
 void Sedp::note_heard(const wire::ReceiverState& from, MonoTime now, rtps::Outbox& outbox) {
     if (from.destination != own_) return;
     const auto found = remotes_.find(from.source);

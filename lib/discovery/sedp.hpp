@@ -87,9 +87,12 @@ class Sedp {
     [[nodiscard]] bool acknowledged_by(GuidPrefix peer, EntityId local) const;
 
     // Has the participant say something, if it lives.
-    void ask(GuidPrefix prefix, rtps::Outbox& outbox) {
-        publications_.topic.writer.ask({prefix, publications_.topic.reader.id()}, outbox);
-    }
+    void ask(GuidPrefix prefix, rtps::Outbox& outbox);
+
+    // The endpoints of a participant that announces them to a discovery server only.
+    void add_relayed(EndpointData data);
+    void refuse_relayed(UnusableEndpoint endpoint);
+    void remove_relayed(const Guid& guid) { table_.remove(guid, LossReason::disposed, events_); }
 
     // False when it is for other endpoints.
     template <class Submessage>

@@ -1,6 +1,8 @@
 // What the arrival of a participant's announcements showed, as opposed to their contents.
 #pragma once
 
+#include "discovery/scope.hpp"
+
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -17,6 +19,8 @@ struct Sighting {
     bool predates_network{false};
     // Source addresses (IPv4, host byte order), oldest first.
     std::vector<std::uint32_t> sources{};
+    // The discovery servers that have listed the participant. Empty: it announced itself.
+    std::vector<ServerId> servers{};
     friend bool operator==(const Sighting&, const Sighting&) = default;
 };
 

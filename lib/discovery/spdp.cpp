@@ -104,6 +104,8 @@ void Spdp::on_announcement(const wire::ReceiverState& from,
         events_.push_back(MalformedAnnouncement{{from.source, data.writer}, decoded.error()});
         return;
     }
+    // A discovery server belongs to ServerLink. An answer from here would upset its numbering.
+    if (decoded->server_role == ServerRole::server) return;
     if (!is_for_us(*decoded, from.source)) {
         const bool is_of_domain = is_of_own_domain(*decoded) && decoded->guid.prefix == from.source;
         if (is_of_domain) note_hidden(*decoded, from.source_vendor, now);
@@ -111,19 +113,20 @@ void Spdp::on_announcement(const wire::ReceiverState& from,
     }
     const auto known = participants_.find(from.source);
     if (known != participants_.end()) {
+        if (known->second.is_client()) return;
         update(known->second, std::move(*decoded), came_from, now);
         note_sighting(known->second, came_from, by_multicast);
         const bool was_confirmed = std::exchange(known->second.confirmed, true);
         if (is_answer(from, known->second, came_from)) acquaint(known->second);
         // It may have been away when start() addressed it.
         if (!was_confirmed) {
-            send(known->second.metatraffic, {}, announcement_, PayloadKind::data, outbox);
+            announce_to(known->second, outbox);
             known->second.found = now;
             schedule_greeting(known->second);
         } else if (known->second.metatraffic->is_stranger && from.destination == unknown_prefix) {
             // What it was sent so far may be lost, or was held back. Two that answer each other's
             // answers would never end.
-            send(known->second.metatraffic, {}, announcement_, PayloadKind::data, outbox);
+            announce_to(known->second, outbox);
         }
         return;
     }
@@ -138,7 +141,7 @@ void Spdp::on_announcement(const wire::ReceiverState& from,
     // The answer that is not waited for saves the other side up to a period (fact sheet 12.6). It
     // is given to directed messages too; no loop, because only the first message finds somebody
     // new.
-    send(remote->metatraffic, {}, announcement_, PayloadKind::data, outbox);
+    announce_to(*remote, outbox);
     report_when_located(*remote, now);
 }
 
@@ -158,7 +161,15 @@ std::vector<Locator> Spdp::choose(std::span<const Locator> unicast,
                                   const std::optional<Locator>& came_from,
                                   std::span<const Locator> current) const {
     const bool is_known = came_from || current.empty();
-    std::vector<Locator> allowed = reached_at(unicast, is_known ? came_from : current.front());
+    std::vector<Locator> allowed(unicast.begin(), unicast.end());
+    // Before reached_at(), which would turn a broadcast address into loopback.
+    std::erase_if(allowed,
+                  [this](const Locator& one) { return is_broadcast(one, options_.broadcasts); });
+    allowed = reached_at(allowed, is_known ? came_from : current.front());
+    // An endpoint cannot have the daemon connect to another host than its participant's.
+    std::erase_if(allowed, [&](const Locator& one) {
+        return !is_known && one.is_tcp_v4() && !has_address(current, one);
+    });
     std::erase_if(allowed, [this](const Locator& locator) { return refuses(locator); });
     return choose_locators(allowed, multicast, came_from, current, options_.broadcasts);
 }
@@ -258,6 +269,24 @@ std::vector<HiddenParticipant> Spdp::hidden(MonoTime now) const {
     return result;
 }
 
+void Spdp::choose_paths(RemoteParticipant& remote,
+                        const ParticipantData& data,
+                        const std::optional<Locator>& came_from,
+                        bool anew) const {
+    const auto current = [&](const rtps::Destination& destination) {
+        return anew ? std::span<const Locator>() : destination.locators;
+    };
+    auto metatraffic = metatraffic_of(data, came_from, current(*remote.metatraffic));
+    auto user = user_of(data, came_from, current(*remote.user));
+    // Announcing no address at all would only make it unreachable; the old ones stay.
+    if (!metatraffic.empty() && metatraffic != remote.metatraffic->locators) {
+        // Somebody else may have said so in its name.
+        remote.metatraffic->is_stranger = remote.user->is_stranger = true;
+        remote.metatraffic->locators = std::move(metatraffic);
+    }
+    if (!user.empty()) remote.user->locators = std::move(user);
+}
+
 void Spdp::update(RemoteParticipant& remote,
                   ParticipantData data,
                   const std::optional<Locator>& came_from,
@@ -272,18 +301,7 @@ void Spdp::update(RemoteParticipant& remote,
     }
     const bool is_news = data != remote.data;
     if (!is_news && !chooses_anew) return;
-    const auto current = [&](const rtps::Destination& destination) {
-        return chooses_anew ? std::span<const Locator>() : destination.locators;
-    };
-    auto metatraffic = metatraffic_of(data, came_from, current(*remote.metatraffic));
-    auto user = user_of(data, came_from, current(*remote.user));
-    // Announcing no address at all would only make it unreachable; the old ones stay.
-    if (!metatraffic.empty() && metatraffic != remote.metatraffic->locators) {
-        // Somebody else may have said so in its name.
-        remote.metatraffic->is_stranger = remote.user->is_stranger = true;
-        remote.metatraffic->locators = std::move(metatraffic);
-    }
-    if (!user.empty()) remote.user->locators = std::move(user);
+    choose_paths(remote, data, came_from, chooses_anew);
     remote.data = std::move(data);
     locate(remote);
     if (!is_news) return;
@@ -324,8 +342,9 @@ void Spdp::remove(GuidPrefix prefix, LossReason reason) {
     cancel_greeting(found->second);
     const MonoTime heard = found->second.heard;
     const GuidPrefix process = process_of(found->second.data);
+    const bool may_have_exited = found->second.is_client() && !found->second.is_listed;
     participants_.erase(found);
-    events_.push_back(ParticipantLost{prefix, reason, heard, process});
+    events_.push_back(ParticipantLost{prefix, reason, heard, process, may_have_exited});
 }
 
 // The one that was not heard of for longest. Announcements alone may be forged, any number of them.
@@ -372,8 +391,11 @@ bool Spdp::knows_process(const GuidPrefix& process) const {
 }
 
 Duration Spdp::lease_of(const RemoteParticipant& remote) const {
-    return std::clamp(
-        to_duration(remote.data.lease), options_.shortest_lease, options_.longest_lease);
+    // A client speaks only when it is probed, every few seconds.
+    constexpr Duration shortest_of_client = std::chrono::seconds{10};
+    const Duration lease =
+        std::clamp(to_duration(remote.data.lease), options_.shortest_lease, options_.longest_lease);
+    return remote.is_client() ? std::max(lease, shortest_of_client) : lease;
 }
 
 void Spdp::schedule_lease(GuidPrefix prefix, RemoteParticipant& remote) {
@@ -402,11 +424,16 @@ void Spdp::on_own_prefix(const wire::Data& data) {
     if (foreign != said->metatraffic_unicast.end()) events_.push_back(TwinFound{*foreign});
 }
 
-void Spdp::renew(GuidPrefix prefix, MonoTime now, Addressed addressed, std::uint32_t at) {
+void Spdp::renew(GuidPrefix prefix,
+                 MonoTime now,
+                 Addressed addressed,
+                 std::uint32_t at,
+                 const Locator* came_from) {
     const auto found = participants_.find(prefix);
     if (found == participants_.end()) return;
     RemoteParticipant& remote = found->second;
     remote.heard = std::max(remote.heard, now);
+    if (came_from != nullptr) follow_path(remote, *came_from, now);
     const bool knows_us_now = addressed == Addressed::us && !remote.knows_us;
     if (note_reached(remote, at) || knows_us_now) events_.push_back(ParticipantReachesUs{prefix});
     if (!knows_us_now) return;
@@ -450,7 +477,7 @@ void Spdp::cancel_greeting(RemoteParticipant& remote) {
 void Spdp::greet_again(MonoTime now, rtps::Outbox& outbox) {
     while (!greetings_.empty() && greetings_.begin()->first <= now) {
         RemoteParticipant& remote = participants_.at(greetings_.begin()->second);
-        send(remote.metatraffic, {}, announcement_, PayloadKind::data, outbox);
+        announce_to(remote, outbox);
         ++remote.greetings;
         schedule_greeting(remote);
     }
@@ -475,7 +502,10 @@ void Spdp::expire_leases(MonoTime now) {
     while (!lease_checks_.empty() && lease_checks_.begin()->first <= now) {
         const GuidPrefix prefix = lease_checks_.begin()->second;
         RemoteParticipant& remote = participants_.at(prefix);
-        if (after(remote.heard, lease_of(remote)) <= now) {
+        if (remote.is_listed) {
+            lease_checks_.erase(lease_checks_.begin());
+            remote.checked_at = MonoTime::max();  // until release_client()
+        } else if (after(remote.heard, lease_of(remote)) <= now) {
             note_missed(remote, now);
             remove(prefix, LossReason::lease_expired);
         } else {
@@ -556,13 +586,17 @@ void Spdp::set_own(ParticipantData own, MonoTime now) {
 void Spdp::announce(rtps::Outbox& outbox) {
     if (options_.announce_to.empty()) return;
     send(everybody_, {}, announcement_, PayloadKind::data, outbox);
+    // Fast DDS takes the addresses of an endpoint from the latest announcement of its participant.
+    for (const auto& [prefix, remote] : participants_) {
+        if (has_several_paths(remote)) announce_to(remote, outbox);
+    }
 }
 
 // Whoever found us through its own peer list need not hear our multicast; without other traffic
 // between us it would lose us at the end of the lease.
 void Spdp::announce_to_all_known(rtps::Outbox& outbox) {
     for (const auto& [prefix, remote] : participants_) {
-        send(remote.metatraffic, {}, announcement_, PayloadKind::data, outbox);
+        announce_to(remote, outbox);
     }
 }
 
@@ -587,7 +621,8 @@ void Spdp::goodbye(rtps::Outbox& outbox) {
     const Buffer key = encode_participant_key(own_.guid);
     if (!options_.announce_to.empty()) send(everybody_, inline_qos, key, PayloadKind::key, outbox);
     for (const auto& [prefix, remote] : participants_) {
-        send(remote.metatraffic, inline_qos, key, PayloadKind::key, outbox);
+        if (!remote.is_client())
+            send(remote.metatraffic, inline_qos, key, PayloadKind::key, outbox);
     }
     next_announcement_ = MonoTime::max();
     next_directed_ = MonoTime::max();

@@ -84,6 +84,8 @@ struct ParticipantLost {
     LossReason reason{};
     MonoTime heard{};      // last
     GuidPrefix process{};  // see process_of()
+    // A client whose server was away, so that its goodbye would not have arrived.
+    bool may_have_exited{false};
 };
 // A participant sent to an address of ours that it had not sent to before, or to us by name for the
 // first time.
@@ -127,6 +129,9 @@ struct RemoteParticipant {
     unsigned times_elsewhere{0};
     MonoTime counted_at{};
     Sighting sighting{};
+    bool is_listed{false};  // by a discovery server that answers
+    // The participant is a client of a discovery server.
+    [[nodiscard]] bool is_client() const { return !sighting.servers.empty(); }
 };
 
 // A participant of which nothing becomes known: it announces no address that may be answered to, or
@@ -192,7 +197,8 @@ class Spdp {
     void renew(GuidPrefix prefix,
                MonoTime now,
                Addressed addressed = Addressed::everybody,
-               std::uint32_t at = 0);
+               std::uint32_t at = 0,
+               const Locator* came_from = nullptr);
     // The participant has named us, which nobody can who does not hear us. It did so from the
     // address that it announced, or, without `came_from`, said what only who was answered there can
     // know: it is no stranger any more (rtps::Destination).
@@ -200,6 +206,14 @@ class Spdp {
     // A DATA of an SPDP writer that carries our own GUID prefix: our own words, which the network
     // brings back to us, or a twin's.
     void on_own_prefix(const wire::Data& data);
+
+    // A server, at that address, lists the participant or a change of it.
+    void add_client(ParticipantData data, ServerId id, const Locator& server, MonoTime now);
+    // No server lists the client any more. It stays for as long as it is heard.
+    void release_client(const GuidPrefix& prefix, MonoTime now);
+    void remove_client(const GuidPrefix& prefix, LossReason reason);
+    // Whether announcements to this participant name all shared networks, and not just one.
+    [[nodiscard]] bool has_several_paths(const RemoteParticipant& remote) const;
 
     void tick(MonoTime now, rtps::Outbox& outbox);
     // MonoTime::max(): never.
@@ -210,6 +224,8 @@ class Spdp {
     // has to stay. (Neither Cyclone DDS nor Fast DDS 2.9 takes new locators from a participant it
     // knows.)
     void set_own(ParticipantData own, MonoTime now);
+    // See SpdpOptions::announce_to.
+    void set_announce_to(std::vector<Locator> locators, MonoTime now);
     void set_broadcasts(std::vector<std::uint32_t> broadcasts) {
         options_.broadcasts = std::move(broadcasts);
     }
@@ -283,6 +299,22 @@ class Spdp {
                 ParticipantData data,
                 const std::optional<Locator>& came_from,
                 MonoTime now);
+    // Sets the participant's destinations from `data`. Unless `anew`, those in use are preferred.
+    void choose_paths(RemoteParticipant& remote,
+                      const ParticipantData& data,
+                      const std::optional<Locator>& came_from,
+                      bool anew) const;
+    void follow_path(RemoteParticipant& remote, const Locator& came_from, MonoTime now) const;
+    // Those of `own` that are on a network which the participant is on too.
+    [[nodiscard]] std::vector<Locator> shared_with(const RemoteParticipant& remote,
+                                                   std::vector<Locator> own) const;
+    [[nodiscard]] std::optional<Locator> presumed_source(const ParticipantData& client,
+                                                         const Locator& server) const;
+    void update_client(RemoteParticipant& remote,
+                       ParticipantData data,
+                       ServerId id,
+                       const Locator& source,
+                       MonoTime now);
     RemoteParticipant* add(ParticipantData data,
                            VendorId vendor,
                            const std::optional<Locator>& came_from,
@@ -338,6 +370,7 @@ class Spdp {
     void greet_again(MonoTime now, rtps::Outbox& outbox);
 
     void announce(rtps::Outbox& outbox);
+    void announce_to(const RemoteParticipant& remote, rtps::Outbox& outbox);
     void announce_to_all_known(rtps::Outbox& outbox);
     void send(const rtps::DestinationPtr& destination,
               ByteView inline_qos,

@@ -33,7 +33,31 @@ void split_networks(const std::vector<Network>& all,
     }
 }
 
+Scope scope_of(const RemoteParticipant& remote) {
+    const std::vector<Locator>& announced = remote.data.default_unicast;
+    const bool has_tcp = std::ranges::any_of(announced, &Locator::is_tcp_v4);
+    return {remote.sighting.servers,
+            !has_tcp || std::ranges::any_of(announced, &Locator::is_udp_v4),
+            has_tcp};
+}
+
 }  // namespace
+
+void Spdp::set_announce_to(std::vector<Locator> locators, MonoTime now) {
+    if (locators == options_.announce_to) return;
+    std::map<GuidPrefix, Location> before;
+    for (const auto& [prefix, remote] : participants_)
+        before[prefix] = location_of(prefix);
+    options_.announce_to = std::move(locators);
+    everybody_ = std::make_shared<rtps::Destination>(
+        rtps::Destination{unknown_prefix, options_.announce_to, vendor::unknown});
+    for (auto& [prefix, remote] : participants_) {
+        locate(remote);
+        if (location_of(prefix) != before.at(prefix) && !unreported_.contains(prefix))
+            events_.emplace_back(ParticipantChanged{remote.data});
+    }
+    if (next_announcement_ != MonoTime::max()) announce_soon(now);
+}
 
 void Spdp::set_networks(std::vector<Network> networks) {
     networks_ = std::move(networks);
@@ -50,7 +74,8 @@ bool Spdp::is_own_address(std::uint32_t address) const {
 
 // Without multicast of its own the daemon cannot tell.
 bool Spdp::lacks_multicast(const RemoteParticipant& remote) const {
-    return !remote.sighting.uses_multicast && remote.data.metatraffic_multicast.empty() &&
+    return !remote.is_client() && !remote.sighting.uses_multicast &&
+           remote.data.metatraffic_multicast.empty() &&
            std::ranges::any_of(options_.announce_to, &Locator::is_multicast);
 }
 
@@ -122,6 +147,7 @@ Location Spdp::location_of(const GuidPrefix& prefix) const {
     Location location{.is_local = remote->user->is_on_this_host,
                       .is_confined = remote->keeps_to_host,
                       .has_only_loopback = keeps_to_loopback(remote->data.default_unicast)};
+    location.scope = scope_of(*remote);
     if (location.is_local) {
         location.is_unicast_peer = lacks_multicast(*remote);
         split_networks(networks_, ipv4_addresses(remote->data.default_unicast), location);

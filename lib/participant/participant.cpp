@@ -39,6 +39,7 @@ Participant::Participant(ParticipantOptions options)
       spdp_(options_.own, options_.spdp),
       sedp_(prefix_, sedp_options(options_)),
       type_lookup_(prefix_, type_lookup_options(options_)),
+      announcer_(spdp_, options_.sedp.first_number, options_.first_count),
       memory_(std::make_shared<rtps::ReceiveMemory>(options_.reader_limits.fragments,
                                                     options_.reader_limits.reorder_bytes)) {}
 
@@ -68,6 +69,12 @@ void Participant::set_locators(std::vector<Locator> metatraffic,
     own.metatraffic_unicast = std::move(metatraffic);
     own.default_unicast = std::move(user);
     spdp_.set_own(std::move(own), now);
+    announcer_.refresh();
+}
+
+void Participant::set_announce_to(std::vector<Locator> locators, MonoTime now) {
+    spdp_.set_announce_to(std::move(locators), now);
+    collect_events();
 }
 
 void Participant::drop_refused() {
@@ -84,6 +91,7 @@ void Participant::set_properties(discovery::Properties properties, MonoTime now)
 
 void Participant::goodbye() {
     spdp_.goodbye(spdp_outbox_);
+    announcer_.goodbye();
 }
 
 // --- receiving ---
@@ -128,10 +136,12 @@ void Participant::receive(ByteView datagram, const Locator& from, MonoTime now, 
                         now,
                         state.destination == prefix_ ? discovery::Addressed::us
                                                      : discovery::Addressed::everybody,
-                        at);
+                        at,
+                        &from);
             if (state.destination == prefix_) spdp_.note_answer(state.source, from);
             renewed = named;
         }
+        if (options_.has_discovery_servers && announcer_.on(**submessage, state, now)) continue;
         dispatch(**submessage, state, from, now, at);
     }
     credit(reader.state().source, datagram.size(), now);
@@ -317,7 +327,8 @@ void Participant::unreachable(const Locator& locator) {
         // An address that a local process still announces may belong to another host by now.
         if (destination == nullptr ||
             (destination->is_on_this_host && !spdp_.is_own_address(locator.ipv4())) ||
-            std::ranges::find(destination->locators, locator) == destination->locators.end()) {
+            std::ranges::find(destination->locators, locator) == destination->locators.end() ||
+            may_have_exited(probe->first, probe->second)) {
             ++probe;
             continue;
         }
@@ -333,6 +344,7 @@ void Participant::tick(MonoTime now) {
     collect_events();
     if (sedp_.next_deadline() <= now) sedp_.tick(now, outbox_);
     if (type_lookup_.next_deadline() <= now) type_lookup_.tick(now, outbox_);
+    if (announcer_.next_deadline() <= now) announcer_.tick(now);
     note_deadlines();
     for (const EntityId id : deadlines_.take(now)) {
         if (const auto reader = readers_.find(id); reader != readers_.end()) {
@@ -352,6 +364,7 @@ MonoTime Participant::next_deadline() const {
     MonoTime due = std::min({spdp_.next_deadline(),
                              sedp_.next_deadline(),
                              type_lookup_.next_deadline(),
+                             announcer_.next_deadline(),
                              deadlines_.first()});
     for (const EntityId id : touched_) {
         const auto reader = readers_.find(id);
@@ -384,9 +397,15 @@ std::optional<rtps::Transmit> Participant::next_transmit() {
     // Discovery first: what is sent for endpoints a peer has not heard of is lost.
     for (rtps::Outbox* outbox : {&spdp_outbox_, &outbox_}) {
         while (auto transmit = outbox->next_transmit()) {
-            transmit->is_announcement = outbox == &spdp_outbox_;
+            if (outbox == &spdp_outbox_) {
+                const discovery::RemoteParticipant* remote = spdp_.find(transmit->receiver);
+                transmit->is_announcement = remote == nullptr || !spdp_.has_several_paths(*remote);
+            }
             if (may_go_out(*transmit)) return transmit;
         }
+    }
+    while (auto transmit = announcer_.next_transmit()) {
+        if (may_go_out(*transmit)) return transmit;
     }
     return std::nullopt;
 }
@@ -437,7 +456,7 @@ std::optional<ParticipantEvent> Participant::next_event() {
 }
 
 std::int32_t Participant::last_count() const {
-    return std::max(outbox_.last_count(), options_.first_count - 1);
+    return std::max(outbox_.last_count(), announcer_.last_count());
 }
 
 }  // namespace durability::participant

@@ -10,6 +10,7 @@
 #include "base/deadlines.hpp"
 #include "base/time.hpp"
 #include "discovery/sedp.hpp"
+#include "discovery/server_announcer.hpp"
 #include "discovery/spdp.hpp"
 #include "discovery/stranger_budget.hpp"
 #include "discovery/type_lookup.hpp"
@@ -42,6 +43,7 @@ struct ParticipantOptions {
     rtps::ReaderLimits reader_limits;
     // HEARTBEAT and ACKNACK counts begin here, above those of an earlier run (fact sheet 12.3).
     std::int32_t first_count{1};
+    bool has_discovery_servers{false};
 };
 
 struct ParticipantCounters {
@@ -77,6 +79,7 @@ class Participant {
     void set_local_sockets(std::span<const discovery::LocalSocket> sockets, MonoTime now) {
         spdp_.set_local_sockets(sockets, now);
     }
+    void set_announce_to(std::vector<Locator> locators, MonoTime now);
     // See Spdp::drop_refused().
     void drop_refused();
     // What is said of the participant changes; everybody is told at once.
@@ -99,6 +102,23 @@ class Participant {
     // datagram they came in is gone, since payloads may be borrowed from it.
     [[nodiscard]] std::vector<rtps::ReceivedSample>& samples() { return samples_; }
 
+    // --- discovery servers; see Spdp and Sedp
+
+    [[nodiscard]] discovery::ServerAnnouncer& announcer() { return announcer_; }
+    void add_client(discovery::ParticipantData data,
+                    discovery::ServerId id,
+                    const Locator& server,
+                    MonoTime now);
+    void release_client(const GuidPrefix& prefix, MonoTime now) {
+        spdp_.release_client(prefix, now);
+    }
+    void remove_client(const GuidPrefix& prefix, discovery::LossReason reason);
+    [[nodiscard]] bool is_client(const GuidPrefix& prefix) const;
+    // These three ignore the endpoints of other participants.
+    void add_client_endpoint(discovery::EndpointData data);
+    void refuse_client_endpoint(discovery::UnusableEndpoint endpoint);
+    void remove_client_endpoint(const Guid& guid);
+
     // --- endpoints of ours
 
     // `data.guid.entity` is the id, also across restarts.
@@ -110,9 +130,12 @@ class Participant {
                                 bool stays_on_host = false,
                                 discovery::Audience audience = {});
     // See Sedp::refresh_audience().
-    void refresh_audience(EntityId id) { sedp_.refresh_audience(id); }
+    void refresh_audience(EntityId id) {
+        sedp_.refresh_audience(id);
+        announcer_.refresh();
+    }
     // Announces the changed QoS of an endpoint to everybody.
-    void announce_change(const discovery::EndpointData& data) { sedp_.announce(data); }
+    void announce_change(const discovery::EndpointData& data) { announce(data); }
     // Disposes the endpoint; also one that only an earlier run announced (semantics.md, section
     // 7a).
     void retract(EntityId id);
@@ -234,7 +257,8 @@ class Participant {
     // The same of the numbers of all writers but that of SPDP and those that replay.
     [[nodiscard]] SequenceNumber last_builtin_number() const {
         const SequenceNumber own = own_writer_ ? own_writer_->last() : SequenceNumber{0};
-        return std::max({sedp_.last_number(), type_lookup_.last_number(), own});
+        return std::max(
+            {sedp_.last_number(), type_lookup_.last_number(), announcer_.last_number(), own});
     }
 
   private:
@@ -262,8 +286,14 @@ class Participant {
         MonoTime again{MonoTime::max()};
         Duration delay{};
         int times{0};
+        MonoTime refused{MonoTime::max()};  // when a client's port was first found closed
     };
 
+    void announce(const discovery::EndpointData& data,
+                  discovery::Audience audience = {},
+                  bool stays_on_host = false);
+    // The writer's port is closed. True if a goodbye may still come through a discovery server.
+    [[nodiscard]] bool may_have_exited(const Guid& writer, Probe& probe);
     void look_for_twin(wire::MessageReader& reader);
     // What came of a stranger allows so much to be sent to it.
     void credit(const GuidPrefix& source, std::size_t octets, MonoTime now);
@@ -320,6 +350,7 @@ class Participant {
     discovery::Spdp spdp_;
     discovery::Sedp sedp_;
     discovery::TypeLookup type_lookup_;
+    discovery::ServerAnnouncer announcer_;
     discovery::StrangerBudget strangers_;
     std::shared_ptr<rtps::ReceiveMemory> memory_;  // of all of readers_
     std::unordered_map<EntityId, IngestReader> readers_;

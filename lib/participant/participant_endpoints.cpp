@@ -42,6 +42,13 @@ bool have_same_port(const discovery::RemoteParticipant& one,
 
 }  // namespace
 
+void Participant::announce(const discovery::EndpointData& data,
+                           discovery::Audience audience,
+                           bool stays_on_host) {
+    if (options_.has_discovery_servers) announcer_.announce(data, audience, stays_on_host);
+    sedp_.announce(data, std::move(audience), stays_on_host);
+}
+
 void Participant::add_reader(const discovery::EndpointData& data, discovery::Audience audience) {
     const EntityId id = data.guid.entity;
     IngestReader& reader = readers_[id];
@@ -55,7 +62,7 @@ void Participant::add_reader(const discovery::EndpointData& data, discovery::Aud
     } else {
         reader.best_effort = std::make_unique<rtps::BestEffortReader>(id, memory_);
     }
-    sedp_.announce(data, std::move(audience));
+    announce(data, std::move(audience));
 }
 
 void Participant::add_writer(const discovery::EndpointData& data) {
@@ -64,7 +71,7 @@ void Participant::add_writer(const discovery::EndpointData& data) {
     options.first_number = options_.sedp.first_number;
     options.first_heartbeat_count = options_.first_count;
     own_writer_.emplace(data.guid.entity, options);
-    sedp_.announce(data);
+    announce(data);
 }
 
 void Participant::match_own_writer(const discovery::EndpointData& reader,
@@ -89,11 +96,12 @@ void Participant::announce_replay_writer(const discovery::EndpointData& data,
         replay->second.writer->assert_liveliness_every(
             by_topic ? to_duration(liveliness.lease_duration) / 3 : infinite_duration);
     }
-    sedp_.announce(data, std::move(audience), stays_on_host);
+    announce(data, std::move(audience), stays_on_host);
 }
 
 void Participant::retract(EntityId id) {
     sedp_.retract(id);
+    if (options_.has_discovery_servers) announcer_.retract(id);
     const auto reader = readers_.find(id);
     std::erase_if(writers_, [&](const auto& entry) {
         if (reader == readers_.end() || entry.second.reader != &reader->second) return false;
@@ -310,12 +318,15 @@ bool Participant::replaced(const discovery::RemoteParticipant& owner) const {
 }
 
 void Participant::end_probes_of_replaced() {
-    std::erase_if(probes_, [this](const auto& entry) {
-        const discovery::RemoteParticipant* owner = spdp_.find(entry.first.prefix);
-        if (owner == nullptr || !replaced(*owner)) return false;
-        events_.emplace_back(WriterSilent{entry.first});
-        return true;
-    });
+    for (auto probe = probes_.begin(); probe != probes_.end();) {
+        const discovery::RemoteParticipant* owner = spdp_.find(probe->first.prefix);
+        if (owner == nullptr || !replaced(*owner) || may_have_exited(probe->first, probe->second)) {
+            ++probe;
+            continue;
+        }
+        events_.emplace_back(WriterSilent{probe->first});
+        probe = probes_.erase(probe);
+    }
 }
 
 void Participant::deny_restart(const Guid& writer, MonoTime now) {
@@ -327,11 +338,14 @@ void Participant::probe_writer(const Guid& writer, MonoTime now) {
     IngestReader* reader = reader_of(writer);
     if (reader == nullptr || !reader->reliable) return;
     const discovery::EndpointData* data = sedp_.find_writer(writer);
-    probes_[writer] = Probe{data == nullptr ? nullptr : destination_of(*data),
-                            after(now, first_probe_delay),
-                            first_probe_delay};
+    Probe& probe = probes_[writer];
+    probe = Probe{data == nullptr ? nullptr : destination_of(*data),
+                  after(now, first_probe_delay),
+                  first_probe_delay,
+                  0,
+                  probe.refused};
     if (const discovery::RemoteParticipant* owner = spdp_.find(writer.prefix);
-        owner != nullptr && replaced(*owner)) {
+        owner != nullptr && replaced(*owner) && !may_have_exited(writer, probe)) {
         probes_.erase(writer);
         events_.emplace_back(WriterSilent{writer});
         return;

@@ -29,4 +29,12 @@ std::uint64_t affordable_open_files(std::uint64_t open_files,
     return std::min(open_files, std::max(fewest, left / std::max<std::size_t>(domains, 1)));
 }
 
+std::size_t affordable_connections(std::uint64_t wanted,
+                                   std::uint64_t open_files,
+                                   std::size_t domains) {
+    const std::uint64_t others = descriptors_wanted(open_files, domains);
+    const std::uint64_t limit = raise_descriptor_limit(others + wanted * domains);
+    return std::min(wanted, (limit - std::min(limit, others)) / std::max<std::size_t>(domains, 1));
+}
+
 }  // namespace durability::runtime

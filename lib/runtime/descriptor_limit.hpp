@@ -24,4 +24,10 @@ inline constexpr std::uint64_t descriptors_of_domain = 16;
                                                   std::size_t domains,
                                                   std::uint64_t descriptors);
 
+// How many TCP connections each domain may hold beside its log files, at most `wanted`. Raises the
+// soft limit for them.
+[[nodiscard]] std::size_t affordable_connections(std::uint64_t wanted,
+                                                 std::uint64_t open_files,
+                                                 std::size_t domains);
+
 }  // namespace durability::runtime

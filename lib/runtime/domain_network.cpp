@@ -103,6 +103,9 @@ void DomainRuntime::place(service::DomainOptions& options) const {
 // The identity of an earlier run, if it was on this machine, its ports could be taken again and
 // peers can reach it where they did; else a new one, and an event.
 Status DomainRuntime::choose_identity(service::DomainOptions& options) {
+    const auto seed = random_prefix(service::Side::ingest);
+    if (!seed) return tl::unexpected(seed.error());
+    options.random_seed.assign(seed->octets.begin(), seed->octets.end());
     StoredIdentity stored = stored_identity(options.records);
     auto sockets = open_sockets(
         shared_.context, options.config.network, domain_, stored.sides, options.is_first_of_boot);
@@ -188,8 +191,20 @@ void DomainRuntime::poll_local_sockets(Duration delay) {
     });
 }
 
+void DomainRuntime::on_resolved(bool has_changed) {
+    const Config::Network& network = service_->config().network;
+    const ResolvedHosts& hosts = resolver_->resolved();
+    // open() has seen that the entries are valid.
+    if (auto peers = announce_locators(network, domain_, sockets_.port_base, hosts);
+        peers && has_changed)
+        service_->set_addresses(
+            *std::move(peers), server_locators(network, hosts), system_now().mono);
+    turn();
+}
+
 void DomainRuntime::look_at_network() {
     if (stopped_) return;
+    resolver_->refresh();
     const auto available = net::system_interfaces();
     // It will be asked again with the next change; what is in use stays.
     if (!available) return;

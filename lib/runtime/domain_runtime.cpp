@@ -101,10 +101,18 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     options.records = std::move(inventory.records);
     if (auto chosen = runtime->choose_identity(options); !chosen)
         return tl::unexpected(chosen.error());
-    runtime->transports_.emplace(shared.context, shared.buffers, runtime->sockets_);
+    runtime->transports_.emplace(
+        shared.context, shared.buffers, runtime->sockets_, shared.max_connections);
     auto announce_to = announce_locators(config.network, domain, runtime->sockets_.port_base);
     if (!announce_to) return tl::unexpected(announce_to.error());
     options.announce_to = std::move(*announce_to);
+    options.server_addresses = server_locators(config.network, {});
+    runtime->resolver_.emplace(
+        shared.context,
+        shared.door,
+        shared.events,
+        config.network,
+        [self = runtime.get()](bool has_changed) { self->on_resolved(has_changed); });
 
     // The identity is on disk before anybody hears of it.
     std::vector<store::Completion> saved;
@@ -135,6 +143,7 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
 
 void DomainRuntime::start() {
     set_networks();
+    resolver_->refresh();
     service_->start(system_now());
     turn();
 }
@@ -175,7 +184,8 @@ void DomainRuntime::note_refused(std::size_t participant, std::span<const Locato
 // The sockets are bound to every address. Programs of this machine are heard at each: the kernel
 // names the interface that has it, not loopback.
 bool DomainRuntime::is_to_be_heard(const net::Arrival& arrival) const {
-    if (wanted_interfaces_.empty()) return true;
+    // The daemon opens TCP connections only to participants that it has heard of.
+    if (wanted_interfaces_.empty() || arrival.from.is_tcp_v4()) return true;
     const std::vector<net::Interface>& used = sockets_.interfaces;
     const std::vector<std::uint32_t>& own = service_->own_addresses();
     return std::ranges::find(used, arrival.interface, &net::Interface::index) != used.end() ||
@@ -259,7 +269,7 @@ void DomainRuntime::transmit() {
         while (more) {
             transmits_.clear();
             while (transmits_.size() < 64) {
-                auto transmit = service_->participant_of(side).next_transmit();
+                auto transmit = service_->next_transmit(side);
                 more = transmit.has_value();
                 if (!more) break;
                 transmits_.push_back(std::move(*transmit));
@@ -275,11 +285,15 @@ void DomainRuntime::send(service::Side side, std::span<const rtps::Transmit> tra
     if (result.dropped == 0) return;
     const std::string domain = std::to_string(domain_);
     shared_.events.report(
-        service::make_event(EventKind::DatagramsDropped,
-                            {{"domain", domain},
-                             {"datagrams", std::to_string(result.dropped)},
-                             {"destination", to_string(result.dropped_to)},
-                             {"cure", "check the link to that host, or raise net.core.wmem_max"}}),
+        service::make_event(
+            EventKind::DatagramsDropped,
+            {{"domain", domain},
+             {"datagrams", std::to_string(result.dropped)},
+             {"destination", to_string(result.dropped_to)},
+             {"cure",
+              result.dropped_to.is_tcp_v4()
+                  ? "check that the process reads, and the daemon's limit on open files"
+                  : "check the link to that host, or raise net.core.wmem_max"}}),
         domain,
         system_now());
 }
@@ -328,6 +342,7 @@ void DomainRuntime::stop(bool goodbye) {
     timer_.cancel();
     local_sockets_timer_.cancel();
     transports_->close();
+    resolver_.reset();
     // False: the disk did not answer in time, and the store ends when it does. What was
     // acknowledged is safe all the same.
     std::ignore = store_->stop();

@@ -42,6 +42,8 @@ class DomainRuntime {
         std::function<void(const Error&)> on_failure;
         std::shared_ptr<LoopDoor> door;
         std::shared_ptr<const ThreadScheduler> threads;
+        // How many TCP connections a domain may have; may raise the limit on file descriptors.
+        std::function<std::size_t()> max_connections;
     };
     // Opens the store, binds the sockets; nothing is sent or received before the loop runs.
     static Result<std::unique_ptr<DomainRuntime>> open(
@@ -112,6 +114,7 @@ class DomainRuntime {
     void send(service::Side side, std::span<const rtps::Transmit> transmits);
     void arm_timer();
     void report_network();
+    void on_resolved(bool has_changed);
     // Tells both participants the addresses of this host.
     void set_networks();
     // Keeps both participants informed of the discovery ports that are open on this host.
@@ -142,6 +145,7 @@ class DomainRuntime {
     std::unique_ptr<store::StoreThread> store_;
     DomainSockets sockets_;
     std::optional<DomainTransports> transports_;  // set when the sockets are bound
+    std::optional<HostResolver> resolver_;
     std::vector<std::string> wanted_interfaces_;
     std::vector<std::uint32_t> known_addresses_;  // announced under the present identity
     std::unique_ptr<service::DomainService> service_;

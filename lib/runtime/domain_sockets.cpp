@@ -1,13 +1,12 @@
 #include "runtime/domain_sockets.hpp"
 
-#include "model/ipv4.hpp"
+#include "model/host_port.hpp"
 #include "net/bound_sockets.hpp"
 #include "wire/locator.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <tuple>
 
 namespace durability::runtime {
@@ -125,7 +124,46 @@ Result<std::uint16_t> choose_base(boost::asio::io_context& context, std::uint32_
     return fail(Errc::unavailable, fmt::format("domain {}: no port base with free ports", domain));
 }
 
+void append_peer(std::vector<Locator>& locators,
+                 std::uint32_t address,
+                 std::optional<std::uint16_t> port,
+                 const wire::PortMapping& ports,
+                 std::uint32_t domain) {
+    if (!port) {
+        for (std::uint32_t index = 0; index < indexes_tried; ++index) {
+            if (const auto tried = ports.unicast_metatraffic(domain, index))
+                locators.push_back(Locator::udp_v4(address, *tried));
+        }
+        return;
+    }
+    locators.push_back(Locator::udp_v4(address, *port));
+    // The entry may mean a daemon, which took the first indexes in earlier releases.
+    for (std::uint32_t index = 0; index < service::side_count; ++index) {
+        const auto moved = ports.unicast_metatraffic(domain, first_own_index + index);
+        if (moved && ports.unicast_metatraffic(domain, index) == port)
+            locators.push_back(Locator::udp_v4(address, *moved));
+    }
+}
+
+std::optional<std::uint32_t> address_of(const HostPort& entry, const ResolvedHosts& hosts) {
+    const auto resolved = hosts.find(entry.host);
+    return resolved == hosts.end() ? entry.address : resolved->second;
+}
+
 }  // namespace
+
+std::vector<std::optional<Locator>> server_locators(const Config::Network& network,
+                                                    const ResolvedHosts& hosts) {
+    std::vector<std::optional<Locator>> locators;
+    for (const std::string& server : network.discovery_servers) {
+        std::optional<Locator>& locator = locators.emplace_back();
+        const auto entry = parse_host_port(server);
+        if (const auto address = entry ? address_of(*entry, hosts) : std::nullopt)
+            locator =
+                Locator::udp_v4(*address, entry->port.value_or(default_discovery_server_port));
+    }
+    return locators;
+}
 
 std::vector<Locator> DomainSockets::metatraffic_locators(service::Side side) const {
     std::vector<Locator> locators;
@@ -232,7 +270,8 @@ Result<DomainSockets> open_sockets(
 
 Result<std::vector<Locator>> announce_locators(const Config::Network& network,
                                                std::uint32_t domain,
-                                               std::uint16_t port_base) {
+                                               std::uint16_t port_base,
+                                               const ResolvedHosts& hosts) {
     wire::PortMapping ports;
     ports.port_base = port_base;
     std::vector<Locator> locators;
@@ -242,33 +281,13 @@ Result<std::vector<Locator>> announce_locators(const Config::Network& network,
         }
     }
     for (const std::string& peer : network.peers) {
-        const std::size_t colon = peer.rfind(':');
-        const std::string host = peer.substr(0, colon);
-        const auto address = parse_ipv4(host);
-        if (!address)
-            return fail(Errc::invalid_argument, fmt::format("'{}' is not an IPv4 address", host));
-        if (colon != std::string::npos) {
-            std::uint16_t port = 0;
-            const char* end = peer.data() + peer.size();
-            const auto parsed = std::from_chars(peer.data() + colon + 1, end, port);
-            if (parsed.ec != std::errc{} || parsed.ptr != end || port == 0) {
-                return fail(Errc::invalid_argument,
-                            fmt::format("'{}' is not ADDRESS or ADDRESS:PORT", peer));
-            }
-            locators.push_back(Locator::udp_v4(*address, port));
-            // The entry may mean a daemon, which took the first indexes in earlier releases.
-            for (std::uint32_t index = 0; index < service::side_count; ++index) {
-                const auto moved = ports.unicast_metatraffic(domain, first_own_index + index);
-                if (moved && ports.unicast_metatraffic(domain, index) == port)
-                    locators.push_back(Locator::udp_v4(*address, *moved));
-            }
-            continue;
-        }
-        for (std::uint32_t index = 0; index < indexes_tried; ++index) {
-            if (const auto port = ports.unicast_metatraffic(domain, index)) {
-                locators.push_back(Locator::udp_v4(*address, *port));
-            }
-        }
+        const auto entry = parse_host_port(peer);
+        if (!entry)
+            return fail(Errc::invalid_argument,
+                        fmt::format("'{}' {}", peer, entry.error().message));
+        const auto address = address_of(*entry, hosts);
+        if (!address) continue;
+        append_peer(locators, *address, entry->port, ports, domain);
     }
     return locators;
 }

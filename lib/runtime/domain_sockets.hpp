@@ -8,6 +8,7 @@
 #include "model/locator.hpp"
 #include "net/interfaces.hpp"
 #include "net/udp_socket.hpp"
+#include "runtime/host_resolver.hpp"
 #include "service/core/identity.hpp"
 
 #include <cstdint>
@@ -56,10 +57,15 @@ struct DomainSockets {
     const service::PerSide<std::optional<service::ParticipantIdentity>>& stored,
     bool is_first_of_boot);
 
-// Where to announce: the multicast group, and the configured peers ("address" or "address:port";
-// without a port the first participant indexes are tried). Errors: invalid_argument.
+// Where to announce: the multicast group, and the configured peers (without a port the first
+// participant indexes are tried). Names that are not in `hosts` are left out. Errors:
+// invalid_argument.
 [[nodiscard]] Result<std::vector<Locator>> announce_locators(const Config::Network& network,
                                                              std::uint32_t domain,
-                                                             std::uint16_t port_base);
+                                                             std::uint16_t port_base,
+                                                             const ResolvedHosts& hosts = {});
+// See service::DomainOptions::server_addresses.
+[[nodiscard]] std::vector<std::optional<Locator>> server_locators(const Config::Network& network,
+                                                                  const ResolvedHosts& hosts);
 
 }  // namespace durability::runtime

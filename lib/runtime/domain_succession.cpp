@@ -25,7 +25,7 @@ void DomainRuntime::replace_participants(std::string reason) {
     submit_last_commands();
     service_->goodbye();
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
-        while (auto transmit = service_->participant_of(side).next_transmit())
+        while (auto transmit = service_->next_transmit(side))
             farewell_[side].push_back(std::move(*transmit));
     }
     store::Command command = store::QueryInventory{};

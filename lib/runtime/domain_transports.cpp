@@ -17,23 +17,30 @@ std::vector<net::UdpTransport::Ports> ports_of(const DomainSockets& sockets) {
 
 DomainTransports::DomainTransports(boost::asio::io_context& context,
                                    net::ReceiveBuffers& buffers,
-                                   DomainSockets& sockets)
-    : sockets_(sockets), udp_(context, buffers, ports_of(sockets), sockets.multicast.get()) {}
+                                   DomainSockets& sockets,
+                                   std::function<std::size_t()> max_connections)
+    : sockets_(sockets),
+      udp_(context, buffers, ports_of(sockets), sockets.multicast.get()),
+      tcp_(context, std::move(max_connections)) {}
 
 void DomainTransports::listen(const net::Transport::Handlers& handlers) {
     udp_.listen(handlers);
+    tcp_.listen(handlers);
 }
 
 void DomainTransports::poll() {
     udp_.poll();
+    tcp_.poll();
 }
 
 void DomainTransports::close() {
     udp_.close();
+    tcp_.close();
 }
 
 void DomainTransports::poll_errors(service::Side side) {
     udp_.poll_errors(static_cast<std::size_t>(side));
+    tcp_.poll_errors();
 }
 
 std::uint32_t DomainTransports::source_towards(std::uint32_t address) {
@@ -56,12 +63,13 @@ void DomainTransports::add(const rtps::Transmit& transmit,
         outgoing.is_speculative = transmit.receiver == unknown_prefix && interface == nullptr &&
                                   from != to.ipv4() && !discovery::is_loopback(to);
     }
-    datagrams_.push_back(outgoing);
+    (to.is_tcp_v4() ? frames_ : datagrams_).push_back(outgoing);
 }
 
 net::SendResult DomainTransports::send(service::Side side,
                                        std::span<const rtps::Transmit> transmits) {
     datagrams_.clear();
+    frames_.clear();
     announcements_.clear();
     sources_.clear();
     for (const rtps::Transmit& transmit : transmits) {
@@ -78,7 +86,14 @@ net::SendResult DomainTransports::send(service::Side side,
             }
         }
     }
-    const net::SendResult result = udp_.send(static_cast<std::size_t>(side), datagrams_);
+    const auto participant = static_cast<std::size_t>(side);
+    net::SendResult result = udp_.send(participant, datagrams_);
+    if (!frames_.empty()) {
+        const net::SendResult by_tcp = tcp_.send(participant, frames_);
+        result.sent += by_tcp.sent;
+        result.dropped += by_tcp.dropped;
+        if (by_tcp.dropped > 0) result.dropped_to = by_tcp.dropped_to;
+    }
     sent_ += result.sent;
     dropped_ += result.dropped;
     return result;

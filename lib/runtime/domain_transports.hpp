@@ -2,6 +2,7 @@
 // counts what is sent and dropped. Loop thread.
 #pragma once
 
+#include "net/tcp/tcp_transport.hpp"
 #include "net/udp/udp_transport.hpp"
 #include "rtps/outbox.hpp"
 #include "runtime/domain_sockets.hpp"
@@ -19,7 +20,8 @@ class DomainTransports {
     // `sockets` outlives this object. The transports number the participants as service::Side does.
     DomainTransports(boost::asio::io_context& context,
                      net::ReceiveBuffers& buffers,
-                     DomainSockets& sockets);
+                     DomainSockets& sockets,
+                     std::function<std::size_t()> max_connections);
 
     // See net::Transport for these three.
     void listen(const net::Transport::Handlers& handlers);
@@ -39,8 +41,10 @@ class DomainTransports {
 
     const DomainSockets& sockets_;
     net::UdpTransport udp_;
-    // These three hold the current call of send().
+    net::TcpTransport tcp_;
+    // These four hold the current call of send().
     std::vector<net::Outgoing> datagrams_;
+    std::vector<net::Outgoing> frames_;
     std::map<std::pair<const rtps::Transmit*, std::uint32_t>, Buffer> announcements_;  // by source
     std::map<std::uint32_t, std::uint32_t> sources_;  // by destination
     std::uint64_t sent_{0};

@@ -139,8 +139,13 @@ Result<std::unique_ptr<DomainRuntime>> Runtime::Impl::open(std::uint32_t domain)
         // While it starts, start() asks.
         if (ready && hooks.on_failure) hooks.on_failure(error);
     };
+    const auto max_connections = [this] {
+        return affordable_connections(service::side_count * config.limits.remote_participants,
+                                      config.limits.open_files,
+                                      config.domains.size());
+    };
     auto opened = DomainRuntime::open(
-        {context, buffers, events, rate, on_failure, door, threads},
+        {context, buffers, events, rate, on_failure, door, threads, max_connections},
         config,
         domain,
         [this] { on_turn(); },

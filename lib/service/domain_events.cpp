@@ -15,6 +15,7 @@ void DomainService::receive(
     Side side, ByteView datagram, const Locator& from, Now now, std::uint32_t at) {
     if (phase_ == Phase::ended || !gate_.admits(from, now)) return;
     participants_[side]->receive(datagram, from, now.mono, at);
+    if (side == Side::ingest) servers_->receive(datagram, now.mono);
     // Samples borrow from the datagram, so they are taken before it goes; events first, because a
     // writer is known before its samples.
     drain_events(side, now);
@@ -22,8 +23,14 @@ void DomainService::receive(
 }
 
 void DomainService::unreachable(Side side, const Locator& locator, Now now) {
+    if (side == Side::ingest) servers_->on_refused(locator);
     participants_[side]->unreachable(locator);
     drain_events(side, now);
+}
+
+std::optional<rtps::Transmit> DomainService::next_transmit(Side side) {
+    auto transmit = participants_[side]->next_transmit();
+    return transmit || side != Side::ingest ? std::move(transmit) : servers_->next_transmit();
 }
 
 void DomainService::take_samples(Now now) {
@@ -187,9 +194,12 @@ void DomainService::turn(Now now) {
         phase_ = Phase::serving;
     }
     if (now.mono >= announce_due_) announce(now);
+    if (announced()) servers_->tick(now);
     for (const Side side : {Side::ingest, Side::replay}) {
         participant::Participant& participant = *participants_[side];
         if (!announced()) continue;
+        // The audiences that a server gets depend on what the service makes of its news.
+        drain_events(side, now);
         if (participant.next_deadline() <= now.mono) participant.tick(now.mono);
         drain_events(side, now);
     }
@@ -232,6 +242,7 @@ MonoTime DomainService::next_deadline() const {
                              types_->next_deadline(),
                              services_->next_deadline(),
                              secured_->next_deadline(),
+                             servers_->next_deadline(),
                              topics_->next_deadline()});
     for (const auto& participant : participants_)
         due = std::min(due, participant->next_deadline());

@@ -56,6 +56,7 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
     replay.ignore(ingest_prefix);
     types_ = std::make_unique<GroupTypes>(context_, ingest, replay);
     secured_ = std::make_unique<SecuredPeers>(context_, ingest);
+    servers_ = std::make_unique<DiscoveryServers>(context_, participants_, options_);
     graph_ = std::make_unique<RosGraph>(context_, ingest, replay);
     publishers_ = std::make_unique<PublisherTable>(context_, options_.is_first_of_boot);
     ingest_ = std::make_unique<Ingest>(context_, ingest, *graph_, *publishers_);
@@ -107,6 +108,17 @@ void DomainService::goodbye() {
         participant->goodbye();
 }
 
+void DomainService::set_addresses(std::vector<Locator> announce_to,
+                                  std::vector<std::optional<Locator>> server_addresses,
+                                  MonoTime now) {
+    options_.announce_to = std::move(announce_to);
+    options_.server_addresses = std::move(server_addresses);
+    if (phase_ == Phase::ended) return;
+    for (const auto& participant : participants_)
+        participant->set_announce_to(options_.announce_to, now);
+    servers_->set_addresses(options_.server_addresses);
+}
+
 std::vector<TopicEffect> DomainService::reload(Config next, Now now) {
     take_samples(now);
     ingest_->flush(now);
@@ -135,6 +147,7 @@ void DomainService::end(Now now) {
         context_.store_blocked = false;
         turn(now);
         replay_->save_progress();
+        servers_->goodbye(now.mono);
     }
     phase_ = Phase::ended;
     announce_due_ = MonoTime::max();
@@ -145,6 +158,8 @@ DomainOptions DomainService::successor() const {
     options.domain = options_.domain;
     options.config = options_.config;
     options.announce_to = options_.announce_to;
+    options.server_addresses = options_.server_addresses;
+    options.random_seed = options_.random_seed;
     options.own_addresses = gate_.own_addresses();
     options.host_name = options_.host_name;
     options.last_ticket = context_.last_ticket;
@@ -188,6 +203,7 @@ DomainView DomainService::view() const {
             *publishers_,
             *services_,
             *secured_,
+            *servers_,
             *ingest_,
             *replay_};
 }

@@ -12,6 +12,7 @@
 #include "service/core/context.hpp"
 #include "service/core/number_reserve.hpp"
 #include "service/peers/access_gate.hpp"
+#include "service/peers/discovery_servers.hpp"
 #include "service/peers/peer_records.hpp"
 #include "service/peers/peer_services.hpp"
 #include "service/peers/secured_peers.hpp"
@@ -70,6 +71,10 @@ class DomainService {
     [[nodiscard]] DomainOptions successor() const;
     // Says good-bye for both participants (semantics.md, section 7a: only when asked to).
     void goodbye();
+    // Host names have been resolved: see the members of DomainOptions.
+    void set_addresses(std::vector<Locator> announce_to,
+                       std::vector<std::optional<Locator>> server_addresses,
+                       MonoTime now);
     // Somebody else announces a participant as one of these two, and can be reached there.
     [[nodiscard]] const std::optional<Locator>& twin() const { return twin_; }
     // Of peers that may know us: where they can be reached, and where they reach us.
@@ -81,6 +86,8 @@ class DomainService {
     void receive(Side side, ByteView datagram, const Locator& from, Now now, std::uint32_t at = 0);
     // The network says that nobody listens at `locator` any more.
     void unreachable(Side side, const Locator& locator, Now now);
+    // What is to be sent from the ports of that participant.
+    [[nodiscard]] std::optional<rtps::Transmit> next_transmit(Side side);
     void complete(store::Completion completion, Now now);
     // Once after any input: hands over what gathered, drives what is due.
     void turn(Now now);
@@ -135,6 +142,7 @@ class DomainService {
     std::unique_ptr<Ingest> ingest_;
     std::unique_ptr<PeerServices> services_;
     std::unique_ptr<SecuredPeers> secured_;
+    std::unique_ptr<DiscoveryServers> servers_;
     std::unique_ptr<Replay> replay_;
     std::unique_ptr<TopicManager> topics_;
     std::optional<Locator> twin_;

@@ -14,4 +14,5 @@ durabilityd_add_test(discovery_test LABELS unit
         type_lookup_message_test.cpp
         type_lookup_test.cpp
         type_queries_test.cpp
+        usable_locators_test.cpp
     LIBS durability::discovery)

@@ -69,6 +69,7 @@ participant::ParticipantOptions participant_options(const DomainOptions& domain,
     options.type_lookup.queries.max_pending = limits.type_lookups;
     options.reader_limits = reader_limits(limits);
     options.first_count = reserved.count + 1;
+    options.has_discovery_servers = !domain.config.network.discovery_servers.empty();
     return options;
 }
 

@@ -9,6 +9,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -35,6 +36,9 @@ struct DomainOptions {
     PerSide<SideOptions> sides;
     // Multicast group and configured peers, with ports.
     std::vector<Locator> announce_to;
+    // For each entry of network.discovery_servers; nothing while its name is not resolved.
+    std::vector<std::optional<Locator>> server_addresses;
+    Buffer random_seed;                        // another one in each run
     std::vector<std::uint32_t> broadcasts;     // see discovery::SpdpOptions
     std::vector<std::uint32_t> own_addresses;  // of this machine: see AccessGate
     std::string host_name;

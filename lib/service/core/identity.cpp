@@ -42,6 +42,7 @@ bool read_process_key(ByteView key, std::uint8_t kind, EntityId& writer, GuidPre
 }
 
 constexpr std::uint16_t pid_sighting = 0xbf00;
+constexpr std::uint16_t pid_discovery_server = 0xbf01;  // one for each
 
 void append_sighting(Buffer& announcement, const discovery::Sighting& sighting) {
     if (sighting == discovery::Sighting{}) return;
@@ -56,6 +57,8 @@ void append_sighting(Buffer& announcement, const discovery::Sighting& sighting) 
     announcement.resize(announcement.size() - sentinel_size);
     wire::ParameterListBuilder list(announcement);
     list.octets(pid_sighting, value);
+    for (const discovery::ServerId server : sighting.servers)
+        list.u32(pid_discovery_server, server);
     list.finish();
 }
 
@@ -63,8 +66,9 @@ discovery::Sighting find_sighting(ByteView announcement) {
     discovery::Sighting sighting;
     const auto take = [&](const wire::Parameter& parameter,
                           std::endian order) -> discovery::Complaint {
-        if (parameter.id != pid_sighting) return std::nullopt;
         ByteReader in(parameter.value, order);
+        if (parameter.id == pid_discovery_server) sighting.servers.push_back(in.u32());
+        if (parameter.id != pid_sighting) return std::nullopt;
         sighting = {in.u8() != 0, in.u8() != 0, in.u8() != 0};
         in.align(4);
         while (in.remaining() >= 4 && sighting.sources.size() < discovery::Sighting::max_sources)

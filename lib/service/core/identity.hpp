@@ -95,6 +95,7 @@ enum class SourceRecord : std::uint8_t {
     relayed = 'r',    // a router or another daemon sends its samples
     author = 'n',     // its ROS 2 node, in store format 2
     publisher = 'P',  // see Publisher
+    scope = 'S',      // the publisher's discovery::Scope, unless it is the default
 };
 [[nodiscard]] Buffer source_key(SourceRecord kind, const Guid& source);
 // Nothing for a key of another kind.

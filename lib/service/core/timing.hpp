@@ -58,6 +58,9 @@ struct Timing {
     // For the last acknowledgements of a withdrawn topic, and between two records of a reader's
     // progress. Duplicates; reload_test.
     static constexpr Duration progress = Milliseconds{1'000};
+    // For a reader to learn of the replay writer through a discovery server, unless it speaks
+    // before. Loss for a best-effort reader; the interop test "a client with a best-effort reader".
+    static constexpr Duration server_relay = Milliseconds{3'000};
     // For a process that vanished to return. Duplicates; absence_test.
     static constexpr Duration lost_process = std::chrono::hours{24};
 

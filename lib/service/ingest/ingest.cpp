@@ -85,7 +85,8 @@ std::optional<EndedWriter> Ingest::on_writer_lost(const discovery::WriterLost& l
         lost.reason == LossReason::disposed || lost.reason == LossReason::participant_disposed;
     const bool has_expired =
         lost.reason == LossReason::lease_expired && lost.guid.prefix == last_lost_.prefix;
-    const auto end = has_exited ? Publisher::End::exit : Publisher::End::crash;
+    auto end = has_exited ? Publisher::End::exit : Publisher::End::crash;
+    if (has_expired && last_lost_.may_have_exited) end = Publisher::End::unknown;
     take_samples(now);
     const auto refused = admission_.forget(lost.guid);
     if (refused && refused->data.qos.durability != DurabilityKind::volatile_)

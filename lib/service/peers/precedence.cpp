@@ -12,7 +12,7 @@
 namespace durability::service {
 namespace {
 
-constexpr std::string_view role_key = "durabilityd.role";
+constexpr std::string_view role_key = discovery::own_role_property;
 constexpr std::string_view priority_key = "durabilityd.priority";
 constexpr std::string_view host_key = "durabilityd.host";
 constexpr std::string_view run_key = "durabilityd.run";

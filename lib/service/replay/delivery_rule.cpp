@@ -13,7 +13,8 @@ std::array<Waiting, 9> reasons_to_wait(const Circumstances& reader) {
     const bool unknown = !reader.knows_us;
     return {{{Wait::type, reader.type_is_asked_for ? open : over},
              {Wait::agreement, unknown && reader.types_may_differ ? open : over},
-             {Wait::announcement, unknown && !reader.types_may_differ ? open : over},
+             {Wait::announcement,
+              unknown && !reader.types_may_differ ? reader.announcement_until : over},
              {Wait::other_service, reader.other_service_until},
              {Wait::publisher, reader.publisher_until},
              {Wait::company, reader.company_until},

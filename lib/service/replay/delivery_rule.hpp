@@ -49,6 +49,8 @@ struct Circumstances {
     MonoTime company_until{MonoTime::min()};
     MonoTime returning_until{MonoTime::min()};
     MonoTime answers_until{MonoTime::min()};
+    // When the reader counts as knowing the replay writer without evidence.
+    MonoTime announcement_until{MonoTime::max()};
 };
 struct Waiting {
     Wait reason{Wait::nothing};

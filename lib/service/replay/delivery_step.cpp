@@ -166,6 +166,10 @@ Circumstances Delivery::circumstances(const LateReader& reader) const {
     result.type_is_asked_for = group_.types.is_awaited();
     result.knows_us = reader.knows_us && !reader.types_may_differ;
     result.types_may_differ = reader.types_may_differ;
+    // A client of a discovery server acknowledges no announcement. A reliable reader speaks once it
+    // has matched, but not again after a restart of the daemon.
+    if (!reader.location.scope.servers.empty())
+        result.announcement_until = after(reader.appeared, Timing::server_relay);
     result.history_ends = known != nullptr && known->is_there();
     result.other_service_until = reader.left_until;
     result.publisher_until = facts_.hold_until(group_, reader);

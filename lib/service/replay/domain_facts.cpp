@@ -127,7 +127,7 @@ bool DomainFacts::match_at_once(const GuidPrefix& writer,
                                 MonoTime time) const {
     const discovery::RemoteParticipant* older = from_.replay.spdp().find(writer);
     const discovery::RemoteParticipant* newer = from_.replay.spdp().find(reader);
-    if (older == nullptr || newer == nullptr) return false;
+    if (older == nullptr || newer == nullptr || older->is_client()) return false;
     if (older->data.vendor == vendor::eprosima && newer->data.vendor == vendor::eclipse)
         return false;
     if (newer->found < older->found) std::swap(older, newer);
@@ -173,8 +173,10 @@ MonoTime DomainFacts::returning_until(const ServedGroup& group) const {
     for (const Guid& source : group.returning) {
         const discovery::RemoteParticipant* owner =
             from_.writers.participants().find(source.prefix);
-        if (owner != nullptr)
-            until = std::max(until, after(started_, owner->confirmed ? 2 * timeout : timeout));
+        if (owner == nullptr) continue;
+        // A server may list its client long after the start.
+        const MonoTime since = owner->is_listed ? std::max(started_, owner->found) : started_;
+        until = std::max(until, after(since, owner->confirmed ? 2 * timeout : timeout));
     }
     return until;
 }

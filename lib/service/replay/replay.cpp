@@ -170,9 +170,11 @@ void Replay::tick_probes(Now now) {
             written_.erase(handle);
         }
     }
-    const auto last_heard = [this](const GuidPrefix& prefix) {
+    const auto last_heard = [this, now](const GuidPrefix& prefix) -> std::optional<MonoTime> {
         const discovery::RemoteParticipant* remote = participant_.spdp().find(prefix);
-        return remote == nullptr ? std::nullopt : std::optional(remote->heard);
+        if (remote == nullptr) return std::nullopt;
+        // A client cannot answer before its server has told it of the daemon. That is no outage.
+        return remote->is_client() && !remote->knows_us ? now.mono : remote->heard;
     };
     const Reachability::Step step = reachability_.step(last_heard, now.mono);
     for (const GuidPrefix& prefix : step.probes)

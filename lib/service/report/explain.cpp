@@ -8,6 +8,7 @@
 #include "model/ros_names.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/peers/access_gate.hpp"
+#include "service/peers/discovery_servers.hpp"
 #include "service/peers/secured_peers.hpp"
 #include "service/peers/unusable_input.hpp"
 #include "service/replay/replay.hpp"
@@ -63,8 +64,9 @@ void describe(const DomainSnapshot& domain,
             result.reason = "its participant is not known";
             return;
         case Reach::no_address:
-            result.reason = "its participant announces no UDP address that can be used";
-            result.cure = "give it a UDP transport beside shared memory or TCP";
+            result.reason =
+                "its participant announces no UDP address or TCP address that can be used";
+            result.cure = "give it an IPv4 transport: IPv6 and shared memory are not supported";
             return;
     }
 }
@@ -223,6 +225,7 @@ void remark_hidden(const DomainSnapshot& domain, TopicExplanation& result) {
     result.remarks = hidden_processes(domain);
     if (!domain.ingest_side.spdp().participants().empty())
         std::ranges::move(kept_out(domain), std::back_inserter(result.remarks));
+    std::ranges::move(domain.servers.remarks(result.topic), std::back_inserter(result.remarks));
     remark_unusable(domain.ingest_side.sedp(), domain.replay_side.sedp(), result);
     const Limits& limits = domain.options.config.limits;
     const auto remark = [&](std::size_t known, std::uint64_t limit, std::string_view name) {
@@ -297,8 +300,9 @@ std::vector<std::string> hidden_processes(const DomainSnapshot& domain) {
     for (const auto& one : spdp.hidden(domain.now.mono)) {
         if (one.other_tag) continue;
         remarks.push_back(
-            fmt::format("{} announces no UDP address that can be used, so its writers and readers "
-                        "are not known; give it a UDP transport beside shared memory or TCP",
+            fmt::format("{} announces no UDP address or TCP address that can be used, so its "
+                        "writers and readers are not known; give it an IPv4 transport: IPv6 and "
+                        "shared memory are not supported",
                         text_of(one)));
     }
     // With others around, those that are kept out are what the configuration is for.
@@ -308,7 +312,8 @@ std::vector<std::string> hidden_processes(const DomainSnapshot& domain) {
         remarks.push_back(fmt::format(
             "no other process is heard at {}; others may use another interface (name it in "
             "network.interfaces), another domain (ROS_DOMAIN_ID), a network without multicast "
-            "(name their machine in network.peers), a discovery server, shared memory alone, or "
+            "(name their machine in network.peers), a discovery server (name it in "
+            "network.discovery_servers), or what is not supported: IPv6, shared memory alone, or "
             "rmw_zenoh",
             addresses_text(domain)));
     }

@@ -17,6 +17,7 @@ namespace durability::service {
 class AccessGate;
 class Ingest;
 class PeerServices;
+class DiscoveryServers;
 class PublisherTable;
 class Replay;
 class RosGraph;
@@ -36,6 +37,7 @@ struct DomainView {
     const PublisherTable& publishers;
     const PeerServices& services;
     const SecuredPeers& secured;
+    const DiscoveryServers& servers;
     const Ingest& ingest;
     const Replay& replay;
 };

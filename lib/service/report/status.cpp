@@ -1,6 +1,7 @@
 // What durabilityctl shows of a domain.
 #include "discovery/peer_facts.hpp"
 #include "service/ingest/ingest.hpp"
+#include "service/peers/discovery_servers.hpp"
 #include "service/replay/replay.hpp"
 #include "service/report/report.hpp"
 #include "service/rules/crash_cover.hpp"
@@ -266,6 +267,7 @@ DomainStatus domain_status(const DomainSnapshot& domain) {
     result.participants = domain.ingest_side.spdp().participants().size();
     result.hidden = hidden_processes(domain);
     result.addresses = addresses(domain);
+    result.discovery_servers = domain.servers.status();
     result.disk_bytes = store.disk_bytes;
     result.memory_bytes = store.memory_bytes;
     result.open_files = store.use.open_files;

@@ -17,6 +17,12 @@ void PublisherTable::update(const Guid& source, const Change& change) {
     change(publisher);
     if (!is_new && publisher == before) return;
     changed_sources_.insert(source);
+    // First, so that a crash leaves no publisher with a wider scope than it had.
+    if (publisher.location.scope != before.location.scope) {
+        context_.save(store::RecordKind::identity,
+                      source_key(SourceRecord::scope, source),
+                      encode(publisher.location.scope));
+    }
     context_.save(store::RecordKind::identity,
                   source_key(SourceRecord::publisher, source),
                   encode(publisher));
@@ -24,11 +30,18 @@ void PublisherTable::update(const Guid& source, const Change& change) {
 
 void PublisherTable::restore(const store::Record& record) {
     if (record.kind != store::RecordKind::identity) return;
+    if (const auto source = source_of_key(SourceRecord::scope, record.key)) {
+        // A scope that cannot be read overlaps no other.
+        lives_[*source].publisher.location.scope =
+            discovery::decode_scope(record.value).value_or(discovery::Scope{.has_udp = false});
+        return;
+    }
     const auto author = source_of_key(SourceRecord::author, record.key);
     const auto source = author ? author : source_of_key(SourceRecord::publisher, record.key);
     if (!source) return;
-    const auto stored = author ? decode_author(record.value) : decode_publisher(record.value);
+    auto stored = author ? decode_author(record.value) : decode_publisher(record.value);
     if (!stored) return;
+    stored->location.scope = of(*source).location.scope;
     if (!author) lives_[*source].publisher = *stored;
     update(*source, [&](Publisher& publisher) {
         publisher = *stored;
@@ -159,8 +172,11 @@ void PublisherTable::start_hold(const Guid& source, MonoTime now) {
 }
 
 void PublisherTable::forget(const Guid& source) {
-    if (lives_.erase(source) != 0)
-        context_.erase(store::RecordKind::identity, source_key(SourceRecord::publisher, source));
+    const auto life = lives_.extract(source);
+    if (life.empty()) return;
+    context_.erase(store::RecordKind::identity, source_key(SourceRecord::publisher, source));
+    if (life.mapped().publisher.location.scope != discovery::Scope{})
+        context_.erase(store::RecordKind::identity, source_key(SourceRecord::scope, source));
 }
 
 void PublisherTable::forget_all_but(const std::set<Guid>& sources) {

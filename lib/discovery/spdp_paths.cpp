@@ -1,0 +1,67 @@
+// The part of Spdp for a Fast DDS participant that shares several networks with this host, such as
+// cable and Wi-Fi. Fast DDS sends to every address that it is told, so it is told all shared ones.
+// The daemon sends on one path, and changes over when messages come on another one only.
+#include "discovery/spdp.hpp"
+
+#include <algorithm>
+
+namespace durability::discovery {
+
+std::vector<Locator> Spdp::shared_with(const RemoteParticipant& remote,
+                                       std::vector<Locator> own) const {
+    const auto are_neighbours = [this](const Locator& ours, const Locator& theirs) {
+        return !is_own_address(theirs.ipv4()) &&
+               std::ranges::any_of(networks_, [&](const Network& network) {
+                   return network.address == ours.ipv4() && network.contains(theirs.ipv4());
+               });
+    };
+    std::erase_if(own, [&](const Locator& ours) {
+        return std::ranges::none_of(remote.data.default_unicast, [&](const Locator& theirs) {
+            return are_neighbours(ours, theirs);
+        });
+    });
+    // The path in use may lead through a router. Only name_only() knows our address on that one.
+    const Locator& in_use = remote.metatraffic->locators.front();
+    if (std::ranges::none_of(own,
+                             [&](const Locator& ours) { return are_neighbours(ours, in_use); }))
+        own.clear();
+    return own;
+}
+
+bool Spdp::has_several_paths(const RemoteParticipant& remote) const {
+    return remote.data.vendor == vendor::eprosima && !remote.user->is_on_this_host &&
+           remote.data.default_unicast.size() > 1 && networks_.size() > 1 &&
+           shared_with(remote, own_.default_unicast).size() > 1;
+}
+
+void Spdp::announce_to(const RemoteParticipant& remote, rtps::Outbox& outbox) {
+    if (remote.is_client()) return;
+    if (!has_several_paths(remote))
+        return send(remote.metatraffic, {}, announcement_, PayloadKind::data, outbox);
+    ParticipantData own = own_;
+    own.metatraffic_unicast = shared_with(remote, own_.metatraffic_unicast);
+    own.default_unicast = shared_with(remote, own_.default_unicast);
+    send(remote.metatraffic, {}, encode_participant(own), PayloadKind::data, outbox);
+}
+
+void Spdp::follow_path(RemoteParticipant& remote, const Locator& came_from, MonoTime now) const {
+    // The copies of one message come on all paths within this time. Two may be lost on the way.
+    constexpr Duration copies_apart = std::chrono::milliseconds{100};
+    constexpr unsigned messages_until_dead = 3;
+    if (remote.data.vendor != vendor::eprosima || remote.user->is_on_this_host) return;
+    if (is_at(remote, came_from)) {
+        remote.times_elsewhere = 0;
+        remote.counted_at = now;
+        return;
+    }
+    const std::vector<Locator>& announced = remote.data.default_unicast;
+    if (now < after(remote.counted_at, copies_apart) ||
+        std::ranges::find(announced, came_from.ipv4(), &Locator::ipv4) == announced.end())
+        return;
+    remote.counted_at = now;
+    if (++remote.times_elsewhere < messages_until_dead) return;
+    remote.times_elsewhere = 0;
+    choose_paths(remote, remote.data, came_from, true);
+}
+
+}  // namespace durability::discovery

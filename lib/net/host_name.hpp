@@ -1,0 +1,18 @@
+// Name resolution.
+#pragma once
+
+#include <tl/expected.hpp>
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace durability::net {
+
+// At least one IPv4 address (host byte order), or the reason why there is none.
+using HostAddresses = tl::expected<std::vector<std::uint32_t>, std::string>;
+
+// Blocks for as long as the system's resolver takes. Thread-safe.
+[[nodiscard]] HostAddresses resolve_host(const std::string& name);
+
+}  // namespace durability::net
