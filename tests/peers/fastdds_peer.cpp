@@ -310,7 +310,8 @@ dds::DomainParticipantQos participant_qos(const Options& options) {
         ::setenv("ROS_DISCOVERY_SERVER", options.discovery_server.c_str(), 1);
     }
     const bool has_one_address = options.loopback || !options.address.empty();
-    if (!has_one_address && options.transport == Transport::udp) return qos;
+    if (!has_one_address && options.transport == Transport::udp && options.shared_memory)
+        return qos;
     // No shared memory, which would carry the data past the network under test.
     auto udp = std::make_shared<UDPv4TransportDescriptor>();
     if (has_one_address)

@@ -96,8 +96,9 @@ struct Options {
     bool autodispose{true};
     bool loopback{true};
     std::string address;  // of the one interface to use; empty: loopback, or the vendor's choice
-    Transport transport{Transport::udp};  // Fast DDS only, as are the next two
-    std::string discovery_server;         // the value of ROS_DISCOVERY_SERVER
+    Transport transport{Transport::udp};  // Fast DDS only, as are the next three
+    bool shared_memory{true};      // with UDP on all interfaces; the other settings have none
+    std::string discovery_server;  // the value of ROS_DISCOVERY_SERVER
     std::optional<std::chrono::milliseconds> participant_lease;
     std::uint64_t seed{1};
     std::chrono::milliseconds timeout{30'000};

@@ -1,4 +1,5 @@
-# Discovery servers, TCP, several paths between two hosts, and peers that do not answer. Needs fast-discovery-server and tc(8).
+# Discovery servers, TCP, several paths between two hosts, and peers that do not answer. Needs fast-discovery-server, nft(8)
+# and tc(8).
 file(GLOB topologies_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
 durabilityd_add_test(topologies_test
     PRIVATE_NETWORK

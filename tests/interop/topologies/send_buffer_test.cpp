@@ -60,6 +60,9 @@ TEST_CASE("datagrams that a slow link drops are reported and sent again") {
     const Peer late = subscribe(robot.world, remote);
     await_log(robot.world, "event=DatagramsDropped");
     await_log(robot.world, "destination=10.9.0.2:");
+    await_output(robot.world, {"status", "--json"}, R"("datagrams_dropped":)");
+    CHECK(ask_daemon(robot.world, {"status"}).find(R"("datagrams_dropped":0)") ==
+          std::string::npos);
     run_in(robot.home, {"sh", "-c", "PATH=$PATH:/usr/sbin; tc qdisc del dev cable root"});
     expect_exactly(*late, 200);
 }

@@ -1,0 +1,180 @@
+// A discovery server that is absent or restarts, and crash cover behind one.
+#include "server.hpp"
+
+#include "base/unique_fd.hpp"
+
+#include <catch2/catch.hpp>
+
+#include <csignal>
+#include <thread>
+
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+namespace durability::interop::topologies::discovery_server_test {
+namespace {
+
+TEST_CASE("clients are recorded and served while their server is away and after its restart",
+          "[modes]") {
+    if (!has_server_program()) return;
+    Server server;
+    World world(keep_map, server.setting());
+    world.start_daemon();
+    await_output(world, {"explain", "elsewhere"}, "no answer from the discovery server");
+    server.start();
+    await_log(world, "event=DiscoveryServerFound");
+    await_output(world, {"explain", "elsewhere"}, "knows no client with this topic");
+
+    meet(*publish(world, server.client(), 3), Fate::ended);
+    const Peer publisher = publish(world, server.client(), 3, 4);
+    const Peer present = subscribe(world, server.client());
+    await_samples(*present, 6);
+    await_output(world, {"status", "--json"}, R"("connected":true,"participants":2)");
+
+    server.kill();
+    await_log(world, "event=DiscoveryServerLost");
+    await_output(world, {"status", "--json"}, R"("connected":false)");
+    publisher->write_line("write 3");
+    await_kept(world, 9);
+    await_samples(*present, 9);
+    // The samples of a writer that ends this soon after it met a reader would be resent.
+    std::this_thread::sleep_for(5s);
+    meet(*publisher, Fate::killed);
+    server.start();
+    meet(*publish(world, server.client(), 1, 10), Fate::ended);
+    expect_exactly(*subscribe(world, server.client()), 10);
+
+    // So quickly that the daemon may never find the port closed.
+    const std::size_t seen = world.daemon().line_count();
+    server.kill();
+    server.start();
+    await_log(world, "event=DiscoveryServerFound", seen);
+    expect_exactly(*subscribe(world, server.client()), 10);
+    // A client of Fast DDS itself may take a lease to return to its server, and miss the tenth.
+    present->write_line("exit");
+    CHECK(summaries(*present).at(0).duplicates == 0);
+}
+
+TEST_CASE("a client with a best-effort reader is served", "[modes]") {
+    if (!has_server_program()) return;
+    Server server;
+    server.start();
+    World world(keep_map, server.setting());
+    world.start_daemon();
+    meet(*publish(world, server.client(), 3), Fate::ended);
+    expect_exactly(*subscribe(world, server.client() + Words{"--reliability", "best_effort"}), 3);
+}
+
+// ROS 2 nodes behind a server, and a daemon with the packaged rules.
+class CoveredRobot {
+  public:
+    CoveredRobot() : world("", server.setting()) {
+        std::filesystem::create_directory(world.directory() / "conf.d");
+        std::filesystem::copy(packaged_rules(), world.directory() / "conf.d");
+        server.start();
+        world.start_daemon();
+    }
+
+    [[nodiscard]] Words node_on(const std::string& topic) const {
+        return server.client() + Words{"--topic", "rt" + topic, "--durability", "transient_local"} +
+               Words{"--history", "keep_last:1", "--participant-lease", "300000"};
+    }
+    [[nodiscard]] Peer latch(const std::string& topic, const Words& more = {}) const {
+        Peer publisher = world.publisher(
+            Vendor::fastdds, node_on(topic) + Words{"--node", "planner", "--count", "1"} + more);
+        await_kept(world, 1, topic);
+        return publisher;
+    }
+    [[nodiscard]] Peer subscribe(const std::string& topic) const {
+        return world.subscriber(Vendor::fastdds, node_on(topic) + Words{"--stay"});
+    }
+    void expect_withheld(test::Process& subscriber, const std::string& topic) const {
+        REQUIRE(await_served(world, topic, 1));
+        std::this_thread::sleep_for(2s);
+        expect_exactly(subscriber, 0);
+    }
+
+    Server server;
+    World world;
+};
+
+TEST_CASE("crash cover behind a server serves a killed publisher and no other", "[modes]") {
+    if (!has_server_program()) return;
+    CoveredRobot robot;
+    const Peer present = robot.subscribe("/killed");
+    const Peer publisher = robot.latch("/killed", {"--wait-matched", "2"});
+    await_samples(*present, 1);
+    meet(*publisher, Fate::killed);
+    expect_exactly(*robot.subscribe("/killed"), 1);
+    expect_exactly(*present, 1);
+
+    meet(*robot.latch("/ended"), Fate::ended);
+    robot.expect_withheld(*robot.subscribe("/ended"), "/ended");
+    await_output(robot.world, {"explain", "/ended"}, "exited cleanly");
+
+    // As `ros2 topic pub --once` does, this tool waits for a subscriber. The daemon is none.
+    const Peer tool = robot.world.publisher(
+        Vendor::fastdds, robot.node_on("/ended") + Words{"--node", "_ros2cli_7", "--count", "1"});
+    CHECK_FALSE(tool->wait_line("WRITTEN", 3s));
+    expect_exactly(*robot.subscribe("/ended"), 1);
+}
+
+TEST_CASE("crash cover behind a server serves a publisher whose lease has expired", "[modes]") {
+    if (!has_server_program()) return;
+    CoveredRobot robot;
+    const Peer publisher = robot.latch("/map", {"--participant-lease", "4000"});
+    // A stopped process keeps its port, so only the server can tell.
+    publisher->kill(SIGSTOP);
+    await_output(robot.world, {"writers", "/map", "--json"}, R"("alive":false)");
+    expect_exactly(*robot.subscribe("/map"), 1);
+}
+
+TEST_CASE("a clean exit that the server cannot pass on is not taken for a crash", "[modes]") {
+    if (!has_server_program()) return;
+    CoveredRobot robot;
+    const Peer publisher = robot.latch("/goal");
+    robot.server.kill();
+    meet(*publisher, Fate::ended);
+    robot.server.start();
+    robot.expect_withheld(*robot.subscribe("/goal"), "/goal");
+    CHECK(kept_samples(robot.world, "/goal") == 1);
+}
+
+// A UDP port of the test on loopback.
+class Listener {
+  public:
+    explicit Listener(std::uint16_t port) : fd_(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)) {
+        ::sockaddr_in address{};
+        address.sin_family = AF_INET;
+        address.sin_port = htons(port);
+        address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+        REQUIRE(::bind(fd_.get(), reinterpret_cast<::sockaddr*>(&address), sizeof address) == 0);
+    }
+    // The vendor id in the header of the next RTPS message.
+    [[nodiscard]] int next_vendor() const {
+        std::array<std::uint8_t, 8> header{};
+        const auto has_come = [&] {
+            return ::recv(fd_.get(), header.data(), header.size(), MSG_DONTWAIT) > 0;
+        };
+        REQUIRE(test::wait_until(has_come, longest_wait));
+        return header[6] * 256 + header[7];
+    }
+
+  private:
+    UniqueFd fd_;
+};
+
+TEST_CASE("eProsima's vendor id goes to the configured server and not to a peer") {
+    constexpr int eprosima = 0x010f;
+    const Listener server(11'811);
+    const Listener peer(11'900);
+    World world("", "network: { discovery_servers: [127.0.0.1], peers: ['127.0.0.1:11900'] }\n");
+    world.start_daemon();
+    for (int message = 0; message < 5; ++message) {
+        CHECK(server.next_vendor() == eprosima);
+        CHECK(peer.next_vendor() != eprosima);
+    }
+}
+
+}  // namespace
+}  // namespace durability::interop::topologies::discovery_server_test

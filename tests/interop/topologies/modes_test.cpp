@@ -1,0 +1,130 @@
+// Recording and replay in each mode of Fast DDS, and that no history passes between the modes.
+#include "server.hpp"
+
+#include <catch2/catch.hpp>
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace durability::interop::topologies::modes_test {
+namespace {
+
+const Words large_data{"--transport", "large_data"};
+const Words easy_mode{"--transport", "easy_mode"};
+
+// Two nodes of Fast DDS at times fail to connect to each other by TCP, also without a daemon.
+bool nodes_surely_meet(const Words& mode) {
+    return std::ranges::find(mode, "--transport") == mode.end();
+}
+
+void check_once_through_kills(World& world, const Words& mode) {
+    meet(*publish(world, mode, 20), Fate::killed);
+    const Peer present = subscribe(world, mode);
+    await_samples(*present, 20);
+    world.kill_daemon();
+    world.start_daemon();
+    expect_exactly(*subscribe(world, mode), 20);
+    REQUIRE(await_served(world, "map", 1));
+    expect_exactly(*present, 20);
+
+    // This publisher outlives the daemon, and the next run has to find it again.
+    const Peer survivor = publish(world, mode, 5, 21);
+    world.kill_daemon();
+    world.start_daemon();
+    survivor->write_line("write 5");
+    await_kept(world, 30);
+    if (nodes_surely_meet(mode)) expect_exactly(*subscribe(world, mode), 30);
+    meet(*survivor, Fate::killed);
+    expect_exactly(*subscribe(world, mode), 30);
+    CHECK(world.daemon().output().find("MalformedMessage") == std::string::npos);
+    world.stop_daemon();
+}
+
+TEST_CASE("clients of a discovery server get a killed publisher's samples once", "[modes]") {
+    if (!has_server_program()) return;
+    Server server;
+    server.start();
+    World world(keep_map, server.setting());
+    world.start_daemon();
+    check_once_through_kills(world, server.client());
+}
+
+TEST_CASE("LARGE_DATA nodes get a killed publisher's samples once", "[modes]") {
+    World world(keep_map);
+    world.start_daemon();
+    check_once_through_kills(world, large_data);
+}
+
+TEST_CASE("nodes with the stock setting LARGE_DATA are recorded and served", "[modes]") {
+    // Fast DDS 2.9 ignores the variable, and is then served by UDP.
+    World world(keep_map);
+    world.start_peers_with(enter_peers_root() +
+                           Words{"env", "FASTDDS_BUILTIN_TRANSPORTS=LARGE_DATA"});
+    world.start_daemon();
+    const Words stock{"--loopback", "no"};
+    meet(*publish(world, stock + Words{"--size", "300000"}, 3), Fate::ended);
+    expect_exactly(*subscribe(world, stock), 3);
+}
+
+TEST_CASE("Easy Mode nodes get a killed publisher's samples once", "[modes]") {
+    if (!has_server_program()) return;
+    Server server;
+    World world(keep_map, server.setting());
+    world.start_daemon();
+    // In Easy Mode the first node starts the server.
+    server.start();
+    check_once_through_kills(world, server.client() + easy_mode);
+}
+
+TEST_CASE("a sample of 16 MB reaches a late LARGE_DATA reader without a dropped message",
+          "[modes]") {
+    World world(keep_map);
+    world.start_daemon();
+    meet(*publish(world, large_data + Words{"--size", "16000000"}, 1), Fate::killed);
+    expect_exactly(*subscribe(world, large_data), 1);
+    CHECK(world.daemon().output().find("DatagramsDropped") == std::string::npos);
+}
+
+TEST_CASE("history does not pass between nodes that cannot discover each other", "[modes]") {
+    if (!has_server_program()) return;
+    Server one(0);
+    Server other(1);
+    one.start();
+    other.start();
+    World world(
+        keep_map,
+        fmt::format(
+            "network: {{ discovery_servers: ['{}', '{}'] }}\n", one.address(), other.address()));
+    world.start_daemon();
+    const std::vector<Words> modes{
+        {}, large_data, one.client(), other.client(), one.client() + easy_mode};
+    // Each mode has its own number of samples, and no sum of them is another one's.
+    std::vector<Peer> publishers;
+    for (std::size_t mode = 0; mode < modes.size(); ++mode)
+        publishers.push_back(publish(world, modes[mode], 1 << mode, 1 << mode));
+
+    const auto check_late_readers = [&] {
+        std::vector<Peer> readers;
+        readers.reserve(modes.size());
+        for (const Words& mode : modes)
+            readers.push_back(subscribe(world, mode));
+        REQUIRE(await_served(world, "map", modes.size()));
+        for (std::size_t mode = 0; mode < modes.size(); ++mode) {
+            CAPTURE(modes[mode]);
+            expect_exactly(*readers[mode], std::size_t{1} << mode);
+        }
+    };
+    for (std::size_t mode = 0; mode < modes.size(); ++mode) {
+        if (!nodes_surely_meet(modes[mode])) meet(*publishers[mode], Fate::ended);
+    }
+    check_late_readers();
+    for (const Peer& publisher : publishers)
+        meet(*publisher, Fate::ended);
+    check_late_readers();
+    world.kill_daemon();
+    world.start_daemon();
+    check_late_readers();
+}
+
+}  // namespace
+}  // namespace durability::interop::topologies::modes_test

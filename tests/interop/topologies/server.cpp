@@ -1,0 +1,65 @@
+#include "server.hpp"
+
+#include "support/skip.hpp"
+
+#include <catch2/catch.hpp>
+#include <fmt/format.h>
+
+#include <csignal>
+#include <cstdlib>
+
+namespace durability::interop::topologies {
+namespace {
+
+constexpr int first_server_port = 11'811;
+constexpr const char* server_program = "/usr/bin/fast-discovery-server";
+
+// See other_release.sh. Empty for this machine's own release.
+std::string peers_root() {
+    const char* root = std::getenv("DURABILITYD_PEERS_ROOT");  // NOLINT(concurrency-mt-unsafe)
+    return root == nullptr ? "" : root;
+}
+
+}  // namespace
+
+Words enter_peers_root() {
+    return peers_root().empty() ? Words{} : Words{"chroot", peers_root()};
+}
+
+bool has_server_program() {
+    if (std::filesystem::exists(peers_root() + server_program)) return true;
+    test::skip_test("fast-discovery-server is not installed (package fastdds-tools)");
+    return false;
+}
+
+void Server::start() {
+    const std::string port = std::to_string(first_server_port + id_);
+    const Words words =
+        enter_peers_root() +
+        Words{server_program, "-i", std::to_string(id_), "-l", "127.0.0.1", "-p", port};
+    process_ = std::make_unique<test::Process>(
+        test::Launch{words.front(), {words.begin() + 1, words.end()}, {}});
+    const bool is_running = process_->wait_line("Server is running", longest_wait).has_value();
+    INFO(process_->output());
+    REQUIRE(is_running);
+}
+
+void Server::kill() {
+    process_->kill(SIGKILL);
+    REQUIRE(process_->wait(longest_wait));
+}
+
+std::string Server::address() const {
+    return fmt::format("127.0.0.1:{}", first_server_port + id_);
+}
+
+std::string Server::setting() const {
+    return fmt::format("network: {{ discovery_servers: ['{}'] }}\n", address());
+}
+
+// Fast DDS 2 takes a server's id from its position in the list.
+Words Server::client() const {
+    return {"--discovery-server", std::string(static_cast<std::size_t>(id_), ';') + address()};
+}
+
+}  // namespace durability::interop::topologies

@@ -1,0 +1,34 @@
+// The real fast-discovery-server, on loopback. It is of the same release as the peers.
+#pragma once
+
+#include "steps.hpp"
+
+namespace durability::interop::topologies {
+
+class Server {
+  public:
+    // Servers of different ids have different ports, and do not know each other.
+    explicit Server(int id = 0) : id_(id) {}
+
+    void start();
+    void kill();
+    [[nodiscard]] test::Process& process() const { return *process_; }
+
+    [[nodiscard]] std::string address() const;
+    // The daemon's configuration for this server alone.
+    [[nodiscard]] std::string setting() const;
+    // The options that make a peer its client.
+    [[nodiscard]] Words client() const;
+
+  private:
+    int id_;
+    Peer process_;
+};
+
+// The command prefix that runs a program in the peers' release; empty for this machine's own.
+[[nodiscard]] Words enter_peers_root();
+
+// Skips the test when the program is not installed.
+[[nodiscard]] bool has_server_program();
+
+}  // namespace durability::interop::topologies
