@@ -144,6 +144,7 @@ drwxr-xr-x root/root /etc/durabilityd/conf.d/
 -rw-r--r-- root/root /usr/share/man/man5/durabilityd.yaml.5.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-events.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-guarantees.7.gz
+-rw-r--r-- root/root /usr/share/man/man7/durabilityd-networks.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-ros2.7.gz
 -rw-r--r-- root/root /usr/share/man/man8/durabilityd.8.gz
 FILES
