@@ -181,7 +181,7 @@ MonoTime ServerSession::next_deadline() const {
 }
 
 SequenceNumber ServerSession::last_number() const {
-    return std::ranges::max({writers_[0].last(), writers_[1].last(), writers_[2].last()});
+    return std::max({writers_[0].last(), writers_[1].last(), writers_[2].last()});
 }
 
 std::int32_t ServerSession::last_count() const {
