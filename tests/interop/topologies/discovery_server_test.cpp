@@ -2,6 +2,7 @@
 #include "server.hpp"
 
 #include "base/unique_fd.hpp"
+#include "support/skip.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -63,6 +64,62 @@ TEST_CASE("a client with a best-effort reader is served", "[modes]") {
     world.start_daemon();
     meet(*publish(world, server.client(), 3), Fate::ended);
     expect_exactly(*subscribe(world, server.client() + Words{"--reliability", "best_effort"}), 3);
+}
+
+TEST_CASE("a server on another host has its clients on both hosts recorded and served", "[modes]") {
+    if (!has_server_program()) return;
+    if (const std::string why = no_networks(); !why.empty()) return test::skip_test(why);
+    const Network home;
+    const Network field;
+    link(home, field, "cable", "10.9.0");
+    // The other host's first address is one that the daemon cannot reach.
+    field.ip({"address", "add", "10.1.0.2/24", "dev", "lo"});
+    Server server(field, "10.9.0.2");
+    server.start();
+    World world(keep_map, server.setting() + "shutdown: goodbye\n");
+    world.use_daemon_interfaces({});
+    world.start_daemon_with(home.entry());
+    world.start_daemon();
+    const Words client = server.client() + Words{"--loopback", "no", "--shared-memory", "no"};
+
+    int kept = 0;
+    for (const Network* host : {&field, &home}) {
+        world.start_peers_with(host->entry() + enter_peers_root());
+        meet(*publish(world, client, 3, kept + 1), Fate::killed);
+        kept += 3;
+    }
+    world.stop_daemon();
+    world.start_daemon();
+    for (const Network* host : {&field, &home}) {
+        world.start_peers_with(host->entry() + enter_peers_root());
+        expect_exactly(*subscribe(world, client), 6);
+    }
+}
+
+TEST_CASE("the instances of a client's keyed topic are told apart", "[modes]") {
+    if (!has_server_program()) return;
+    Server server;
+    server.start();
+    World world(
+        "  - topic: map\n"
+        "    serve: transient_local\n"
+        "    contract: { history: keep_last, depth: 1, cleanup_delay: infinite }\n",
+        server.setting());
+    world.start_daemon();
+    const Words keyed = server.client() + Words{"--type", "keyed"};
+    const Peer publisher = world.publisher(Vendor::fastdds,
+                                           keyed + Words{"--topic",
+                                                         "map",
+                                                         "--durability",
+                                                         "transient_local",
+                                                         "--keys",
+                                                         "3",
+                                                         "--count",
+                                                         "9"});
+    REQUIRE(publisher->wait_line("ACKED ", longest_wait));
+    meet(*publisher, Fate::killed);
+    await_kept(world, 3);
+    expect_exactly(*subscribe(world, keyed), 3);
 }
 
 // ROS 2 nodes behind a server, and a daemon with the packaged rules.

@@ -34,9 +34,8 @@ bool has_server_program() {
 
 void Server::start() {
     const std::string port = std::to_string(first_server_port + id_);
-    const Words words =
-        enter_peers_root() +
-        Words{server_program, "-i", std::to_string(id_), "-l", "127.0.0.1", "-p", port};
+    const Words words = entry_ + enter_peers_root() +
+                        Words{server_program, "-i", std::to_string(id_), "-l", host_, "-p", port};
     process_ = std::make_unique<test::Process>(
         test::Launch{words.front(), {words.begin() + 1, words.end()}, {}});
     const bool is_running = process_->wait_line("Server is running", longest_wait).has_value();
@@ -50,7 +49,7 @@ void Server::kill() {
 }
 
 std::string Server::address() const {
-    return fmt::format("127.0.0.1:{}", first_server_port + id_);
+    return fmt::format("{}:{}", host_, first_server_port + id_);
 }
 
 std::string Server::setting() const {

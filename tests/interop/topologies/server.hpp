@@ -1,4 +1,4 @@
-// The real fast-discovery-server, on loopback. It is of the same release as the peers.
+// The real fast-discovery-server. It is of the same release as the peers.
 #pragma once
 
 #include "steps.hpp"
@@ -9,6 +9,9 @@ class Server {
   public:
     // Servers of different ids have different ports, and do not know each other.
     explicit Server(int id = 0) : id_(id) {}
+    // At that address of another network, instead of loopback.
+    Server(const Network& network, std::string host)
+        : entry_(network.entry()), host_(std::move(host)) {}
 
     void start();
     void kill();
@@ -21,7 +24,9 @@ class Server {
     [[nodiscard]] Words client() const;
 
   private:
-    int id_;
+    int id_{0};
+    Words entry_;
+    std::string host_{"127.0.0.1"};
     Peer process_;
 };
 
