@@ -26,6 +26,9 @@ foreach(part pairs keys lifecycle ros)
             $<TARGET_FILE:interop_test> "[${part}]~without a daemon*")
     set_tests_properties("interop_debian_13: ${part}" PROPERTIES LABELS "interop;debian_13" SKIP_RETURN_CODE 77)
 endforeach()
-add_test(NAME "interop_debian_13: modes"
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/other_release.sh ${CMAKE_BINARY_DIR} trixie $<TARGET_FILE:topologies_test> "[modes]")
-set_tests_properties("interop_debian_13: modes" PROPERTIES LABELS "interop;debian_13" SKIP_RETURN_CODE 77)
+foreach(part modes server)
+    add_test(NAME "interop_debian_13: ${part}"
+        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/other_release.sh ${CMAKE_BINARY_DIR} trixie
+            $<TARGET_FILE:topologies_test> "[${part}]")
+    set_tests_properties("interop_debian_13: ${part}" PROPERTIES LABELS "interop;debian_13" SKIP_RETURN_CODE 77)
+endforeach()

@@ -16,7 +16,7 @@ namespace durability::interop::topologies::discovery_server_test {
 namespace {
 
 TEST_CASE("clients are recorded and served while their server is away and after its restart",
-          "[modes]") {
+          "[server]") {
     if (!has_server_program()) return;
     Server server;
     World world(keep_map, server.setting());
@@ -56,7 +56,7 @@ TEST_CASE("clients are recorded and served while their server is away and after 
     CHECK(summaries(*present).at(0).duplicates == 0);
 }
 
-TEST_CASE("a client with a best-effort reader is served", "[modes]") {
+TEST_CASE("a client with a best-effort reader is served", "[server]") {
     if (!has_server_program()) return;
     Server server;
     server.start();
@@ -66,7 +66,8 @@ TEST_CASE("a client with a best-effort reader is served", "[modes]") {
     expect_exactly(*subscribe(world, server.client() + Words{"--reliability", "best_effort"}), 3);
 }
 
-TEST_CASE("a server on another host has its clients on both hosts recorded and served", "[modes]") {
+TEST_CASE("a server on another host has its clients on both hosts recorded and served",
+          "[server]") {
     if (!has_server_program()) return;
     if (const std::string why = no_networks(); !why.empty()) return test::skip_test(why);
     const Network home;
@@ -96,7 +97,7 @@ TEST_CASE("a server on another host has its clients on both hosts recorded and s
     }
 }
 
-TEST_CASE("the instances of a client's keyed topic are told apart", "[modes]") {
+TEST_CASE("the instances of a client's keyed topic are told apart", "[server]") {
     if (!has_server_program()) return;
     Server server;
     server.start();
@@ -155,7 +156,7 @@ class CoveredRobot {
     World world;
 };
 
-TEST_CASE("crash cover behind a server serves a killed publisher and no other", "[modes]") {
+TEST_CASE("crash cover behind a server serves a killed publisher and no other", "[server]") {
     if (!has_server_program()) return;
     CoveredRobot robot;
     const Peer present = robot.subscribe("/killed");
@@ -176,7 +177,7 @@ TEST_CASE("crash cover behind a server serves a killed publisher and no other", 
     expect_exactly(*robot.subscribe("/ended"), 1);
 }
 
-TEST_CASE("crash cover behind a server serves a publisher whose lease has expired", "[modes]") {
+TEST_CASE("crash cover behind a server serves a publisher whose lease has expired", "[server]") {
     if (!has_server_program()) return;
     CoveredRobot robot;
     const Peer publisher = robot.latch("/map", {"--participant-lease", "4000"});
@@ -186,7 +187,7 @@ TEST_CASE("crash cover behind a server serves a publisher whose lease has expire
     expect_exactly(*robot.subscribe("/map"), 1);
 }
 
-TEST_CASE("a clean exit that the server cannot pass on is not taken for a crash", "[modes]") {
+TEST_CASE("a clean exit that the server cannot pass on is not taken for a crash", "[server]") {
     if (!has_server_program()) return;
     CoveredRobot robot;
     const Peer publisher = robot.latch("/goal");
