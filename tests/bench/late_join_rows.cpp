@@ -116,7 +116,9 @@ Lines late_join_cyclone(const Settings& settings) {
                        {{"P5", Vendor::cyclone, 10'000, 100, 2.0},
                         {"P5", Vendor::cyclone, 100'000, 100, 5.0},
                         {"P5", Vendor::cyclone, 10'000, 1024, 4.0},
-                        {"P5", Vendor::cyclone, 100'000, 1024, 8.0}});
+                        {"P5", Vendor::cyclone, 100'000, 1024, 8.0},
+                        {"P5", Vendor::cyclone, 2'000, 16 * 1024, 1.0},
+                        {"P5", Vendor::cyclone, 50, 1024 * 1024, 1.0}});
 }
 
 Lines late_join_map(const Settings& settings, std::string_view row, double target) {
