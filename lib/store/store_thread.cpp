@@ -103,6 +103,22 @@ class SyncLane {
 // pulse.
 using Message = std::optional<Command>;
 
+// Appends that follow each other in the queue become one, so that each log is written once.
+void merge_appends(std::vector<Message>& messages) {
+    constexpr std::size_t most_bytes = 512U << 10U;
+    AppendBatch* merged = nullptr;
+    for (Message& message : messages) {
+        if (!message) continue;
+        auto* const append = std::get_if<Append>(&*message);
+        if (append && merged && merged->bytes() + append->batch.bytes() <= most_bytes) {
+            merged->extend(std::move(append->batch));
+            message.reset();
+        } else {
+            merged = append ? &append->batch : nullptr;
+        }
+    }
+}
+
 }  // namespace
 
 // Shared by the owner and, when the disk hangs at stop, by the threads that outlive it.
@@ -254,6 +270,7 @@ SteadyTime StoreThread::Impl::next_look() const {
 
 void StoreThread::Impl::turn(std::vector<Message> messages) {
     came_round = true;
+    merge_appends(messages);
     for (Message& message : messages) {
         if (!message) continue;
         if (std::holds_alternative<Append>(*message)) {

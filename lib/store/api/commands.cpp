@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <iterator>
 
 namespace durability::store {
 namespace {
@@ -96,6 +97,13 @@ void AppendBatch::begin_again(GroupHandle group, const Guid& transport_writer) {
 void AppendBatch::join(std::size_t count) {
     if (count < 2 || count > entries_.size()) return;
     entries_[entries_.size() - count].joined = static_cast<std::uint32_t>(count);
+}
+
+void AppendBatch::extend(AppendBatch later) {
+    entries_.insert(entries_.end(), later.entries_.begin(), later.entries_.end());
+    std::ranges::move(later.chunks_, std::back_inserter(chunks_));
+    std::ranges::move(later.adopted_, std::back_inserter(adopted_));
+    bytes_ += later.bytes_;
 }
 
 }  // namespace durability::store

@@ -85,6 +85,8 @@ class AppendBatch {
     // The `count` samples added last, all of one source writer and group, are a coherent set: all
     // of them are stored, or none (but for duplicates of what is).
     void join(std::size_t count);
+    // Moves the entries of a later batch behind these.
+    void extend(AppendBatch later);
 
     // Payload bytes plus a fixed amount for each entry: the weight for a bounded queue.
     [[nodiscard]] std::size_t bytes() const { return bytes_; }
