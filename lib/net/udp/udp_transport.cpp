@@ -1,6 +1,9 @@
 #include "net/udp/udp_transport.hpp"
 
+#include "base/clock.hpp"
+
 #include <algorithm>
+#include <thread>
 #include <utility>
 
 namespace durability::net {
@@ -39,9 +42,12 @@ void UdpTransport::listen(Handlers handlers) {
 
 void UdpTransport::watch(UdpSocket& socket, std::size_t participant) {
     socket.wait_readable([this, &socket, participant] {
-        read(socket, participant);
+        if (coalescer_.on_wake_up(system_now().mono))
+            std::this_thread::sleep_for(ReceiveCoalescer::delay);
+        const Amount amount = read(socket, participant);
         read_errors(socket, participant);
         handlers_.on_input_end();
+        coalescer_.on_idle(amount.datagrams, amount.octets, system_now().mono);
     });
 }
 
@@ -60,8 +66,11 @@ void UdpTransport::poll_errors(std::size_t participant) {
     read_errors(*participants_[participant].metatraffic, participant);
 }
 
-void UdpTransport::read(UdpSocket& socket, std::size_t participant) {
-    const UdpSocket::Take take = [this](ByteView datagram, const Arrival& arrival) {
+UdpTransport::Amount UdpTransport::read(UdpSocket& socket, std::size_t participant) {
+    Amount amount;
+    const UdpSocket::Take take = [this, &amount](ByteView datagram, const Arrival& arrival) {
+        ++amount.datagrams;
+        amount.octets += datagram.size();
         batch_.push_back({datagram, arrival});
     };
     for (int batch = 0; batch < max_receive_batches; ++batch) {
@@ -70,6 +79,7 @@ void UdpTransport::read(UdpSocket& socket, std::size_t participant) {
         if (received > 0) handlers_.on_messages(participant, batch_);
         if (received < ReceiveBuffers::count) break;
     }
+    return amount;
 }
 
 void UdpTransport::read_errors(UdpSocket& socket, std::size_t participant) {

@@ -3,6 +3,7 @@
 
 #include "net/asio.hpp"
 #include "net/transport.hpp"
+#include "net/udp/receive_coalescer.hpp"
 #include "net/udp_socket.hpp"
 
 #include <vector>
@@ -31,8 +32,13 @@ class UdpTransport final : public Transport {
     void poll_errors(std::size_t participant);
 
   private:
+    struct Amount {
+        std::size_t datagrams{0};
+        std::size_t octets{0};
+    };
+
     void watch(UdpSocket& socket, std::size_t participant);
-    void read(UdpSocket& socket, std::size_t participant);
+    Amount read(UdpSocket& socket, std::size_t participant);
     void read_errors(UdpSocket& socket, std::size_t participant);
     void send_from(UdpSocket& socket, std::span<const Outgoing> messages, SendResult& result);
     void send_from_new_socket(std::vector<Outgoing> messages, SendResult& result);
@@ -42,6 +48,7 @@ class UdpTransport final : public Transport {
     std::vector<Ports> participants_;
     UdpSocket* multicast_;
     Handlers handlers_;
+    ReceiveCoalescer coalescer_;
     std::vector<Incoming> batch_;    // of the current system call
     std::vector<Outgoing> blocked_;  // what the last send_from() had no buffer space for
 };
