@@ -11,9 +11,7 @@ namespace durability::rtps {
 
 namespace {
 
-// RTPS header 20, INFO_DST 16, INFO_TS 12 octets (RTPS 2.5, 9.4.4, 9.4.5.8, 9.4.5.12).
 constexpr std::size_t info_timestamp_size = 12;
-constexpr std::size_t datagram_overhead = wire::header_size + 16 + info_timestamp_size;
 
 }  // namespace
 
@@ -68,19 +66,21 @@ bool Outbox::put_timestamp(Timestamp timestamp, std::size_t following) {
 }
 
 template <class Append>
-void Outbox::append(const DestinationPtr& destination, Append append_to) {
+void Outbox::append(const DestinationPtr& destination, Append append_to, bool may_be_local_size) {
     if (!open_for(destination)) {
         ++dropped_;
         return;
     }
-    builder_.set_max_size(single_packets_ ? std::min(max_packet, max_datagram_) : max_datagram_);
+    builder_.set_max_size(single_packets_ > 0 ? std::min(max_packet, max_datagram_)
+                                              : max_datagram_);
     if (append_to()) {
         has_content_ = true;
         return;
     }
     // The open datagram is full; a new one takes it, or nothing does.
     close();
-    builder_.set_max_size(max_datagram_);
+    const bool is_local_size = may_be_local_size && destination->is_on_this_host;
+    builder_.set_max_size(is_local_size ? max_local_datagram : max_datagram_);
     if (begin(destination) && append_to()) {
         has_content_ = true;
         return;
@@ -127,10 +127,14 @@ void Outbox::data_frag(const DestinationPtr& destination,
     invariant(data_frag.payload.size() < data_frag.sample_size,
               "a DATA_FRAG of ours contains a whole sample");
     const std::size_t size = wire::data_frag_size(data_frag);
+    // A short last fragment would make the packet of the one before too large for some readers.
+    if (single_packets_ > 0 && data_frag.first.value > 1) close();
     if (!data_frag.writer.is_builtin())
         user_octets_ += data_frag.payload.size() + data_frag.inline_qos.size();
-    append(destination,
-           [&] { return put_timestamp(timestamp, size) && builder_.data_frag(data_frag); });
+    append(
+        destination,
+        [&] { return put_timestamp(timestamp, size) && builder_.data_frag(data_frag); },
+        size > max_submessage());
 }
 
 std::optional<Transmit> Outbox::next_transmit() {

@@ -7,6 +7,7 @@
 #include "model/guid.hpp"
 #include "model/locator.hpp"
 #include "model/rtps_time.hpp"
+#include "rtps/datagram_limits.hpp"
 #include "wire/header.hpp"
 #include "wire/message_builder.hpp"
 #include "wire/submessage.hpp"
@@ -51,9 +52,12 @@ class Outbox {
     // Few datagrams, yet a lost one costs little (fact sheet 12.5). Includes the RTPS header.
     static constexpr std::size_t default_max_datagram = 14'336;
     static constexpr std::size_t default_max_queued_bytes = 8U << 20U;
-    // What an Ethernet frame carries by UDP. A larger datagram travels in several packets, and is
-    // lost with any of them.
-    static constexpr std::size_t max_packet = 1'452;
+    // RTPS header 20, INFO_DST 16, INFO_TS 12 octets (RTPS 2.5, 9.4.4, 9.4.5.8, 9.4.5.12).
+    static constexpr std::size_t datagram_overhead = wire::header_size + 16 + 12;
+    static constexpr std::size_t max_packet = ethernet_packet;
+    // Loopback does not fragment: a DATA_FRAG for this host may need a datagram of this size. Three
+    // fit the default receive buffer of Fast DDS.
+    static constexpr std::size_t max_local_datagram = 63'000;
 
     explicit Outbox(const wire::Header& own,
                     std::size_t max_datagram = default_max_datagram,
@@ -95,10 +99,10 @@ class Outbox {
     // fit none: for somebody on whose way packets are lost.
     class SinglePackets {
       public:
-        explicit SinglePackets(Outbox& outbox) : outbox_(outbox) { outbox.single_packets_ = true; }
+        explicit SinglePackets(Outbox& outbox) : outbox_(outbox) { ++outbox.single_packets_; }
         ~SinglePackets() {
             outbox_.close();
-            outbox_.single_packets_ = false;
+            --outbox_.single_packets_;
         }
         SinglePackets(const SinglePackets&) = delete;
         SinglePackets& operator=(const SinglePackets&) = delete;
@@ -115,11 +119,13 @@ class Outbox {
     // Writes an INFO_TS if one is needed and `following` octets fit behind it.
     bool put_timestamp(Timestamp timestamp, std::size_t following);
     template <class Append>
-    void append(const DestinationPtr& destination, Append append_to);
+    void append(const DestinationPtr& destination,
+                Append append_to,
+                bool may_be_local_size = false);
 
     wire::MessageBuilder builder_;
     std::size_t max_datagram_;
-    bool single_packets_{false};  // see SinglePackets
+    int single_packets_{0};  // the SinglePackets that exist
     std::size_t max_queued_bytes_;
     DestinationPtr current_;
     // The timestamp in force in the open datagram; none before the first INFO_TS (RTPS 2.5, 8.3.4).

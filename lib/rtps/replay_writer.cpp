@@ -28,7 +28,8 @@ void ReplayWriter::match(const Guid& reader,
                          ReplayReaderTraits traits) {
     if (index_.contains(reader)) return;
     Process& entry = process_of(process);
-    entry.readers.push_back(std::make_unique<ReplayReader>(reader, std::move(destination), traits));
+    entry.readers.push_back(std::make_unique<ReplayReader>(
+        reader, ReplayChannel(own_, reader.entity, std::move(destination)), traits));
     index_.emplace(reader, Place{&entry, entry.readers.back().get()});
 }
 
@@ -117,7 +118,7 @@ void ReplayWriter::prepare(std::vector<ReplayShare> shares) {
             const Place place = find(share.reader);
             if (place.reader == nullptr) continue;
             process = place.process;
-            above = std::max(above, place.reader->high());
+            above = std::max(above, place.reader->share().high());
         }
         if (process == nullptr) return;
         owed = merge(std::move(owed));
@@ -140,7 +141,7 @@ void ReplayWriter::prepare(const Place& place, const ReplayShare& share) {
     const auto [process, target] = place;
     if (target == nullptr || (target->begun() && !target->has_its_share())) return;
     Process::Prepared& prepared = process->prepared[share.reader];
-    SequenceNumber above = target->high();
+    SequenceNumber above = target->share().high();
     prepared.owned = process->numbers.assign(share.owed, above).owned;
     if (!prepared.owned.empty()) above = prepared.owned.back().last;
     prepared.open = process->numbers.assign(share.open, above).owned;
@@ -180,7 +181,7 @@ void ReplayWriter::expect_single_reader(const GuidPrefix& process) {
 void ReplayWriter::close(const Guid& reader, std::span<const ArrivalRange> send, MonoTime now) {
     const Place place = find(reader);
     ReplayReader* const target = place.reader;
-    if (target == nullptr || !target->begun() || target->open().empty()) return;
+    if (target == nullptr || !target->begun() || target->share().open().empty()) return;
     std::vector<SequenceRange> owned;
     const auto is_sent = [&](SequenceNumber number) {
         const auto arrival = place.process->numbers.find(number);
@@ -188,7 +189,7 @@ void ReplayWriter::close(const Guid& reader, std::span<const ArrivalRange> send,
         const auto range = std::ranges::lower_bound(send, *arrival, {}, &ArrivalRange::last);
         return range != send.end() && range->first <= *arrival;
     };
-    for (const SequenceRange& open : target->open()) {
+    for (const SequenceRange& open : target->share().open()) {
         if (send.empty()) break;
         for (SequenceNumber number = open.first; number <= open.last; number = next(number)) {
             if (!is_sent(number)) continue;
@@ -208,7 +209,7 @@ void ReplayWriter::close(const Guid& reader, std::span<const ArrivalRange> send,
 // The first delivery also avoids volatile readers that are not discovered yet, unless a durable
 // reader depends on the shared position.
 void ReplayWriter::bypass_volatile(Process& process, ReplayReader& target) {
-    if (target.samples_owned() == 0) return;
+    if (target.share().samples() == 0) return;
     const ReplayReader* sibling = nullptr;
     bool all_catch_up = true;
     for (const auto& reader : process.readers) {
@@ -230,12 +231,12 @@ void ReplayWriter::guard(Process& process, ReplayReader& target, MonoTime now) {
     SequenceNumber from = next(last);
     const auto is_behind = [&](const auto& other) {
         return other.get() != &target && other->begun() && other->traits().reliable &&
-               other->high() < last;
+               other->share().high() < last;
     };
     for (const auto& other : process.readers) {
-        if (is_behind(other)) from = std::min(from, next(other->high()));
+        if (is_behind(other)) from = std::min(from, next(other->share().high()));
     }
-    if (!target.owns_any({from, last})) return;
+    if (!target.share().owns_any({from, last})) return;
     for (const auto& other : process.readers) {
         if (is_behind(other)) other->extend(last, now);
     }
@@ -247,9 +248,9 @@ bool ReplayWriter::others_confirmed(const Process& process, const Process::Barri
         if (!other->begun() || !other->traits().reliable) return true;
         // Those that own numbers of the range wait with the first of them.
         // So do those to which they may still come.
-        return other->high() < barrier.from || other->acked() > barrier.to ||
-               other->owns_any({barrier.from, barrier.to}) ||
-               other->is_open({barrier.from, barrier.to});
+        return other->share().high() < barrier.from || other->acked() > barrier.to ||
+               other->share().owns_any({barrier.from, barrier.to}) ||
+               other->share().is_open({barrier.from, barrier.to});
     });
 }
 
@@ -262,10 +263,11 @@ void ReplayWriter::lift_barriers(Process& process, MonoTime now) {
 ReplayContext ReplayWriter::context(Process& process, const ReplayReader& reader) {
     SequenceNumber barrier = max_sequence_number;
     for (const auto& entry : process.barriers) {
-        if (reader.owns_any({entry.from, entry.to})) barrier = std::min(barrier, entry.from);
+        if (reader.share().owns_any({entry.from, entry.to}))
+            barrier = std::min(barrier, entry.from);
     }
     return ReplayContext{
-        own_, heartbeat_count_, process.numbers, process.confirmed, barrier, process.singly};
+        heartbeat_count_, process.numbers, process.confirmed, barrier, process.singly};
 }
 
 void ReplayWriter::note_completion(const ReplayReader& reader, bool was_settled) {
@@ -273,7 +275,7 @@ void ReplayWriter::note_completion(const ReplayReader& reader, bool was_settled)
 }
 
 bool ReplayWriter::held(const Process& process, const ReplayReader& reader, MonoTime now) {
-    if (!reader.traits().shares_position || reader.samples_owned() > 0) return false;
+    if (!reader.traits().shares_position || reader.share().samples() > 0) return false;
     if (now < reader.quiet_until()) return true;
     return std::ranges::any_of(process.readers, [](const auto& other) { return !other->begun(); });
 }
@@ -379,7 +381,7 @@ void ReplayWriter::provide(const Guid& reader,
                            Outbox& out) {
     const auto [process, target] = find(reader);
     if (target == nullptr) return;
-    target->provide(std::move(samples), context(*process, *target), now, out);
+    target->provide(std::move(samples));
     pump(*process, *target, now, out);
 }
 
@@ -404,11 +406,13 @@ std::optional<ReplayWriter::ReaderStatus> ReplayWriter::status(const Guid& reade
     const ReplayReader& known = *target;
     return ReaderStatus{known.begun(),
                         known.complete(),
-                        known.samples_owned(),
+                        known.share().samples(),
                         known.samples_sent(),
                         known.samples_acknowledged(),
                         previous(known.acked()),
-                        known.high()};
+                        known.share().high(),
+                        known.has_unacknowledged(),
+                        known.progress()};
 }
 
 }  // namespace durability::rtps

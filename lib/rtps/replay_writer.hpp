@@ -134,6 +134,8 @@ class ReplayWriter {
         std::uint64_t samples_acknowledged{0};
         SequenceNumber acknowledged{0};
         SequenceNumber high{0};
+        bool has_unacknowledged{false};
+        std::uint64_t progress{0};  // see ReplayReader::progress()
     };
     [[nodiscard]] std::optional<ReaderStatus> status(const Guid& reader) const;
     [[nodiscard]] std::size_t reader_count() const { return index_.size(); }

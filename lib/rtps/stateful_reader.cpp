@@ -187,6 +187,7 @@ void StatefulReader::on_data_frag(const Guid& writer,
         case FragmentVerdict::too_large:
             return object(AbsentRanges::Reason::too_large);
         case FragmentVerdict::stored:
+            ++known->counters.fragments;
             note_progress(*known);
             if (result.asked_arrived) schedule(*known, now);
             return;

@@ -81,6 +81,8 @@ struct WriterStatus {
     std::uint64_t held{0};              // here, waiting for their predecessors
     std::uint64_t samples{0};           // samples delivered
     std::uint64_t lost{0};              // numbers that could not be had
+    std::uint64_t fragments{0};         // DATA_FRAGs that added to an incomplete sample
+    std::uint64_t unreadable{0};        // datagrams with samples in a form that cannot be read
     std::uint64_t duplicates{0};
     std::uint64_t dropped{0};   // refused by a limit; asked for again
     std::uint64_t requests{0};  // ACKNACK and NACK_FRAG that asked for something

@@ -231,6 +231,7 @@ void StatefulWriter::on_nack_frag(const Guid& reader,
     if (at == history_.end() || !relevant(at->second, proxy)) {
         send_gap(proxy, nack_frag.number, outbox);
     } else {
+        const Outbox::SinglePackets single_packets(outbox);
         nack_frag.state.for_each([&](FragmentNumber fragment) {
             if (!proxy.may_repair(at->first, fragment.value, options_.repair_interval, now)) return;
             send_fragments(proxy, at->first, at->second, fragment, fragment, outbox);

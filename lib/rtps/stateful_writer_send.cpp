@@ -26,6 +26,18 @@ bool has_contents(const Change& change, const ReaderProxy& reader) {
            reader.destination() != nullptr && reader.destination()->is_on_this_host;
 }
 
+DatagramLimits limits_of(const ReaderProxy& reader) {
+    return datagram_limits(reader.destination() != nullptr ? reader.destination()->vendor
+                                                           : vendor::unknown);
+}
+
+// The largest submessage that is sure to reach the reader.
+std::size_t max_submessage(const ReaderProxy& reader, const Outbox& outbox) {
+    const DatagramLimits limits = limits_of(reader);
+    if (!limits.may_truncate) return outbox.max_submessage();
+    return std::min(outbox.max_submessage(), limits.packet - Outbox::datagram_overhead);
+}
+
 }  // namespace
 
 std::size_t StatefulWriter::push_bytes(const ReaderProxy& reader) const {
@@ -64,6 +76,15 @@ StatefulWriter::Repaired StatefulWriter::repair(ReaderProxy& reader,
                                                 const wire::SequenceNumberSet& wanted,
                                                 MonoTime now,
                                                 Outbox& outbox) {
+    std::size_t octets = 0;
+    wanted.for_each([&](SequenceNumber number) {
+        if (const auto at = history_.find(number); at != history_.end())
+            octets += payload_for(at->second, reader).size();
+    });
+    // A reader that truncates would get only the first few changes of a larger datagram.
+    std::optional<Outbox::SinglePackets> single_packets;
+    if (limits_of(reader).may_truncate && octets > max_submessage(reader, outbox))
+        single_packets.emplace(outbox);
     Repaired result;
     GapBuilder gaps(reader.guid().entity, own_);
     wanted.for_each([&](SequenceNumber number) {
@@ -109,7 +130,7 @@ void StatefulWriter::send_change(const ReaderProxy& reader,
     data.inline_qos = change.inline_qos;
     data.payload = payload_for(change, reader);
     data.payload_kind = change.payload_kind;
-    if (wire::data_size(data) <= outbox.max_submessage()) {
+    if (wire::data_size(data) <= max_submessage(reader, outbox)) {
         outbox.data(reader.destination(), data, change.source_timestamp);
         return;
     }
@@ -126,16 +147,19 @@ void StatefulWriter::send_fragments(const ReaderProxy& reader,
     // repaired.
     const std::size_t overhead = data_frag_overhead + change.inline_qos.size();
     const ByteView payload = payload_for(change, reader);
-    if (outbox.max_submessage() <= overhead || payload.empty()) return;
-    const std::size_t room = outbox.max_submessage() - overhead;
-    const std::size_t size = std::min<std::size_t>(options_.fragment_size, room);
+    if (max_submessage(reader, outbox) <= overhead || payload.empty()) return;
+    const std::size_t room = max_submessage(reader, outbox) - overhead;
+    const DatagramLimits limits = limits_of(reader);
+    const auto size = std::min<std::size_t>({options_.fragment_size, limits.fragment_size, room});
     if (size == 0) return;
     const std::size_t total = (payload.size() + size - 1U) / size;
     if (total < 2) {
         if (first.value == 1) send_change(reader, number, change, outbox);
         return;
     }
-    const std::size_t per_submessage = std::max<std::size_t>(room / size, 1);
+    std::optional<Outbox::SinglePackets> single_packets;
+    if (limits.may_truncate) single_packets.emplace(outbox);
+    const std::size_t per_submessage = limits.packs_fragments ? room / size : 1;
 
     const std::size_t end = std::min<std::size_t>(last.value, total);
     for (std::size_t at = first.value; at != 0 && at <= end; at += per_submessage) {

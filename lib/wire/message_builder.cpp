@@ -34,6 +34,10 @@ bool MessageBuilder::begin(std::size_t submessage_size) {
     if (empty()) {
         datagram_.reserve(std::max(initial_capacity, header_size + submessage_size));
         encode_header(datagram_, header_);
+    } else if (const std::size_t needed = datagram_.size() + submessage_size;
+               needed > datagram_.capacity()) {
+        // A datagram that outgrows control traffic is usually filled, so doubling copies too often.
+        datagram_.reserve(std::min(max_size_, 16 * needed));
     }
     return true;
 }

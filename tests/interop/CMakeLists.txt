@@ -32,3 +32,11 @@ foreach(part modes server)
             $<TARGET_FILE:topologies_test> "[${part}]")
     set_tests_properties("interop_debian_13: ${part}" PROPERTIES LABELS "interop;debian_13" SKIP_RETURN_CODE 77)
 endforeach()
+
+# Samples of every size with the socket buffers of a stock Ubuntu. tools/test --all runs every case that way.
+if(DURABILITYD_BENCH)
+    add_dependencies(interop_test small_socket_buffers)
+    add_test(NAME interop_small_buffers COMMAND interop_test "samples of every size*")
+    set_tests_properties(interop_small_buffers PROPERTIES LABELS interop SKIP_RETURN_CODE 77
+        ENVIRONMENT LD_PRELOAD=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/libsmall_socket_buffers.so)
+endif()

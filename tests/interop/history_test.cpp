@@ -78,6 +78,34 @@ TEST_CASE("samples of every size come back, fragments included") {
     world.stop_daemon();
 }
 
+TEST_CASE("samples of every size reach a Fast DDS reader with a small maxMessageSize", "[pairs]") {
+    const std::string limit = GENERATE("1200", "1400");
+    Words sizes{"1", "1000", "1100", "1290", "1300", "1344", "1400", "3000", "65000", "2000000"};
+    sizes.insert(sizes.end(), 500, "100");  // several in each packet
+    World world(serve_latched);
+    world.start_daemon();
+    leave_history(world,
+                  Vendor::cyclone,
+                  "latched_small_messages",
+                  sizes.size(),
+                  {"--type", "keyed", "--sizes", fmt::format("{}", fmt::join(sizes, ","))});
+    const auto sub = world.subscriber(Vendor::fastdds,
+                                      {"--topic",
+                                       "latched_small_messages",
+                                       "--type",
+                                       "keyed",
+                                       "--durability",
+                                       "transient_local",
+                                       "--max-message-size",
+                                       limit,
+                                       "--expect",
+                                       std::to_string(sizes.size()),
+                                       "--quiet"});
+    INFO("maxMessageSize " << limit);
+    CHECK(flaws(*sub, sizes.size()) == "");
+    world.stop_daemon();
+}
+
 TEST_CASE("two hundred late joins of each vendor, none short of a sample") {
     constexpr std::size_t joins_per_process = 100;
     constexpr std::size_t samples = 20;

@@ -314,6 +314,7 @@ dds::DomainParticipantQos participant_qos(const Options& options) {
         return qos;
     // No shared memory, which would carry the data past the network under test.
     auto udp = std::make_shared<UDPv4TransportDescriptor>();
+    if (options.max_message_size) udp->maxMessageSize = *options.max_message_size;
     if (has_one_address)
         udp->interfaceWhiteList.push_back(options.address.empty() ? "127.0.0.1" : options.address);
     qos.transport().use_builtin_transports = false;

@@ -33,7 +33,7 @@ both:  --domain N  --topic NAME  --type unkeyed|keyed|NAME (a type of keys.idl)
        --property NAME=VALUE (Fast DDS: of the participant; repeatable)
        --autodispose yes|no  --loopback yes|no  --seed S  --timeout S  --quiet  --bench
        --address ADDR (UDP on this address alone in place of loopback, at the standard's ports)
-       --transport udp|large_data|easy_mode (Fast DDS)
+       --transport udp|large_data|easy_mode (Fast DDS)  --max-message-size OCTETS (Fast DDS)
        --shared-memory yes|no (Fast DDS; only with --loopback no and --transport udp)
        --discovery-server LIST (Fast DDS: as ROS_DISCOVERY_SERVER)  --participant-lease MS (Fast DDS)
        --type-name NAME (announced in place of the type's own; unkeyed and keyed only)
@@ -238,6 +238,9 @@ void add_common(std::map<std::string_view, Setter>& table) {
         o.shared_memory = choice(k, v, "no", "yes");
     };
     table["--discovery-server"] = [](auto& o, auto, auto v) { o.discovery_server = v; };
+    table["--max-message-size"] = [](auto& o, auto k, auto v) {
+        o.max_message_size = number<std::uint32_t>(k, v);
+    };
     table["--participant-lease"] = [](auto& o, auto k, auto v) {
         o.participant_lease = milliseconds(k, v);
     };

@@ -100,6 +100,7 @@ struct Options {
     bool shared_memory{true};      // with UDP on all interfaces; the other settings have none
     std::string discovery_server;  // the value of ROS_DISCOVERY_SERVER
     std::optional<std::chrono::milliseconds> participant_lease;
+    std::optional<std::uint32_t> max_message_size;  // of the UDP transport of Fast DDS
     std::uint64_t seed{1};
     std::chrono::milliseconds timeout{30'000};
     bool quiet{false};

@@ -112,8 +112,7 @@ TEST_CASE("a large history arrives whole, and payloads are read once and little 
     CHECK(read == 2'000);
 }
 
-TEST_CASE(
-    "what was lost is sent again: from memory at first, not too often, then by reading it again") {
+TEST_CASE("what was lost is sent again from memory, not too often") {
     ReplayUnderTest replay;
     replay.match(reader);
     replay.begin(reader, 1, 5);

@@ -415,6 +415,24 @@ TEST_CASE("a large change goes out in fragments and is repaired fragment by frag
     CHECK(w.sent().data_frags.empty());
 }
 
+TEST_CASE("a large change keeps to the datagram limits of the reader's vendor") {
+    const VendorId vendor = GENERATE(vendor::eprosima, VendorId{0x0114});
+    WriterUnderTest w;
+    w.add(1, vendor == vendor::eprosima ? 2'000 : 40'000);
+    w.match(1, vendor);
+    const Sent pushed = w.sent();
+    REQUIRE(pushed.data_frags.size() >= 2);
+    for (const wire::DataFrag& frag : pushed.data_frags)
+        CHECK(frag.count == 1);
+    if (vendor != vendor::eprosima) return;
+    w.now += 1s;
+    w.acknack(1, {1});
+    const Sent repaired = w.sent();
+    CHECK(repaired.data_frags.size() == 2);
+    for (const Buffer& datagram : repaired.datagrams)
+        CHECK(datagram.size() <= 1'200);
+}
+
 TEST_CASE("a small change goes out whole to a reader that asks for fragments of it") {
     WriterUnderTest w;
     w.add(1, 100);

@@ -614,7 +614,7 @@ void play(std::uint64_t usual, std::uint64_t most, const Choose& ingredients_of)
 }  // namespace
 
 TEST_CASE("whatever happens, every reader has what it is entitled to, once and in order") {
-    play(2'000, 876, [](std::uint64_t) { return Ingredients{}; });
+    play(2'000, 868, [](std::uint64_t) { return Ingredients{}; });
 }
 
 // Daemon and writer lost within one window; a living writer that was met too late after a restart;
