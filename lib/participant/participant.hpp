@@ -246,6 +246,7 @@ class Participant {
     };
     [[nodiscard]] Reach reach(const discovery::EndpointData& endpoint) const;
 
+    [[nodiscard]] const GuidPrefix& prefix() const { return prefix_; }
     [[nodiscard]] const discovery::Spdp& spdp() const { return spdp_; }
     [[nodiscard]] const discovery::Sedp& sedp() const { return sedp_; }
     [[nodiscard]] const discovery::TypeLookup& type_lookup() const { return type_lookup_; }
@@ -272,6 +273,7 @@ class Participant {
     struct Source {
         IngestReader* reader{nullptr};
         bool paused{false};
+        std::uint64_t unreadable{0};  // see rtps::WriterStatus
     };
     // Readers of ours that only acknowledge for a writer.
     struct Echo {

@@ -46,7 +46,9 @@ Decoded<SampleId> read_sample_id(ByteView value, std::endian order) {
 }
 
 Decoded<SampleId> read_original_writer(ByteView value, std::endian order) {
-    auto id = read_sample_id(value, order);
+    // The original writer's QoS may follow, as a parameter list (9.6.4.4).
+    auto id =
+        read_sample_id(value.first(std::min<std::size_t>(value.size(), sample_id_size)), order);
     if (id && !is_valid(id->number)) return decode_failure(DecodeError::bad_range);
     return id;
 }
@@ -61,6 +63,9 @@ Decoded<SequenceNumber> read_number(ByteView value, std::endian order) {
 
 // Some writers send a related sample under both ids; the standard one then counts.
 struct Accumulator {
+    GuidPrefix receiver;
+    bool names_reader{false};
+    bool names_receiver{false};
     InlineQos qos;
     std::optional<std::uint32_t> status;
     std::optional<SampleId> related;
@@ -68,6 +73,7 @@ struct Accumulator {
 
     [[nodiscard]] InlineQos finish() && {
         qos.status_info = status.value_or(0);
+        qos.is_for_others = names_reader && !names_receiver;
         if (related) {
             qos.related = RelatedSample{pid::related_sample_identity, *related};
         } else if (related_of_vendor) {
@@ -76,6 +82,21 @@ struct Accumulator {
         return qos;
     }
 };
+
+// One GUID, or a sequence of them as in RTPS 2.2 and earlier. The parameter may be repeated.
+Outcome add_directed_readers(Accumulator& into, ByteView value, std::endian order) {
+    constexpr std::size_t guid_size = 16;
+    ByteReader in(value, order);
+    const std::size_t count = value.size() == guid_size ? 1 : in.u32();
+    if (!in.ok() || in.remaining() / guid_size < count)
+        return decode_failure(DecodeError::bad_length);
+    for (std::size_t i = 0; i < count; ++i) {
+        into.names_reader = true;
+        if (guid_from_octets(in.octets<guid_size>()).prefix == into.receiver)
+            into.names_receiver = true;
+    }
+    return {};
+}
 
 Outcome add(Accumulator& into, const Parameter& parameter, std::endian order) {
     const ByteView value = parameter.value;
@@ -87,6 +108,8 @@ Outcome add(Accumulator& into, const Parameter& parameter, std::endian order) {
             return set_once(into.status, read_status(value));
         case pid::original_writer_info:
             return set_once(qos.original_writer, read_original_writer(value, order));
+        case pid::directed_write:
+            return add_directed_readers(into, value, order);
         case pid::coherent_set:
             return set_once(qos.coherent_set, read_number(value, order));
         case pid::group_coherent_set:
@@ -115,8 +138,9 @@ void write_sample_id(Buffer& out, std::uint16_t id, const SampleId& sample) {
 
 }  // namespace
 
-Decoded<InlineQos> decode_inline_qos(ByteView list, std::endian order) {
+Decoded<InlineQos> decode_inline_qos(ByteView list, std::endian order, const GuidPrefix& receiver) {
     Accumulator result;
+    result.receiver = receiver;
     if (list.empty()) return result.qos;
     ParameterReader reader(list, order);
     while (const auto parameter = reader.next()) {

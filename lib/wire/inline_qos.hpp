@@ -29,6 +29,8 @@ struct InlineQos {
     // A parameter we do not know says that who does not know it must not use the sample
     // (9.6.2.2.1).
     bool has_unknown_must_understand{false};
+    // PID_DIRECTED_WRITE names readers, and none of the receiving participant (8.7.7).
+    bool is_for_others{false};
     friend bool operator==(const InlineQos&, const InlineQos&) = default;
 
     [[nodiscard]] Lifecycle lifecycle() const { return static_cast<Lifecycle>(status_info & 3U); }
@@ -37,7 +39,9 @@ struct InlineQos {
 // Reads a list (Data::inline_qos); an empty view is the empty list. Unknown parameters are skipped.
 // Errors: those of ParameterReader, bad_length, bad_range (an original writer without a number),
 // duplicate_parameter. Allocates nothing; thread-safe.
-[[nodiscard]] Decoded<InlineQos> decode_inline_qos(ByteView list, std::endian order);
+[[nodiscard]] Decoded<InlineQos> decode_inline_qos(ByteView list,
+                                                   std::endian order,
+                                                   const GuidPrefix& receiver = {});
 
 // Appends the list, little-endian, with its sentinel; values that are not set are left out.
 void encode_inline_qos(Buffer& out, const InlineQos& qos);

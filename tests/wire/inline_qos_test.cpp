@@ -51,6 +51,13 @@ TEST_CASE("the original writer is who wrote the sample, with a number that exist
     CHECK(decode("61001000 " + guid + " 01000000").error() == DecodeError::bad_length);
 }
 
+TEST_CASE("a directed write that cannot be read is an error, and an empty one is for everybody") {
+    CHECK(decode("57001400 02000000 " + guid + " 01000000").error() == DecodeError::bad_length);
+    CHECK(decode("57000000 01000000").error() == DecodeError::bad_length);
+    CHECK_FALSE(decode("57000400 00000000 01000000")->is_for_others);
+    CHECK(decode("57001000 " + guid + " 01000000")->is_for_others);
+}
+
 TEST_CASE("a related sample keeps the id it came under, and its number may be unknown") {
     const auto standard = decode("83001800 " + guid + " ffffffff 00000000 01000000");
     REQUIRE((standard && standard->related));

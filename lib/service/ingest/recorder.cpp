@@ -57,7 +57,8 @@ void Recorder::take(ServedGroup& group,
         batch_.mark(group.handle, sample.writer, sample.number);
         return;
     }
-    const SampleVerdict verdict = judge_sample(sample, source.source, group.meta.key);
+    const SampleVerdict verdict =
+        judge_sample(sample, source.source, group.meta.key, participant_.prefix());
     if (verdict.kind == SampleVerdict::Kind::malformed ||
         verdict.kind == SampleVerdict::Kind::foreign_representation) {
         report_unusable(verdict, group, sample.writer, now);
@@ -87,7 +88,8 @@ void Recorder::take(ServedGroup& group,
 
 void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now now) {
     if (sample.irrelevant) return batch_.mark(group.handle, sample.writer, sample.number);
-    const SampleVerdict verdict = judge_sample(sample, sample.writer, group.meta.key);
+    const SampleVerdict verdict =
+        judge_sample(sample, sample.writer, group.meta.key, participant_.prefix());
     const Guid& source = verdict.meta.id.writer;
     if (verdict.kind != SampleVerdict::Kind::store || source == sample.writer)
         return batch_.mark(group.handle, sample.writer, sample.number);

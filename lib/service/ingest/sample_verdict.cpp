@@ -9,7 +9,8 @@ namespace durability::service {
 
 SampleVerdict judge_sample(const rtps::ReceivedSample& sample,
                            const Guid& source,
-                           const GroupKey& group) {
+                           const GroupKey& group,
+                           const GuidPrefix& receiver) {
     using Kind = SampleVerdict::Kind;
     SampleMeta meta;
     std::optional<SetName> set;
@@ -18,14 +19,15 @@ SampleVerdict judge_sample(const rtps::ReceivedSample& sample,
     meta.payload_kind = sample.payload_kind;
 
     if (!sample.inline_qos.empty()) {
-        const auto qos = wire::decode_inline_qos(sample.inline_qos, sample.order);
+        const auto qos = wire::decode_inline_qos(sample.inline_qos, sample.order, receiver);
         if (!qos || qos->has_unknown_must_understand) return {Kind::malformed, meta, set};
         if (qos->original_writer) meta.id = *qos->original_writer;
         if (group.keyed && qos->key_hash) meta.key = InstanceKey{*qos->key_hash};
         meta.related = qos->related;
         set = set_name(qos->coherent_set, qos->group_coherent_set);
         meta.lifecycle = qos->lifecycle();
-        if ((qos->status_info & wire::status_filtered) != 0) return {Kind::skip, meta, set};
+        if ((qos->status_info & wire::status_filtered) != 0 || qos->is_for_others)
+            return {Kind::skip, meta, set};
     }
     // A key without a status registers an instance (OpenDDS); nothing at all ends a coherent set.
     if (meta.lifecycle == Lifecycle::data && meta.payload_kind != PayloadKind::data) {

@@ -13,8 +13,8 @@ namespace durability::service {
 struct SampleVerdict {
     enum class Kind : std::uint8_t {
         store,
-        skip,                    // nothing to store: an instance registration, a filtered sample
-        malformed,               // not a payload that anybody could read; reported
+        skip,       // an instance registration, a filtered sample, one for other readers
+        malformed,  // not a payload that anybody could read; reported
         foreign_representation,  // not the representation its writer announced; reported
     };
     Kind kind{Kind::store};
@@ -23,6 +23,7 @@ struct SampleVerdict {
 };
 [[nodiscard]] SampleVerdict judge_sample(const rtps::ReceivedSample& sample,
                                          const Guid& source,
-                                         const GroupKey& group);
+                                         const GroupKey& group,
+                                         const GuidPrefix& receiver = {});
 
 }  // namespace durability::service
