@@ -144,6 +144,9 @@ void Participant::receive(ByteView datagram, const Locator& from, MonoTime now, 
         if (options_.has_discovery_servers && announcer_.on(**submessage, state, now)) continue;
         dispatch(**submessage, state, from, now, at);
     }
+    if (const auto& writer = reader.unreadable_writer()) {
+        if (Source* const source = source_of(*writer)) ++source->unreadable;
+    }
     credit(reader.state().source, datagram.size(), now);
     collect_events();
 }

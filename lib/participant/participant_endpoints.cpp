@@ -357,7 +357,11 @@ std::optional<rtps::WriterStatus> Participant::writer_status(const Guid& writer)
     const auto matched = writers_.find(writer);
     if (matched == writers_.end()) return std::nullopt;
     const IngestReader& reader = *matched->second.reader;
-    if (reader.reliable) return reader.reliable->status(writer);
+    if (reader.reliable) {
+        auto status = reader.reliable->status(writer);
+        if (status) status->unreadable = matched->second.unreadable;
+        return status;
+    }
     const auto best_effort = reader.best_effort->status(writer);
     if (!best_effort) return std::nullopt;
     rtps::WriterStatus status;
@@ -366,6 +370,7 @@ std::optional<rtps::WriterStatus> Participant::writer_status(const Guid& writer)
     status.samples = best_effort->received;
     status.lost = best_effort->lost;
     status.duplicates = best_effort->duplicates;
+    status.unreadable = matched->second.unreadable;
     return status;
 }
 

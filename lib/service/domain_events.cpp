@@ -3,6 +3,7 @@
 #include "service/ingest/ingest.hpp"
 #include "service/peers/unusable_input.hpp"
 #include "service/replay/replay.hpp"
+#include "service/topics/stall_monitor.hpp"
 #include "service/topics/topic_manager.hpp"
 
 #include <algorithm>
@@ -230,6 +231,7 @@ void DomainService::turn(Now now) {
     if (phase_ != Phase::created) numbers_.extend(participants_);
     context_.limits.note(limit_uses(view()));
     ingest_->report_full_buffers(now);
+    if (announced()) stalls_->tick(now);
     if constexpr (costly_invariants) topics_->check_invariants();
 }
 

@@ -3,6 +3,7 @@
 #include "base/invariant.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/replay/replay.hpp"
+#include "service/topics/stall_monitor.hpp"
 #include "service/topics/topic_manager.hpp"
 
 #include <utility>
@@ -66,6 +67,8 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
         context_, replay, WriterView(ingest), *publishers_, *services_, rate);
     topics_ = std::make_unique<TopicManager>(
         context_, options_, phase_, replay, *ingest_, *replay_, *types_);
+    stalls_ = std::make_unique<StallMonitor>(
+        context_, StallMonitor::Observed{ingest, replay, ingest_->gate(), replay_->deliveries()});
 }
 
 DomainService::~DomainService() = default;
@@ -205,7 +208,8 @@ DomainView DomainService::view() const {
             *secured_,
             *servers_,
             *ingest_,
-            *replay_};
+            *replay_,
+            *stalls_};
 }
 
 }  // namespace durability::service

@@ -31,6 +31,7 @@
 
 namespace durability::service {
 
+class StallMonitor;
 class TopicManager;
 
 class DomainService {
@@ -145,6 +146,7 @@ class DomainService {
     std::unique_ptr<DiscoveryServers> servers_;
     std::unique_ptr<Replay> replay_;
     std::unique_ptr<TopicManager> topics_;
+    std::unique_ptr<StallMonitor> stalls_;
     std::optional<Locator> twin_;
     std::uint64_t store_events_{0};
     MonoTime announce_due_{MonoTime::max()};

@@ -86,6 +86,7 @@ std::optional<Decoded<Submessage>> MessageReader::next() {
         if (is_wrapped(frame->id)) continue;
         switch (kind_of(frame->id)) {
             case FrameKind::skipped:
+                note_skipped(*frame);
                 break;
             case FrameKind::info:
                 if (const auto applied = apply_info(*frame); !applied) {
@@ -102,6 +103,15 @@ std::optional<Decoded<Submessage>> MessageReader::next() {
         }
     }
     return std::nullopt;
+}
+
+// Both begin like their standard counterparts, with the writer's id behind the reader's.
+void MessageReader::note_skipped(const Frame& frame) {
+    if (frame.id != submessage_id::data_batch && frame.id != submessage_id::heartbeat_batch) return;
+    ByteReader in(frame.body);
+    in.skip(frame.id == submessage_id::data_batch ? 8 : 4);
+    const EntityId writer{in.u32_big()};
+    if (in.ok()) unreadable_writer_ = Guid{state_.source, writer};
 }
 
 bool MessageReader::is_wrapped(std::uint8_t id) {

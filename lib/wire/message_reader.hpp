@@ -38,6 +38,10 @@ class MessageReader {
     [[nodiscard]] std::optional<Decoded<Submessage>> next();
 
     [[nodiscard]] const ReceiverState& state() const { return state_; }
+    // The writer of the last skipped submessage that carries or announces samples.
+    [[nodiscard]] const std::optional<Guid>& unreadable_writer() const {
+        return unreadable_writer_;
+    }
 
   private:
     // One submessage as it lies in the datagram, not yet decoded.
@@ -50,6 +54,7 @@ class MessageReader {
     [[nodiscard]] tl::expected<void, DecodeError> apply_info(const Frame& frame);
     // Whether the frame is a wrapping, or in one.
     [[nodiscard]] bool is_wrapped(std::uint8_t id);
+    void note_skipped(const Frame& frame);
     void end() { position_ = datagram_.size(); }
 
     ByteView datagram_;
@@ -57,6 +62,7 @@ class MessageReader {
     std::uint8_t wrapped_until_{0};  // the kind of the submessage that ends the wrapping; 0: none
     Decoded<Header> header_;
     ReceiverState state_;
+    std::optional<Guid> unreadable_writer_;
 };
 
 }  // namespace durability::wire

@@ -34,6 +34,9 @@ inline constexpr std::uint8_t nack_frag = 0x12;
 inline constexpr std::uint8_t heartbeat_frag = 0x13;
 inline constexpr std::uint8_t data = 0x15;
 inline constexpr std::uint8_t data_frag = 0x16;
+// RTI Connext sends these in place of DATA and HEARTBEAT when a writer batches.
+inline constexpr std::uint8_t data_batch = 0x18;
+inline constexpr std::uint8_t heartbeat_batch = 0x19;
 // DDS Security 1.1, 7.3.6: what lies between a prefix and its postfix is protected.
 inline constexpr std::uint8_t secured_prefix = 0x31;
 inline constexpr std::uint8_t secured_postfix = 0x32;

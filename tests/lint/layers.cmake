@@ -36,7 +36,7 @@ function(order_folders layer)
     endforeach()
 endfunction()
 order_folders(store "fs api" log index tables "write read" "recovery maintenance" "operations repair" .)
-order_folders(service core rules "peers ros" "ingest replay" "topics report" .)
+order_folders(service core rules "peers ros" "ingest replay" topics report .)
 order_folders(durabilityctl "cli formats" "sources views" web commands .)
 
 # A pattern, and the files (regular expressions of paths) that may contain it.

@@ -14,6 +14,7 @@
 #include "service/replay/replay.hpp"
 #include "service/report/report.hpp"
 #include "service/rules/contract_resolver.hpp"
+#include "service/topics/stall_monitor.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -130,6 +131,10 @@ void explain_writers(const DomainSnapshot& domain, TopicExplanation& result) {
             groups, [&, id = guid](const ServedGroup* one) { return one->writers.contains(id); });
         if (group != groups.end()) {
             writer.group = static_cast<std::size_t>(group - groups.begin());
+            if (const Stall* const stall = domain.stalls.of_writer(guid)) {
+                writer.reason = stall->reason;
+                writer.cure = stall->cure;
+            }
             const std::string_view limit = domain.ingest.gate().exhausted_limit(guid);
             if (limit.empty()) continue;
             writer.reason = fmt::format("{} leaves no room for what it sends", limit);

@@ -22,6 +22,7 @@ class PublisherTable;
 class Replay;
 class RosGraph;
 class SecuredPeers;
+class StallMonitor;
 class Delivery;
 struct LateReader;
 
@@ -40,6 +41,7 @@ struct DomainView {
     const DiscoveryServers& servers;
     const Ingest& ingest;
     const Replay& replay;
+    const StallMonitor& stalls;
 };
 
 // The domain at one time, with the figures that the store gave.

@@ -5,6 +5,7 @@
 #include "service/replay/replay.hpp"
 #include "service/report/report.hpp"
 #include "service/rules/crash_cover.hpp"
+#include "service/topics/stall_monitor.hpp"
 
 #include <fmt/format.h>
 
@@ -74,6 +75,8 @@ void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus
                          "raise limits.sample_size, restart the daemon, and publish again");
     }
     if (topic.state != TopicState::ok) return;
+    if (const Stall* const stall = domain.stalls.of_group(group))
+        return put_state(topic, TopicState::stalled, stall->reason, stall->cure);
     if (group.state != ServedGroup::State::open)
         return put_state(topic, TopicState::opening, "the store has not opened it yet");
     if (const std::string owner = domain.services.owner_of(topic.topic);
@@ -209,6 +212,11 @@ ReaderStatus reader_status(const DomainSnapshot& domain,
     reader.state = state_of(late);
     reader.reason = late.reason.empty() ? std::string(name(wait)) : late.reason;
     reader.cure = wait == Wait::nothing ? late.cure : std::string(cure_of(wait));
+    if (const Stall* const stall = domain.stalls.of_reader(reader.guid, delivery.key().writer)) {
+        reader.state = "stalled";
+        reader.reason = stall->reason;
+        reader.cure = stall->cure;
+    }
     return reader;
 }
 
