@@ -18,6 +18,7 @@ struct Case {
     std::uint32_t size;
     double target;             // times as fast as the living writer, to the last sample
     std::uint32_t readers{1};  // at once
+    Words peer_options{};
 };
 
 struct Joins {
@@ -34,16 +35,23 @@ constexpr double given_up_ms = std::chrono::milliseconds(living_patience).count(
 
 // The same vendor's own writer, alive.
 Reading join_living(const Settings& settings, const Case& what, std::uint32_t count) {
-    const World world(settings.directory);
-    const auto living = world.living_writer(what.vendor, count, what.size);
-    if (const auto read = world.join_living(what.vendor, count, what.readers)) return *read;
-    say(fmt::format("  the living writer served nobody within {} ms", given_up_ms));
+    // Over TCP, a third of all pairs of stock peers never deliver to each other.
+    const int attempts = what.peer_options.empty() ? 1 : 10;
+    for (int attempt = 0; attempt < attempts; ++attempt) {
+        World world(settings.directory);
+        world.add_peer_options(what.peer_options);
+        const auto living = world.living_writer(what.vendor, count, what.size);
+        const auto timeout = living_patience / attempts;
+        if (const auto read = world.join_living(what.vendor, count, what.readers, timeout))
+            return *read;
+    }
     return {given_up_ms, given_up_ms, given_up_ms, 0};
 }
 
 Lines measure(const Settings& settings, const Case& what) {
     const std::uint32_t count = settings.samples(what.count);
     World ours_world(settings.directory);
+    ours_world.add_peer_options(what.peer_options);
     ours_world.start_daemon();
     ours_world.leave_history(what.vendor, count, what.size);
 
@@ -56,11 +64,15 @@ Lines measure(const Settings& settings, const Case& what) {
                            : join_living(settings, what, count));
         ours.add(ours_world.join_late(what.vendor, count, what.readers));
         if (settings.verbose) {
-            say(fmt::format("  {} of {} B: {:.1f} / {:.1f} ms, ours {:.1f} / {:.1f} ms",
+            const std::string reference =
+                theirs.last_ms.back() >= given_up_ms
+                    ? "timed out"
+                    : fmt::format(
+                          "{:.1f} / {:.1f} ms", theirs.first_ms.back(), theirs.last_ms.back());
+            say(fmt::format("  {} of {} B: {}, ours {:.1f} / {:.1f} ms",
                             count,
                             what.size,
-                            theirs.first_ms.back(),
-                            theirs.last_ms.back(),
+                            reference,
                             ours.first_ms.back(),
                             ours.last_ms.back()));
         }
@@ -71,8 +83,11 @@ Lines measure(const Settings& settings, const Case& what) {
     const std::string readers =
         what.readers == 1 ? fmt::format("{} reader", name(what.vendor))
                           : fmt::format("{} {} readers at once", what.readers, name(what.vendor));
-    const std::string workload =
-        fmt::format("late join, {}, {} of {} B", readers, grouped(count), grouped(what.size));
+    const std::string workload = fmt::format("late join{}, {}, {} of {} B",
+                                             what.peer_options.empty() ? "" : " over TCP",
+                                             readers,
+                                             grouped(count),
+                                             grouped(what.size));
     const auto line = [&](const char* until, double reference, double own, double target) {
         const bool timed_out = reference >= given_up_ms;
         return Line{row,
@@ -94,7 +109,7 @@ Lines measure(const Settings& settings, const Case& what) {
                    what.target)
             : line(", match to last", median(theirs.last_ms), median(ours.last_ms), what.target)};
     // Only P5 has a target for the first sample: a Fast DDS reader asks in its own time.
-    if (row == "P5" && median(theirs.last_ms) < given_up_ms)
+    if (row == "P5" && what.size <= 1024 && median(theirs.last_ms) < given_up_ms)
         lines.push_back(
             line(", match to first", median(theirs.first_ms), median(ours.first_ms), 1));
     return lines;
@@ -117,8 +132,8 @@ Lines late_join_cyclone(const Settings& settings) {
                         {"P5", Vendor::cyclone, 100'000, 100, 5.0},
                         {"P5", Vendor::cyclone, 10'000, 1024, 4.0},
                         {"P5", Vendor::cyclone, 100'000, 1024, 8.0},
-                        {"P5", Vendor::cyclone, 2'000, 16 * 1024, 1.0},
-                        {"P5", Vendor::cyclone, 50, 1024 * 1024, 1.0}});
+                        {"P5", Vendor::cyclone, 2'000, 16 * 1024, 2.0},
+                        {"P5", Vendor::cyclone, 50, 1024 * 1024, 2.0}});
 }
 
 Lines late_join_map(const Settings& settings, std::string_view row, double target) {
@@ -126,6 +141,14 @@ Lines late_join_map(const Settings& settings, std::string_view row, double targe
     return measure_all(
         settings,
         {{row, Vendor::cyclone, 1, size, target}, {row, Vendor::fastdds, 1, size, target}});
+}
+
+Lines late_join_over_tcp(const Settings& settings) {
+    const Words large_data{"--transport", "large_data"};
+    return measure_all(
+        settings,
+        {{"R4", Vendor::fastdds, 1, settings.samples(16'000'000), 1.0, 1, large_data},
+         {"R4", Vendor::fastdds, 10'000, 1024, 1.0, 1, large_data}});
 }
 
 Lines late_join_four(const Settings& settings) {

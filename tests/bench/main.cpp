@@ -36,7 +36,8 @@ const std::vector<Named<Lines>>& rows() {
                                                {"P12", late_join_many},
                                                {"R1", map_with_small_buffers},
                                                {"R2", map_with_loss},
-                                               {"R3", live_map}};
+                                               {"R3", live_map},
+{"R4", late_join_over_tcp}};
     return all;
 }
 

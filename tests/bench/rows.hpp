@@ -35,6 +35,8 @@ namespace durability::bench {
 [[nodiscard]] Lines late_join_map(const Settings& settings, std::string_view row, double target);
 [[nodiscard]] Lines map_with_small_buffers(const Settings& settings);
 [[nodiscard]] Lines map_with_loss(const Settings& settings);
+// Late Fast DDS readers in LARGE_DATA mode, against a live writer in that mode.
+[[nodiscard]] Lines late_join_over_tcp(const Settings& settings);
 // What crash cover adds to the latency of a live subscriber, against a second stock subscriber.
 [[nodiscard]] Lines live_map(const Settings& settings);
 

@@ -141,6 +141,7 @@ std::unique_ptr<Process> World::start(const std::string& program, Words argument
 std::unique_ptr<Process> World::publisher(Vendor vendor, const Words& options) const {
     Words arguments{"pub", "--domain", std::to_string(domain_), "--topic", "bench", "--bench"};
     arguments.insert(arguments.end(), options.begin(), options.end());
+    arguments.insert(arguments.end(), peer_options_.begin(), peer_options_.end());
     return start(vendor == Vendor::cyclone ? test::program_path("peer_cyclone")
                                            : test::program_path("peer_fastdds"),
                  arguments);
@@ -156,6 +157,7 @@ std::unique_ptr<Process> World::subscriber(Vendor vendor, const Words& options) 
                     "--timeout",
                     std::to_string(reader_timeout.count())};
     arguments.insert(arguments.end(), options.begin(), options.end());
+    arguments.insert(arguments.end(), peer_options_.begin(), peer_options_.end());
     return start(vendor == Vendor::cyclone ? test::program_path("peer_cyclone")
                                            : test::program_path("peer_fastdds"),
                  arguments);
@@ -238,10 +240,11 @@ Reading World::join_late(Vendor vendor, std::uint32_t expected, std::uint32_t re
 
 std::optional<Reading> World::join_living(Vendor vendor,
                                           std::uint32_t expected,
-                                          std::uint32_t readers) const {
+                                          std::uint32_t readers,
+                                          std::chrono::seconds timeout) const {
     Reading slowest;
-    for (const auto& reader : late_readers(vendor, expected, readers, living_patience)) {
-        const auto ended = reader->wait(living_patience + 10s);
+    for (const auto& reader : late_readers(vendor, expected, readers, timeout)) {
+        const auto ended = reader->wait(timeout + 10s);
         if (!ended || ended->status != 0) return std::nullopt;
         slowest = slower(slowest, reading(*reader, expected));
     }

@@ -67,6 +67,9 @@ class World {
     [[nodiscard]] std::filesystem::path directory() const { return directory_; }
     [[nodiscard]] std::filesystem::path state_directory() const { return directory_ / "state"; }
 
+    // From now on every peer gets these options too.
+    void add_peer_options(Words options) { peer_options_ = std::move(options); }
+
     // Starts the daemon and waits until it serves; answers the seconds that took.
     double start_daemon();
     // SIGTERM and SIGKILL; both return when it has ended.
@@ -92,10 +95,11 @@ class World {
     // Late readers of such a history, at once and each a process, run to their end; answers the
     // slowest. Throws when one did not get each sample once.
     Reading join_late(Vendor vendor, std::uint32_t expected, std::uint32_t readers = 1) const;
-    // The same of a writer that may never get its history across: nothing after `living_patience`.
+    // The same of a writer that may never get its history across: nothing after `timeout`.
     std::optional<Reading> join_living(Vendor vendor,
                                        std::uint32_t expected,
-                                       std::uint32_t readers = 1) const;
+                                       std::uint32_t readers = 1,
+                                       std::chrono::seconds timeout = living_patience) const;
     // Lets such a writer, alone with the daemon, write everything and end.
     void leave_history(Vendor vendor, std::uint32_t count, std::uint32_t size);
 
@@ -112,6 +116,7 @@ class World {
 
     std::uint32_t domain_;
     std::filesystem::path directory_;
+    Words peer_options_;
     std::unique_ptr<test::Process> daemon_;
 };
 
