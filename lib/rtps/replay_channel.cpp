@@ -14,6 +14,12 @@ constexpr std::size_t data_frag_datagram_overhead = Outbox::datagram_overhead + 
 
 }  // namespace
 
+std::size_t ReplayChannel::window() const {
+    const std::vector<Locator>& locators = destination_->locators;
+    const bool is_tcp = !locators.empty() && locators.front().is_tcp_v4();
+    return is_tcp ? replay_pace::tcp_window : replay_pace::window;
+}
+
 std::uint32_t ReplayChannel::fragment_count(const ReplaySample& sample) const {
     const std::size_t size = limits_.fragment_size;
     const std::size_t whole =

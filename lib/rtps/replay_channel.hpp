@@ -40,6 +40,8 @@ class ReplayChannel {
 
     [[nodiscard]] bool is_local() const { return destination_->is_on_this_host; }
     [[nodiscard]] std::size_t fragment_size() const { return limits_.fragment_size; }
+    // Octets that may be sent and not acknowledged.
+    [[nodiscard]] std::size_t window() const;
     // 0: the sample goes out as one DATA.
     [[nodiscard]] std::uint32_t fragment_count(const ReplaySample& sample) const;
     [[nodiscard]] std::uint32_t fragments_per_submessage(const ReplaySample& sample) const;

@@ -10,6 +10,8 @@ namespace durability::rtps::replay_pace {
 inline constexpr std::size_t window = 128U * 1024U;  // octets sent and not acknowledged
 // The same bound for samples that a reader has requested and must have before it answers again.
 inline constexpr std::size_t requested_window = 1024U * 1024U;
+// And for TCP, whose own flow control protects the reader's buffer.
+inline constexpr std::size_t tcp_window = 1024U * 1024U;
 inline constexpr std::size_t read_ahead = 128U * 1024U;
 inline constexpr std::size_t max_samples_read = 2'048;  // at once, however small they are
 inline constexpr std::size_t max_datagram = 14U * 1024U;

@@ -415,7 +415,7 @@ ReplayReader::Loaded* ReplayReader::under_way() {
 ReplayReader::Step ReplayReader::send_next(const ReplayContext& context,
                                            MonoTime now,
                                            Outbox& out) {
-    const bool window_open = !traits_.reliable || in_flight_ < replay_pace::window;
+    const bool window_open = !traits_.reliable || in_flight_ < channel_.window();
     // Large samples that are under way, or asked for again from their first fragment.
     if (Loaded* const loaded = under_way()) {
         loaded->is_held = loaded->is_held || must_hold_last_part(*loaded, context);

@@ -17,9 +17,10 @@ constexpr VendorId dust_dds{0x0114};
 
 struct Flow : ReplayUnderTest {
     // A TRANSIENT_LOCAL reader. One of Cyclone DDS is told the whole range at once.
-    explicit Flow(VendorId vendor, bool is_local = false) {
+    explicit Flow(VendorId vendor, bool is_local = false, bool is_tcp = false) {
         rtps::Destination to = *destination(1, vendor);
         to.is_on_this_host = is_local;
+        if (is_tcp) to.locators = {Locator::tcp_v4(0x7f000001U, 40'000, 7'411)};
         writer.match(reader,
                      reader.prefix,
                      std::make_shared<const rtps::Destination>(to),
@@ -146,6 +147,13 @@ TEST_CASE("a reader on this host gets a large sample in large datagrams, once it
     REQUIRE(repair.data_frags.size() == 1);
     CHECK(repair.data_frags.front().first.value == 1'000);
     CHECK(repair.data_frags.front().count == 61);
+}
+
+TEST_CASE("a reader behind TCP has a larger window") {
+    const bool is_tcp = GENERATE(false, true);
+    Flow flow(vendor::eprosima, false, is_tcp);
+    flow.begin(reader, 1, 2'000, 988);  // 1 KiB with the submessage header
+    CHECK(flow.sent_within(1s).data.size() == (is_tcp ? 1'024 : 128));
 }
 
 TEST_CASE("the pace halves after an overflow, within its bounds, and recovers") {
