@@ -416,7 +416,7 @@ TEST_CASE("a large change goes out in fragments and is repaired fragment by frag
 }
 
 TEST_CASE("a large change keeps to the datagram limits of the reader's vendor") {
-    const VendorId vendor = GENERATE(vendor::eprosima, VendorId{0x0114});
+    const VendorId vendor = GENERATE(true, false) ? vendor::eprosima : VendorId{0x0114};
     WriterUnderTest w;
     w.add(1, vendor == vendor::eprosima ? 2'000 : 40'000);
     w.match(1, vendor);
