@@ -29,7 +29,7 @@ struct DatagramLimits {
 
 [[nodiscard]] constexpr DatagramLimits datagram_limits(VendorId vendor) {
     if (vendor == vendor::eprosima) {
-        // maxMessageSize is also the size of the receive buffer. Profiles for VPNs go down to 1200.
+        // maxMessageSize is also the size of the receive buffer. Values from 1200 up are supported.
         return {
             .packet = 1'200, .fragment_size = 1'016, .packs_fragments = true, .may_truncate = true};
     }

@@ -60,7 +60,7 @@ TEST_CASE("each sample of a set says the number of the first one that is sent") 
     CHECK(sets(part.sent()) == "2:2 3:3");
 }
 
-TEST_CASE("what is asked for again is of the same set, also when it has to be read again") {
+TEST_CASE("what is asked for again is of the same set") {
     WithSets replay;
     replay.match(reader, false);
     replay.prepare(reader, {{11, 16}}, false);
