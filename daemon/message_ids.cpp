@@ -57,6 +57,16 @@ constexpr Row rows[] = {
     {EventKind::LogLinesDropped, "dd657c7dc7fc4aec8c1e11ec0ab5d738"},
     {EventKind::WriterStalled, "240af09e11ac42f2bd45efe9be3b680a"},
     {EventKind::ReaderStalled, "da530ce90024413ba88b3491aa7ae091"},
+    {EventKind::SecurityUnavailable, "1f847ed8294943a4b9dac9f37516add9"},
+    {EventKind::SecurityAvailable, "6cb103fa4c5043adae08a9a8699f6dbb"},
+    {EventKind::CredentialsExpiring, "139d0f38bd944d56803777b8b7029e18"},
+    {EventKind::AuthenticationFailed, "c0f83c64c35e49a8a7e44c91f596e8b2"},
+    {EventKind::AccessDenied, "b3052442adec48e3b791b0854c76601b"},
+    {EventKind::MessageRejected, "a5fcfeedde9747f3a5849d373cd8ccf8"},
+    {EventKind::KeyFileFailed, "5aaabc0c8c8d42b588522bf3234d7fee"},
+    {EventKind::TopicWithheld, "be279aa3506443efa075536be07b0e59"},
+    {EventKind::TopicAdopted, "23d4c37c2b364138b8b36f3a25ce0a70"},
+    {EventKind::TopicReplaced, "a2b2e6fcabfb4df5a25d4e05a8ad2bcf"},
 };
 static_assert(std::size(rows) == event_kind_count);
 

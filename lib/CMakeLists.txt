@@ -30,12 +30,14 @@ durability_layer(wire LAYERS model)
 durability_layer(types LAYERS wire LIBRARIES PRIVATE PkgConfig::LIBMD)
 durability_layer(rtps LAYERS wire)
 durability_layer(discovery LAYERS rtps types)
-durability_layer(participant LAYERS discovery)
+durability_layer(security LAYERS discovery LIBRARIES PRIVATE OpenSSL::Crypto EXPAT::EXPAT)
+durability_layer(participant LAYERS security)
 durability_layer(store LAYERS model LIBRARIES Threads::Threads)
 durability_layer(config LAYERS types LIBRARIES PRIVATE ${durabilityd_yaml_target})
 durability_layer(service LAYERS participant store config)
 durability_layer(net LAYERS participant LIBRARIES Boost::headers Threads::Threads)
 durability_layer(control LAYERS model LIBRARIES PRIVATE nlohmann_json::nlohmann_json)
+durability_layer(exchange LAYERS model LIBRARIES Threads::Threads PRIVATE PkgConfig::LIBZSTD PkgConfig::LIBLZ4)
 durability_layer(runtime LAYERS net service LIBRARIES Threads::Threads)
 
 target_compile_definitions(durability_model PRIVATE DURABILITYD_VERSION="${PROJECT_VERSION}")
@@ -47,7 +49,7 @@ endif()
 
 # All layers in one archive, for programs that embed the service (lib/decisions/008). The
 # programs of this project link the layers themselves.
-foreach(layer base model wire types rtps discovery participant store config service net runtime)
+foreach(layer base model wire types rtps discovery security participant store config service net runtime)
     list(APPEND durability_objects $<TARGET_OBJECTS:durability_${layer}>)
 endforeach()
 add_library(durability STATIC ${durability_objects})
@@ -56,5 +58,5 @@ target_include_directories(durability INTERFACE
     $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
 target_compile_features(durability INTERFACE cxx_std_20)
 target_link_libraries(durability PUBLIC tl::expected PRIVATE fmt::fmt ${durabilityd_yaml_target} Threads::Threads
-    $<BUILD_INTERFACE:PkgConfig::LIBMD> $<INSTALL_INTERFACE:md>)
+    OpenSSL::Crypto EXPAT::EXPAT $<BUILD_INTERFACE:PkgConfig::LIBMD> $<INSTALL_INTERFACE:md>)
 set_target_properties(durability PROPERTIES LINKER_LANGUAGE CXX)

@@ -68,7 +68,7 @@ function(durabilityd_add_test name)
 endfunction()
 
 # One folder per layer, and the suites above them; a folder has its own CMakeLists.txt.
-foreach(folder support base model wire types rtps discovery participant store config service net control
+foreach(folder support base model wire types rtps discovery security participant store config service net control exchange
                daemon tools sim refusal acceptance fault fuzz lint golden package released)
     if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
         add_subdirectory(${folder})

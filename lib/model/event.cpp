@@ -57,6 +57,16 @@ constexpr Row rows[] = {
     {EventKind::LogLinesDropped, "LogLinesDropped", Severity::warning},
     {EventKind::WriterStalled, "WriterStalled", Severity::warning},
     {EventKind::ReaderStalled, "ReaderStalled", Severity::warning},
+    {EventKind::SecurityUnavailable, "SecurityUnavailable", Severity::error},
+    {EventKind::SecurityAvailable, "SecurityAvailable", Severity::notice},
+    {EventKind::CredentialsExpiring, "CredentialsExpiring", Severity::warning},
+    {EventKind::AuthenticationFailed, "AuthenticationFailed", Severity::warning},
+    {EventKind::AccessDenied, "AccessDenied", Severity::warning},
+    {EventKind::MessageRejected, "MessageRejected", Severity::warning},
+    {EventKind::KeyFileFailed, "KeyFileFailed", Severity::warning},
+    {EventKind::TopicWithheld, "TopicWithheld", Severity::warning},
+    {EventKind::TopicAdopted, "TopicAdopted", Severity::notice},
+    {EventKind::TopicReplaced, "TopicReplaced", Severity::notice},
 };
 static_assert(std::size(rows) == event_kind_count);
 

@@ -3,6 +3,7 @@
 
 #include "base/bytes.hpp"
 #include "durability/contract.hpp"
+#include "model/protection.hpp"
 #include "model/qos.hpp"
 
 #include <compare>
@@ -31,6 +32,8 @@ struct GroupKey {
     // The encoded DEADLINE, LIVELINESS, LATENCY_BUDGET and DESTINATION_ORDER of writers that offer
     // other ones than the topic's first writer; empty for the group of the first writer.
     Buffer offer{};
+    // What protected the samples when they were recorded.
+    Protection protection{};
     friend auto operator<=>(const GroupKey&, const GroupKey&) = default;
 };
 

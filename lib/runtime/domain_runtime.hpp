@@ -10,6 +10,7 @@
 #include "net/asio.hpp"
 #include "runtime/domain_sockets.hpp"
 #include "runtime/domain_transports.hpp"
+#include "runtime/key_files.hpp"
 #include "runtime/loop_door.hpp"
 #include "runtime/network_change.hpp"
 #include "runtime/store_requests.hpp"
@@ -146,6 +147,7 @@ class DomainRuntime {
     DomainSockets sockets_;
     std::optional<DomainTransports> transports_;  // set when the sockets are bound
     std::optional<HostResolver> resolver_;
+    std::optional<KeyFiles> keys_;  // set with DDS Security
     std::vector<std::string> wanted_interfaces_;
     std::vector<std::uint32_t> known_addresses_;  // announced under the present identity
     std::unique_ptr<service::DomainService> service_;

@@ -126,6 +126,7 @@ void DomainService::on_common_event(const participant::ParticipantEvent& event,
         twin_ = found->at;
     }
     peers_.on_event(event, side);
+    secured_->on_event(event, side, now);
     report_unusable(context_, event, side, now);
 }
 
@@ -155,15 +156,12 @@ void DomainService::on_ingest_event(const participant::ParticipantEvent& event, 
     } else if (const auto* restarted = std::get_if<participant::NumberingRestarted>(&event)) {
         take_samples(now);
         ingest_->writers().on_numbering_restarted(restarted->writer, now);
-    } else if (const auto* peer = std::get_if<discovery::ParticipantFound>(&event)) {
-        secured_->on_participant_found(peer->data, now);
     } else if (const auto* moved = std::get_if<discovery::ParticipantChanged>(&event)) {
         ingest_->on_participant_changed(moved->data.guid.prefix, now);
     } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
         ingest_->on_participant_lost(*gone);
         replay_->wake_waiting();
         graph_->on_participant_lost(gone->prefix);
-        secured_->on_participant_lost(gone->prefix);
     }
 }
 
@@ -189,6 +187,7 @@ void DomainService::on_replay_event(const participant::ParticipantEvent& event, 
 
 void DomainService::turn(Now now) {
     if (phase_ == Phase::ended) return;
+    secured_->tick(now);
     if ((phase_ == Phase::loading || phase_ == Phase::announced) && !topics_->is_loading()) {
         topics_->retract_unowned(now);
         if (phase_ == Phase::loading) announce(now);
@@ -223,7 +222,6 @@ void DomainService::turn(Now now) {
     topics_->tick(now);
     settle_publishers(now);
     if (services_->tick(now)) replay_->wake_waiting();
-    secured_->tick(now);
     replay_->tick(now);
     send_probes(now);
     drain_events(Side::ingest, now);

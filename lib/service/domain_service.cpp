@@ -56,7 +56,7 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
     ingest.ignore(replay_prefix);
     replay.ignore(ingest_prefix);
     types_ = std::make_unique<GroupTypes>(context_, ingest, replay);
-    secured_ = std::make_unique<SecuredPeers>(context_, ingest);
+    secured_ = std::make_unique<SecuredPeers>(context_, participants_);
     servers_ = std::make_unique<DiscoveryServers>(context_, participants_, options_);
     graph_ = std::make_unique<RosGraph>(context_, ingest, replay);
     publishers_ = std::make_unique<PublisherTable>(context_, options_.is_first_of_boot);
@@ -160,6 +160,7 @@ DomainOptions DomainService::successor() const {
     DomainOptions options;
     options.domain = options_.domain;
     options.config = options_.config;
+    options.credentials = options_.credentials;
     options.announce_to = options_.announce_to;
     options.server_addresses = options_.server_addresses;
     options.random_seed = options_.random_seed;

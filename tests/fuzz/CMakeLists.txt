@@ -34,3 +34,7 @@ durabilityd_add_fuzz_target(log_scan CORPUS log_scan.hex SOURCES ../support/faul
     LIBS durability::store)
 durabilityd_add_fuzz_target(config_yaml CORPUS config_yaml.hex LIBS durability::config)
 durabilityd_add_fuzz_target(control_request CORPUS control_request.hex LIBS durability::control)
+file(GLOB more_targets CONFIGURE_DEPENDS *.cmake)
+foreach(file IN LISTS more_targets)
+    include(${file})
+endforeach()

@@ -14,9 +14,11 @@ durabilityd_add_test(interop_test
 target_include_directories(interop_test PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 add_dependencies(interop_test durabilityd durabilityctl peer_cyclone peer_fastdds)
 
-add_subdirectory(no_harm)
-add_subdirectory(topologies)
-add_subdirectory(upgrade)
+file(GLOB suites CONFIGURE_DEPENDS */CMakeLists.txt)
+foreach(suite IN LISTS suites)
+    cmake_path(GET suite PARENT_PATH folder)
+    add_subdirectory(${folder})
+endforeach()
 
 # Some cases of interop_test once more with the Cyclone DDS and Fast DDS of Debian 13. Without a daemon those two do not know
 # all types of each other.

@@ -9,7 +9,11 @@ find_package(fmt REQUIRED)
 find_package(yaml-cpp REQUIRED)
 find_package(tl-expected REQUIRED)
 find_package(nlohmann_json REQUIRED)
+find_package(OpenSSL 3 REQUIRED COMPONENTS Crypto)
+find_package(EXPAT REQUIRED)
 find_package(PkgConfig REQUIRED)
+pkg_check_modules(LIBZSTD REQUIRED IMPORTED_TARGET libzstd)
+pkg_check_modules(LIBLZ4 REQUIRED IMPORTED_TARGET liblz4)
 pkg_check_modules(LIBMD REQUIRED IMPORTED_TARGET libmd)
 pkg_check_modules(LIBSYSTEMD REQUIRED IMPORTED_TARGET libsystemd)
 
@@ -21,8 +25,9 @@ else()
 endif()
 
 # The shared libraries of Boost, fmt and yaml-cpp have another name in each release of a distribution. Portable programs
-# need only the C and C++ runtime and libsystemd (tests/package checks that). Where a distribution ships no archive, the
-# shared library stays, and the package depends on it.
+# need only the C and C++ runtime, libsystemd, OpenSSL and Expat (tests/package checks that); the last two stay shared so
+# that they get the system's security updates. Where a distribution ships no archive, the shared library stays, and the
+# package depends on it.
 if(DURABILITYD_PORTABLE)
     find_library(DURABILITYD_YAML_ARCHIVE libyaml-cpp.a)
     if(DURABILITYD_YAML_ARCHIVE)
@@ -32,10 +37,14 @@ if(DURABILITYD_PORTABLE)
                 PROPERTIES IMPORTED_LOCATION_${configuration} ${DURABILITYD_YAML_ARCHIVE})
         endforeach()
     endif()
-    find_library(DURABILITYD_MD_ARCHIVE libmd.a)
-    if(DURABILITYD_MD_ARCHIVE)
-        set_target_properties(PkgConfig::LIBMD PROPERTIES INTERFACE_LINK_LIBRARIES ${DURABILITYD_MD_ARCHIVE})
-    endif()
+    foreach(library MD ZSTD LZ4)
+        string(TOLOWER lib${library}.a archive)
+        find_library(DURABILITYD_${library}_ARCHIVE ${archive})
+        if(DURABILITYD_${library}_ARCHIVE)
+            set_target_properties(PkgConfig::LIB${library}
+                PROPERTIES INTERFACE_LINK_LIBRARIES ${DURABILITYD_${library}_ARCHIVE})
+        endif()
+    endforeach()
     # spdlog's target always names fmt's shared library; the linker drops it as unused.
     add_definitions(-DFMT_HEADER_ONLY)
     add_link_options(LINKER:--as-needed)

@@ -26,7 +26,7 @@ This package holds the daemon, durabilityctl to look into it and after its
 store, and the manual.")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libdurability-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
-set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libexpected-dev, libfmt-dev, libmd-dev, libyaml-cpp-dev")
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libexpat1-dev, libexpected-dev, libfmt-dev, libmd-dev, libssl-dev, libyaml-cpp-dev")
 set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION
 "durability service for DDS and ROS 2, to be built into other programs
 Lets a C++ program do by itself what the daemon durabilityd does: record what

@@ -1,8 +1,8 @@
 // The configuration as values, every default visible. How it is written in YAML:
 // durabilityd.yaml(5).
 //
-// durabilityd-deprecated(5) describes the deprecated members. They come last in each struct, so
-// that positional initializers of the other members keep their meaning.
+// durabilityd-deprecated(5) describes the deprecated members. Members are only ever appended to a
+// struct, so that positional initializers keep their meaning.
 #pragma once
 
 #include "durability/contract.hpp"
@@ -53,6 +53,11 @@ struct Limits {
     [[deprecated]] std::uint64_t coherent_bytes{128ULL << 20U};
     [[deprecated]] std::uint64_t frontiers{20'000};
     [[deprecated]] std::uint64_t repair_retries{20};
+
+    // Of DDS Security: durabilityd-security(7).
+    std::uint64_t handshakes{64};        // in progress at once, for each participant of the daemon
+    std::uint64_t grants{4'096};         // grants, rules and expressions in one signed document
+    std::uint64_t replay_window{1'024};  // message counts remembered for each pair of endpoints
 };
 
 enum class SyncPolicy : std::uint8_t {
@@ -224,6 +229,10 @@ struct Config {
     struct Control {
         [[deprecated]] std::string socket{"control.sock"};
     } control{};
+    struct Security {
+        std::string keystore;  // of SROS 2; empty: DDS Security is off
+        std::string enclave{"/durabilityd"};
+    } security{};
 };
 
 }  // namespace durability

@@ -64,9 +64,19 @@ enum class EventKind : std::uint8_t {
     LogLinesDropped,
     WriterStalled,
     ReaderStalled,
+    SecurityUnavailable,
+    SecurityAvailable,
+    CredentialsExpiring,
+    AuthenticationFailed,
+    AccessDenied,
+    MessageRejected,
+    KeyFileFailed,
+    TopicWithheld,
+    TopicAdopted,
+    TopicReplaced,
 };
 inline constexpr std::size_t event_kind_count =
-    static_cast<std::size_t>(EventKind::ReaderStalled) + 1;
+    static_cast<std::size_t>(EventKind::TopicReplaced) + 1;
 
 struct Event {
     EventKind kind{};

@@ -1,6 +1,8 @@
 // What a domain's service starts from, and the options of its two participants.
 #pragma once
 
+#include "security/authentication/credentials.hpp"
+
 #include "durability/config.hpp"
 #include "participant/participant.hpp"
 #include "service/core/identity.hpp"
@@ -34,6 +36,7 @@ struct DomainOptions {
         std::vector<Locator> user;
     };
     PerSide<SideOptions> sides;
+    std::shared_ptr<const security::Credentials> credentials;  // null: DDS Security is off
     // Multicast group and configured peers, with ports.
     std::vector<Locator> announce_to;
     // For each entry of network.discovery_servers; nothing while its name is not resolved.

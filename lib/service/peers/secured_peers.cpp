@@ -22,8 +22,14 @@ constexpr std::string_view cure =
 
 }  // namespace
 
-void SecuredPeers::on_participant_found(const discovery::ParticipantData& data, Now now) {
-    if (data.is_secured) judged_at_.emplace(data.guid.prefix, after(now.mono, patience));
+void SecuredPeers::on_event(const participant::ParticipantEvent& event, Side side, Now now) {
+    if (side != Side::ingest) return;
+    if (const auto* found = std::get_if<discovery::ParticipantFound>(&event)) {
+        if (found->data.is_secured)
+            judged_at_.emplace(found->data.guid.prefix, after(now.mono, patience));
+    } else if (const auto* lost = std::get_if<discovery::ParticipantLost>(&event)) {
+        judged_at_.erase(lost->prefix);
+    }
 }
 
 void SecuredPeers::tick(Now now) {

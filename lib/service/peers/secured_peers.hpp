@@ -6,6 +6,7 @@
 #include "base/time.hpp"
 #include "participant/participant.hpp"
 #include "service/core/context.hpp"
+#include "service/core/domain_options.hpp"
 
 #include <map>
 #include <string>
@@ -15,11 +16,10 @@ namespace durability::service {
 
 class SecuredPeers {
   public:
-    SecuredPeers(Context& context, const participant::Participant& ingest)
-        : context_(context), ingest_(ingest) {}
+    SecuredPeers(Context& context, const Participants& participants)
+        : context_(context), ingest_(*participants[Side::ingest]) {}
 
-    void on_participant_found(const discovery::ParticipantData& data, Now now);
-    void on_participant_lost(const GuidPrefix& prefix) { judged_at_.erase(prefix); }
+    void on_event(const participant::ParticipantEvent& event, Side side, Now now);
 
     void tick(Now now);
     [[nodiscard]] MonoTime next_deadline() const;
