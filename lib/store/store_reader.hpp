@@ -42,6 +42,10 @@ class StoreReader {
                   const std::function<bool(const ReadSample&)>& visit,
                   std::vector<Completion>& out);
 
+    // The same content as `get` gives from a daemon; empty for an unknown topic. The source must
+    // not outlive this reader. Error of its next(): corrupt (a sample cannot be read).
+    [[nodiscard]] std::unique_ptr<ContentSource> content(const std::string& topic);
+
   private:
     struct Impl;
     explicit StoreReader(std::unique_ptr<Impl> impl);

@@ -11,6 +11,7 @@
 #include "durability/event.hpp"
 #include "model/group.hpp"
 #include "model/sample.hpp"
+#include "model/topic_content.hpp"
 #include "store/api/key_finder.hpp"
 #include "store/api/store_status.hpp"
 
@@ -170,14 +171,7 @@ struct WriterGone {
     Guid source_writer;
     WallTime now{};
 };
-// The QoS of one writer that decides what is retained of its samples.
-struct WriterQos {
-    QosDuration lifespan{infinite_qos_duration};
-    std::int32_t ownership_strength{0};
-    // The writer's own history, which replaces that of the contract. Empty: the contract's holds.
-    std::optional<History> history{};
-    friend bool operator==(const WriterQos&, const WriterQos&) = default;
-};
+using durability::WriterQos;
 // Somebody is there who sends samples of that writer: what is kept of it has no date any more.
 // Answered with WriterResumed: only the store knows which of its numbers need not be asked for.
 struct ResumeWriter {
