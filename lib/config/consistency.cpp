@@ -84,6 +84,25 @@ void check_discovery_servers(const Loaded& loaded, std::vector<Problem>& problem
                                "for each domain"));
 }
 
+void check_security(const Loaded& loaded, std::vector<Problem>& problems) {
+    const Config& config = loaded.config;
+    if (config.security.keystore.empty()) {
+        if (config.security.enclave == Config::Security{}.enclave) return;
+        // Whoever names an enclave expects protection, and must not get clear text.
+        add_problem(problems,
+                    loaded.problem("security.enclave",
+                                   "needs security.keystore, without which DDS Security is off",
+                                   "set security.keystore, or remove the enclave"));
+    } else if (!config.network.discovery_servers.empty()) {
+        add_problem(
+            problems,
+            loaded.problem("network.discovery_servers",
+                           "is not supported together with security.keystore" +
+                               place_of(loaded, "security.keystore"),
+                           "let the nodes discover the daemon by multicast or network.peers"));
+    }
+}
+
 void check_access(const Loaded& loaded, std::vector<Problem>& problems) {
     const Config& config = loaded.config;
     std::map<std::optional<std::uint32_t>, std::size_t> seen;
@@ -216,6 +235,7 @@ void check_consistency(const Loaded& loaded, std::vector<Problem>& problems) {
         check_domains(loaded, problems);
     if (!troubled.at("domains")) check_discovery_servers(loaded, problems);
     if (!troubled.at("domains") && !troubled.at("access")) check_access(loaded, problems);
+    if (!troubled.at("security")) check_security(loaded, problems);
     if (!troubled.at("store")) check_directories(loaded, problems);
     if (!troubled.at("limits")) check_buffers(loaded, problems);
     if (!troubled.at("threads")) check_threads(loaded, problems);

@@ -68,6 +68,13 @@ const std::array rows{
            "Domain tag. Only participants with the same tag take part.",
            [](Target t) -> Slot { return &t.access->tag; }},
 
+    Option{"security.keystore", Type::optional_path, {}, {},
+           "SROS 2 keystore. With none, DDS Security is off.",
+           [](Target t) -> Slot { return &t.config->security.keystore; }},
+    Option{"security.enclave", Type::enclave_name, {}, {},
+           "Enclave of the daemon in the keystore.",
+           [](Target t) -> Slot { return &t.config->security.enclave; }},
+
     Option{"store.directory", Type::absolute_path, {}, {},
            "Directory for topics that are stored on disk.",
            [](Target t) -> Slot { return &t.config->store.directory; }},
@@ -258,6 +265,18 @@ const std::array rows{
     Option{"limits.open_files", Type::number, {16, million}, {},
            "Log files that are open. Others are opened when they are needed.",
            [](Target t) -> Slot { return &t.config->limits.open_files; }},
+    Option{"limits.handshakes", Type::number, {2, 100'000}, {},
+           "DDS Security handshakes in progress, at most half of them with one address. A further "
+           "participant is refused until its next announcement; those in progress go on.",
+           [](Target t) -> Slot { return &t.config->limits.handshakes; }},
+    Option{"limits.grants", Type::number, {1, million}, {},
+           "Grants, rules and expressions in a governance or permissions document. A document "
+           "with more is refused whole.",
+           [](Target t) -> Slot { return &t.config->limits.grants; }},
+    Option{"limits.replay_window", Type::number, {1, 65'536}, {},
+           "HEARTBEAT and ACKNACK counts that are remembered for each pair of secured endpoints. "
+           "An older message is dropped and counted, and renews no lease.",
+           [](Target t) -> Slot { return &t.config->limits.replay_window; }},
 
 #ifdef DURABILITYD_RT
     Option{"threads.loop.policy", Type::choice, {}, policy_names,

@@ -34,6 +34,7 @@ enum class Type : std::uint8_t {
     absolute_path,   // begins with '/'
     socket_path,     // absolute or relative
     optional_path,   // begins with '/', or none
+    enclave_name,    // of SROS 2: /robot/durabilityd
     port_or_auto,    // 1..65535 or auto
     domain_list,     // [0, 7]
     cpu_list,        // [2, 3]
@@ -104,10 +105,6 @@ struct Option {
     // Of a new option: what it needs until somebody makes it follow.
     Reload reload{Reload::restart};
 };
-
-// For the list of limits.
-inline constexpr std::string_view limits_to_come =
-    "Limits of handshakes and of grants come with DDS Security.";
 
 // All rows, grouped by section in the order of the manual page.
 [[nodiscard]] std::span<const Option> options();

@@ -142,6 +142,12 @@ bool is_interface(std::string_view text) {
            text.find_first_not_of(allowed) == std::string_view::npos;
 }
 
+// Without "..", so that the name cannot lead out of the keystore's folder enclaves/.
+bool is_enclave_name(std::string_view text) {
+    return text.starts_with('/') && !text.ends_with("/..") &&
+           text.find("/../") == std::string_view::npos;
+}
+
 std::optional<Complaint> check_text(Type type, std::string_view text) {
     // In a set of one, as `durabilityctl keep` writes them, blanks and control characters are
     // meant.
@@ -159,6 +165,10 @@ std::optional<Complaint> check_text(Type type, std::string_view text) {
     }
     if (type == Type::optional_path && !text.starts_with('/')) {
         return Complaint{shown(text) + " is not an absolute path or none", "begin it with '/'"};
+    }
+    if (type == Type::enclave_name && !is_enclave_name(text)) {
+        return Complaint{shown(text) + " is not the name of an enclave",
+                         "write it as for 'ros2 security create_enclave', such as /durabilityd"};
     }
     if (type == Type::socket_path && text.empty())
         return Complaint{"the path of the socket is empty", {}};
@@ -221,6 +231,7 @@ Parsed parse(const Option& option, const Scalar& scalar) {
         case Type::absolute_path:
         case Type::socket_path:
         case Type::optional_path:
+        case Type::enclave_name:
         case Type::interface_list:
         case Type::peer_list:
         case Type::network_list:
@@ -327,8 +338,9 @@ struct Format {
         constexpr std::string_view plain =
             "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+@";
         if (option.type == Type::optional_path && slot->empty()) return "none";
-        const bool is_path =
-            option.type == Type::absolute_path || option.type == Type::optional_path;
+        const bool is_path = option.type == Type::absolute_path ||
+                             option.type == Type::optional_path ||
+                             option.type == Type::enclave_name;
         const bool bare = is_path && slot->find_first_not_of(plain) == std::string::npos;
         return bare ? *slot : '"' + printable(*slot, 4'096) + '"';
     }
@@ -392,6 +404,8 @@ std::string describe_expected(const Option& option) {
             return "a path";
         case Type::optional_path:
             return "an absolute path or none";
+        case Type::enclave_name:
+            return "the name of an enclave";
         case Type::port_or_auto:
             return "a port number or auto";
         case Type::domain_list:

@@ -55,6 +55,8 @@ class Identity {
     [[nodiscard]] bool has_signed(ByteView data, ByteView signature) const;
     // The earliest end of validity among certificate, authorities and grant.
     [[nodiscard]] WallTime not_after() const;
+    // What limits.grants counts in the permissions document.
+    [[nodiscard]] std::size_t permission_entries() const;
 
   private:
     friend class Credentials;

@@ -35,7 +35,7 @@ std::string limits_text(const std::vector<DomainStatus>& domains, bool wide) {
             if (wide && option != nullptr) table.add_note(std::string(option->help));
         }
     }
-    return table.to_text(screen_width) + std::string(config::limits_to_come) + "\n";
+    return table.to_text(screen_width);
 }
 
 }  // namespace

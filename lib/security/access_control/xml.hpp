@@ -1,0 +1,28 @@
+// The XML of governance and permissions documents, as a tree of elements.
+#pragma once
+
+#include "base/bytes.hpp"
+#include "durability/error.hpp"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace durability::security {
+
+// Attributes are dropped: neither document has one that matters.
+struct XmlElement {
+    std::string name;
+    std::string text;  // without surrounding white space
+    std::uint64_t line{0};
+    std::vector<XmlElement> children;
+};
+
+// Refuses a DOCTYPE, and with it all entities but the predefined ones, and deep nesting.
+[[nodiscard]] Result<XmlElement> parse_xml(ByteView xml);
+
+[[nodiscard]] std::string_view without_outer_space(std::string_view text);
+[[nodiscard]] std::string in_upper_case(std::string_view text);
+
+}  // namespace durability::security

@@ -1,0 +1,25 @@
+#include "security/crypto/validity.hpp"
+
+#include <array>
+#include <ctime>
+
+namespace durability::security {
+
+WallTime wall_time_of(std::int64_t unix_seconds) {
+    constexpr std::int64_t last =
+        std::chrono::duration_cast<std::chrono::seconds>(Duration::max()).count();
+    if (unix_seconds > last) return WallTime::max();
+    if (unix_seconds < -last) return WallTime::min();
+    return WallTime(std::chrono::seconds(unix_seconds));
+}
+
+std::string utc_text(WallTime time) {
+    const std::time_t seconds =
+        std::chrono::duration_cast<std::chrono::seconds>(time.time_since_epoch()).count();
+    std::tm fields{};
+    ::gmtime_r(&seconds, &fields);
+    std::array<char, 40> text{};
+    return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%d %H:%M:%S UTC", &fields)};
+}
+
+}  // namespace durability::security
