@@ -190,7 +190,7 @@ Status App::start() {
     hooks.on_activity = [this] {
         if (supervision_) supervision_->note_activity();
     };
-    auto started = runtime::Runtime::start(loaded_.config, std::move(hooks));
+    auto started = runtime::Runtime::start(loaded_.config, std::move(hooks), options_.offline);
     if (!started) return tl::unexpected(started.error());
     runtime_ = *std::move(started);
     signals_ =

@@ -31,6 +31,8 @@ po::options_description described() {
          "interface by name or address, repeatable (overrides network.interfaces)")
         ("peer", po::value<Texts>()->value_name("HOST[:PORT]")->composing(),
          "host to announce to by unicast, repeatable (adds to network.peers)")
+        ("offline", po::bool_switch(),
+         "open the store and the control socket only, with no network")
         ("check-config", po::bool_switch(),
          "read and check the configuration, print it with the origin of each value, start nothing")
         ("quiet", po::bool_switch(),
@@ -73,6 +75,7 @@ Options collect(const po::variables_map& map) {
     Options options;
     if (map.count("config") > 0) options.config_file = map["config"].as<std::string>();
     options.check_config = map["check-config"].as<bool>();
+    options.offline = map["offline"].as<bool>();
     options.quiet = map["quiet"].as<bool>();
     options.help = map["help"].as<bool>();
     options.version = map["version"].as<bool>();

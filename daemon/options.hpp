@@ -13,6 +13,7 @@ namespace durability::daemon {
 struct Options {
     std::string config_file;  // empty: not given
     std::vector<config::Setting> settings;
+    bool offline{false};
     bool check_config{false};
     bool quiet{false};
     bool help{false};

@@ -41,8 +41,10 @@ void DomainRuntime::status(std::function<void(DomainStatus)> done) {
     with_store_status([this, done = std::move(done)] {
         DomainStatus status =
             service::domain_status({service_->view(), last_status_, system_now()});
-        status.datagrams_sent = transports_->sent();
-        status.datagrams_dropped = transports_->dropped();
+        if (transports_) {
+            status.datagrams_sent = transports_->sent();
+            status.datagrams_dropped = transports_->dropped();
+        }
         status.sync_times = store_->sync_times();
         status.queue_depth = store_->queue_depth();
         done(std::move(status));

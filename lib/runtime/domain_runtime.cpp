@@ -99,25 +99,12 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     runtime->loading_ = !inventory.groups.empty();
     options.groups = std::move(inventory.groups);
     options.records = std::move(inventory.records);
-    if (auto chosen = runtime->choose_identity(options); !chosen)
-        return tl::unexpected(chosen.error());
-    runtime->transports_.emplace(
-        shared.context, shared.buffers, runtime->sockets_, shared.max_connections);
-    auto announce_to = announce_locators(config.network, domain, runtime->sockets_.port_base);
-    if (!announce_to) return tl::unexpected(announce_to.error());
-    options.announce_to = std::move(*announce_to);
-    options.server_addresses = server_locators(config.network, {});
-    runtime->resolver_.emplace(
-        shared.context,
-        shared.door,
-        shared.events,
-        config.network,
-        [self = runtime.get()](bool has_changed) { self->on_resolved(has_changed); });
-
-    // The identity is on disk before anybody hears of it.
-    std::vector<store::Completion> saved;
-    for (store::SaveRecord& record : runtime->identity_records(options))
-        (*store)->execute(std::move(record), saved);
+    if (shared.is_offline) {
+        // The participants are never announced, so any two prefixes do.
+        options.sides[service::Side::replay].identity.prefix.octets[0] = 1;
+    } else if (auto connected = runtime->connect(options, **store); !connected) {
+        return tl::unexpected(connected.error());
+    }
     runtime->service_ =
         std::make_unique<service::DomainService>(std::move(options), shared.events, shared.rate);
 
@@ -141,7 +128,31 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     return runtime;
 }
 
+Status DomainRuntime::connect(service::DomainOptions& options, store::Store& store) {
+    const Config& config = options.config;
+    if (auto chosen = choose_identity(options); !chosen) return tl::unexpected(chosen.error());
+    transports_.emplace(shared_.context, shared_.buffers, sockets_, shared_.max_connections);
+    auto announce_to = announce_locators(config.network, domain_, sockets_.port_base);
+    if (!announce_to) return tl::unexpected(announce_to.error());
+    options.announce_to = std::move(*announce_to);
+    options.server_addresses = server_locators(config.network, {});
+    resolver_.emplace(
+        shared_.context, shared_.door, shared_.events, config.network, [this](bool has_changed) {
+            on_resolved(has_changed);
+        });
+
+    // The identity is on disk before anybody hears of it.
+    std::vector<store::Completion> saved;
+    for (store::SaveRecord& record : identity_records(options))
+        store.execute(std::move(record), saved);
+    return {};
+}
+
 void DomainRuntime::start() {
+    if (shared_.is_offline) {
+        service_->start_offline(system_now());
+        return turn();
+    }
     set_networks();
     resolver_->refresh();
     service_->start(system_now());
@@ -341,7 +352,7 @@ void DomainRuntime::stop(bool goodbye) {
     answer_open();
     timer_.cancel();
     local_sockets_timer_.cancel();
-    transports_->close();
+    if (transports_) transports_->close();
     resolver_.reset();
     // False: the disk did not answer in time, and the store ends when it does. What was
     // acknowledged is safe all the same.

@@ -45,6 +45,7 @@ class DomainRuntime {
         std::shared_ptr<const ThreadScheduler> threads;
         // How many TCP connections a domain may have; may raise the limit on file descriptors.
         std::function<std::size_t()> max_connections;
+        bool is_offline{false};  // see Runtime::start()
     };
     // Opens the store, binds the sockets; nothing is sent or received before the loop runs.
     static Result<std::unique_ptr<DomainRuntime>> open(
@@ -102,6 +103,8 @@ class DomainRuntime {
     // Calls when the store has said how it is, or after a second: last_status_ is as new as it can
     // be then.
     void with_store_status(std::function<void()> done);
+    // Binds the sockets, and stores the identity.
+    Status connect(service::DomainOptions& options, store::Store& store);
     void listen();
     void receive(std::size_t participant, std::span<const net::Incoming> messages);
     void note_refused(std::size_t participant, std::span<const Locator> closed);

@@ -46,6 +46,7 @@ struct Runtime::Impl {
     }
     Result<std::unique_ptr<DomainRuntime>> open(std::uint32_t domain);
     void look_at_network();
+    void check_receive_buffer();
     void start_cleanup();
     void fit_open_files();
     void report_refusal(const ThreadScheduler::Refusal& refusal);
@@ -78,6 +79,7 @@ struct Runtime::Impl {
     Now started{};
     std::uint64_t last_activity{0};
     Duration recovery{};
+    bool is_offline{false};
     bool ready{false};
     bool stopped{false};
 };
@@ -88,7 +90,9 @@ Runtime::~Runtime() {
     if (impl_) impl_->stop(impl_->config.shutdown == ShutdownMode::goodbye);
 }
 
-Result<std::unique_ptr<Runtime>> Runtime::start(Config config, RuntimeHooks hooks) {
+Result<std::unique_ptr<Runtime>> Runtime::start(Config config,
+                                                RuntimeHooks hooks,
+                                                bool is_offline) {
     if (auto possible = check_thread_settings(config.threads); !possible)
         return tl::unexpected(possible.error());
     if (!costly_invariants) end_at_broken_invariant(false);
@@ -96,24 +100,19 @@ Result<std::unique_ptr<Runtime>> Runtime::start(Config config, RuntimeHooks hook
     Impl& self = *impl;
     self.started = system_now();
     self.fit_open_files();
-    // From before the addresses are read, so that no change is missed.
-    auto watch = net::AddressWatch::open(self.context, [&self] { self.look_at_network(); });
-    if (!watch) return tl::unexpected(watch.error());
-    self.watch = std::move(*watch);
+    self.is_offline = is_offline;
+    if (!is_offline) {
+        // From before the addresses are read, so that no change is missed.
+        auto watch = net::AddressWatch::open(self.context, [&self] { self.look_at_network(); });
+        if (!watch) return tl::unexpected(watch.error());
+        self.watch = std::move(*watch);
+    }
     for (const std::uint32_t domain : self.config.domains) {
         auto opened = self.open(domain);
         if (!opened) return tl::unexpected(opened.error());
         self.domains.push_back(std::move(*opened));
     }
-    const std::size_t granted =
-        self.domains.front()->sockets().sides[service::Side::ingest].user->receive_buffer();
-    if (granted < comfortable_receive_buffer) {
-        self.report(
-            service::make_event(EventKind::ReceiveBufferSmall,
-                                {{"granted_bytes", std::to_string(granted)},
-                                 {"wanted_bytes", std::to_string(comfortable_receive_buffer)},
-                                 {"cure", "raise net.core.rmem_max"}}));
-    }
+    if (!is_offline) self.check_receive_buffer();
     // The first turns run here, so that everything is announced when this returns.
     for (const auto& domain : self.domains)
         domain->start();
@@ -124,7 +123,7 @@ Result<std::unique_ptr<Runtime>> Runtime::start(Config config, RuntimeHooks hook
         }
     }
     self.recovery = system_now().mono - self.started.mono;
-    self.start_cleanup();
+    if (!is_offline) self.start_cleanup();
     // Last, so that recovery does not run with the priority of the protocol.
     self.threads->apply(ThreadRole::loop);
     return std::unique_ptr<Runtime>(new Runtime(std::move(impl)));
@@ -145,13 +144,24 @@ Result<std::unique_ptr<DomainRuntime>> Runtime::Impl::open(std::uint32_t domain)
                                       config.domains.size());
     };
     auto opened = DomainRuntime::open(
-        {context, buffers, events, rate, on_failure, door, threads, max_connections},
+        {context, buffers, events, rate, on_failure, door, threads, max_connections, is_offline},
         config,
         domain,
         [this] { on_turn(); },
         progress);
     print_events();
     return opened;
+}
+
+void Runtime::Impl::check_receive_buffer() {
+    const std::size_t granted =
+        domains.front()->sockets().sides[service::Side::ingest].user->receive_buffer();
+    if (granted < comfortable_receive_buffer) {
+        report(service::make_event(EventKind::ReceiveBufferSmall,
+                                   {{"granted_bytes", std::to_string(granted)},
+                                    {"wanted_bytes", std::to_string(comfortable_receive_buffer)},
+                                    {"cure", "raise net.core.rmem_max"}}));
+    }
 }
 
 void Runtime::Impl::start_cleanup() {

@@ -54,7 +54,11 @@ class Runtime {
     // Takes the leases, recovers the stores, binds the sockets, announces both participants of each
     // domain. Errors: in_use (lease held, names directory and pid), version, io, permission (path
     // named), unavailable (port or interface named).
-    static Result<std::unique_ptr<Runtime>> start(Config config, RuntimeHooks hooks);
+    // `is_offline`: only the stores are opened. No socket is bound, no topic is served, nothing
+    // expires, and the stored identity stays as it is.
+    static Result<std::unique_ptr<Runtime>> start(Config config,
+                                                  RuntimeHooks hooks,
+                                                  bool is_offline = false);
 
     Runtime(const Runtime&) = delete;
     Runtime& operator=(const Runtime&) = delete;

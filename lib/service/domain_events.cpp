@@ -186,7 +186,7 @@ void DomainService::on_replay_event(const participant::ParticipantEvent& event, 
 }
 
 void DomainService::turn(Now now) {
-    if (phase_ == Phase::ended) return;
+    if (phase_ == Phase::ended || phase_ == Phase::offline) return;
     secured_->tick(now);
     if ((phase_ == Phase::loading || phase_ == Phase::announced) && !topics_->is_loading()) {
         topics_->retract_unowned(now);

@@ -90,6 +90,16 @@ void DomainService::start(Now now) {
     announce_due_ = after(now.mono, loading_timeout);
 }
 
+void DomainService::start_offline(Now now) {
+    phase_ = Phase::offline;
+    for (const store::Record& record : std::exchange(options_.records, {})) {
+        replay_->progress().restore(record, false, now.mono);
+        entities_.restore(record);
+        publishers_->restore(record);
+    }
+    topics_->start(std::exchange(options_.groups, {}), false, now);
+}
+
 void DomainService::set_own_addresses(std::vector<std::uint32_t> addresses) {
     gate_.set_own_addresses(std::move(addresses));
 }

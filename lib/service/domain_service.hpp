@@ -46,10 +46,14 @@ class DomainService {
     // are announced, with all endpoints that return, and those that do not are disposed. When the
     // store takes long, they are announced with what there is, and the rest follows group by group.
     void start(Now now);
+    // Begins without a network, in the place of start(). Stored groups stay dormant.
+    void start_offline(Now now);
     // Both participants are announced: datagrams may come.
     [[nodiscard]] bool announced() const { return is_announced(phase_); }
     // And everything is there that the start had to open.
-    [[nodiscard]] bool serving() const { return phase_ == Phase::serving; }
+    [[nodiscard]] bool serving() const {
+        return phase_ == Phase::serving || phase_ == Phase::offline;
+    }
     // Another configuration is in force, all of it; what needs a restart must be as before. Returns
     // the topics that are served otherwise than before; what is asked of the store for that is on
     // its way.

@@ -23,6 +23,7 @@ enum class Phase : std::uint8_t {
     loading,    // the store opens groups; peers have heard nothing yet
     announced,  // the store is slow, so the participants run with the groups that are open
     serving,    // the store has answered for every stored or configured group
+    offline,    // takes the place of the three before: no group is opened, and nothing is sent
     ended,
 };
 [[nodiscard]] constexpr bool is_announced(Phase phase) {

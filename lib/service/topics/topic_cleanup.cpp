@@ -93,7 +93,7 @@ void TopicManager::retract_if_refused(const discovery::EndpointData& writer) {
 
 void TopicManager::remove_unneeded(const store::EmptyGroups& empty, Now now) {
     // Writers of the previous run may still return. The next sweep lists the groups again.
-    if (absent_due_ != MonoTime::max()) return;
+    if (absent_due_ != MonoTime::max() || phase_ == Phase::offline) return;
     const bool was_full = ingest_.opener().is_full();
     bool is_any_gone = false;
     for (const GroupKey& key : empty.keys) {

@@ -61,6 +61,7 @@ void TopicManager::start(std::vector<store::OpenedGroup> stored, bool has_record
 }
 
 void TopicManager::open_dormant(Now now) {
+    if (phase_ == Phase::offline) return;
     for (auto at = dormant_.begin(); at != dormant_.end();) {
         const auto one = at++;
         const TopicRule* rule = find_rule(context_.config.topics, one->first);
@@ -76,6 +77,7 @@ void TopicManager::open_dormant(Now now) {
 }
 
 void TopicManager::open_exact_rules(Now now) {
+    if (phase_ == Phase::offline) return;
     for (const TopicRule& rule : context_.config.topics) {
         if (!is_exact(rule)) continue;
         GroupMeta meta;
