@@ -1,0 +1,112 @@
+// Reads an MCAP file front to back and checks its structure and every checksum that it has. It
+// needs no index. Memory is bounded by the largest record whose content is asked for.
+#pragma once
+
+#include "exchange/buffered_input.hpp"
+#include "exchange/chunk_input.hpp"
+#include "exchange/mcap_records.hpp"
+#include "exchange/stream.hpp"
+
+#include <compare>
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <optional>
+
+namespace durability::exchange {
+
+struct ReadLimits {
+    // Of content that is read into memory.
+    std::uint64_t record_size{1U << 30U};
+    // Of all schemas and channels together.
+    std::uint64_t catalog_size{32U << 20U};
+    // Of all chunks together, decompressed. One chunk has at most 4 GiB.
+    std::uint64_t total_size{std::numeric_limits<std::uint64_t>::max()};
+};
+
+// Where the content of a record lies.
+struct Place {
+    std::uint64_t offset{0};    // in the file: of the record, or of the chunk around it
+    std::uint32_t in_chunk{0};  // of the record among the chunk's records
+    bool is_chunked{false};
+    friend auto operator<=>(const Place&, const Place&) = default;
+};
+
+// A message, a metadata record, or a private record outside chunks.
+struct Record {
+    Opcode opcode{Opcode::invalid};
+    Place place;
+    std::uint64_t size{0};  // of the content; of a message without its header
+    MessageHeader message;
+};
+
+// Errors: corrupt (with the offset), and those of the source. After an error the reader is
+// unusable. A chunk's CRC is checked after its last record, so nothing that was read is certain
+// before next() has reported the end.
+class McapReader {
+  public:
+    explicit McapReader(Source& source, ReadLimits limits = {});
+
+    // Nothing at the end of a sound file.
+    Result<std::optional<Record>> next();
+    // The content of the record that next() gave; at most once for each. Valid until the next call.
+    Result<ByteView> content();
+
+    // These two are for a file that was read to its end.
+    // The content of a record that next() gave. Ascending places cost one pass over their chunks.
+    Result<ByteView> content_at(const Place& place);
+    // Makes next() go on at a record outside chunks, up to the last record that it gave before.
+    void rewind(std::uint64_t offset);
+
+    // Those that were read so far.
+    [[nodiscard]] const std::map<std::uint16_t, Schema>& schemas() const { return schemas_; }
+    [[nodiscard]] const std::map<std::uint16_t, Channel>& channels() const { return channels_; }
+    // How much of the file was read.
+    [[nodiscard]] std::uint64_t position() const { return file_.position(); }
+
+  private:
+    enum class Section : std::uint8_t {
+        start,
+        data,
+        summary,
+        end
+    };
+    [[nodiscard]] BufferedInput& input() { return chunk_.offset() ? chunk_.records() : file_; }
+    [[nodiscard]] tl::unexpected<Error> bad_record(std::string_view what) const;
+
+    Status read_start();
+    // Reads opcode and length of the record at input() into `record_`.
+    Status read_prefix();
+    // Whether the record is one for the caller.
+    Result<bool> read_record();
+    Status read_in_data();
+    Status read_in_summary();
+    Status read_chunk();
+    Status read_message_header();
+    Status read_schema();
+    Status read_channel();
+    template <class Entry>
+    Status enter(std::map<std::uint16_t, Entry>& catalog, std::uint16_t id, Entry entry);
+    Status read_attachment();
+    Status read_data_end();
+    Status read_statistics();
+    Status read_footer();
+    Status seek(const Place& place);
+
+    Source& source_;
+    ReadLimits limits_;
+    BufferedInput file_;
+    ChunkInput chunk_;
+    Section section_{Section::start};
+    Record record_;
+    std::uint64_t unread_{0};             // of the content of `record_`
+    std::uint32_t crc_before_record_{0};  // of the file's section
+    std::uint64_t summary_start_{0};
+    std::uint64_t message_count_{0};
+    std::uint64_t catalog_size_{0};
+    std::uint64_t total_size_{0};
+    std::map<std::uint16_t, Schema> schemas_;
+    std::map<std::uint16_t, Channel> channels_;
+};
+
+}  // namespace durability::exchange
