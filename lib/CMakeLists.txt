@@ -37,7 +37,8 @@ durability_layer(config LAYERS types LIBRARIES PRIVATE ${durabilityd_yaml_target
 durability_layer(service LAYERS participant store config)
 durability_layer(net LAYERS participant LIBRARIES Boost::headers Threads::Threads)
 durability_layer(control LAYERS model LIBRARIES PRIVATE nlohmann_json::nlohmann_json)
-durability_layer(exchange LAYERS model LIBRARIES Threads::Threads PRIVATE PkgConfig::LIBZSTD PkgConfig::LIBLZ4)
+durability_layer(exchange LAYERS model LIBRARIES Threads::Threads PRIVATE PkgConfig::LIBZSTD PkgConfig::LIBLZ4
+    PkgConfig::LIBDEFLATE)
 durability_layer(runtime LAYERS net service LIBRARIES Threads::Threads)
 
 target_compile_definitions(durability_model PRIVATE DURABILITYD_VERSION="${PROJECT_VERSION}")
