@@ -1,9 +1,14 @@
 #include "daemon/check_config.hpp"
 
+#include "security/crypto/validity.hpp"
+
+#include "base/exact_pattern.hpp"
 #include "base/text.hpp"
 #include "config/deprecated.hpp"
+#include "config/keystore_access.hpp"
 #include "config/schema.hpp"
 #include "model/ros_names.hpp"
+#include "runtime/keystore.hpp"
 
 #include <fmt/format.h>
 
@@ -156,7 +161,87 @@ bool on_tmpfs(std::filesystem::path path) {
     return facts.f_type == TMPFS_MAGIC || facts.f_type == RAMFS_MAGIC;
 }
 
+// Several domains usually share one problem.
+void add_once(std::vector<config::Problem>& problems, config::Problem problem) {
+    if (std::ranges::count(problems, problem.message, &config::Problem::message) == 0)
+        config::add_problem(problems, std::move(problem));
+}
+
+std::optional<config::Problem> check_validity(const config::Loaded& loaded,
+                                              const security::Credentials& credentials,
+                                              WallTime now) {
+    if (const auto refusal = credentials.invalid_at(now)) {
+        return loaded.problem("security.keystore",
+                              refusal->reason,
+                              refusal->cure + "; until then the daemon runs, but stays silent");
+    }
+    constexpr std::chrono::days notice{30};
+    if (credentials.own().not_after() - notice > now) return std::nullopt;
+    return loaded.problem(
+        "security.keystore",
+        fmt::format("the credentials in {} expire at {}",
+                    printable(config::enclave_folder(loaded.config.security), 4'096),
+                    security::utc_text(credentials.own().not_after())),
+        "renew them and restart the daemon before then");
+}
+
+// The daemon subscribes to a topic to record it, and publishes it to replay it.
+void check_granted_topics(const config::Loaded& loaded,
+                          const security::Credentials& credentials,
+                          std::vector<config::Problem>& problems) {
+    for (std::size_t i = 0; i < loaded.config.topics.size(); ++i) {
+        const TopicRule& rule = loaded.config.topics[i];
+        const auto topic = exact_name(rule.topic);
+        if (!topic || rule.serve == ServeKind::never) continue;
+        std::vector<std::string> partitions;
+        if (const auto partition = exact_name(rule.partition)) partitions.push_back(*partition);
+        for (const auto action : {security::Action::subscribe, security::Action::publish}) {
+            const auto denial = credentials.denial(&credentials.own(), action, *topic, partitions);
+            if (!denial) continue;
+            add_once(problems,
+                     config::as_warning(loaded.problem(
+                         fmt::format("topics[{}].topic", i), denial->reason, denial->cure)));
+            break;
+        }
+    }
+}
+
+// The caller has read the files, but the daemon is another user in a sandbox.
+std::optional<config::Problem> check_unit_access(const config::Loaded& loaded) {
+    const Config::Security& options = loaded.config.security;
+    if (config::is_hidden_from_unit(config::enclave_folder(options))) {
+        return loaded.problem("security.keystore",
+                              "lies in a home directory",
+                              std::string(config::hidden_keystore_advice));
+    }
+    const auto account = config::service_account();
+    const auto closed = account ? config::first_closed_path(options, *account) : std::nullopt;
+    if (!closed) return std::nullopt;
+    return loaded.problem("security.keystore",
+                          printable(*closed, 4'096) + " is closed to the user durabilityd",
+                          config::file_access_advice(*closed));
+}
+
 }  // namespace
+
+std::vector<config::Problem> check_keystore(const config::Loaded& loaded, WallTime now) {
+    std::vector<config::Problem> problems;
+    if (loaded.config.security.keystore.empty()) return problems;
+    for (const std::uint32_t domain : loaded.config.domains) {
+        const auto credentials = runtime::load_credentials(loaded.config, domain);
+        if (!credentials) {
+            add_once(problems, loaded.problem("security.keystore", credentials.error().text()));
+            continue;
+        }
+        if (auto problem = check_validity(loaded, **credentials, now))
+            add_once(problems, config::as_warning(*std::move(problem)));
+        check_granted_topics(loaded, **credentials, problems);
+    }
+    if (config::has_error(problems)) return problems;
+    if (auto problem = check_unit_access(loaded))
+        problems.push_back(config::as_warning(*std::move(problem)));
+    return problems;
+}
 
 std::vector<config::Problem> check_surroundings(const config::Loaded& loaded) {
     const std::string& directory = loaded.config.store.directory;

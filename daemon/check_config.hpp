@@ -2,6 +2,7 @@
 // text gives the same configuration again.
 #pragma once
 
+#include "base/time.hpp"
 #include "config/loader.hpp"
 
 #include <string>
@@ -14,5 +15,10 @@ namespace durability::daemon {
 // What the configuration itself does not show: a store directory that a restart of the machine
 // empties. Looks at the file system, changes nothing; warnings only.
 [[nodiscard]] std::vector<config::Problem> check_surroundings(const config::Loaded& loaded);
+
+// The daemon's enclave, if DDS Security is on. An error is what would stop the daemon's start. What
+// depends on the time is a warning, because the daemon starts and waits.
+[[nodiscard]] std::vector<config::Problem> check_keystore(const config::Loaded& loaded,
+                                                          WallTime now);
 
 }  // namespace durability::daemon

@@ -1,4 +1,5 @@
 // durabilityd: arguments, configuration, run, exit status; nothing else.
+#include "base/clock.hpp"
 #include "daemon/app.hpp"
 #include "daemon/check_config.hpp"
 #include "daemon/exit_status.hpp"
@@ -63,6 +64,9 @@ int run_program(int argc, const char* const* argv) {
     print_error(problems);
     if (is_refused) return exit_configuration;
     print_error(config::to_text(check_surroundings(*loaded)));
+    const auto keystore = check_keystore(*loaded, system_now().wall);
+    print_error(config::to_text(keystore));
+    if (config::has_error(keystore)) return exit_configuration;
     return options->quiet ? exit_ok : print(effective_configuration(*loaded));
 }
 

@@ -80,8 +80,8 @@ class ListEditor {
     void locate(const ListEdit& edit) {
         const Node& root = document_.root;
         // Also finds the deprecated spelling "network.peers: ...".
-        if (const auto entry = entry_named(root, edit.path)) return set_list(*entry, edit.values);
-        const std::string list = flow_list(edit.values);
+        if (const auto entry = entry_named(root, edit.path)) return set_list(*entry, edit);
+        const std::string list = written_value(edit);
         const std::size_t dot = edit.path.find('.');
         if (dot == npos) return add_to_root(edit.path, " " + list);
 
@@ -92,8 +92,7 @@ class ListEditor {
             return add_to_root(section_name, fmt::format(" {{ {}: {} }}", flow_key(name), list));
         if (!section)
             return add_to_root(section_name, fmt::format("{}  {}: {}", newline_, name, list));
-        if (const auto entry = entry_named(*section->value, name))
-            return set_list(*entry, edit.values);
+        if (const auto entry = entry_named(*section->value, name)) return set_list(*entry, edit);
         add_to_section(*section, name, list);
     }
 
@@ -135,17 +134,17 @@ class ListEditor {
                fmt::format(" {}:{}{}", flow_key(name), value, map.keys.empty() ? " " : ","));
     }
 
-    void set_list(const MapEntry& entry, const std::vector<std::string>& values) {
+    void set_list(const MapEntry& entry, const ListEdit& edit) {
         const std::size_t colon = after_colon(*entry.key);
         const std::size_t start = skip_space(colon);
         const Node& node = *entry.value;
         if (node.kind == Node::Kind::scalar && at(start) != '*')
-            return replace(start, scalar_end(node), flow_list(values));
+            return replace(start, scalar_end(node), written_value(edit));
         if (node.kind == Node::Kind::list && at(start) != '*')
-            return set_items(node, start, values);
+            return set_items(node, start, edit.values);
         const std::string_view word = word_after(colon);
-        if (word.empty()) return insert(colon, " " + flow_list(values));
-        replace(start, start + word.size(), flow_list(values));
+        if (word.empty()) return insert(colon, " " + written_value(edit));
+        replace(start, start + word.size(), written_value(edit));
     }
 
     // Item by item, so that a comment stays with its item.
@@ -265,10 +264,11 @@ tl::unexpected<Error> edit_refused(std::string reason) {
 Result<Config> config_after(Config config, std::span<const ListEdit> edits) {
     for (const ListEdit& edit : edits) {
         const Option* const option = find_option(edit.path);
-        if (option == nullptr || !is_list(option->type) || !list_of(*option).empty())
+        if (option == nullptr || is_list(option->type) == edit.is_single ||
+            !list_of(*option).empty())
             return edit_refused(edit.path + " is not a list option");
         const Slot slot = option->slot({&config, nullptr, nullptr});
-        clear(slot);
+        if (!edit.is_single) clear(slot);
         for (const std::string& value : edit.values) {
             if (const auto complaint = assign(*option, slot, {value, true}))
                 return edit_refused(fmt::format("{}: {}", edit.path, complaint->message));
@@ -294,6 +294,11 @@ std::string flow_list(const std::vector<std::string>& values) {
     for (const std::string& value : values)
         text += (text.empty() ? "" : ", ") + list_item(value);
     return "[" + text + "]";
+}
+
+std::string written_value(const ListEdit& edit) {
+    if (!edit.is_single) return flow_list(edit.values);
+    return edit.values.empty() ? "none" : yaml_quoted(edit.values.front());
 }
 
 Result<std::string> edit_lists(const std::string& file,

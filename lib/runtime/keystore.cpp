@@ -1,8 +1,8 @@
 #include "runtime/keystore.hpp"
 
-#include "base/quoting.hpp"
 #include "base/regular_file.hpp"
 #include "base/text.hpp"
+#include "config/keystore_access.hpp"
 
 #include <fmt/format.h>
 
@@ -24,10 +24,7 @@ bool has_directory_entry(const std::string& path) {
 class EnclaveFolder {
   public:
     explicit EnclaveFolder(const Config::Security& options)
-        : options_(options), path_(options.keystore + "/enclaves" + options.enclave) {
-        path_ = std::filesystem::path(path_).lexically_normal().string();
-        if (path_.ends_with('/')) path_.pop_back();
-    }
+        : options_(options), path_(config::enclave_folder(options)) {}
 
     [[nodiscard]] Result<security::EnclaveFiles> read_all() const {
         using Files = security::EnclaveFiles;
@@ -76,32 +73,23 @@ class EnclaveFolder {
     }
 
     [[nodiscard]] std::string cure(const std::string& file, Errc code) const {
-        const std::string keystore = shell_word(options_.keystore);
+        // Under the unit the file seems missing or closed, and no other advice would help.
+        const bool is_hidden = config::is_hidden_from_unit(file);
+        const std::string hidden(config::hidden_keystore_advice);
+        if (is_hidden && !has_directory_entry(options_.keystore)) return hidden;
         std::string advice = "copy the file from the keystore again";
         if (code == Errc::permission) {
-            advice = fmt::format(
-                "give the daemon's user access with {}, and let it enter the folders above",
-                cited(fmt::format("chgrp durabilityd {0} && chmod g+r {0}", shell_word(file))));
+            advice = config::file_access_advice(file) + ", and let it enter the folders above";
         } else if (!has_directory_entry(options_.keystore + "/enclaves")) {
             advice =
                 "set security.keystore to the folder that holds enclaves/, as "
                 "ROS_SECURITY_KEYSTORE does";
         } else if (!has_directory_entry(path_ + "/cert.pem")) {
-            advice =
-                "create the enclave with " +
-                cited(fmt::format(
-                    "ros2 security create_enclave {} {}", keystore, shell_word(options_.enclave)));
+            advice = config::create_enclave_advice(options_);
         } else if (code == Errc::not_found && has_directory_entry(file)) {
-            advice =
-                "the link leads nowhere: copy the keystore's public/ and "
-                "enclaves/governance.p7s along with the enclave";
+            advice = "the link leads nowhere: copy the enclave with 'cp -rL'";
         }
-        if (is_hidden_from_unit(file)) {
-            advice +=
-                "; the systemd unit hides /home, /root and /run/user, so keep the keystore "
-                "elsewhere, such as /etc/durabilityd/keystore";
-        }
-        return advice;
+        return is_hidden ? advice + "; " + hidden : advice;
     }
 
     const Config::Security& options_;
@@ -109,16 +97,6 @@ class EnclaveFolder {
 };
 
 }  // namespace
-
-bool is_hidden_from_unit(const std::string& path) {
-    const auto is_hidden = [](const std::string& name) {
-        return name.starts_with("/home/") || name.starts_with("/root/") ||
-               name.starts_with("/run/user/");
-    };
-    std::error_code ignored;
-    return is_hidden(path + "/") ||
-           is_hidden(std::filesystem::weakly_canonical(path, ignored).string() + "/");
-}
 
 Result<std::shared_ptr<const security::Credentials>> load_credentials(const Config& config,
                                                                       std::uint32_t domain) {

@@ -17,7 +17,4 @@ namespace durability::runtime {
 [[nodiscard]] Result<std::shared_ptr<const security::Credentials>> load_credentials(
     const Config& config, std::uint32_t domain);
 
-// Whether the path, or what it links to, lies where the systemd unit cannot see it (ProtectHome).
-[[nodiscard]] bool is_hidden_from_unit(const std::string& path);
-
 }  // namespace durability::runtime

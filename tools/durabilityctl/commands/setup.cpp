@@ -36,11 +36,12 @@ std::string plan_text(const std::string& file, const SetupPlan& plan) {
     std::string text;
     if (!plan.settings.empty()) text += fmt::format("\nSettings for {}:\n", printable(file, 4'096));
     for (const PlannedSetting& setting : plan.settings) {
+        const config::ListEdit current{{}, setting.current, setting.wanted.is_single};
         text += fmt::format(
             "  {}: {}  ({})\n",
             setting.wanted.path,
-            config::flow_list(setting.wanted.values),
-            setting.is_change() ? "was " + config::flow_list(setting.current) : "unchanged");
+            config::written_value(setting.wanted),
+            setting.is_change() ? "was " + config::written_value(current) : "unchanged");
     }
     for (const std::string& note : plan.notes)
         text += "\n" + wrapped("Note: " + note);

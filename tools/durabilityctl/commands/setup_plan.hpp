@@ -1,5 +1,5 @@
 // Which options make the daemon meet the nodes of a ROS 2 environment. A variable that is not set
-// changes no option, because sudo or a different shell may have lost it. Pure.
+// changes no option, because sudo or a different shell may have lost it. Changes nothing.
 #pragma once
 
 #include "durabilityctl/sources/ros_discovery.hpp"

@@ -22,6 +22,8 @@ constexpr const char* range_variable = "ROS_AUTOMATIC_DISCOVERY_RANGE";
 constexpr const char* peers_variable = "ROS_STATIC_PEERS";
 constexpr const char* servers_variable = "ROS_DISCOVERY_SERVER";
 constexpr const char* easy_mode_variable = "ROS2_EASY_MODE";
+constexpr const char* security_variable = "ROS_SECURITY_ENABLE";
+constexpr const char* keystore_variable = "ROS_SECURITY_KEYSTORE";
 
 // Iron added the discovery range and static peers; Kilted removed ROS_LOCALHOST_ONLY.
 constexpr std::array<std::string_view, 5> releases_before_iron{
@@ -106,6 +108,7 @@ class DiscoveryReader {
         ignore_unknown_variables();
         if (auto read = read_domain(); !read) return tl::unexpected(read.error());
         read_range();
+        if (auto read = read_keystore(); !read) return tl::unexpected(read.error());
         if (auto read = read_servers(); !read) return tl::unexpected(read.error());
         if (!result_.servers.empty()) ignore(peers_variable, "the nodes use a discovery server");
         if (auto read = read_hosts(peers_variable, peer_in, result_.peers); !read)
@@ -186,6 +189,26 @@ class DiscoveryReader {
                 fmt::format("ROS 2 reads the invalid discovery range '{}' as LOCALHOST.",
                             printable(range, 80)));
         }
+    }
+
+    Status read_keystore() {
+        if (value(security_variable) != "true") {
+            ignore(keystore_variable, "ROS_SECURITY_ENABLE is not 'true'");
+            return {};
+        }
+        std::string folder = value(keystore_variable);
+        if (folder.empty()) {
+            result_.notes.emplace_back(
+                "ROS_SECURITY_ENABLE is set without ROS_SECURITY_KEYSTORE. Set that too, and run "
+                "this command again.");
+            return {};
+        }
+        if (!folder.starts_with('/'))
+            return unusable(keystore_variable, folder, "is not an absolute path");
+        while (folder.size() > 1 && folder.ends_with('/'))
+            folder.pop_back();
+        result_.keystore = std::move(folder);
+        return {};
     }
 
     Status read_servers() {

@@ -18,6 +18,7 @@ struct RosDiscovery {
     bool localhost_only{false};           // no automatic discovery beyond this host
     std::vector<std::string> peers;       // HOST[:PORT]
     std::vector<std::string> servers;     // HOST:PORT
+    std::string keystore;                 // of SROS 2; empty: the nodes use no DDS Security
     std::vector<std::string> notes;       // sentences on values that are ignored or surprising
 };
 

@@ -13,14 +13,16 @@
 namespace durability::ctl {
 namespace {
 
-constexpr std::array<std::string_view, 8> ros_variable_names{"ROS_DISTRO",
-                                                             "RMW_IMPLEMENTATION",
-                                                             "ROS_DOMAIN_ID",
-                                                             "ROS_LOCALHOST_ONLY",
-                                                             "ROS_AUTOMATIC_DISCOVERY_RANGE",
-                                                             "ROS_STATIC_PEERS",
-                                                             "ROS_DISCOVERY_SERVER",
-                                                             "ROS2_EASY_MODE"};
+constexpr std::array<std::string_view, 10> ros_variable_names{"ROS_DISTRO",
+                                                              "RMW_IMPLEMENTATION",
+                                                              "ROS_DOMAIN_ID",
+                                                              "ROS_LOCALHOST_ONLY",
+                                                              "ROS_AUTOMATIC_DISCOVERY_RANGE",
+                                                              "ROS_STATIC_PEERS",
+                                                              "ROS_DISCOVERY_SERVER",
+                                                              "ROS2_EASY_MODE",
+                                                              "ROS_SECURITY_ENABLE",
+                                                              "ROS_SECURITY_KEYSTORE"};
 
 struct Ancestor {
     pid_t pid{0};

@@ -14,7 +14,8 @@ struct RosVariable {
 };
 using RosEnvironment = std::map<std::string, RosVariable, std::less<>>;
 
-// The variables that affect discovery, and those that name the distribution and the middleware.
+// The variables that affect discovery and security, and those that name the distribution and the
+// middleware.
 [[nodiscard]] RosEnvironment read_ros_environment();
 
 }  // namespace durability::ctl
