@@ -8,7 +8,6 @@
 
 #include <stdexcept>
 
-#include <glob.h>
 #include <openssl/pem.h>
 #include <openssl/pkcs7.h>
 #include <openssl/x509v3.h>
@@ -143,19 +142,6 @@ void link_file(const std::filesystem::path& target, const std::filesystem::path&
     std::filesystem::create_symlink(target.lexically_relative(link.parent_path()), link);
 }
 
-// Debian keeps the plugins in a folder that the loader does not search.
-std::string cyclone_plugin(std::string_view file, std::string_view function) {
-    std::string path = fmt::format("dds_security_{}", file);
-    glob_t found{};
-    const std::string pattern = fmt::format("/usr/lib/*/libddsc*/lib{}.so", path);
-    if (::glob(pattern.c_str(), 0, nullptr, &found) == 0) path = found.gl_pathv[0];
-    ::globfree(&found);
-    return fmt::format(
-        R"(<Library path="{0}" initFunction="init_{1}" finalizeFunction="finalize_{1}"/>)",
-        path,
-        function);
-}
-
 }  // namespace
 
 std::string governance_xml(const GovernanceSpec& spec) {
@@ -264,7 +250,7 @@ security::EnclaveFiles Keystore::files(const std::string& enclave) const {
         const std::string text = content_of(path(enclave, file));
         return Buffer(text.begin(), text.end());
     };
-    return {folder_.path("enclaves" + enclave),
+    return {folder(enclave),
             read("cert.pem"),
             read("key.pem"),
             read("permissions.p7s"),
@@ -272,59 +258,6 @@ security::EnclaveFiles Keystore::files(const std::string& enclave) const {
             read("identity_ca.cert.pem"),
             read("permissions_ca.cert.pem"),
             read("crl.pem")};
-}
-
-std::string Keystore::cyclone_security(const std::string& enclave) const {
-    const auto file = [&](std::string_view element, const std::string& name) {
-        return tag(element, "file://" + path(enclave, name));
-    };
-    std::string xml = tag(
-        "Security",
-        tag("Authentication",
-            cyclone_plugin("auth", "authentication") + file("IdentityCA", "identity_ca.cert.pem") +
-                file("IdentityCertificate", "cert.pem") + file("PrivateKey", "key.pem")) +
-            tag("AccessControl",
-                cyclone_plugin("ac", "access_control") +
-                    file("PermissionsCA", "permissions_ca.cert.pem") +
-                    file("Governance", "governance.p7s") + file("Permissions", "permissions.p7s")) +
-            tag("Cryptographic", cyclone_plugin("crypto", "crypto")));
-    std::erase(xml, '\n');
-    return xml;
-}
-
-std::string Keystore::fastdds_properties(const std::string& enclave) const {
-    const auto property = [](const std::string& name, const std::string& value) {
-        return tag("property", tag("name", "dds.sec." + name) + tag("value", value));
-    };
-    const auto identity = [&](const std::string& name, const std::string& file) {
-        return property("auth.builtin.PKI-DH." + name, "file://" + path(enclave, file));
-    };
-    const auto access = [&](const std::string& name, const std::string& file) {
-        return property("access.builtin.Access-Permissions." + name,
-                        "file://" + path(enclave, file));
-    };
-    return tag(
-        "propertiesPolicy",
-        tag("properties",
-            property("auth.plugin", "builtin.PKI-DH") +
-                identity("identity_ca", "identity_ca.cert.pem") +
-                identity("identity_certificate", "cert.pem") + identity("private_key", "key.pem") +
-                property("crypto.plugin", "builtin.AES-GCM-GMAC") +
-                property("access.plugin", "builtin.Access-Permissions") +
-                access("permissions_ca", "permissions_ca.cert.pem") +
-                access("governance", "governance.p7s") + access("permissions", "permissions.p7s")));
-}
-
-std::map<std::string, std::string> Keystore::environment(const std::string& enclave) const {
-    const std::string profile =
-        folder_.write("profiles" + enclave + ".xml",
-                      tag("profiles",
-                          R"(<participant profile_name="secured" is_default_profile="true">)" +
-                              tag("rtps", fastdds_properties(enclave)) + "</participant>"));
-    return {{"FASTRTPS_DEFAULT_PROFILES_FILE", profile},
-            {"FASTDDS_DEFAULT_PROFILES_FILE", profile},
-            {"CYCLONEDDS_URI",
-             "<CycloneDDS><Domain>" + cyclone_security(enclave) + "</Domain></CycloneDDS>"}};
 }
 
 }  // namespace durability::test

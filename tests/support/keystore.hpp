@@ -1,5 +1,6 @@
-// A keystore as SROS 2 lays it out, in a scratch folder, and the settings with which stock peers
-// use it. A second Keystore is a second authority. Failures throw.
+// A keystore as SROS 2 lays it out, in a scratch folder. The stock peers of tests/peers use it
+// with `--enclave keystore.folder("/talker")`. A second Keystore is a second authority. Failures
+// throw.
 #pragma once
 
 #include "security/authentication/credentials.hpp"
@@ -69,6 +70,9 @@ class Keystore {
 
     [[nodiscard]] std::string path() const { return folder_.path().string(); }
     // Enclaves are named as in ROS 2, "/talker"; the subject is "CN=/talker".
+    [[nodiscard]] std::string folder(const std::string& enclave) const {
+        return folder_.path("enclaves" + enclave);
+    }
     [[nodiscard]] std::string path(const std::string& enclave, const std::string& file) const;
 
     // Replaces an enclave of that name, with a new key.
@@ -82,13 +86,6 @@ class Keystore {
     [[nodiscard]] std::string sign(const std::string& text, int flags = -1) const;
 
     [[nodiscard]] security::EnclaveFiles files(const std::string& enclave) const;
-
-    // The <Security> element of a Cyclone DDS domain, and the <propertiesPolicy> of a Fast DDS
-    // participant.
-    [[nodiscard]] std::string cyclone_security(const std::string& enclave) const;
-    [[nodiscard]] std::string fastdds_properties(const std::string& enclave) const;
-    // The variables that put a stock peer of either vendor into the enclave.
-    [[nodiscard]] std::map<std::string, std::string> environment(const std::string& enclave) const;
 
   private:
     ScratchFolder folder_;

@@ -1,0 +1,1 @@
+<!DOCTYPE dds [<!ENTITY a "b">]><dds>&a;</dds>
