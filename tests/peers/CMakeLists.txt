@@ -27,6 +27,7 @@ endif()
 idlc_generate(TARGET peers_idl FILES peers.idl keys.idl ros.idl opaque.idl)
 
 add_library(peer_common STATIC
+    enclave.cpp
     options.cpp
     output.cpp
     payload.cpp

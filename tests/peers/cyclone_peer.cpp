@@ -1,5 +1,6 @@
 // peer_cyclone: the test peer on an unmodified Cyclone DDS.
 #include "cyclone_types.hpp"
+#include "enclave.hpp"
 #include "endpoint.hpp"
 #include "output.hpp"
 #include "ros.h"
@@ -29,10 +30,11 @@ std::string configuration(const Options& options) {
         "<NetworkInterface {} multicast=\"true\"/>"
         "</Interfaces><AllowMulticast>true</AllowMulticast></General>"
         "<Discovery><ParticipantIndex>{}</ParticipantIndex></Discovery>"
-        "<Internal><GenerateKeyhash>{}</GenerateKeyhash></Internal></Domain></CycloneDDS>",
+        "<Internal><GenerateKeyhash>{}</GenerateKeyhash></Internal>{}</Domain></CycloneDDS>",
         is_told ? fmt::format("address=\"{}\"", options.address) : "name=\"lo\"",
         is_told ? "auto" : "none",
-        options.key_hashes);
+        options.key_hashes,
+        options.enclave.empty() ? "" : cyclone_security(options.enclave));
 }
 
 dds_entity_t need(dds_entity_t entity, std::string_view what) {
@@ -177,7 +179,7 @@ class CycloneParticipant final : public Participant {
   public:
     explicit CycloneParticipant(const Options& options)
         : options_(options), type_(find_cyclone_type(options.type)) {
-        if (options.loopback || !options.address.empty()) {
+        if (options.loopback || !options.address.empty() || !options.enclave.empty()) {
             ::setenv("CYCLONEDDS_URI", configuration(options).c_str(), 0);
         }
         participant_ =

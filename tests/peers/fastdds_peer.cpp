@@ -1,4 +1,5 @@
 // peer_fastdds: the test peer on an unmodified Fast DDS.
+#include "enclave.hpp"
 #include "endpoint.hpp"
 #include "fastdds_listeners.hpp"
 #include "fastdds_node.hpp"
@@ -300,6 +301,10 @@ dds::DomainParticipantQos participant_qos(const Options& options) {
     qos.name("peer_fastdds");
     for (const auto& [name, value] : options.properties)
         qos.properties().properties().emplace_back(name, value);
+    if (!options.enclave.empty()) {
+        for (const auto& [name, value] : fastdds_security(options.enclave))
+            qos.properties().properties().emplace_back(name, value);
+    }
     if (options.participant_lease) {
         auto& discovery = qos.wire_protocol().builtin.discovery_config;
         discovery.leaseDuration = duration(*options.participant_lease);

@@ -31,6 +31,7 @@ both:  --domain N  --topic NAME  --type unkeyed|keyed|NAME (a type of keys.idl)
        --durability-service keep_last:N|keep_all[:SAMPLES,INSTANCES,PER_INSTANCE]
        --cleanup-delay S|infinite  --persistence-guid GUID  --persistence-file FILE
        --property NAME=VALUE (Fast DDS: of the participant; repeatable)
+       --enclave FOLDER (DDS Security, with the files in KEYSTORE/enclaves/NAME)
        --autodispose yes|no  --loopback yes|no  --seed S  --timeout S  --quiet  --bench
        --address ADDR (UDP on this address alone in place of loopback, at the standard's ports)
        --transport udp|large_data|easy_mode (Fast DDS)  --max-message-size OCTETS (Fast DDS)
@@ -184,6 +185,7 @@ void add_common(std::map<std::string_view, Setter>& table) {
         const std::size_t end = std::min(text.find('='), text.size());
         o.properties.emplace_back(text.substr(0, end), text.substr(std::min(end + 1, text.size())));
     };
+    table["--enclave"] = [](auto& o, auto, auto v) { o.enclave = v; };
     table["--partition"] = [](auto& o, auto, auto v) { o.partitions.emplace_back(v); };
     table["--history"] = [](auto& o, auto k, auto v) { o.history = history(k, v); };
     table["--representation"] = [](auto& o, auto k, auto v) {

@@ -93,6 +93,7 @@ struct Options {
     std::string persistence_guid;  // Fast DDS only; empty: a random one
     std::string persistence_file;  // Fast DDS only; needed for TRANSIENT
     std::vector<std::pair<std::string, std::string>> properties;  // Fast DDS only
+    std::string enclave;  // KEYSTORE/enclaves/NAME; empty: no DDS Security
     bool autodispose{true};
     bool loopback{true};
     std::string address;  // of the one interface to use; empty: loopback, or the vendor's choice
