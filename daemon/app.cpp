@@ -14,6 +14,7 @@
 #include "daemon/notify.hpp"
 #include "daemon/reload.hpp"
 #include "daemon/supervision.hpp"
+#include "daemon/transfer_server.hpp"
 #include "durability/version.hpp"
 #include "net/asio.hpp"
 #include "runtime/runtime.hpp"
@@ -140,6 +141,7 @@ class App {
     std::unique_ptr<runtime::Runtime> runtime_;
     std::unique_ptr<boost::asio::signal_set> signals_;
     std::unique_ptr<EventFollowers> followers_;
+    std::unique_ptr<TransferServer> transfers_;
     std::unique_ptr<ControlServer> control_;
     std::unique_ptr<Supervision> supervision_;
     std::unique_ptr<MetricsFile> metrics_file_;
@@ -209,6 +211,8 @@ Status App::start() {
                             });
     if (!server) return tl::unexpected(server.error());
     control_ = *std::move(server);
+    transfers_ = std::make_unique<TransferServer>(*runtime_);
+    control_->on_transfer(std::bind_front(&TransferServer::take, transfers_.get()));
     write_metrics();
     return {};
 }
@@ -329,6 +333,18 @@ void App::on_request(const control::Request& request, ControlServer::Answer answ
             return runtime_->show(request.domain, request.topic, outcome);
         case Command::rules:
             return answer(encode_reply(control::encode_data(runtime_->rules(request.topic))));
+        case Command::adopt:
+            return runtime_->adopt(request.domain, request.topic, [answer](const auto& groups) {
+                answer(groups ? encode_reply(fmt::format(R"({{"groups":{}}})", *groups))
+                              : encode_reply(groups.error()));
+            });
+        case Command::feed:
+            return transfers_->feed(request, std::move(answer));
+        case Command::get:  // these two go to TransferServer::take()
+        case Command::put:
+        case Command::data:
+        case Command::commit:
+            return answer(encode_reply(Error{Errc::invalid_argument, 0, "no put is in progress"}));
         case Command::stop:
             break;
     }
@@ -344,6 +360,7 @@ void App::stop(std::string_view reason, bool goodbye) {
     notifier_.stopping();
     write(EventKind::Stopping, {{"reason", std::string(reason)}});
     control_->close();
+    transfers_->close();
     supervision_.reset();
     followers_->close();
     if (metrics_file_) metrics_file_->close();

@@ -53,12 +53,14 @@ class Session : public std::enable_shared_from_this<Session> {
   public:
     Session(asio::io_context& context,
             const ControlServer::Handler& handler,
+            const ControlServer::Takeover& takeover,
             ControlServer::Times times,
             Pace& pace,
             Sessions& sessions)
         : socket_(context),
           timer_(context),
           handler_(handler),
+          takeover_(takeover),
           times_(times),
           pace_(pace),
           sessions_(sessions) {}
@@ -118,6 +120,13 @@ class Session : public std::enable_shared_from_this<Session> {
         input_.erase(0, length);
         const auto request = control::decode_request(line);
         if (!request) return write(control::encode_reply(request.error()));
+        const bool is_transfer =
+            request->command == control::Command::get || request->command == control::Command::put;
+        if (is_transfer && takeover_) {
+            error_code ignored;
+            takeover_(*request, UniqueFd(socket_.release(ignored)), std::move(input_));
+            return end();
+        }
         const std::uint64_t number = ++asked_;
         timer_.expires_after(times_.answer);
         timer_.async_wait([weak = weak_from_this(), number](error_code error) {
@@ -160,6 +169,7 @@ class Session : public std::enable_shared_from_this<Session> {
     Protocol::socket socket_;
     asio::steady_timer timer_;
     const ControlServer::Handler& handler_;  // of Impl, which outlives its sessions
+    const ControlServer::Takeover& takeover_;
     ControlServer::Times times_;
     Pace& pace_;  // of Impl, as the two beside it
     Sessions& sessions_;
@@ -191,6 +201,7 @@ struct ControlServer::Impl : std::enable_shared_from_this<ControlServer::Impl> {
     std::string path;
     struct stat own {};  // what has the path since we listen
     Handler handler;
+    Takeover takeover;
     Times times;
     Pace pace;
     Sessions sessions;
@@ -247,7 +258,7 @@ Status ControlServer::Impl::listen() {
 }
 
 void ControlServer::Impl::accept() {
-    auto session = std::make_shared<Session>(context, handler, times, pace, sessions);
+    auto session = std::make_shared<Session>(context, handler, takeover, times, pace, sessions);
     acceptor.async_accept(
         session->socket(), [self = shared_from_this(), session](error_code error) {
             if (self->closed || error == asio::error::operation_aborted) return;
@@ -299,6 +310,9 @@ Result<std::unique_ptr<ControlServer>> ControlServer::open(asio::io_context& con
 ControlServer::ControlServer(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
 ControlServer::~ControlServer() {
     close();
+}
+void ControlServer::on_transfer(Takeover takeover) {
+    impl_->takeover = std::move(takeover);
 }
 void ControlServer::close() {
     impl_->close();

@@ -3,6 +3,7 @@
 // idle, time an answer may take. Belongs to the loop thread.
 #pragma once
 
+#include "base/unique_fd.hpp"
 #include "control/protocol.hpp"
 
 #include <chrono>
@@ -35,6 +36,8 @@ class ControlServer {
     // one that has gone misses nothing.
     using Answer = std::function<void(std::string)>;
     using Handler = std::function<void(const control::Request&, Answer)>;
+    // Gets the connection of a get or put, and the bytes that were read behind the request.
+    using Takeover = std::function<void(const control::Request&, UniqueFd, std::string)>;
 
     // Replaces a socket file that a dead daemon left behind: whoever holds the lease of the runtime
     // directory owns the name. Errors: invalid_argument (path too long), permission, io.
@@ -51,6 +54,8 @@ class ControlServer {
     ControlServer& operator=(const ControlServer&) = delete;
     ~ControlServer();
 
+    // Without this, the handler gets those requests too.
+    void on_transfer(Takeover takeover);
     // Ends all clients and removes the socket file; the loop has nothing left to do for it then.
     void close();
 

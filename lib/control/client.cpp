@@ -54,57 +54,106 @@ Result<UniqueFd> connect_to(const std::string& path) {
     return fail(code, fmt::format("connect {}", path), reason);
 }
 
-Status send_line(int fd, std::string_view line, MonoTime deadline, const std::string& path) {
-    while (!line.empty()) {
-        const ssize_t sent = ::send(fd, line.data(), line.size(), MSG_NOSIGNAL);
+tl::unexpected<Error> closed_by_daemon(const std::string& path) {
+    return fail(Errc::unavailable, fmt::format("ask {}: the daemon closed the connection", path));
+}
+
+// After a call on the socket has set errno: waits if it may be repeated.
+Status recover(int fd, short events, MonoTime deadline, const std::string& path) {
+    if (errno == EINTR) return {};
+    if (errno == EPIPE || errno == ECONNRESET) return closed_by_daemon(path);
+    if (errno != EAGAIN) return fail(Errc::io, fmt::format("ask {}", path), errno);
+    return wait_for(fd, events, deadline, path);
+}
+
+Status send_all(int fd,
+                std::span<const std::byte> bytes,
+                MonoTime deadline,
+                const std::string& path) {
+    while (!bytes.empty()) {
+        const ssize_t sent = ::send(fd, bytes.data(), bytes.size(), MSG_NOSIGNAL);
         if (sent > 0) {
-            line.remove_prefix(static_cast<std::size_t>(sent));
-            continue;
+            bytes = bytes.subspan(static_cast<std::size_t>(sent));
+        } else if (auto ready = recover(fd, POLLOUT, deadline, path); !ready) {
+            return ready;
         }
-        if (errno == EINTR) continue;
-        if (errno != EAGAIN) return fail(Errc::io, fmt::format("ask {}", path), errno);
-        if (auto ready = wait_for(fd, POLLOUT, deadline, path); !ready) return ready;
     }
     return {};
 }
 
-Result<std::string> receive_line(int fd, MonoTime deadline, const std::string& path) {
-    std::string line;
-    char buffer[65'536];
+// At least one byte.
+Result<std::size_t> receive_some(int fd,
+                                 std::span<std::byte> bytes,
+                                 MonoTime deadline,
+                                 const std::string& path) {
     for (;;) {
-        const ssize_t count = ::recv(fd, buffer, sizeof buffer, 0);
-        if (count > 0) {
-            const std::string_view part(buffer, static_cast<std::size_t>(count));
-            const auto end = part.find('\n');
-            line += part.substr(0, end);
-            if (end != std::string_view::npos) return line;
-            if (line.size() > largest_reply)
-                return fail(Errc::internal, fmt::format("ask {}: the reply is too long", path));
-            continue;
-        }
-        if (count == 0)
-            return fail(Errc::unavailable,
-                        fmt::format("ask {}: the daemon closed the connection", path));
-        if (errno == EINTR) continue;
-        if (errno != EAGAIN) return fail(Errc::io, fmt::format("ask {}", path), errno);
-        if (auto ready = wait_for(fd, POLLIN, deadline, path); !ready)
+        const ssize_t count = ::recv(fd, bytes.data(), bytes.size(), 0);
+        if (count > 0) return static_cast<std::size_t>(count);
+        if (count == 0) return closed_by_daemon(path);
+        if (auto ready = recover(fd, POLLIN, deadline, path); !ready)
             return tl::unexpected(ready.error());
     }
 }
 
 }  // namespace
 
+Result<Connection> Connection::open(const std::string& socket_path, Duration timeout) {
+    auto socket = connect_to(socket_path);
+    if (!socket) return tl::unexpected(socket.error());
+    // A put is faster with room for a whole piece; the kernel may grant less.
+    constexpr int buffer_size = 1 << 20;
+    std::ignore =
+        ::setsockopt(socket->get(), SOL_SOCKET, SO_SNDBUF, &buffer_size, sizeof buffer_size);
+    return Connection(*std::move(socket), socket_path, timeout);
+}
+
+Status Connection::send(const Request& request, ByteView bytes) {
+    const MonoTime deadline = after(system_now().mono, timeout_);
+    const std::string line = encode(request) + "\n";
+    const Status sent = send_all(socket_.get(), std::as_bytes(std::span(line)), deadline, path_);
+    return sent ? send_all(socket_.get(), std::as_bytes(bytes), deadline, path_) : sent;
+}
+
+Result<std::string> Connection::receive_line() {
+    const MonoTime deadline = after(system_now().mono, timeout_);
+    std::array<char, 16'384> buffer;
+    for (std::size_t searched = 0;;) {
+        if (const auto end = input_.find('\n', searched); end != std::string::npos) {
+            std::string line = std::exchange(input_, input_.substr(end + 1));
+            line.resize(end);
+            return line;
+        }
+        searched = input_.size();
+        if (searched > largest_reply)
+            return fail(Errc::internal, fmt::format("ask {}: the reply is too long", path_));
+        const auto count =
+            receive_some(socket_.get(), std::as_writable_bytes(std::span(buffer)), deadline, path_);
+        if (!count) return tl::unexpected(count.error());
+        input_.append(buffer.data(), *count);
+    }
+}
+
+Status Connection::receive(std::span<std::uint8_t> bytes) {
+    const MonoTime deadline = after(system_now().mono, timeout_);
+    std::size_t done = std::min(bytes.size(), input_.size());
+    std::copy_n(input_.begin(), done, bytes.begin());
+    input_.erase(0, done);
+    while (done < bytes.size()) {
+        const auto count = receive_some(
+            socket_.get(), std::as_writable_bytes(bytes.subspan(done)), deadline, path_);
+        if (!count) return tl::unexpected(count.error());
+        done += *count;
+    }
+    return {};
+}
+
 Result<std::string> exchange(const std::string& socket_path,
                              const Request& request,
                              Duration timeout) {
-    const MonoTime deadline = after(system_now().mono, timeout);
-    const auto socket = connect_to(socket_path);
-    if (!socket) return tl::unexpected(socket.error());
-    if (auto sent = send_line(socket->get(), encode(request) + "\n", deadline, socket_path);
-        !sent) {
-        return tl::unexpected(sent.error());
-    }
-    return receive_line(socket->get(), deadline, socket_path);
+    auto connection = Connection::open(socket_path, timeout);
+    if (!connection) return tl::unexpected(connection.error());
+    if (auto sent = connection->send(request); !sent) return tl::unexpected(sent.error());
+    return connection->receive_line();
 }
 
 Result<Reply> ask(const std::string& socket_path, const Request& request, Duration timeout) {

@@ -3,12 +3,36 @@
 // the network's.
 #pragma once
 
+#include "base/bytes.hpp"
 #include "base/time.hpp"
+#include "base/unique_fd.hpp"
 #include "control/protocol.hpp"
 
 #include <string>
 
 namespace durability::control {
+
+// A connection for more than one line each way. Each call may take `timeout`, and fails as
+// exchange() does.
+class Connection {
+  public:
+    [[nodiscard]] static Result<Connection> open(const std::string& socket_path, Duration timeout);
+
+    // The request's line, and `bytes` behind it.
+    [[nodiscard]] Status send(const Request& request, ByteView bytes = {});
+    [[nodiscard]] Result<std::string> receive_line();
+    // Fills all of `bytes`.
+    [[nodiscard]] Status receive(std::span<std::uint8_t> bytes);
+
+  private:
+    Connection(UniqueFd socket, std::string path, Duration timeout)
+        : socket_(std::move(socket)), path_(std::move(path)), timeout_(timeout) {}
+
+    UniqueFd socket_;
+    std::string path_;
+    Duration timeout_;
+    std::string input_;  // read behind the last line
+};
 
 // The line of the reply. Errors are those of the way there and back: unavailable (no daemon answers
 // at `socket_path`), permission, io (time-out included).

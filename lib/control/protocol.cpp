@@ -118,6 +118,7 @@ TopicStatus read_topic(const Json& json) {
     topic.replayed = json.value("replayed", topic.replayed);
     topic.resent = json.value("resent", topic.resent);
     topic.crash_cover = json.value("crash_cover", topic.crash_cover);
+    topic.is_protected = json.value("protected", false);
     topic.withheld = json.value("withheld", topic.withheld);
     const Json refused = json.value("refused", Json::object());
     for (const auto& [limit, samples] : refused.items())
@@ -324,7 +325,9 @@ Errc errc_of(const Json& reply) {
                                Errc::io,
                                Errc::permission,
                                Errc::in_use,
-                               Errc::configuration};
+                               Errc::configuration,
+                               Errc::corrupt,
+                               Errc::resource_limit};
     const std::string reason = reply.value("reason", std::string());
     const int status = reply.value("exit", 70);
     const auto named = std::find_if(

@@ -30,6 +30,8 @@ inline constexpr std::size_t largest_request = 64U << 10U;
 // 20,000 writers with long names; a client stops reading there.
 inline constexpr std::size_t largest_reply = 64U << 20U;
 
+inline constexpr std::size_t longest_origin = 256;
+
 enum class Command : std::uint8_t {
     status,
     topics,
@@ -45,7 +47,13 @@ enum class Command : std::uint8_t {
     show,       // the effective contract of a topic, and where each value comes from
     metrics,    // figures for a monitoring system, as text
     limits,     // how much of each limit is used, and what it refused
-    rules       // that hold for a topic, whether it is there or not
+    rules,      // that hold for a topic, whether it is there or not
+    adopt,      // serves samples that are withheld for their protection
+    feed,       // the revisions of all topics; this and the rest: transfer_client.hpp
+    get,
+    put,
+    data,   // the next piece of a put
+    commit  // the end of a put
 };
 [[nodiscard]] std::string_view name(Command command);
 
@@ -56,7 +64,7 @@ struct Request {
     std::string topic{};  // purge, instances, explain: required; compact: empty means all
     std::optional<Guid> writer{};           // purge
     std::optional<KeyHash> instance{};      // purge
-    bool dry_run{false};                    // purge: only says what would go
+    bool dry_run{false};                    // purge, put: only says what would go
     std::optional<std::uint32_t> domain{};  // of those that name a topic: this one only
     // events: only those with a greater number, and the answer may wait some seconds for the first
     // of them; `run` is the run of the daemon that the number is of, as its reply names it. Numbers
@@ -65,6 +73,10 @@ struct Request {
     std::string run{};
     // metrics: the text format of Prometheus 0.0.4 in place of OpenMetrics 1.0
     bool prometheus{false};
+    std::string state{};   // feed: as the last reply named it; the answer waits for another
+    bool restore{false};   // put: PutMode::restore
+    std::string origin{};  // put
+    std::size_t bytes{0};  // put, data: so many raw bytes follow the line
     friend bool operator==(const Request&, const Request&) = default;
 };
 

@@ -2,6 +2,7 @@
 #include "base/text.hpp"
 #include "control/json.hpp"
 #include "control/protocol.hpp"
+#include "control/transfer_protocol.hpp"
 
 #include <fmt/format.h>
 
@@ -23,6 +24,10 @@ enum Member : std::uint32_t {
     run = 1U << 6U,
     format = 1U << 7U,
     dry_run = 1U << 8U,
+    state = 1U << 9U,
+    mode = 1U << 10U,
+    origin = 1U << 11U,
+    bytes = 1U << 12U,
 };
 // A run's name is short; another text names none of ours.
 constexpr std::size_t longest_run = 64;
@@ -48,7 +53,13 @@ constexpr std::array command_rules{
     Rule{"show", topic | domain, topic},
     Rule{"metrics", format},
     Rule{"limits"},
-    Rule{"rules", topic, topic}};
+    Rule{"rules", topic, topic},
+    Rule{"adopt", topic | domain, topic},
+    Rule{"feed", domain | state},
+    Rule{"get", topic | domain, topic},
+    Rule{"put", topic | domain | mode | origin | dry_run | bytes, topic | bytes},
+    Rule{"data", bytes, bytes},
+    Rule{"commit"}};
 
 tl::unexpected<Error> refuse(std::string text) {
     return fail(Errc::invalid_argument, std::move(text));
@@ -70,6 +81,44 @@ Status read_domain(const Json& value, std::optional<std::uint32_t>& into) {
         return refuse("domain is not a domain's number");
     into = value.get<std::uint32_t>();
     return {};
+}
+
+// The members that only feed, put and data take.
+Status read_transfer_member(const std::string& key,
+                            const Json& value,
+                            Request& request,
+                            std::uint32_t& seen) {
+    const auto text = value.is_string() ? value.get<std::string>() : std::string();
+    if (key == "state") {
+        seen |= state;
+        if (!value.is_string() || text.size() > longest_run)
+            return refuse("state is not a text as `feed` gives it");
+        request.state = text;
+        return {};
+    }
+    if (key == "mode") {
+        seen |= mode;
+        if (text != "replace" && text != "restore")
+            return refuse("mode is neither replace nor restore");
+        request.restore = text == "restore";
+        return {};
+    }
+    if (key == "origin") {
+        seen |= origin;
+        // A byte that is not UTF-8 is replaced by three.
+        if (!value.is_string() || text.size() > 3 * longest_origin)
+            return refuse("origin is not a short text");
+        request.origin = text;
+        return {};
+    }
+    if (key == "bytes") {
+        seen |= bytes;
+        if (!value.is_number_unsigned() || value.get<std::uint64_t>() > largest_description)
+            return refuse(fmt::format("bytes is not a number up to {}", largest_description));
+        request.bytes = value.get<std::size_t>();
+        return {};
+    }
+    return refuse(fmt::format("unknown member {}", quote_if_needed(key)));
 }
 
 // One member beside version and command; `seen` gets its bit.
@@ -133,7 +182,7 @@ Status read_member(const std::string& key,
         request.prometheus = text == "prometheus";
         return {};
     }
-    return refuse(fmt::format("unknown member {}", quote_if_needed(key)));
+    return read_transfer_member(key, value, request, seen);
 }
 
 std::string_view name_of(std::uint32_t member) {
@@ -154,6 +203,14 @@ std::string_view name_of(std::uint32_t member) {
             return "format";
         case dry_run:
             return "dry_run";
+        case state:
+            return "state";
+        case mode:
+            return "mode";
+        case origin:
+            return "origin";
+        case bytes:
+            return "bytes";
         default:
             return "domain";
     }
@@ -161,12 +218,14 @@ std::string_view name_of(std::uint32_t member) {
 
 Status check_members(const Request& request, std::uint32_t seen) {
     const Rule& rule = command_rules[static_cast<std::size_t>(request.command)];
-    for (std::uint32_t member = goodbye; member <= dry_run; member <<= 1U) {
+    for (std::uint32_t member = goodbye; member <= bytes; member <<= 1U) {
         if ((seen & member & ~rule.takes) != 0)
             return refuse(fmt::format("{} takes no member {}", rule.name, name_of(member)));
         if ((rule.needs & member & ~seen) != 0)
             return refuse(fmt::format("{} needs the member {}", rule.name, name_of(member)));
     }
+    if (request.command == Command::data && request.bytes > largest_piece)
+        return refuse(fmt::format("data takes {} bytes at most", largest_piece));
     return {};
 }
 
@@ -220,6 +279,11 @@ std::string encode(const Request& request) {
     if (request.after) json["after"] = *request.after;
     if (!request.run.empty()) json["run"] = request.run;
     if (request.prometheus) json["format"] = "prometheus";
+    if (!request.state.empty()) json["state"] = request.state;
+    if (request.restore) json["mode"] = "restore";
+    if (!request.origin.empty()) json["origin"] = request.origin;
+    if (request.command == Command::put || request.command == Command::data)
+        json["bytes"] = request.bytes;
     return to_text(json);
 }
 

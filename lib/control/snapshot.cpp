@@ -87,6 +87,7 @@ Json topic_json(std::uint32_t domain, const TopicStatus& topic) {
     json["crash_cover"] = topic.crash_cover;
     json["withheld"] = topic.withheld;
     json["degraded"] = topic.degraded;
+    if (topic.is_protected) json["protected"] = true;
     Json refused = Json::object();
     for (const LimitCount& one : topic.refused)
         refused[one.limit] = one.samples;

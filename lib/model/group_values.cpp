@@ -20,6 +20,22 @@ std::string data_text(const Buffer& data) {
     return printable(std::string_view(reinterpret_cast<const char*>(data.data()), data.size()));
 }
 
+std::string protection_text(const Protection& protection) {
+    const auto kind = [](ProtectionKind value) {
+        return std::array{"NONE", "SIGN", "ENCRYPT"}.at(static_cast<std::size_t>(value));
+    };
+    constexpr std::size_t digits = 8;
+    return fmt::format("messages {}, submessages {}, payload {}{}{}{}{}, authorities {}",
+                       kind(protection.message),
+                       kind(protection.submessage),
+                       kind(protection.payload),
+                       protection.origin_authentication ? ", origin authentication" : "",
+                       protection.authenticated_only ? ", authenticated participants only" : "",
+                       protection.read_control ? ", read control" : "",
+                       protection.write_control ? ", write control" : "",
+                       to_hex(protection.authorities).substr(0, digits));
+}
+
 }  // namespace
 
 std::string_view name(ValueOrigin origin) {
@@ -93,6 +109,12 @@ std::vector<ShownValue> qos_values(const GroupMeta& meta) {
     add("qos.user_data", data_text(qos.user_data));
     add("qos.topic_data", data_text(qos.topic_data));
     add("qos.group_data", data_text(qos.group_data));
+    if (!meta.key.protection.is_off()) {
+        values.push_back({"protection",
+                          protection_text(meta.key.protection),
+                          ValueOrigin::stored,
+                          "the governance at the time of recording"});
+    }
     return values;
 }
 

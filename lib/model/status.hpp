@@ -117,6 +117,7 @@ struct TopicStatus {
     bool withheld{false};     // crash cover keeps samples of ended publishers, and serves none
     // The store cannot write the topic. Also true where `state` names another problem first.
     bool degraded{false};
+    bool is_protected{false};  // recorded under DDS Security
 };
 
 // One source writer of a served group.

@@ -205,6 +205,10 @@ void encode_sample_header(const ContentSample& sample, Buffer& out) {
     header.append_to(out);
 }
 
+void set_payload_size(std::span<std::uint8_t> header, std::uint32_t size) {
+    boost::endian::store_little_u32(header.data(), size);
+}
+
 std::optional<SampleHeader> decode_sample_header(ByteView bytes) {
     ByteReader in(bytes);
     SampleHeader header;

@@ -93,6 +93,8 @@ void encode_description(const TopicDescription& description, Buffer& out);
 inline constexpr std::size_t largest_sample_header = 128;
 // The header has all but the payload's bytes and meta.id.writer, which `writer` implies.
 void encode_sample_header(const ContentSample& sample, Buffer& out);
+// For a header that was encoded before its payload was read.
+void set_payload_size(std::span<std::uint8_t> header, std::uint32_t size);
 struct SampleHeader {
     ContentSample sample;  // without payload and meta.id.writer
     std::size_t size{0};   // of the header

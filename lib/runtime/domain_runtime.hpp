@@ -16,6 +16,7 @@
 #include "runtime/store_requests.hpp"
 #include "runtime/summary.hpp"
 #include "runtime/thread_settings.hpp"
+#include "runtime/transfers.hpp"
 #include "service/core/event_log.hpp"
 #include "service/domain_service.hpp"
 #include "store/store_thread.hpp"
@@ -87,6 +88,7 @@ class DomainRuntime {
     void purge(PurgeRequest request, StoreRequests::PurgeDone done);
     void compact(std::string topic, StoreRequests::CompactDone done);
     void instances(std::string topic, StoreRequests::InstancesDone done);
+    [[nodiscard]] Transfers& transfers() { return transfers_; }
     // Both are answered like status().
     void show(std::string topic, std::function<void(Result<Shown>)> done);
     void explain(std::string topic, std::function<void(Result<Explanation>)> done);
@@ -167,6 +169,7 @@ class DomainRuntime {
     std::vector<rtps::Transmit> transmits_;
     store::StoreStatus last_status_;
     StoreRequests requests_;
+    Transfers transfers_{requests_, service_, [this] { turn(); }};
     struct WaitingForOpen {
         std::string topic;
         std::function<void(Status)> done;

@@ -405,6 +405,29 @@ void Runtime::instances(std::optional<std::uint32_t> domain,
         one->instances(topic, add);
 }
 
+Result<Transfers*> Runtime::transfers(std::optional<std::uint32_t> domain) {
+    const auto domains = impl_->chosen(domain);
+    if (!domains) return tl::unexpected(domains.error());
+    return &domains->front()->transfers();
+}
+
+void Runtime::adopt(std::optional<std::uint32_t> domain,
+                    const std::string& topic,
+                    std::function<void(Result<std::uint64_t>)> done) {
+    const auto domains = impl_->chosen(domain);
+    if (!domains) return done(tl::unexpected(domains.error()));
+    const auto add = gather<std::uint64_t>(
+        domains->size(), [topic, done = std::move(done)](Result<std::uint64_t> groups) {
+            if (!groups || *groups > 0) return done(std::move(groups));
+            done(fail(
+                Errc::not_found,
+                fmt::format("adopt {}: no samples of the topic are withheld for their protection",
+                            quote_if_needed(topic))));
+        });
+    for (DomainRuntime* const one : *domains)
+        one->transfers().adopt(topic, add);
+}
+
 void Runtime::explain(std::optional<std::uint32_t> domain,
                       const std::string& topic,
                       std::function<void(Result<Explanation>)> done) {

@@ -14,6 +14,7 @@
 #include "model/status.hpp"
 #include "runtime/store_requests.hpp"
 #include "runtime/summary.hpp"
+#include "runtime/transfers.hpp"
 
 #include <functional>
 #include <memory>
@@ -90,6 +91,13 @@ class Runtime {
     void instances(std::optional<std::uint32_t> domain,
                    const std::string& topic,
                    std::function<void(Result<InstanceList>)> done);
+
+    // Of that domain, or of the first. It lives as long as the runtime. Error: not_found.
+    [[nodiscard]] Result<Transfers*> transfers(std::optional<std::uint32_t> domain);
+    // Answers with the number of groups. Errors: not_found (nothing is withheld), permission.
+    void adopt(std::optional<std::uint32_t> domain,
+               const std::string& topic,
+               std::function<void(Result<std::uint64_t>)> done);
 
     // Why the writers and readers of the topic are served or not. An unknown topic is an error that
     // names those it may have been meant for.

@@ -11,10 +11,6 @@
 namespace durability::runtime {
 namespace {
 
-tl::unexpected<Error> no_answer() {
-    return fail(Errc::unavailable, "the store takes no questions at the moment");
-}
-
 template <class Outcome>
 std::function<void(const Status&)> answer_with(std::shared_ptr<Outcome> sum,
                                                std::function<void(Result<Outcome>)> done) {
@@ -33,6 +29,10 @@ Status take_refusal(const Error& error, Outcome& sum) {
 }
 
 }  // namespace
+
+tl::unexpected<Error> StoreRequests::no_answer() {
+    return fail(Errc::unavailable, "the store takes no questions at the moment");
+}
 
 bool StoreRequests::ask(std::uint64_t ticket, store::Command command, Answered answered) {
     if (waiting_.size() >= max_waiting || !submit_(command)) return false;
@@ -70,6 +70,12 @@ bool StoreRequests::complete(store::Completion& completion) {
         ticket = begun->ticket;
     } else if (const auto* listed = std::get_if<store::InstancesListed>(&completion)) {
         ticket = listed->ticket;
+    } else if (const auto* topics = std::get_if<store::TopicsListed>(&completion)) {
+        ticket = topics->ticket;
+    } else if (const auto* read = std::get_if<store::ContentRead>(&completion)) {
+        ticket = read->ticket;
+    } else if (const auto* put = std::get_if<store::PutAnswered>(&completion)) {
+        ticket = put->ticket;
     } else {
         return false;
     }

@@ -60,10 +60,23 @@ class StoreRequests {
     // Of every group of that topic.
     void instances(std::string topic, PlanKeys plan_keys, InstancesDone done);
 
+    // Any command with a ticket whose `Answer` has a `result`, which `done` gets.
+    template <class Answer, class Question, class Done>
+    void send(Question question, Done done) {
+        question.ticket = ++last_ticket_;
+        const auto answered = [done](store::Completion& completion) {
+            done(std::move(std::get<Answer>(completion).result));
+        };
+        if (!ask(last_ticket_, std::move(question), answered)) done(no_answer());
+    }
+    // A command without an answer. False when the store has stopped.
+    [[nodiscard]] bool tell(store::Command command) { return submit_(command); }
+
     // True when the completion belonged to one of these questions.
     bool complete(store::Completion& completion);
 
   private:
+    [[nodiscard]] static tl::unexpected<Error> no_answer();
     void ask_status(bool totals_only, StatusDone done);
     using Answered = std::function<void(store::Completion&)>;
     // False, and nothing is called later, when the store takes no more.

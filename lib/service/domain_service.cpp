@@ -3,6 +3,7 @@
 #include "base/invariant.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/replay/replay.hpp"
+#include "service/topics/put_handler.hpp"
 #include "service/topics/stall_monitor.hpp"
 #include "service/topics/topic_manager.hpp"
 
@@ -37,7 +38,8 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
                groups_,
                options_.last_ticket,
                false,
-               options_.limits},
+               options_.limits,
+               TopicAccess(options_.credentials)},
       gate_(context_, std::move(options_.own_addresses)),
       numbers_(context_, options_.records),
       peers_(context_, participants_) {
@@ -79,12 +81,15 @@ void DomainService::start(Now now) {
     for (const store::Record& record : records) {
         replay_->progress().restore(record, options_.sides[Side::replay].is_new, now.mono);
         entities_.restore(record);
+        context_.access.restore(record);
         ingest_->restore(record);
         publishers_->restore(record);
         services_->restore(record.kind, record.key);
         peers_.restore(record, options_.sides[Side::ingest].is_new);
     }
     replay_->progress().migrate(records, now.mono);
+    for (const store::Record& record : records)
+        puts().restore(record);
     topics_->start(std::exchange(options_.groups, {}), !records.empty(), now);
     numbers_.extend(participants_);
     announce_due_ = after(now.mono, loading_timeout);
@@ -93,8 +98,7 @@ void DomainService::start(Now now) {
 void DomainService::start_offline(Now now) {
     phase_ = Phase::offline;
     for (const store::Record& record : std::exchange(options_.records, {})) {
-        replay_->progress().restore(record, false, now.mono);
-        entities_.restore(record);
+        context_.access.restore(record);
         publishers_->restore(record);
     }
     topics_->start(std::exchange(options_.groups, {}), false, now);
@@ -148,6 +152,16 @@ std::vector<TopicEffect> DomainService::reload(Config next, Now now) {
 
 void DomainService::describe_type(const std::string& topic, TypeGiven given) {
     topics_->describe_type(topic, std::move(given));
+}
+
+PutHandler DomainService::puts() {
+    return PutHandler({context_, phase_, *publishers_, *types_, *replay_, *topics_});
+}
+
+Result<std::uint64_t> DomainService::adopt(const std::string& topic, Now now) {
+    if (phase_ == Phase::ended)
+        return fail(Errc::unavailable, "the domain is restarting; try again");
+    return topics_->adopt(topic, now);
 }
 
 void DomainService::probe_covered(Now now) {
@@ -220,7 +234,8 @@ DomainView DomainService::view() const {
             *servers_,
             *ingest_,
             *replay_,
-            *stalls_};
+            *stalls_,
+            context_.access};
 }
 
 }  // namespace durability::service

@@ -31,6 +31,7 @@
 
 namespace durability::service {
 
+class PutHandler;
 class StallMonitor;
 class TopicManager;
 
@@ -113,6 +114,11 @@ class DomainService {
     // What the type of a topic is, by that name of the type: for groups that know it from nobody
     // else, now and later.
     void describe_type(const std::string& topic, TypeGiven given);
+
+    // --- for the control socket
+    [[nodiscard]] PutHandler puts();
+    // See TopicManager::adopt().
+    [[nodiscard]] Result<std::uint64_t> adopt(const std::string& topic, Now now);
 
     // For the functions of report/report.hpp.
     [[nodiscard]] DomainView view() const;

@@ -1,8 +1,10 @@
 #include "store/store.hpp"
 
 #include "store/maintenance/expiry.hpp"
+#include "store/operations/put_table.hpp"
 #include "store/operations/write_retry.hpp"
 #include "store/read/describe.hpp"
+#include "store/read/topic_state.hpp"
 #include "store/recovery/loaded_store.hpp"
 
 #include <tuple>
@@ -48,6 +50,12 @@ struct Store::Impl : LoadedStore {
     GroupFiles chores{{context, arrivals, quota, health, compactor, writers, lifecycle}};
     WriteRetry retry{
         {context, records, lock, quota, queue, health, writer, committer, compactor, chores}};
+    PutTable puts{{{context, arrivals, quota, queue, evictor, writers},
+                   arrivals,
+                   records,
+                   health,
+                   committer,
+                   lifecycle}};
 
     void execute(const OpenGroup& command, Out& out) { lifecycle.open_group(command, out); }
     void execute(const RemoveGroup& command, Out& out) { lifecycle.remove_group(command, out); }
@@ -70,6 +78,19 @@ struct Store::Impl : LoadedStore {
     }
     void execute(const QueryInventory& /*command*/, Out& out) {
         out.push_back(inventory_of(context, records));
+    }
+    void execute(const ListTopics& command, Out& out) {
+        out.push_back(list_topics(context, records, command.ticket));
+    }
+    void execute(ReadContent& command, Out& out) {
+        out.push_back(read_content(context, records, std::move(command)));
+    }
+    void execute(BeginPut& command, Out& /*out*/) { puts.begin(std::move(command)); }
+    void execute(const PutSamples& command, Out& out) { puts.add(command, out); }
+    void execute(CommitPut& command, Out& out) { puts.commit(std::move(command), out); }
+    void execute(const AbortPut& command, Out& /*out*/) { puts.abort(command.id); }
+    void execute(const WithholdGroup& command, Out& /*out*/) {
+        if (Group* const group = groups.find(command.key)) group->is_withheld = command.is_withheld;
     }
     void execute(SaveRecord& command, Out& out) { committer.save_record(std::move(command), out); }
     void execute(const EraseRecord& command, Out& /*out*/) {
@@ -137,6 +158,7 @@ struct Store::Impl : LoadedStore {
         const bool all = committer.must_sync_all(interval_due);
         migration.begin(out);
         SyncWork job = committer.new_job();
+        puts.add_work(job, out);
         add_group_work(job, out);
         compactor.add_slice_sync(job);
         add_migration_step(job);
@@ -180,6 +202,7 @@ struct Store::Impl : LoadedStore {
             end_sync(*job, out);
         }
         if (lock.is_lost()) return {};  // which was said
+        puts.abort_all();
         compactor.abandon_rewrite();
         writer.flush(out);
         Status result{};
@@ -258,6 +281,7 @@ Result<std::unique_ptr<Store>> Store::open(FileSystem& files,
     // On disk before the first of them is given out, unless the disk is full: then the next job
     // tries again.
     impl->arrivals.reserve(0);
+    ensure_store_id(impl->records);
     std::ignore = impl->records.sync();
     return std::unique_ptr<Store>(new Store(std::move(impl)));
 }
@@ -311,13 +335,15 @@ void Store::retry(std::vector<Completion>& out) {
 }
 
 bool Store::work_due() const {
-    return !impl_->lock.is_lost() && (impl_->recovery.is_loading() || impl_->compactor.work_due());
+    return !impl_->lock.is_lost() &&
+           (impl_->recovery.is_loading() || impl_->compactor.work_due() || impl_->puts.work_due());
 }
 bool Store::is_crowded() const {
     return !impl_->recovery.is_loading() && impl_->compactor.is_crowded();
 }
 void Store::do_slice(std::vector<Completion>& out) {
     if (!work_due()) return;
+    impl_->puts.do_slice(out);
     if (!impl_->recovery.is_loading()) return impl_->compactor.do_slice(out);
     if (Group* const loaded = impl_->recovery.load_slice(out))
         impl_->lifecycle.answer_waiting(*loaded, out);

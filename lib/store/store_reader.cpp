@@ -1,7 +1,9 @@
 #include "store/store_reader.hpp"
 
+#include "store/log/put_folder.hpp"
 #include "store/read/describe.hpp"
 #include "store/read/sample_reader.hpp"
+#include "store/read/topic_state.hpp"
 #include "store/recovery/loaded_store.hpp"
 
 namespace durability::store {
@@ -15,6 +17,7 @@ constexpr std::size_t bytes_at_once = 1U << 20U;
 struct StoreReader::Impl : LoadedStore {
     using LoadedStore::LoadedStore;
     SampleReader reader{context, arrivals};
+    std::optional<RecordFile::Table> publishers;  // read on first use
 };
 
 StoreReader::StoreReader(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -69,6 +72,21 @@ void StoreReader::for_each(GroupHandle group,
             }
         }
     }
+}
+
+std::unique_ptr<ContentSource> StoreReader::content(const std::string& topic) {
+    if (has_unfinished_put(impl_->files, impl_->options)) {
+        return std::make_unique<SnapshotContent>(fail(
+            Errc::unavailable, "an import was interrupted; start the daemon once to complete it"));
+    }
+    std::optional<RecordFile::Table>& records = impl_->publishers;
+    if (!records) {
+        // Without the records only the names of the nodes are missing.
+        std::ignore = scan_path(impl_->files,
+                                join(impl_->options.disk_directory, layout::records),
+                                record_sink(records.emplace()));
+    }
+    return std::make_unique<SnapshotContent>(take_snapshot(impl_->context, *records, topic));
 }
 
 }  // namespace durability::store

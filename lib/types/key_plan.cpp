@@ -8,6 +8,7 @@
 
 #include "base/md5.hpp"
 #include "base/sha256.hpp"
+#include "model/instance_number.hpp"
 #include "wire/cdr.hpp"
 
 #include <algorithm>
@@ -112,10 +113,11 @@ Result<KeyPlan> KeyPlan::from_type(const TypeLibrary& library, const TypeId& typ
     return from_program(std::move(program));
 }
 
-Result<KeyPlan> KeyPlan::from_layout(const std::vector<std::string>& layout) {
+Result<KeyPlan> KeyPlan::from_layout(const std::vector<std::string>& layout, HashRule names) {
     auto shape = shape_of_layout(layout);
     if (!shape) return tl::unexpected(shape.error());
     Program program;
+    program.names = names;
     program.shape = std::move(*shape);
     return from_program(std::move(program));
 }
@@ -163,7 +165,8 @@ std::optional<Buffer> KeyPlan::key_of_hash(const KeyHash& hash) const {
 
 std::optional<Buffer> KeyPlan::key_of_hash(const KeyHash& hash, const HashRule& rule) const {
     const KeyFormat format = format_of(rule);
-    if (program_->maximum_by(rule) >= unlimited_key) return std::nullopt;
+    if (rule.md5_by == HashRule::Measure::always || program_->maximum_by(rule) >= unlimited_key)
+        return std::nullopt;
     const Encoding encoding{format.version, format.order, Extensibility::closed, 0, ByteView(hash)};
     auto key = convert(
         program_->shape, encoding, {true, false, rule.is_by_id}, serialized_format, hash.size());
@@ -174,6 +177,11 @@ std::optional<Buffer> KeyPlan::key_of_hash(const KeyHash& hash, const HashRule& 
 
 InstanceKey KeyPlan::identify(ByteView serialized_key) const {
     const std::uint64_t tag = fits_key_hash() ? 0 : tag_of(serialized_key);
+    if (HashRule plain = program_->names; plain.md5_by == HashRule::Measure::always) {
+        plain.md5_by = HashRule::Measure::maximum;
+        return alias_of({key_hash_by(serialized_key, plain), tag},
+                        key_hash_by(serialized_key, program_->names));
+    }
     if (program_->names != HashRule{}) return {key_hash_by(serialized_key, program_->names), tag};
     return {tag == 0 ? padded(serialized_key) : md5(serialized_key), tag};
 }
@@ -182,6 +190,7 @@ KeyHash KeyPlan::key_hash_by(ByteView serialized_key, const HashRule& rule) cons
     const KeyFormat format = format_of(rule);
     const auto key = rewrite(program_->shape, serialized_key, format);
     if (!key) return {};
+    if (rule.md5_by == HashRule::Measure::always) return md5(*key);
     const std::size_t size =
         rule.md5_by == HashRule::Measure::maximum ? program_->maximum_by(rule) : key->size();
     return size > KeyHash{}.size() ? md5(*key) : padded(*key);

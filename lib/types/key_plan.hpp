@@ -11,6 +11,7 @@
 
 #include "base/bytes.hpp"
 #include "durability/error.hpp"
+#include "model/protection.hpp"
 #include "model/sample.hpp"
 
 #include <cstdint>
@@ -26,7 +27,8 @@ namespace durability::types {
 struct HashRule {
     enum class Measure : std::uint8_t {
         maximum,  // an MD5 if keys of the type can exceed a key hash
-        actual    // if this key does
+        actual,   // if this key does
+        always    // as DDS Security demands of a topic with encrypted payloads
     };
     std::int16_t representation{0};  // big-endian XCDR1 (0) or XCDR2 (2)
     Measure md5_by{Measure::maximum};
@@ -40,6 +42,12 @@ struct HashRule {
 
 inline constexpr HashRule fastdds_3_hash_rule{2, HashRule::Measure::maximum, false};
 
+// Key hashes are sent in clear, so with encrypted payloads they must not reveal a short key.
+[[nodiscard]] inline HashRule under_protection(HashRule rule, const Protection& protection) {
+    if (protection.payload == ProtectionKind::encrypt) rule.md5_by = HashRule::Measure::always;
+    return rule;
+}
+
 class KeyPlan {
   public:
     // `names` is the rule by which the topic's writers make key hashes: operations that come with
@@ -51,7 +59,8 @@ class KeyPlan {
                                                    HashRule names = {});
     // The members a payload begins with, such as {"int32", "string"}; "skip int64" is a member that
     // is not of the key. Error: invalid_argument, naming the element.
-    [[nodiscard]] static Result<KeyPlan> from_layout(const std::vector<std::string>& layout);
+    [[nodiscard]] static Result<KeyPlan> from_layout(const std::vector<std::string>& layout,
+                                                     HashRule names = {});
 
     // The serialized key of a data payload, encapsulation header included; nothing when the payload
     // does not hold a value of the type.

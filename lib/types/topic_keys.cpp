@@ -30,10 +30,12 @@ Result<KeyPlan> plan_keys(const GroupMeta& meta, const std::vector<std::string>&
     if (const auto type = described_type(meta)) {
         // Only Fast DDS 3 keeps the minimal description to itself.
         const HashRule rule = has_minimal_type(meta) ? HashRule{} : fastdds_3_hash_rule;
-        auto plan = KeyPlan::from_type(library_of(meta), *type, rule);
+        auto plan = KeyPlan::from_type(
+            library_of(meta), *type, under_protection(rule, meta.key.protection));
         if (plan || layout.empty()) return plan;
     }
-    if (!layout.empty()) return KeyPlan::from_layout(layout);
+    if (!layout.empty())
+        return KeyPlan::from_layout(layout, under_protection({}, meta.key.protection));
     return fail(Errc::not_found, "no description of the type, and no key layout in a rule");
 }
 

@@ -7,6 +7,7 @@
 #include "service/core/limit_book.hpp"
 #include "service/core/served_groups.hpp"
 #include "service/core/timing.hpp"
+#include "service/core/topic_access.hpp"
 #include "store/api/commands.hpp"
 
 #include <cstdint>
@@ -41,6 +42,7 @@ struct Context {
     // The store's queue is full: commands wait, nothing more is appended to them.
     bool store_blocked{false};
     LimitBook limits{};
+    TopicAccess access{};
 
     void report(Event event, std::string_view subject, Now now) {
         limits.note(event);

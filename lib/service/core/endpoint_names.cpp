@@ -1,5 +1,8 @@
 #include "service/core/endpoint_names.hpp"
 
+#include "base/md5.hpp"
+#include "model/group_codec.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -34,6 +37,11 @@ std::string writer_name(const GroupKey& key) {
     if (!key.type_hash.empty()) text += "\x1f" + to_hex(key.type_hash);
     if (key.stays_on_host) text += "\x1fhost";
     if (!key.offer.empty()) text += "\x1fqos" + to_hex(key.offer);
+    if (!key.protection.is_off()) {
+        Buffer encoded;
+        encode_group_key(key, encoded);
+        text += "\x1fprotected" + to_hex(md5(encoded));
+    }
     return text;
 }
 

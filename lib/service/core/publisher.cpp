@@ -61,6 +61,7 @@ Buffer encode(const Publisher& publisher) {
         out.i32(order.written.seconds);
         out.u32(order.written.fraction);
     }
+    if (publisher.vendor != vendor::unknown) out.u16(publisher.vendor.value);
     return value;
 }
 
@@ -81,7 +82,8 @@ std::optional<Publisher> decode_publisher(ByteView value) {
         order.written.seconds = in.i32();
         order.written.fraction = in.u32();
     }
-    if (!in.ok() || !location || publisher.origin > Publisher::Origin::old_store ||
+    if (in.remaining() >= sizeof(VendorId)) publisher.vendor.value = in.u16();
+    if (!in.ok() || !location || publisher.origin > Publisher::Origin::put ||
         publisher.end > Publisher::End::crash || publisher.outdated_for > Publisher::Readers::all)
         return std::nullopt;
     publisher.location = std::move(*location);

@@ -5,6 +5,7 @@
 #include "base/bytes.hpp"
 #include "base/time.hpp"
 #include "discovery/location.hpp"
+#include "model/guid.hpp"
 #include "model/rtps_time.hpp"
 
 #include <cstdint>
@@ -41,6 +42,7 @@ struct Publisher {
         discovered = 0,
         copied = 1,     // `location` is that of the router or daemon that sent the samples
         old_store = 2,  // `location` is not known
+        put = 3,        // no participant: the samples came through the control socket
     };
     enum class Readers : std::uint8_t {
         none = 0,
@@ -51,7 +53,7 @@ struct Publisher {
     End end{End::unknown};
     discovery::Location location{};
     std::string node{};     // of ROS 2; empty: not known
-    std::string program{};  // the name of the process; empty: not known
+    std::string program{};  // the name of the process, or the origin of a put; empty: not known
     bool is_of_earlier_boot{false};
     // The readers that may have had a newer value from a writer that the daemon did not record.
     Readers outdated_for{Readers::none};
@@ -59,6 +61,8 @@ struct Publisher {
     // a new sample has ended the hold.
     MonoTime held_since{MonoTime::max()};
     std::map<std::string, WriteOrder> frames{};  // the child frames, on a tf_static topic
+    // Set for a put, and for a Fast DDS writer whose GUID does not tell, as under DDS Security.
+    VendorId vendor{vendor::unknown};
 
     [[nodiscard]] bool is_live() const { return end == End::none; }
     [[nodiscard]] bool has_local_clock() const {

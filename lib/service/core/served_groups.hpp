@@ -94,6 +94,8 @@ struct ServedGroup {
 
     GroupMeta meta;
     const TopicRule* rule{nullptr};  // lives as long as the configuration in force
+    // In force on the wire. It differs from that of the key for samples of an earlier governance.
+    Protection protection;
     State state{State::opening};
     Origin origin{Origin::writer};
     // The store was asked to open it, or to put another contract in force, and has not answered (0:

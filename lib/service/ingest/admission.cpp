@@ -10,13 +10,6 @@
 namespace durability::service {
 namespace {
 
-// Empty: the writer does not describe its type.
-Buffer type_hash_of(const EndpointQos& qos) {
-    const auto information = types::decode_type_information(qos.type_information);
-    if (!information || !information->minimal) return {};
-    return {information->minimal->hash.begin(), information->minimal->hash.end()};
-}
-
 // See GroupKey::offer.
 Buffer offer_of(const EndpointQos& qos) {
     Buffer offer;
@@ -35,10 +28,17 @@ Buffer offer_of(const EndpointQos& qos) {
 
 }  // namespace
 
+Buffer type_hash_of(const EndpointQos& qos) {
+    const auto information = types::decode_type_information(qos.type_information);
+    if (!information || !information->minimal) return {};
+    return {information->minimal->hash.begin(), information->minimal->hash.end()};
+}
+
 // A reader may match one writer of a topic and not another. So a writer whose type description or
 // offered QoS differs from the first writer's gets a group, and a replay writer, of its own.
 GroupKey Admission::key_for(const discovery::EndpointData& writer) const {
     GroupKey key = group_key(writer);
+    key.protection = context_.access.protection_of(key.topic);
     const auto is_member = [&] {
         const ServedGroup* group = context_.groups.find(key);
         return group != nullptr && group->knows(writer);
@@ -72,6 +72,8 @@ Admission::Candidate Admission::judge(const discovery::EndpointData& writer) con
     if (result.verdict == ServeVerdict::serve && result.location.is_confined &&
         !result.location.is_local)
         result.verdict = ServeVerdict::confined_elsewhere;
+    if (result.verdict == ServeVerdict::serve && context_.access.denial(key))
+        result.verdict = ServeVerdict::access_denied;
     if (result.verdict != ServeVerdict::serve || !is_crash_cover(rule, key.durability))
         return result;
     const RosGraph::Kind kind = graph_.kind_of(writer.guid.prefix);

@@ -14,6 +14,9 @@
 
 namespace durability::service {
 
+// See GroupKey::type_hash. Empty: the writer does not describe its type.
+[[nodiscard]] Buffer type_hash_of(const EndpointQos& qos);
+
 class Admission {
   public:
     struct Candidate {

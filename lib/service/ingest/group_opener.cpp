@@ -29,7 +29,7 @@ std::string describe(const Contract& contract) {
 }  // namespace
 
 void GroupOpener::open(GroupMeta meta, ServedGroup::Origin origin, Now now) {
-    if (context_.groups.find(meta.key) != nullptr) return;
+    if (context_.groups.find(meta.key) != nullptr || report_denial(meta.key, now)) return;
     if (is_full()) {
         context_.report(
             make_event(EventKind::ResourceLimit,
@@ -42,6 +42,12 @@ void GroupOpener::open(GroupMeta meta, ServedGroup::Origin origin, Now now) {
     }
     ServedGroup& group = context_.groups.add(std::move(meta));
     group.origin = origin;
+    group.protection = context_.access.protection_of(group.meta.key.topic);
+    // The group takes new samples again, for which the operator has not vouched.
+    if (group.protection == group.meta.key.protection) {
+        if (auto erase = context_.access.forget_adoption(group.meta.key))
+            context_.commands.emplace_back(*std::move(erase));
+    }
     group.rule = find_rule(context_.config.topics, group.meta.key);
     ask_store(group, group.meta);
 }
@@ -142,6 +148,17 @@ bool GroupOpener::tick(Now now) {
         context_.groups.remove(*group);
     }
     return was_full && !is_full();
+}
+
+bool GroupOpener::report_denial(const GroupKey& key, Now now) {
+    const auto denied = context_.access.denial(key);
+    if (!denied) return false;
+    context_.report(context_.domain_event(
+                        EventKind::AccessDenied,
+                        {{"topic", key.topic}, {"reason", denied->reason}, {"cure", denied->cure}}),
+                    key.topic,
+                    now);
+    return true;
 }
 
 void GroupOpener::report_served(const ServedGroup& group, Now now) {

@@ -31,6 +31,8 @@ class GroupOpener {
         return context_.groups.size() >= context_.config.limits.served_groups;
     }
 
+    // Returns whether the daemon's own grant denies the group.
+    bool report_denial(const GroupKey& key, Now now);
     void report_served(const ServedGroup& group, Now now);
     // Reports once that the writer announces another contract than the one in force.
     void report_conflict(const ServedGroup& group, SourceWriter& writer, Now now);

@@ -41,6 +41,8 @@ void Ingest::on_writer_found(const discovery::EndpointData& writer, Now now) {
     }
     if (group == nullptr) {
         admission_.refuse(candidate);
+        if (candidate.verdict == ServeVerdict::access_denied)
+            opener_.report_denial(group_key(writer), now);
         // A writer that waits for its node's name is recorded soon, and must not be acknowledged.
         if (candidate.verdict != ServeVerdict::unnamed_node) readers_.attach_echoes(writer);
         return;

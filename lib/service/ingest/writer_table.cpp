@@ -27,6 +27,8 @@ Publisher WriterTable::describe(const SourceWriter& writer) const {
                         .node = parts_.graph.node_of(writer.data.guid)};
     if (const auto* owner = participant_.spdp().find(writer.data.guid.prefix))
         publisher.program = program_of(owner->data);
+    if (!discovery::is_fastdds(writer.source.prefix) && writer.data.vendor == vendor::eprosima)
+        publisher.vendor = writer.data.vendor;
     return publisher;
 }
 

@@ -314,6 +314,17 @@ void Delivery::on_copied(const Guid& reader, const CopiedSource& copied) {
         copied.source, copied.since, "another daemon has sent samples that this one missed");
 }
 
+void Delivery::on_put(std::span<const Guid> sources) {
+    for (auto& [guid, reader] : readers_) {
+        if (!reader.wants_history()) continue;
+        for (const Guid& source : sources) {
+            resend(guid, source);
+            // A search that is under way would find only some of the samples. The next finds all.
+            if (reader.state == State::deciding) reader.claim.sources[source].is_foreign = true;
+        }
+    }
+}
+
 // --- the store
 
 void Delivery::on_listed(const store::SamplesListed& page, Now now) {

@@ -45,6 +45,8 @@ class Delivery {
     void on_live(const Guid& reader, const LiveSample& live, std::size_t superseded);
     // The reader may lack the samples that another daemon has sent.
     void on_copied(const Guid& reader, const CopiedSource& copied);
+    // No reader has the samples of these writers.
+    void on_put(std::span<const Guid> sources);
     // The reader may lack any sample of the source.
     void resend(const Guid& reader, const Guid& source) {
         readers_.at(reader).withheld[source] = 0;

@@ -195,6 +195,9 @@ MonoTime DomainFacts::last_newcomer(const LateReader& reader) const {
 bool DomainFacts::is_foreign(const ServedGroup& group,
                              const Publisher& publisher,
                              const LateReader& reader) {
+    // A put counts as a publisher on this host, with every transport and discovery server.
+    if (publisher.origin == Publisher::Origin::put)
+        return reader.location.is_confined && !reader.location.is_local;
     if (publisher.origin == Publisher::Origin::copied && reader.location.is_confined &&
         !group.meta.key.stays_on_host)
         return true;
@@ -279,6 +282,11 @@ std::set<std::string> DomainFacts::outdated_frames(const ServedGroup& group,
         }
     }
     return outdated;
+}
+
+bool DomainFacts::sends_key_hashes(const Guid& source) const {
+    return discovery::is_fastdds(source.prefix) ||
+           from_.publishers.of(source).vendor == vendor::eprosima;
 }
 
 bool DomainFacts::share_frames(const Guid& source, const Guid& other) const {

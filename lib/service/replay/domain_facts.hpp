@@ -82,6 +82,9 @@ class DomainFacts final : public DeliveryFacts {
     [[nodiscard]] std::vector<ArrivalRange> unacknowledged(const DeliveryKey& key,
                                                            const Guid& reader) const override;
 
+    // Whether the writer sends a key hash with every sample, as Fast DDS does.
+    [[nodiscard]] bool sends_key_hashes(const Guid& source) const;
+
   private:
     [[nodiscard]] static bool is_foreign(const ServedGroup& group,
                                          const Publisher& publisher,

@@ -74,8 +74,10 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     samples.reserve(read.samples.size());
     std::size_t superseded = 0;
     for (const store::ReadSample& sample : read.samples) {
+        const HashForm form{sample.meta.key && facts_.sends_key_hashes(sample.meta.id.writer),
+                            to_fastdds_3};
         rtps::ReplaySample& replay = samples.emplace_back(
-            to_replay(sample, read.bytes, delivery->group(), reader.data.vendor, to_fastdds_3));
+            to_replay(sample, read.bytes, delivery->group(), reader.data.vendor, form));
         if (!replay.available) continue;
         replay.available = screen(*delivery, reader, sample, replay);
         if (replay.available) {

@@ -96,6 +96,20 @@ void ReaderProgress::add_missing(const DeliveryKey& key, const Guid& reader, Arr
     set_missing(key, reader, std::move(missing));
 }
 
+void ReaderProgress::add_missing_for_all(EntityId writer, std::span<const ArrivalRange> ranges) {
+    for (auto& [key, process] : of_writer(processes_, writer)) {
+        for (auto& [reader, covered] : process.readers) {
+            std::vector<ArrivalRange> missing = covered.missing;
+            for (const ArrivalRange& range : ranges) {
+                if (range.first <= covered.until)
+                    missing.push_back({range.first, std::min(range.last, covered.until)});
+            }
+            covered.miss_only(std::move(missing));
+        }
+        if (!process.readers.empty()) save(key);
+    }
+}
+
 void ReaderProgress::forget_reader(const DeliveryKey& key, const Guid& reader) {
     const auto process = processes_.find(key);
     if (process != processes_.end() && process->second.readers.erase(reader) != 0) save(key);

@@ -56,6 +56,8 @@ class ReaderProgress {
     void on_begun(const DeliveryKey& key, const Guid& reader);
     void set_missing(const DeliveryKey& key, const Guid& reader, std::vector<ArrivalRange> ranges);
     void add_missing(const DeliveryKey& key, const Guid& reader, ArrivalRange range);
+    // No reader of the replay writer has these samples, whenever it was present.
+    void add_missing_for_all(EntityId writer, std::span<const ArrivalRange> ranges);
     void forget_reader(const DeliveryKey& key, const Guid& reader);
     // The store answers with `ticket`, unless that is 0.
     void save(const DeliveryKey& key, std::uint64_t ticket = 0);

@@ -97,6 +97,13 @@ void Replay::on_writer_ended(const EndedWriter& ended, Now now) {
     }
 }
 
+void Replay::on_put(const ServedGroup& group, std::span<const Guid> sources) {
+    for (Delivery* delivery : deliveries_.of_group(group)) {
+        delivery->on_put(sources);
+        deliveries_.wake(*delivery);
+    }
+}
+
 void Replay::on_publishers_changed(const std::string& topic) {
     for (const Delivery* delivery : deliveries_.of_topic(topic))
         deliveries_.wake(*delivery);

@@ -38,15 +38,23 @@ std::optional<Buffer> key_payload_of(const store::ReadSample& sample, const Serv
 std::optional<KeyHash> key_hash_of(const store::ReadSample& sample,
                                    const ServedGroup& group,
                                    PayloadKind payload,
-                                   bool to_fastdds_3) {
+                                   HashForm form) {
+    using types::under_protection;
     if (!sample.meta.key) return std::nullopt;
     const auto& plan = group.types.key_plan;
+    // Payload encryption, which changes the hash of a short key, was switched on or off since.
+    const bool is_stale =
+        under_protection({}, group.meta.key.protection) != under_protection({}, group.protection);
     // Writers of Fast DDS tell the hash of every sample, and readers keep to it (fact sheet 6.6).
-    if (!plan || discovery::is_fastdds(sample.meta.id.writer.prefix)) return sample.meta.key->hash;
+    if (!is_stale && (!plan || form.is_from_fastdds)) return sample.meta.key->hash;
     // The writer told none: the reader makes it of the payload, by its own rule.
     if (payload == PayloadKind::data) return std::nullopt;
-    const auto key = to_fastdds_3 ? key_of(sample, *plan) : std::nullopt;
-    return key ? plan->key_hash_by(*key, types::fastdds_3_hash_rule) : sample.meta.key->hash;
+    const auto key =
+        plan && (form.is_to_fastdds_3 || is_stale) ? key_of(sample, *plan) : std::nullopt;
+    if (!plan || !key) return sample.meta.key->hash;
+    const types::HashRule rule =
+        form.is_to_fastdds_3 ? types::fastdds_3_hash_rule : types::HashRule{};
+    return plan->key_hash_by(*key, under_protection(rule, group.protection));
 }
 
 // An operation in the form in which the reader's vendor finds the right instance (fact sheet 6.8).
@@ -86,7 +94,7 @@ rtps::ReplaySample to_replay(const store::ReadSample& sample,
                              const std::shared_ptr<const std::vector<Buffer>>& bytes,
                              const ServedGroup& group,
                              VendorId vendor,
-                             bool to_fastdds_3) {
+                             HashForm form) {
     rtps::ReplaySample replay;
     replay.arrival = sample.arrival;
     replay.available = sample.retained;
@@ -106,7 +114,7 @@ rtps::ReplaySample to_replay(const store::ReadSample& sample,
     }
 
     wire::InlineQos qos;
-    qos.key_hash = key_hash_of(sample, group, replay.payload_kind, to_fastdds_3);
+    qos.key_hash = key_hash_of(sample, group, replay.payload_kind, form);
     qos.status_info = static_cast<std::uint32_t>(sample.meta.lifecycle);
     qos.original_writer = sample.meta.id;
     qos.related = sample.meta.related;

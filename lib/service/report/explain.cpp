@@ -144,7 +144,7 @@ void explain_writers(const DomainSnapshot& domain, TopicExplanation& result) {
         const auto refused = unserved.find(guid);
         if (refused == unserved.end()) continue;
         const auto& [copy, verdict, rule, location] = refused->second;
-        const ServeReason reason = explain(verdict, rule, data.topic, data.qos.durability);
+        const ServeReason reason = why_not_recorded(domain, data, verdict, rule);
         writer.reason = reason.text;
         writer.cure = reason.cure;
     }

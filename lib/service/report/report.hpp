@@ -6,6 +6,7 @@
 #include "model/status.hpp"
 #include "service/core/domain_options.hpp"
 #include "service/core/served_groups.hpp"
+#include "service/rules/contract_resolver.hpp"
 
 #include <map>
 #include <optional>
@@ -23,6 +24,7 @@ class Replay;
 class RosGraph;
 class SecuredPeers;
 class StallMonitor;
+class TopicAccess;
 class Delivery;
 struct LateReader;
 
@@ -42,6 +44,7 @@ struct DomainView {
     const Ingest& ingest;
     const Replay& replay;
     const StallMonitor& stalls;
+    const TopicAccess& access;
 };
 
 // The domain at one time, with the figures that the store gave.
@@ -75,6 +78,11 @@ struct LeftOut {
                                          const Delivery& delivery,
                                          const LateReader& late);
 [[nodiscard]] EndpointOwner owner_of(const DomainSnapshot& domain, Side side, const Guid& endpoint);
+// Why a writer is not recorded, and the fix.
+[[nodiscard]] ServeReason why_not_recorded(const DomainView& domain,
+                                           const discovery::EndpointData& writer,
+                                           ServeVerdict verdict,
+                                           const TopicRule* rule);
 // Where peers reach the daemon.
 [[nodiscard]] std::vector<std::string> addresses(const DomainView& domain);
 // By source, the first number that the topic's live publishers hold themselves.

@@ -117,6 +117,12 @@ TopicStatus status_of(const DomainView& domain, const store::GroupStatus& stored
     const ServeReason reason =
         explain(lacks_room ? ServeVerdict::no_room : verdict, rule, key.topic, key.durability);
     topic.rule = origin_of(rule);
+    if (auto obstacle = domain.access.obstacle(key)) {
+        topic.withheld = true;
+        put_state(
+            topic, TopicState::stored, std::move(obstacle->reason), std::move(obstacle->cure));
+        return topic;
+    }
     put_state(topic,
               TopicState::stored,
               lacks_room ? reason.text : "of its writers: " + reason.text,
@@ -129,7 +135,9 @@ WriterStatus status_of(const DomainSnapshot& domain,
                        const store::WriterStatus& known,
                        const ServedGroup* group) {
     WriterStatus writer = store::writer_status(stored, known);
-    writer.owner.node = domain.publishers.of(known.source_writer).node;
+    const Publisher& publisher = domain.publishers.of(known.source_writer);
+    writer.owner.node = publisher.node;
+    if (publisher.origin == Publisher::Origin::put) writer.owner.program = publisher.program;
     if (group == nullptr) return writer;
     if (const auto found = group->oversized.find(known.source_writer);
         found != group->oversized.end())
@@ -164,7 +172,7 @@ std::vector<TopicStatus> not_kept(const DomainView& domain) {
         topic.type = data.type;
         topic.durability = data.qos.durability;
         topic.rule = origin_of(rule);
-        const ServeReason reason = explain(verdict, rule, data.topic, data.qos.durability);
+        const ServeReason reason = why_not_recorded(domain, data, verdict, rule);
         put_state(topic, TopicState::not_kept, reason.text, reason.cure);
     }
     std::vector<TopicStatus> result;
@@ -248,6 +256,17 @@ EndpointOwner owner_of(const DomainSnapshot& domain, Side side, const Guid& endp
     return owner;
 }
 
+ServeReason why_not_recorded(const DomainView& domain,
+                             const discovery::EndpointData& writer,
+                             ServeVerdict verdict,
+                             const TopicRule* rule) {
+    if (verdict == ServeVerdict::access_denied) {
+        if (auto denied = domain.access.denial(group_key(writer)))
+            return {std::move(denied->reason), std::move(denied->cure)};
+    }
+    return explain(verdict, rule, writer.topic, writer.qos.durability);
+}
+
 std::map<Guid, SequenceNumber> latched(const DomainView& domain, const std::string& topic) {
     std::map<Guid, SequenceNumber> result;
     for (const ServedGroup* group : domain.groups.of_topic(topic)) {
@@ -317,7 +336,7 @@ DomainStatus domain_status(const DomainSnapshot& domain) {
 std::vector<LeftOut> stored_and_left_out(const DomainView& domain, const std::string& topic) {
     std::vector<LeftOut> result;
     for (const auto& [key, meta] : domain.dormant) {
-        if (key.topic != topic) continue;
+        if (key.topic != topic || domain.access.obstacle(key)) continue;
         std::optional<Contract> contract;
         if (meta.contract_source == ContractSource::rule) contract = meta.contract;
         result.push_back({key.type, key.keyed, key.durability, contract});

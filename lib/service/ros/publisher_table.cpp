@@ -78,6 +78,7 @@ void PublisherTable::on_alive(const ServedGroup& group,
         publisher.end = Publisher::End::none;
         publisher.location = seen.location;
         publisher.program = seen.program;
+        publisher.vendor = seen.vendor;
         if (!seen.node.empty()) publisher.node = seen.node;
         publisher.is_of_earlier_boot = false;
         publisher.held_since = MonoTime::max();
@@ -113,6 +114,14 @@ void PublisherTable::on_copy(ServedGroup& group,
         publisher.location = sender;
     });
     lives_.at(source).first_write = now;
+}
+
+void PublisherTable::on_put(const Guid& source, const Publisher& publisher, MonoTime now) {
+    lives_[source] = {.publisher = publisher, .first_write = now};
+}
+
+std::uint64_t PublisherTable::reserve_frame_order(std::uint64_t count) {
+    return std::exchange(last_received_, last_received_ + count);
 }
 
 void PublisherTable::on_sample(const ServedGroup& group, const SampleMeta& meta, ByteView payload) {

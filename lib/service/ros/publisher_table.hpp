@@ -35,6 +35,10 @@ class PublisherTable {
                  const Guid& source,
                  const discovery::Location& sender,
                  MonoTime now);
+    // The put has stored the publisher's record itself.
+    void on_put(const Guid& source, const Publisher& publisher, MonoTime now);
+    // Takes `count` values of WriteOrder::received, and returns the one before them.
+    [[nodiscard]] std::uint64_t reserve_frame_order(std::uint64_t count);
     void on_sample(const ServedGroup& group, const SampleMeta& meta, ByteView payload);
     void on_end(const ServedGroup& group,
                 const Guid& source,

@@ -26,7 +26,8 @@ bool is_successor(const PublisherLife& earlier, const PublisherLife& later, bool
         return false;
     // Many processes run one program, each with its own frames or instances.
     if (old.node.empty() && !has_one_value) return false;
-    if (old.node.empty() && old.program.empty()) return true;
+    if (old.node.empty() && (old.program.empty() || old.origin == Publisher::Origin::put))
+        return true;
     return has_same_identity(old, later.publisher) && later.appeared >= earlier.ended;
 }
 
@@ -35,9 +36,10 @@ bool is_successor(const PublisherLife& earlier, const PublisherLife& later, bool
 bool has_same_identity(const Publisher& earlier, const Publisher& later) {
     const bool is_same_host = earlier.location.is_local == later.location.is_local &&
                               earlier.location.host == later.location.host;
-    if (!is_same_host && earlier.origin != Publisher::Origin::old_store) return false;
+    const bool is_put = earlier.origin == Publisher::Origin::put;
+    if (!is_same_host && !is_put && earlier.origin != Publisher::Origin::old_store) return false;
     if (!earlier.node.empty()) return without_process(earlier.node) == without_process(later.node);
-    return !earlier.program.empty() && earlier.program == later.program;
+    return !is_put && !earlier.program.empty() && earlier.program == later.program;
 }
 
 bool is_succeeded(const PublisherLife& earlier,

@@ -139,6 +139,8 @@ ServeReason explain(ServeVerdict verdict,
         case ServeVerdict::confined_elsewhere:
             return {"the writer is confined to another host",
                     "run a daemon on that host, or name the host in network.peers"};
+        case ServeVerdict::access_denied:
+            return {"the daemon's permissions deny the topic", "grant it to the daemon's enclave"};
     }
     return {};
 }

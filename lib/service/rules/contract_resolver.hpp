@@ -43,6 +43,7 @@ enum class ServeVerdict : std::uint8_t {
     other_host,
     // Under any rule:
     confined_elsewhere,
+    access_denied,  // by the daemon's own grant; TopicAccess::denial() has the details
 };
 
 // Whether a writer that offers `offered` under this topic and rule (nullptr: none) is served.

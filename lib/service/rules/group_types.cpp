@@ -254,7 +254,8 @@ void GroupTypes::complete_of_reader(ServedGroup& group) {
     GroupType& types = group.types;
     types.state = GroupType::State::untold;
     if (const auto type = types.library.best_of(types.wanted)) {
-        auto plan = types::KeyPlan::from_type(types.library, *type);
+        auto plan = types::KeyPlan::from_type(
+            types.library, *type, types::under_protection({}, group.meta.key.protection));
         if (plan) types.reader_plan = std::move(*plan);
     }
     types.library = {};

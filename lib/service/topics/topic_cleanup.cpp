@@ -101,6 +101,9 @@ void TopicManager::remove_unneeded(const store::EmptyGroups& empty, Now now) {
         if (group != nullptr && is_needed(*group)) continue;
         if (group != nullptr) withdraw(*group, ServeVerdict::serve, now);
         dormant_.erase(key);
+        withheld_.erase(key);
+        if (auto erase = context_.access.forget_adoption(key))
+            context_.commands.emplace_back(*std::move(erase));
         context_.commands.emplace_back(store::RemoveGroup{key});
         is_any_gone = true;
     }

@@ -21,8 +21,9 @@ bool is_exact(const TopicRule& rule) {
 }
 
 // The group that such a rule names.
-GroupKey key_of(const TopicRule& rule) {
+GroupKey key_of(const TopicRule& rule, const TopicAccess& access) {
     GroupKey key;
+    key.protection = access.protection_of(rule.topic);
     key.topic = rule.topic;
     key.type = rule.type;
     key.keyed = rule.keyed == KeyedChoice::yes;
@@ -64,6 +65,7 @@ void TopicManager::open_dormant(Now now) {
     if (phase_ == Phase::offline) return;
     for (auto at = dormant_.begin(); at != dormant_.end();) {
         const auto one = at++;
+        if (withhold(one->first, now)) continue;
         const TopicRule* rule = find_rule(context_.config.topics, one->first);
         if (judge_qos(rule, one->first, one->second.qos) != ServeVerdict::serve) continue;
         // A changed rule wins over the stored contract (semantics.md, section 3).
@@ -76,12 +78,48 @@ void TopicManager::open_dormant(Now now) {
     }
 }
 
+bool TopicManager::withhold(const GroupKey& key, Now now) {
+    const auto obstacle = context_.access.obstacle(key);
+    if (!obstacle) return false;
+    if (!withheld_.insert(key).second) return true;
+    context_.commands.emplace_back(store::WithholdGroup{key});
+    if (ingest_.opener().report_denial(key, now)) return true;
+    context_.events.report_always(
+        context_.domain_event(
+            EventKind::TopicWithheld,
+            {{"topic", key.topic}, {"reason", obstacle->reason}, {"cure", obstacle->cure}}),
+        now);
+    return true;
+}
+
+Result<std::uint64_t> TopicManager::adopt(const std::string& topic, Now now) {
+    std::vector<GroupKey> keys;
+    for (const auto& [key, meta] : dormant_) {
+        if (key.topic != topic) continue;
+        if (const auto denied = context_.access.denial(key))
+            return fail(Errc::permission, denied->reason + "; " + denied->cure);
+        if (context_.access.withholding(key)) keys.push_back(key);
+    }
+    if (keys.empty()) return 0;
+    for (const GroupKey& key : keys) {
+        context_.commands.emplace_back(context_.access.adopt(key));
+        context_.commands.emplace_back(store::WithholdGroup{key, false});
+        withheld_.erase(key);
+    }
+    context_.events.report_always(
+        context_.domain_event(EventKind::TopicAdopted,
+                              {{"topic", topic}, {"groups", std::to_string(keys.size())}}),
+        now);
+    open_dormant(now);
+    return keys.size();
+}
+
 void TopicManager::open_exact_rules(Now now) {
     if (phase_ == Phase::offline) return;
     for (const TopicRule& rule : context_.config.topics) {
         if (!is_exact(rule)) continue;
         GroupMeta meta;
-        meta.key = key_of(rule);
+        meta.key = key_of(rule, context_.access);
         meta.qos.durability = meta.key.durability;
         meta.qos.reliability = ReliabilityKind::reliable;
         resolve(&rule, std::nullopt, context_.config.default_contract).apply_to(meta);
@@ -94,7 +132,7 @@ bool TopicManager::is_needed(const ServedGroup& group) const {
     if (group.state != ServedGroup::State::open || group.ticket != 0 || !group.writers.empty())
         return true;
     return std::ranges::any_of(context_.config.topics, [&](const TopicRule& rule) {
-        return is_exact(rule) && key_of(rule) == group.meta.key;
+        return is_exact(rule) && key_of(rule, context_.access) == group.meta.key;
     });
 }
 

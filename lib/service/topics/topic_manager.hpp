@@ -8,6 +8,7 @@
 #include "service/rules/group_types.hpp"
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,8 @@ class TopicManager {
     // Applies the context's new rules as a restart would (semantics.md, section 3). Until then, the
     // groups point to the rules of `before`.
     [[nodiscard]] std::vector<TopicEffect> reload(const Config& before, Now now);
+    // Serves the topic's withheld groups from now on, and returns their number. Error: permission.
+    [[nodiscard]] Result<std::uint64_t> adopt(const std::string& topic, Now now);
 
     // --- types: a group is announced once its type is known or no longer awaited
     void describe_type(const std::string& topic, TypeGiven given);
@@ -50,7 +53,7 @@ class TopicManager {
     void tick(Now now);
     [[nodiscard]] MonoTime next_deadline() const;
     void remove_unneeded(const store::EmptyGroups& empty, Now now);
-    // The store has refused a removal.
+    // The store has a group that is not served: it has refused a removal, or a put has made it.
     void on_group_kept(const store::GroupKept& kept, Now now);
     // Disposes the endpoints, also of an earlier run, that belong to no group.
     void retract_unowned(Now now);
@@ -63,6 +66,8 @@ class TopicManager {
 
   private:
     void open_dormant(Now now);
+    // Returns whether DDS Security keeps the stored group from being served.
+    [[nodiscard]] bool withhold(const GroupKey& key, Now now);
     void open_exact_rules(Now now);
     void give_type(ServedGroup& group);
     void reconfigure_store(const Config& before);
@@ -83,6 +88,7 @@ class TopicManager {
     GroupTypes& types_;
     bool is_successor_;                      // these participants replace others of the same run
     std::map<GroupKey, GroupMeta> dormant_;  // stored, but not served
+    std::set<GroupKey> withheld_;            // of these, those that withhold() has reported
     std::map<std::string, std::vector<TypeGiven>> given_types_;  // by topic
     MonoTime absent_due_{MonoTime::max()};  // stored writers that are not back count as ended
     MonoTime owners_due_{MonoTime::max()};  // the same under EXCLUSIVE ownership

@@ -11,17 +11,20 @@
 #include "durability/event.hpp"
 #include "model/group.hpp"
 #include "model/sample.hpp"
-#include "model/topic_content.hpp"
+#include "model/transfer.hpp"
 #include "store/api/key_finder.hpp"
 #include "store/api/store_status.hpp"
 
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <variant>
@@ -251,6 +254,51 @@ struct Reconfigure {
     // Groups whose keys may be found where they were not: their samples find their instances.
     std::vector<GroupKey> keys_changed;
 };
+// Nothing of a group expires while its samples are withheld from readers.
+struct WithholdGroup {
+    GroupKey key;
+    bool is_withheld{true};
+};
+
+// The revisions of all topics.
+struct ListTopics {
+    std::uint64_t ticket{0};
+};
+class Snapshot;
+// Without a snapshot, takes one and answers with its encoded description. With it, answers with the
+// next piece of its encoded samples. One command at a time may use a snapshot.
+struct ReadContent {
+    std::uint64_t ticket{0};
+    std::string topic;
+    std::shared_ptr<Snapshot> snapshot;
+};
+// A put replaces the samples of a topic, in all its groups. It ends with the first error, with the
+// answer to CommitPut, or with AbortPut; only a commit changes anything.
+struct BeginPut {
+    std::uint64_t id{0};
+    TopicDescription description;  // with this store's contracts, and GUIDs of put_writer.hpp
+    PutMode mode{PutMode::replace};
+    bool dry_run{false};
+    bool has_frames{false};  // a newer sample outdates only parts of an older one
+    // Whether a payload may be sent to the group's readers. Pure; may be empty.
+    std::function<bool(const GroupKey&, ByteView)> is_readable{};
+    WallTime now{};
+};
+struct PutSamples {
+    std::uint64_t ticket{0};
+    std::uint64_t id{0};
+    Buffer piece;  // of the encoded samples; it may end anywhere
+};
+// Answered when a power cut cannot undo the put any more.
+struct CommitPut {
+    std::uint64_t ticket{0};
+    std::uint64_t id{0};
+    std::set<Guid> live{};          // source writers whose samples stay
+    std::vector<Record> records{};  // saved before the put takes effect, if it does
+};
+struct AbortPut {
+    std::uint64_t id{0};
+};
 using Command = std::variant<OpenGroup,
                              RemoveGroup,
                              SetGroupType,
@@ -268,7 +316,14 @@ using Command = std::variant<OpenGroup,
                              ListInstances,
                              Reconfigure,
                              QueryStatus,
-                             QueryInventory>;
+                             QueryInventory,
+                             WithholdGroup,
+                             ListTopics,
+                             ReadContent,
+                             BeginPut,
+                             PutSamples,
+                             CommitPut,
+                             AbortPut>;
 
 struct KnownWriter {
     Guid source_writer;
@@ -440,6 +495,30 @@ struct Inventory {
     std::vector<OpenedGroup> groups;
     std::vector<Record> records;  // of all kinds but the store's own
 };
+struct TopicsListed {
+    std::uint64_t ticket{0};
+    Result<Feed> result;  // without domain and state, and without what live writers add
+};
+struct ContentPiece {
+    std::shared_ptr<Snapshot> snapshot{};  // null: this piece is the last
+    Buffer bytes{};
+};
+struct ContentRead {
+    std::uint64_t ticket{0};
+    Result<ContentPiece> result;
+};
+struct PutResult {
+    PutOutcome::Kind kind{PutOutcome::Kind::stored};
+    Revision revision{};
+    bool has_changed{false};
+    std::vector<ArrivalRange> arrivals{};  // of the put's samples so far; not set by the commit
+    std::vector<OpenedGroup> groups{};     // that have got samples
+};
+// The answer to PutSamples and to CommitPut.
+struct PutAnswered {
+    std::uint64_t ticket{0};
+    Result<PutResult> result;
+};
 using Completion = std::variant<GroupOpened,
                                 EmptyGroups,
                                 WriterForgotten,
@@ -458,6 +537,9 @@ using Completion = std::variant<GroupOpened,
                                 StoreLost,
                                 StoreEvent,
                                 StatusReport,
-                                Inventory>;
+                                Inventory,
+                                TopicsListed,
+                                ContentRead,
+                                PutAnswered>;
 
 }  // namespace durability::store

@@ -18,6 +18,7 @@ TopicStatus topic_status(const GroupStatus& group) {
     topic.partitions = group.meta.key.partitions;
     topic.representation = group.meta.key.representation;
     topic.durability = group.meta.key.durability;
+    topic.is_protected = !group.meta.key.protection.is_off();
     topic.storage = group.meta.storage;
     topic.contract = group.meta.contract;
     topic.contract_source = group.meta.contract_source;

@@ -42,6 +42,7 @@ struct Chore {
 
     // Not begun when a file or folder of this group could not be synced: `done` hears why.
     std::optional<GroupHandle> group;
+    std::vector<GroupHandle> further_groups;  // the same, of a chore that is about several
     // They run on another thread, so each owns what it refers to.
     std::vector<std::function<Status(FileSystem&)>> steps;
     std::function<void(const Status& outcome, std::vector<Completion>& out)> done;

@@ -10,7 +10,10 @@ void encode_group_frame(const GroupMeta& meta, Buffer& out) {
 
 Buffer encode_meta_file(const GroupMeta& meta, const GroupHash& hash) {
     Buffer content;
-    encode_file_header({.type = FileType::meta, .group = hash}, content);
+    encode_file_header({.type = FileType::meta,
+                        .incompatible_flags = incompatible_flags_of(meta.key),
+                        .group = hash},
+                       content);
     encode_group_frame(meta, content);
     return content;
 }

@@ -85,8 +85,9 @@ HeaderVerdict decode_file_header(ByteView bytes, FileHeader& header) {
     if (!sound) return HeaderVerdict::damaged;
     // The checksum holds, so a value we do not know was meant.
     const bool has_salt = header.version >= 2;
+    const std::uint32_t known_flags = header.version >= 4 ? protected_flag : 0;
     header.salt = has_salt ? size_or_salt : 0;
-    if (header.version > store_format_version || header.incompatible_flags != 0 ||
+    if (header.version > store_format_version || (header.incompatible_flags & ~known_flags) != 0 ||
         (!has_salt && size_or_salt != file_header_size)) {
         return HeaderVerdict::newer;
     }
@@ -150,7 +151,7 @@ std::uint8_t sample_flags(const SampleMeta& meta) {
     return static_cast<std::uint8_t>(flags);
 }
 
-void encode_sample(
+void encode_sample_front(
     const SampleMeta& meta, Arrival arrival, WallTime received, ByteView payload, Buffer& out) {
     const std::uint8_t flags = sample_flags(meta);
     std::array<std::uint8_t, frame_header_size + sample_fixed_size + sample_optional_size> front;
@@ -175,14 +176,17 @@ void encode_sample(
     const ByteView fields(front.data() + frame_header_size, front_size - frame_header_size);
     const std::uint32_t crc = crc32c(payload, crc32c(fields));
     put_frame_header(front.data(), FrameKind::sample, flags, fields.size() + payload.size(), crc);
-
-    static constexpr std::array<std::uint8_t, frame_alignment> padding{};
-    const std::size_t size = front_size + payload.size();
-    const auto pad =
-        static_cast<std::ptrdiff_t>((frame_alignment - size % frame_alignment) % frame_alignment);
     out.insert(out.end(), front.data(), front.data() + front_size);
+}
+
+void encode_sample(
+    const SampleMeta& meta, Arrival arrival, WallTime received, ByteView payload, Buffer& out) {
+    const std::size_t begin = out.size();
+    encode_sample_front(meta, arrival, received, payload, out);
     out.insert(out.end(), payload.begin(), payload.end());
-    out.insert(out.end(), padding.begin(), padding.begin() + pad);
+    static constexpr std::array<std::uint8_t, frame_alignment> padding{};
+    const std::size_t pad = (begin - out.size()) % frame_alignment;
+    out.insert(out.end(), padding.data(), padding.data() + pad);
 }
 
 bool decode_sample(std::uint8_t flags, ByteView body, SampleFrame& frame) {

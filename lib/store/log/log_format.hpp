@@ -32,6 +32,12 @@ enum class FileType : std::uint8_t {
     recent = 5,
 };
 
+// The one incompatible flag: the samples were recorded under DDS Security.
+inline constexpr std::uint32_t protected_flag = 1;
+[[nodiscard]] inline std::uint32_t incompatible_flags_of(const GroupKey& key) {
+    return key.protection.is_off() ? 0 : protected_flag;
+}
+
 struct FileHeader {
     FileType type{FileType::log};
     std::uint32_t version{store_format_version};
@@ -160,6 +166,9 @@ struct SampleFrame {
     return frame_size(sample_fixed_size + optional_size(flags) + payload);
 }
 void encode_sample(
+    const SampleMeta& meta, Arrival arrival, WallTime received, ByteView payload, Buffer& out);
+// The same without the payload's bytes and the padding, which the caller writes behind it.
+void encode_sample_front(
     const SampleMeta& meta, Arrival arrival, WallTime received, ByteView payload, Buffer& out);
 // False when the body is too short for what the flags announce, or a number is not one.
 [[nodiscard]] bool decode_sample(std::uint8_t flags, ByteView body, SampleFrame& frame);

@@ -57,6 +57,7 @@ void Expiry::sweep(const Sweep& command, Out& out) {
     for (const auto& owned : groups_) {
         Group& group = *owned;
         if (group.is_degraded() || !group.is_loaded()) continue;
+        if (group.is_withheld && !is_abandoned(group)) continue;
         expire_due_writers(group, command);
         Arbiter(group, segments_.slots()).prune();
         purge_lifespan(group, command.now);

@@ -57,7 +57,8 @@ bool GroupFiles::run_now(Group& group, Out& out) {
 void GroupFiles::run_memory_work(Out& out) {
     for (const GroupHandle handle : groups_.with_work()) {
         Group& group = *groups_[handle];
-        if (!group.on_disk() && !group.is_degraded()) std::ignore = run_now(group, out);
+        if (!group.on_disk() && !group.is_degraded() && !group.is_being_replaced)
+            std::ignore = run_now(group, out);
     }
 }
 

@@ -2,6 +2,7 @@
 
 #include "store/log/folders.hpp"
 #include "store/log/group_meta.hpp"
+#include "store/log/put_folder.hpp"
 
 #include <fmt/format.h>
 
@@ -78,6 +79,7 @@ Status Recovery::recover(const Progress& progress, Out& out) {
     if (!segments_.is_read_only()) {
         if (auto done = recover_recent(out); !done) return done;
         if (auto done = recover_records(out); !done) return done;
+        if (auto done = recover_puts(files_, options_); !done) return done;
     }
     if (auto done = recover_folder(StorageKind::disk, progress, out); !done) return done;
     return recover_folder(StorageKind::memory, progress, out);
@@ -172,6 +174,7 @@ Status Recovery::recover_folder(StorageKind storage, const Progress& progress, O
         if (progress)
             progress(fmt::format("recovering {}: {} of {}", parent, ++done, entries->size()));
         const std::string path = join(parent, entry.name);
+        if (entry.kind == FileKind::directory && PutFolders::parse_name(entry.name)) continue;
         const auto hash = parse_group_folder(entry.name);
         if (entry.kind == FileKind::directory && hash) {
             if (auto added = add_found_group(*hash, storage, out); !added) return added;

@@ -31,7 +31,8 @@ bool is_removable(const Group& group) {
     const bool is_quiet = group.is_loaded() && !group.is_leaving() && !group.is_degraded() &&
                           !is_moving && group.opening.empty() && group.work.answers.empty() &&
                           group.waiting.empty() && group.reports.empty() &&
-                          group.taken_segments.empty();
+                          group.taken_segments.empty() && group.puts == 0 &&
+                          !group.is_being_replaced;
     return is_quiet && is_abandoned(group);
 }
 

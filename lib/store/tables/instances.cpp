@@ -1,6 +1,6 @@
 #include "store/tables/instances.hpp"
 
-#include <cstring>
+#include "model/instance_number.hpp"
 
 namespace durability::store {
 
@@ -162,13 +162,7 @@ std::string_view name(InstanceState state) {
 }
 
 std::uint64_t number_of(const InstanceKey& key) {
-    std::uint64_t low = 0;
-    std::uint64_t high = 0;
-    std::memcpy(&low, key.hash.data(), 8);
-    std::memcpy(&high, key.hash.data() + 8, 8);
-    // Odd factors keep plain keys apart whichever half they differ in; MD5 and tag are mixed
-    // already.
-    std::uint64_t mixed = low * 0xff51afd7ed558ccdULL ^ (high * 0xc4ceb9fe1a85ec53ULL + key.tag);
+    std::uint64_t mixed = fold(key);
     mixed ^= mixed >> 31U;
     return std::max<std::uint64_t>(1, mixed * 0x9e3779b97f4a7c15ULL);
 }

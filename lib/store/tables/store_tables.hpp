@@ -162,6 +162,9 @@ struct Group {
     std::uint64_t duplicates{0};
     std::uint64_t evicted{0};
     std::vector<LimitCount> refused;  // by limit; few
+    std::uint32_t puts{0};            // that are about to give it samples
+    bool is_being_replaced{false};    // the running job commits a put, which has its own checkpoint
+    bool is_withheld{false};          // see WithholdGroup
     bool key_unresolved_told{false};
     WriterIndex last_writer{0};  // samples of one writer come in rows
     [[nodiscard]] bool on_disk() const { return place == StorageKind::disk; }

@@ -11,8 +11,12 @@ Buffer segment_front(const Group& group,
                      const WriterPolicies& policies,
                      std::uint32_t salt) {
     Buffer front;
-    encode_file_header(
-        {.writer = name.writer, .group = group.hash, .segment = name.segment, .salt = salt}, front);
+    encode_file_header({.incompatible_flags = incompatible_flags_of(group.meta.key),
+                        .writer = name.writer,
+                        .group = group.hash,
+                        .segment = name.segment,
+                        .salt = salt},
+                       front);
     encode_group_frame(group.meta, front);
     policies.encode(front);
     salt_frames(std::span(front).subspan(file_header_size), salt);

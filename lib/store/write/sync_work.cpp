@@ -37,7 +37,10 @@ void run_sync(SyncWork& work) {
             chore.outcome = fail(Errc::io, "the folder is not in its place");
             return;
         }
-        const auto failed = chore.group ? work.failed.find(*chore.group) : work.failed.end();
+        auto failed = chore.group ? work.failed.find(*chore.group) : work.failed.end();
+        for (const GroupHandle handle : chore.further_groups) {
+            if (failed == work.failed.end()) failed = work.failed.find(handle);
+        }
         chore.outcome = failed != work.failed.end() ? Status(tl::unexpected(failed->second))
                                                     : chore.carry_out(files);
     });

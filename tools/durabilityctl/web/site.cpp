@@ -71,7 +71,9 @@ std::variant<WebAnswer, Site::Later> Site::answer(const WebRequest& request, Wal
         return json_answer(topic_json(seen_, *id, now));
     if (const auto id = topic_behind("/api/messages?", request.target)) {
         const StoreDirectories store{seen_.status.store_directory, seen_.status.runtime_directory};
-        return [store, id, now] { return json_answer(messages_json(store, *id, now)); };
+        return [store, id, now, all = shows_protected_] {
+            return json_answer(messages_json(store, *id, now, all));
+        };
     }
     return refusal(404, "There is no such page.");
 }

@@ -252,11 +252,21 @@ std::string topic_json(const Seen& seen, const TopicId& id, WallTime now) {
     return text_of(json);
 }
 
-std::string messages_json(const StoreDirectories& store, const TopicId& id, WallTime now) {
+std::string messages_json(const StoreDirectories& store,
+                          const TopicId& id,
+                          WallTime now,
+                          bool shows_protected) {
+    std::string problem;
     std::deque<Json> messages;
     std::size_t older = 0;
     const auto stored = for_each_group(store, id.domain, id.topic, [&](const StoredGroup& group) {
         const GroupMeta& meta = group.status.meta;
+        if (!meta.key.protection.is_off() && !shows_protected) {
+            problem =
+                "DDS Security protects these messages. To show them to everybody who can open this "
+                "page, start it with --show-protected.";
+            return;
+        }
         const MessageReader reader(meta);
         const bool is_grid = people_type(meta.key.type) == "nav_msgs/msg/OccupancyGrid";
         older += for_each_message(group, now, most_messages, [&](const auto& sample) {
@@ -265,7 +275,7 @@ std::string messages_json(const StoreDirectories& store, const TopicId& id, Wall
         });
     });
     Json json;
-    json["problem"] = stored ? "" : printable(stored.error().text(), 400);
+    json["problem"] = stored ? problem : printable(stored.error().text(), 400);
     json["older"] = older;
     json["messages"] = messages;
     return text_of(json);

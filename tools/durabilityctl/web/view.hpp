@@ -34,9 +34,11 @@ struct TopicId {
 [[nodiscard]] std::string overview_json(const Seen& seen);
 // Empty when there is no such topic.
 [[nodiscard]] std::string topic_json(const Seen& seen, const TopicId& id, WallTime now);
-// The latest messages that are kept. Reads the store, which may take long.
+// The latest messages that are kept. Reads the store, which may take long. Those that were recorded
+// under DDS Security are left out unless `shows_protected` is set.
 [[nodiscard]] std::string messages_json(const StoreDirectories& store,
                                         const TopicId& id,
-                                        WallTime now);
+                                        WallTime now,
+                                        bool shows_protected = false);
 
 }  // namespace durability::ctl

@@ -1,0 +1,65 @@
+#include "daemon/transfer_server.hpp"
+
+#include "base/clock.hpp"
+#include "control/transfer_protocol.hpp"
+#include "daemon/transfer_session.hpp"
+
+namespace durability::daemon {
+
+struct TransferServer::FeedWait {
+    runtime::Transfers& transfers;
+    std::string known_state;
+    MonoTime until;
+    ControlServer::Answer answer;
+    boost::asio::steady_timer timer;
+};
+
+void TransferServer::feed(const control::Request& request, ControlServer::Answer answer) {
+    const auto transfers = runtime_.transfers(request.domain);
+    if (!transfers) return answer(control::encode_reply(transfers.error()));
+    const MonoTime now = system_now().mono;
+    const bool is_paced = !request.state.empty() && now < after(last_feed_, feed_period);
+    look(std::make_shared<FeedWait>(FeedWait{**transfers,
+                                             request.state,
+                                             after(now, feed_wait),
+                                             std::move(answer),
+                                             boost::asio::steady_timer(runtime_.context())}),
+         is_paced ? after(last_feed_, feed_period) - now : Duration{});
+}
+
+void TransferServer::look(const std::shared_ptr<FeedWait>& wait, Duration delay) {
+    const auto on_feed = [this, wait, is_open = is_open_](const Result<Feed>& feed) {
+        if (!*is_open) return;
+        if (!feed) return wait->answer(control::encode_reply(feed.error()));
+        const MonoTime now = system_now().mono;
+        if (feed->state == wait->known_state && now < wait->until) return look(wait, feed_period);
+        last_feed_ = now;
+        wait->answer(control::encode_reply(control::encode_data(*feed)));
+    };
+    wait->timer.expires_after(delay);
+    wait->timer.async_wait(
+        [wait, on_feed, is_open = is_open_](const boost::system::error_code& error) {
+            if (!error && *is_open) wait->transfers.feed(on_feed);
+        });
+}
+
+void TransferServer::take(const control::Request& request, UniqueFd socket, std::string input) {
+    std::erase_if(sessions_, [](const auto& session) { return session->has_ended(); });
+    const auto session = std::make_shared<TransferSession>(
+        runtime_.context(), std::move(socket), request, std::move(input));
+    const bool is_full = sessions_.size() >= max_sessions;
+    sessions_.insert(session);
+    const auto transfers = runtime_.transfers(request.domain);
+    if (!transfers) return session->refuse(transfers.error());
+    if (is_full)
+        return session->refuse({Errc::unavailable, 0, "too many transfers are in progress"});
+    session->start(**transfers);
+}
+
+void TransferServer::close() {
+    *is_open_ = false;
+    for (const auto& session : std::exchange(sessions_, {}))
+        session->end();
+}
+
+}  // namespace durability::daemon

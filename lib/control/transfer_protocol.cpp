@@ -1,0 +1,125 @@
+#include "control/transfer_protocol.hpp"
+
+#include "control/json.hpp"
+#include "control/protocol.hpp"
+
+#include <fmt/format.h>
+
+namespace durability::control {
+namespace {
+
+tl::unexpected<Error> strange_reply(std::string_view what) {
+    return fail(Errc::internal, fmt::format("the reply is not what a daemon sends: {}", what));
+}
+
+// `read` takes the reply's `data`, and may throw.
+template <class T>
+Result<T> decode_with(std::string_view line, Result<T> (*read)(const Json&)) {
+    try {
+        const Json json = Json::parse(line, nullptr, false);
+        if (json.is_object() && json.value("ok", Json()) == true &&
+            json.value("version", Json()) == protocol_version)
+            return read(json.at("data"));
+    } catch (const Json::exception& error) {
+        return strange_reply(error.what());
+    }
+    const auto refusal = decode_reply(line);
+    return refusal ? strange_reply("no data") : tl::unexpected(refusal.error());
+}
+
+// A fraction may be too large for any integer.
+std::uint64_t whole_number(const Json& json, const char* key) {
+    const Json& value = json.at(key);
+    return value.is_number_unsigned() ? value.get<std::uint64_t>() : 0;
+}
+
+// A client takes a topic that is not listed for deleted, so nothing here has a default.
+Result<Feed> read_feed(const Json& data) {
+    Feed feed{static_cast<std::uint32_t>(whole_number(data, "domain")),
+              data.at("store"),
+              data.at("state"),
+              {}};
+    if (!data.at("topics").is_array()) return strange_reply("no topics");
+    for (const Json& row : data.at("topics")) {
+        const auto revision = parse_revision(row.at("revision").get<std::string>());
+        if (!revision) return strange_reply("no revision");
+        const bool is_on_disk = row.at("storage").get<std::string>() == name(StorageKind::disk);
+        feed.topics.push_back({get_name(row, "topic"),
+                               *revision,
+                               whole_number(row, "bytes"),
+                               is_on_disk ? StorageKind::disk : StorageKind::memory,
+                               row.at("damaged"),
+                               row.at("protected"),
+                               row.at("local_writer")});
+    }
+    return feed;
+}
+
+Result<PutOutcome> read_put_outcome(const Json& data) {
+    using enum PutOutcome::Kind;
+    const auto revision = parse_revision(data.at("revision").get<std::string>());
+    for (const PutOutcome::Kind kind : {stored, same, kept_local}) {
+        if (!revision || data.at("outcome").get<std::string>() != name(kind)) continue;
+        return PutOutcome{kind,
+                          *revision,
+                          data.at("publishers").get<std::vector<std::string>>(),
+                          data.value("withheld", std::string())};
+    }
+    return strange_reply("no outcome");
+}
+
+Result<PieceHeader> read_piece_header(const Json& data) {
+    const std::uint64_t bytes = whole_number(data, "bytes");
+    if (bytes > largest_description) return strange_reply("too many bytes");
+    return PieceHeader{bytes, data.at("more")};
+}
+
+}  // namespace
+
+std::string encode_data(const Feed& feed) {
+    Json topics = Json::array();
+    for (const FeedTopic& topic : feed.topics) {
+        Json row;
+        put_name(row, "topic", topic.topic);
+        row["revision"] = to_string(topic.revision);
+        row["bytes"] = topic.payload_bytes;
+        row["storage"] = name(topic.storage);
+        row["damaged"] = topic.is_damaged;
+        row["protected"] = topic.is_protected;
+        row["local_writer"] = topic.has_local_writer;
+        topics.push_back(std::move(row));
+    }
+    Json json;
+    json["domain"] = feed.domain;
+    json["store"] = feed.store;
+    json["state"] = feed.state;
+    json["topics"] = std::move(topics);
+    return to_text(json);
+}
+
+std::string encode_data(const PutOutcome& outcome) {
+    Json json;
+    json["outcome"] = name(outcome.kind);
+    json["revision"] = to_string(outcome.revision);
+    json["publishers"] = outcome.publishers;
+    if (!outcome.withheld.empty()) json["withheld"] = outcome.withheld;
+    return to_text(json);
+}
+
+std::string encode_data(const PieceHeader& header) {
+    return fmt::format(R"({{"bytes":{},"more":{}}})", header.bytes, header.more);
+}
+
+Result<Feed> decode_feed(std::string_view line) {
+    return decode_with(line, read_feed);
+}
+
+Result<PutOutcome> decode_put_outcome(std::string_view line) {
+    return decode_with(line, read_put_outcome);
+}
+
+Result<PieceHeader> decode_piece_header(std::string_view line) {
+    return decode_with(line, read_piece_header);
+}
+
+}  // namespace durability::control

@@ -1,0 +1,78 @@
+#include "model/sample_decoder.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace durability {
+
+Result<const ContentSample*> SampleDecoder::next() {
+    if (is_partial_) return continue_partial();
+    if (rest_.empty()) return nullptr;
+    if (take_sample(rest_, description_, sample_)) {
+        if (sample_.payload.size() > largest_payload_) return too_large(sample_.payload.size());
+        return &sample_;
+    }
+    partial_.clear();
+    is_partial_ = true;
+    return continue_partial();
+}
+
+Result<const ContentSample*> SampleDecoder::continue_partial() {
+    auto header = decode_sample_header(partial_);
+    // The size of a header is known only when it is whole.
+    while (!header && !rest_.empty() && partial_.size() < largest_sample_header) {
+        move_to_partial(1);
+        header = decode_sample_header(partial_);
+    }
+    if (!header && partial_.size() < largest_sample_header) return nullptr;
+    if (!header || header->sample.writer >= description_.writers.size())
+        return fail(Errc::invalid_argument, "a sample is malformed, or names no writer");
+    if (header->payload_size > largest_payload_) return too_large(header->payload_size);
+    const std::size_t size = header->size + header->payload_size;
+    if (partial_.capacity() < size) {
+        // Growing in place would hold the old and the new buffer at once.
+        partial_.shrink_to_fit();
+        partial_.reserve(size);
+    }
+    move_to_partial(std::min(size - partial_.size(), rest_.size()));
+    ByteView whole = partial_;
+    if (!take_sample(whole, description_, sample_)) return nullptr;
+    is_partial_ = false;
+    return &sample_;
+}
+
+tl::unexpected<Error> SampleDecoder::too_large(std::uint64_t size) const {
+    return fail(Errc::resource_limit,
+                fmt::format("a sample of {} bytes is larger than limits.sample_size ({}); raise "
+                            "that limit",
+                            size,
+                            largest_payload_));
+}
+
+void SampleDecoder::move_to_partial(std::size_t count) {
+    const ByteView moved = rest_.first(count);
+    partial_.insert(partial_.end(), moved.begin(), moved.end());
+    rest_ = rest_.subspan(count);
+}
+
+Result<const ContentSample*> DecodedContent::next() {
+    for (;;) {
+        auto sample = decoder_.next();
+        if (!sample) return sample;
+        if (*sample != nullptr) {
+            ++samples_;
+            return sample;
+        }
+        const auto more = read_piece(piece_);
+        if (!more) return tl::unexpected(more.error());
+        if (!*more) break;
+        decoder_.feed(piece_);
+    }
+    if (decoder_.is_between_samples() && samples_ == description_.revision.samples) return nullptr;
+    return fail(
+        Errc::corrupt,
+        fmt::format("the content has {} of {} samples", samples_, description_.revision.samples));
+}
+
+}  // namespace durability

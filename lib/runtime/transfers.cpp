@@ -1,0 +1,118 @@
+#include "runtime/transfers.hpp"
+
+#include "base/byte_writer.hpp"
+#include "base/clock.hpp"
+#include "base/md5.hpp"
+#include "service/domain_service.hpp"
+#include "service/topics/put_handler.hpp"
+
+#include <fmt/format.h>
+
+#include <random>
+
+namespace durability::runtime {
+namespace {
+
+std::string state_of_feed(const Feed& feed) {
+    Buffer all(feed.store.begin(), feed.store.end());
+    ByteWriter out(all);
+    for (const FeedTopic& topic : feed.topics) {
+        out.u64(topic.topic.size());
+        all.insert(all.end(), topic.topic.begin(), topic.topic.end());
+        out.u64(topic.revision.newest);
+        out.u64(topic.revision.samples);
+        out.u8(static_cast<std::uint8_t>(topic.storage));
+        for (const bool flag : {topic.is_damaged, topic.is_protected, topic.has_local_writer})
+            out.u8(flag ? 1 : 0);
+    }
+    return to_hex(md5(all));
+}
+
+tl::unexpected<Error> put_has_ended() {
+    return fail(Errc::unavailable, "the put has ended");
+}
+
+}  // namespace
+
+void Transfers::feed(std::function<void(Result<Feed>)> done) {
+    requests_.send<store::TopicsListed>(
+        store::ListTopics{}, [this, done = std::move(done)](Result<Feed> feed) {
+            if (!feed) return done(std::move(feed));
+            feed->domain = service_->domain();
+            for (FeedTopic& topic : feed->topics) {
+                for (const service::ServedGroup* group : service_->groups().of_topic(topic.topic))
+                    topic.has_local_writer = topic.has_local_writer || !group->writers.empty();
+            }
+            feed->state = state_of_feed(*feed);
+            done(std::move(feed));
+        });
+}
+
+void Transfers::get(const std::string& topic,
+                    const Piece& before,
+                    std::function<void(Result<Piece>)> done) {
+    requests_.send<store::ContentRead>(store::ReadContent{0, topic, before.snapshot},
+                                       std::move(done));
+}
+
+Result<std::uint64_t> Transfers::begin_put(const TopicDescription& content,
+                                           const PutOptions& options) {
+    if (puts_.size() >= max_puts)
+        return fail(Errc::unavailable,
+                    fmt::format("{} other puts are in progress; try again", max_puts));
+    std::random_device random;
+    const std::uint64_t id = std::uniform_int_distribution<std::uint64_t>()(random);
+    auto plan = service_->puts().plan(content, options, id);
+    if (!plan) return tl::unexpected(plan.error());
+    plan->now = system_now().wall;
+    auto put = std::make_shared<service::PendingPut>(
+        *plan, options.origin, service_->config().limits.sample_size);
+    if (!requests_.tell(*std::move(plan))) return put_has_ended();
+    puts_.emplace(id, std::move(put));
+    return id;
+}
+
+void Transfers::add(std::uint64_t id, Buffer piece, std::function<void(Status)> done) {
+    const auto found = puts_.find(id);
+    if (found == puts_.end()) return done(put_has_ended());
+    found->second->inspect(piece);
+    requests_.send<store::PutAnswered>(
+        store::PutSamples{0, id, std::move(piece)},
+        [this, put = found->second, done = std::move(done)](Result<store::PutResult> result) {
+            if (!result) {
+                abort(put->id);
+                return done(tl::unexpected(result.error()));
+            }
+            put->arrivals = std::move(result->arrivals);
+            done({});
+        });
+}
+
+void Transfers::commit(std::uint64_t id, std::function<void(Result<PutOutcome>)> done) {
+    const auto found = puts_.find(id);
+    if (found == puts_.end()) return done(put_has_ended());
+    // What live writers have sent so far reaches the store first.
+    turn_();
+    requests_.send<store::PutAnswered>(
+        service_->puts().commit_command(*found->second),
+        [this, put = found->second, done = std::move(done)](
+            const Result<store::PutResult>& result) {
+            abort(put->id);
+            if (!result) return done(tl::unexpected(result.error()));
+            done(service_->puts().on_answer(*put, *result, system_now()));
+        });
+}
+
+void Transfers::abort(std::uint64_t id) {
+    if (puts_.erase(id) != 0) std::ignore = requests_.tell(store::AbortPut{id});
+}
+
+void Transfers::adopt(const std::string& topic, std::function<void(Result<std::uint64_t>)> done) {
+    auto adopted = service_->adopt(topic, system_now());
+    turn_();
+    // The store answers when it has written the records.
+    requests_.totals([adopted = std::move(adopted),
+                      done = std::move(done)](const auto& /*totals*/) { done(adopted); });
+}
+
+}  // namespace durability::runtime

@@ -1,0 +1,57 @@
+// `feed`, `get`, `put` and `adopt` in one domain: passes each step between service and store. Loop
+// thread. Every callback is called once, on the loop; a stuck disk can put that off without end.
+#pragma once
+
+#include "model/transfer.hpp"
+#include "runtime/store_requests.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+namespace durability::service {
+class DomainService;
+struct PendingPut;
+}  // namespace durability::service
+
+namespace durability::runtime {
+
+class Transfers {
+  public:
+    static constexpr std::size_t max_puts = 4;
+    using Piece = store::ContentPiece;
+
+    // `service` may be replaced between any two steps. `turn` lets it act.
+    Transfers(StoreRequests& requests,
+              const std::unique_ptr<service::DomainService>& service,
+              std::function<void()> turn)
+        : requests_(requests), service_(service), turn_(std::move(turn)) {}
+
+    void feed(std::function<void(Result<Feed>)> done);
+    // The first piece is the topic's description. To get the next one, pass the last as `before`,
+    // unless its snapshot is null.
+    void get(const std::string& topic,
+             const Piece& before,
+             std::function<void(Result<Piece>)> done);
+
+    // Returns the put's id. The put lasts until an error, its commit, or abort().
+    [[nodiscard]] Result<std::uint64_t> begin_put(const TopicDescription& content,
+                                                  const PutOptions& options);
+    void add(std::uint64_t id, Buffer piece, std::function<void(Status)> done);
+    // Every add() must have been answered.
+    void commit(std::uint64_t id, std::function<void(Result<PutOutcome>)> done);
+    void abort(std::uint64_t id);
+
+    // Answers with the number of groups that were withheld. Error: permission.
+    void adopt(const std::string& topic, std::function<void(Result<std::uint64_t>)> done);
+
+  private:
+    StoreRequests& requests_;
+    const std::unique_ptr<service::DomainService>& service_;
+    std::function<void()> turn_;
+    std::map<std::uint64_t, std::shared_ptr<service::PendingPut>> puts_;  // by id
+};
+
+}  // namespace durability::runtime

@@ -1,0 +1,38 @@
+#include "service/topics/pending_put.hpp"
+
+#include "service/ros/static_transforms.hpp"
+
+namespace durability::service {
+
+PendingPut::PendingPut(const store::BeginPut& put,
+                       std::string put_origin,
+                       std::uint64_t largest_payload)
+    : id(put.id), description(put.description), origin(std::move(put_origin)) {
+    for (const ContentWriter& writer : description.writers) {
+        publishers.push_back({.origin = Publisher::Origin::put,
+                              .end = Publisher::End::exit,
+                              .node = writer.node,
+                              .program = origin,
+                              .vendor = writer.vendor});
+    }
+    if (put.has_frames) decoder.emplace(description, largest_payload);
+}
+
+// The frames get no timestamp: no clock may rank them above those of a live publisher.
+void PendingPut::inspect(ByteView piece) {
+    if (!decoder) return;
+    decoder->feed(piece);
+    for (;;) {
+        const auto sample = decoder->next();
+        if (!sample) return decoder.reset();
+        if (*sample == nullptr) return;
+        ++inspected;
+        auto& frames = publishers[(*sample)->writer].frames;
+        for (const std::string& frame : placed_frames((*sample)->payload)) {
+            if (frames.size() < max_transforms || frames.contains(frame))
+                frames[frame] = {inspected};
+        }
+    }
+}
+
+}  // namespace durability::service

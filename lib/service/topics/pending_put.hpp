@@ -1,0 +1,36 @@
+// What the service remembers of a put between its beginning and its end. A plain value, which
+// outlives a change of participants.
+#pragma once
+
+#include "model/sample_decoder.hpp"
+#include "service/core/publisher.hpp"
+#include "store/api/commands.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace durability::service {
+
+struct PendingPut {
+    // `largest_payload`: limits.sample_size.
+    PendingPut(const store::BeginPut& put, std::string put_origin, std::uint64_t largest_payload);
+    PendingPut(const PendingPut&) = delete;
+    PendingPut& operator=(const PendingPut&) = delete;
+    ~PendingPut() = default;
+
+    // Notes the frames in the next piece of the samples, on a tf_static topic. The store refuses
+    // what is malformed.
+    void inspect(ByteView piece);
+
+    std::uint64_t id;
+    TopicDescription description;
+    std::string origin;
+    // By writer. Until the commit, the order of frames counts from the put's first sample.
+    std::vector<Publisher> publishers;
+    std::uint64_t inspected{0};          // samples
+    std::vector<ArrivalRange> arrivals;  // of the samples that the store has taken so far
+    std::optional<SampleDecoder> decoder;
+};
+
+}  // namespace durability::service

@@ -1,0 +1,147 @@
+#include "service/topics/put_handler.hpp"
+
+#include "base/byte_reader.hpp"
+#include "base/byte_writer.hpp"
+#include "model/put_writer.hpp"
+#include "service/core/endpoint_names.hpp"
+#include "service/replay/replay.hpp"
+#include "service/ros/publisher_table.hpp"
+#include "service/topics/put_plan.hpp"
+#include "service/topics/topic_manager.hpp"
+
+#include <fmt/format.h>
+
+namespace durability::service {
+namespace {
+
+constexpr std::uint8_t untold_mark = 'U';
+
+// Says which samples the readers of a put's groups lack, until their progress records do
+// (store/LOG-FORMAT.md, section 10).
+store::Record untold_record(const PendingPut& put) {
+    store::Record record{store::RecordKind::readers, {untold_mark}, {}};
+    ByteWriter(record.key).u64(put.id);
+    Covered bounded;
+    bounded.miss_only(put.arrivals);
+    ByteWriter out(record.value);
+    out.u32(static_cast<std::uint32_t>(bounded.missing.size()));
+    for (const ArrivalRange& range : bounded.missing) {
+        out.u64(range.first);
+        out.u64(range.last);
+    }
+    for (const GroupMeta& group : put.description.groups) {
+        const std::string name = writer_name(group.key);
+        out.u32(static_cast<std::uint32_t>(name.size()));
+        record.value.insert(record.value.end(), name.begin(), name.end());
+    }
+    return record;
+}
+
+}  // namespace
+
+Result<store::BeginPut> PutHandler::plan(const TopicDescription& content,
+                                         const PutOptions& options,
+                                         std::uint64_t id) const {
+    return plan_put(context_, content, options, id);
+}
+
+store::CommitPut PutHandler::commit_command(PendingPut& put) {
+    store::CommitPut command{.id = put.id};
+    for (const ServedGroup* group : context_.groups.of_topic(put.description.topic)) {
+        command.live.insert(group->returning.begin(), group->returning.end());
+        for (const auto& [guid, writer] : group->writers) {
+            const bool has_ended = group->authors.contains(writer.source) &&
+                                   publishers_.of(writer.source).end == Publisher::End::crash;
+            if (has_ended) continue;  // its port is closed, and its lease has yet to expire
+            command.live.insert(writer.source);
+            command.live.insert(writer.relayed.origins().begin(), writer.relayed.origins().end());
+        }
+    }
+    const std::uint64_t before = publishers_.reserve_frame_order(put.inspected);
+    for (std::size_t i = 0; i < put.publishers.size(); ++i) {
+        for (auto& [frame, order] : put.publishers[i].frames)
+            order.received += before;
+        command.records.push_back(
+            {store::RecordKind::identity,
+             source_key(SourceRecord::publisher, put.description.writers[i].guid),
+             encode(put.publishers[i])});
+    }
+    command.records.push_back(untold_record(put));
+    return command;
+}
+
+PutOutcome PutHandler::on_answer(const PendingPut& put, const store::PutResult& result, Now now) {
+    PutOutcome outcome{result.kind, result.revision};
+    if (result.has_changed && phase_ != Phase::ended) on_stored(put, result, now);
+    for (const ServedGroup* group : context_.groups.of_topic(put.description.topic)) {
+        for (const auto& [guid, writer] : group->writers) {
+            const std::string& node = publishers_.of(writer.source).node;
+            outcome.publishers.push_back(node.empty() ? to_string(guid) : node);
+        }
+    }
+    for (const GroupMeta& group : put.description.groups) {
+        if (const auto withheld = context_.access.withholding(group.key))
+            outcome.withheld = fmt::format("{}; {}", withheld->reason, withheld->cure);
+    }
+    return outcome;
+}
+
+void PutHandler::on_stored(const PendingPut& put, const store::PutResult& result, Now now) {
+    std::set<Guid> stored;
+    for (const store::OpenedGroup& group : result.groups) {
+        for (const store::KnownWriter& writer : group.writers)
+            stored.insert(writer.source_writer);
+    }
+    for (std::size_t i = 0; i < put.publishers.size(); ++i) {
+        const Guid& source = put.description.writers[i].guid;
+        publishers_.on_put(source, put.publishers[i], now.mono);
+        if (!stored.contains(source)) publishers_.forget(source);
+    }
+    if (phase_ != Phase::offline) restore(untold_record(put));
+    context_.events.report_always(
+        context_.domain_event(EventKind::TopicReplaced,
+                              {{"topic", put.description.topic},
+                               {"origin", put.origin},
+                               {"samples", std::to_string(result.revision.samples)},
+                               {"revision", to_string(result.revision)}}),
+        now);
+    for (const store::OpenedGroup& group : result.groups)
+        serve_group(group, now);
+}
+
+// A group that is being opened learns of the new writers from the store's answer.
+void PutHandler::serve_group(const store::OpenedGroup& stored, Now now) {
+    ServedGroup* const group = context_.groups.find(stored.meta.key);
+    if (group == nullptr) return topics_.on_group_kept({stored.meta}, now);
+    if (group->state != ServedGroup::State::open) return;
+    std::vector<Guid> sources;
+    for (const store::KnownWriter& writer : stored.writers) {
+        if (is_put_writer(writer.source_writer) &&
+            group->authors.insert(writer.source_writer).second)
+            sources.push_back(writer.source_writer);
+    }
+    if (!stored.meta.type_objects.empty()) {
+        types_.describe(*group, stored.meta.qos.type_information, stored.meta.type_objects);
+        topics_.announce_settled(now);
+    }
+    replay_.on_put(*group, sources);
+}
+
+void PutHandler::restore(const store::Record& record) {
+    if (record.kind != store::RecordKind::readers || record.key.empty() ||
+        record.key.front() != untold_mark)
+        return;
+    ByteReader in(record.value);
+    std::vector<ArrivalRange> arrivals;
+    for (std::uint32_t left = in.u32(); left > 0 && in.ok(); --left)
+        arrivals.push_back({in.u64(), in.u64()});
+    const auto& writers = context_.entities.all(Side::replay);
+    while (in.ok() && in.remaining() > 0) {
+        const ByteView name = in.take(in.u32());
+        if (const auto id = writers.find({name.begin(), name.end()}); id != writers.end())
+            replay_.progress().add_missing_for_all(id->second, arrivals);
+    }
+    context_.erase(record.kind, record.key);
+}
+
+}  // namespace durability::service

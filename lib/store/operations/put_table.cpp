@@ -1,0 +1,306 @@
+#include "store/operations/put_table.hpp"
+
+#include "store/read/describe.hpp"
+#include "store/read/topic_state.hpp"
+
+#include <fmt/format.h>
+
+#include <tuple>
+
+namespace durability::store {
+namespace {
+
+constexpr std::uint64_t compared_at_once = 1U << 20U;
+
+Status sync_path(FileSystem& files, const std::string& path) {
+    const auto file = files.open(path, OpenMode::read_write);
+    return file ? (*file)->sync() : tl::unexpected(file.error());
+}
+
+bool is_same_sample(const TopicDescription& ours,
+                    const ContentSample& one,
+                    const TopicDescription& theirs,
+                    const ContentSample& other) {
+    const ContentWriter& writer = ours.writers[one.writer];
+    const ContentWriter& other_writer = theirs.writers[other.writer];
+    return one.meta.lifecycle == other.meta.lifecycle &&
+           one.meta.source_timestamp == other.meta.source_timestamp &&
+           (!one.payload.empty() || one.meta.key == other.meta.key) &&
+           std::ranges::equal(one.payload, other.payload) && writer.node == other_writer.node &&
+           ours.groups[writer.group].key == theirs.groups[other_writer.group].key;
+}
+
+tl::unexpected<Error> unknown_put() {
+    return fail(Errc::unavailable, "the put has ended");
+}
+
+}  // namespace
+
+void PutTable::begin(BeginPut command) {
+    reporter_.advance_to(command.now);
+    const std::uint64_t id = command.id;
+    puts_.try_emplace(
+        id, std::make_unique<Put>(StagedPutParts{*this, counter_, quota_}, std::move(command)));
+}
+
+void PutTable::add(const PutSamples& command, Out& out) {
+    const auto found = puts_.find(command.id);
+    if (found == puts_.end()) return out.push_back(PutAnswered{command.ticket, unknown_put()});
+    Put& put = *found->second;
+    Status done = put.outcome ? put.staged.add(command.piece) : put.outcome;
+    if (done) done = TopicReplacement(*this, put.staged, {}).check_limits();
+    if (!done) {
+        put.request.ticket = command.ticket;
+        return finish(put, tl::unexpected(done.error()), out);
+    }
+    out.push_back(PutAnswered{command.ticket, PutResult{.arrivals = put.staged.arrivals()}});
+}
+
+void PutTable::commit(CommitPut command, Out& out) {
+    const auto found = puts_.find(command.id);
+    if (found == puts_.end()) return out.push_back(PutAnswered{command.ticket, unknown_put()});
+    Put& put = *found->second;
+    put.request = std::move(command);
+    if (auto done = put.staged.close(); !done)
+        return finish(put, tl::unexpected(done.error()), out);
+    if (!begin_comparing(put)) prepare(put, out);
+}
+
+void PutTable::abort(std::uint64_t id) {
+    const auto found = puts_.find(id);
+    if (found == puts_.end() || found->second->stage != Stage::staging) return;
+    found->second->staged.discard();
+    puts_.erase(found);
+}
+
+void PutTable::abort_all() {
+    for (const auto& [id, put] : std::exchange(puts_, {}))
+        put->staged.discard();
+}
+
+// --- equal content
+
+bool PutTable::begin_comparing(Put& put) {
+    StagedPut& staged = put.staged;
+    const TopicDescription& description = staged.request().description;
+    const FeedTopic state = state_of_topic(*this, description.topic);
+    std::vector<const SampleIndex*> indexes;
+    std::uint64_t payload_bytes = 0;
+    for (const Group& group : staged.groups()) {
+        for (const auto& history : group.histories) {
+            indexes.push_back(&history->index);
+            payload_bytes += history->index.payload_bytes();
+        }
+    }
+    if (state.is_damaged || state.revision.samples != staged.samples() ||
+        state.payload_bytes != payload_bytes)
+        return false;
+    const auto origin_of = [&](LogId id) {
+        const StagedSegment& segment = staged.segments()[id];
+        const auto open = [&] { return files_.open(segment.path, OpenMode::read_only); };
+        return Snapshot::Origin{open, segment.path, segment.salt, segment.writer};
+    };
+    put.old_content = std::make_unique<SnapshotContent>(
+        take_snapshot(*this, records_.table(), description.topic));
+    put.new_content = std::make_unique<SnapshotContent>(
+        Snapshot::make(description, indexes, origin_of, options_.limits.open_files / 4));
+    put.stage = Stage::comparing;
+    return true;
+}
+
+// What cannot be read counts as different, so a put heals it.
+std::optional<bool> PutTable::compare(Put& put) {
+    for (std::uint64_t bytes = 0; bytes < compared_at_once;) {
+        const auto ours = put.old_content->next();
+        const auto theirs = put.new_content->next();
+        if (!ours || !theirs) return false;
+        if (*ours == nullptr || *theirs == nullptr) return *ours == *theirs;
+        if (!is_same_sample(
+                put.old_content->description(), **ours, put.new_content->description(), **theirs))
+            return false;
+        bytes += largest_sample_header + (*ours)->payload.size();
+    }
+    return std::nullopt;
+}
+
+bool PutTable::work_due() const {
+    return std::ranges::any_of(
+        puts_, [](const auto& one) { return one.second->stage == Stage::comparing; });
+}
+
+void PutTable::do_slice(Out& out) {
+    const auto found = std::ranges::find(
+        puts_, Stage::comparing, [](const auto& one) { return one.second->stage; });
+    if (found == puts_.end()) return;
+    Put& put = *found->second;
+    const std::optional<bool> is_equal = compare(put);
+    if (!is_equal) return;
+    const TopicDescription& compared = put.old_content->description();
+    if (*is_equal && compared.revision == state_of_topic(*this, compared.topic).revision)
+        return finish(put, PutOutcome::Kind::same, out);
+    put.old_content.reset();
+    put.new_content.reset();
+    prepare(put, out);
+}
+
+// --- the commit
+
+std::optional<Result<PutOutcome::Kind>> PutTable::judge(Put& put, TopicReplacement& change) {
+    const BeginPut& request = put.staged.request();
+    if (request.mode == PutMode::restore &&
+        state_of_topic(*this, request.description.topic).has_local_writer)
+        return PutOutcome::Kind::kept_local;
+    const bool had_samples = put.staged.samples() > 0;
+    change.yield_to_staying();
+    if (had_samples && put.staged.samples() == 0) return PutOutcome::Kind::kept_local;
+    if (auto fits = change.check_limits(); !fits) return tl::unexpected(fits.error());
+    if (request.dry_run) return PutOutcome::Kind::stored;
+    return std::nullopt;
+}
+
+void PutTable::prepare(Put& put, Out& out) {
+    TopicReplacement change(*this, put.staged, put.request.live);
+    if (const auto verdict = judge(put, change)) return finish(put, *verdict, out);
+    put.stage = Stage::waiting;
+    if (auto opened = open_groups(put, out); !opened)
+        finish(put, tl::unexpected(opened.error()), out);
+}
+
+Status PutTable::open_groups(Put& put, Out& out) {
+    for (const Group& staged : put.staged.groups()) {
+        if (is_abandoned(staged)) continue;
+        Out answers;
+        lifecycle_.open_group({0, staged.meta}, answers);
+        for (Completion& answer : answers) {
+            const auto* const opened = std::get_if<GroupOpened>(&answer);
+            if (opened != nullptr && !opened->result) return tl::unexpected(opened->result.error());
+            if (opened == nullptr) out.push_back(std::move(answer));
+        }
+        Group* const group = groups_.find(staged.meta.key);
+        if (group == nullptr || group->is_leaving()) continue;  // is_quiet() refuses the put
+        ++group->puts;
+        put.pinned.push_back(group->handle);
+        lifecycle_.set_group_type(
+            {group->handle, staged.meta.qos.type_information, staged.meta.type_objects}, out);
+    }
+    return {};
+}
+
+Result<bool> PutTable::is_quiet(Put& put) const {
+    for (const Group& staged : put.staged.groups()) {
+        const Group* const group = groups_.find(staged.meta.key);
+        const bool is_usable =
+            group != nullptr && !group->is_leaving() && group->place == staged.place;
+        if (!is_abandoned(staged) && !is_usable)
+            return fail(Errc::unavailable, "the topic was moved or removed meanwhile; try again");
+    }
+    bool has_work = false;
+    for (const Group* group : groups_of_topic(groups_, put.staged.request().description.topic)) {
+        if (!group->is_loaded() || group->is_degraded()) {
+            return fail(Errc::unavailable,
+                        fmt::format("{} takes no changes at the moment; try again", group->folder));
+        }
+        has_work = has_work || groups_.has_work(*group);
+    }
+    return !has_work;
+}
+
+void PutTable::add_work(SyncWork& job, Out& out) {
+    for (auto at = puts_.begin(); at != puts_.end();) {
+        const std::uint64_t id = at->first;
+        Put& put = *(at++)->second;
+        if (put.stage == Stage::waiting && job.chores.empty()) {
+            add_commit(put, job, out);
+        } else if (put.stage == Stage::staging && !put.staged.unsynced().empty()) {
+            // One segment at a time, so that acknowledgements never wait for a whole put.
+            Chore& chore = job.chores.emplace_back();
+            chore.steps.emplace_back([path = put.staged.unsynced().front()](FileSystem& files) {
+                return sync_path(files, path);
+            });
+            put.staged.unsynced().pop_front();
+            chore.done = [this, id](const Status& outcome, Out& /*out*/) {
+                const auto found = puts_.find(id);
+                if (!outcome && found != puts_.end()) found->second->outcome = outcome;
+            };
+        }
+    }
+}
+
+void PutTable::add_commit(Put& put, SyncWork& job, Out& out) {
+    const auto quiet = put.outcome ? is_quiet(put) : tl::unexpected(put.outcome.error());
+    if (!quiet) return finish(put, tl::unexpected(quiet.error()), out);
+    if (!*quiet) return;
+    TopicReplacement& change = put.replacement.emplace(
+        static_cast<const TopicReplacementParts&>(*this), put.staged, put.request.live);
+    if (const auto verdict = judge(put, change)) return finish(put, *verdict, out);
+    Chore chore;
+    Status staged = put.staged.drop_empty_writers();
+    if (staged) staged = change.stage_group_files(chore);
+    if (!staged) return finish(put, tl::unexpected(staged.error()), out);
+    if (chore.steps.empty()) return finish(put, PutOutcome::Kind::same, out);
+
+    for (const std::string& path : put.staged.unsynced())
+        chore.steps.emplace_back([path](FileSystem& files) { return sync_path(files, path); });
+    for (Group* const group : groups_of_topic(groups_, put.staged.request().description.topic)) {
+        // A checkpoint must not list a sample that a power cut could still take.
+        committer_.add_files_of(job, *group, out);
+        chore.further_groups.push_back(group->handle);
+        group->is_being_replaced = true;
+    }
+    for (const Record& record : put.request.records)
+        committer_.save_record({0, record.kind, record.key, record.value, true}, out);
+    const auto may_be_committed = std::make_shared<bool>(false);
+    chore.steps.emplace_back([folders = put.staged.folders(), may_be_committed](FileSystem& files) {
+        Status done = folders.prepare(files);
+        *may_be_committed = done.has_value();
+        if (done) done = folders.commit(files);
+        return done ? folders.finish(files) : done;
+    });
+    chore.done = [this, &put, may_be_committed](const Status& outcome, Out& to) {
+        end_commit(put, outcome, *may_be_committed, to);
+    };
+    job.chores.push_back(std::move(chore));
+    put.stage = Stage::committing;
+}
+
+void PutTable::end_commit(Put& put, const Status& outcome, bool may_be_committed, Out& out) {
+    for (Group* const group : groups_of_topic(groups_, put.staged.request().description.topic))
+        group->is_being_replaced = false;
+    if (outcome && put.replacement) {
+        put.replacement->apply();
+        quota_.offer_space(out);
+        return finish(put, PutOutcome::Kind::stored, out);
+    }
+    if (may_be_committed) {
+        // The tables cannot follow files in an unknown state. The next start completes the put.
+        health_.lose(options_.disk_directory, outcome.error().text(), out);
+    } else {
+        for (const Record& record : put.request.records)
+            std::ignore = records_.erase(record.kind, record.key);
+        put.stage = Stage::waiting;
+    }
+    finish(put, tl::unexpected(outcome.error()), out);
+}
+
+void PutTable::finish(Put& put, const Result<PutOutcome::Kind>& kind, Out& out) {
+    if (put.stage != Stage::committing) put.staged.discard();
+    for (const GroupHandle handle : put.pinned) {
+        --groups_[handle]->puts;
+        groups_.note_possibly_empty(handle);
+    }
+    const BeginPut& request = put.staged.request();
+    if (kind) {
+        PutResult result{*kind, state_of_topic(*this, request.description.topic).revision};
+        if (put.stage == Stage::committing) {
+            result.has_changed = true;
+            for (const GroupHandle handle : put.pinned)
+                result.groups.push_back(describe(segments_, *groups_[handle]));
+        }
+        out.push_back(PutAnswered{put.request.ticket, std::move(result)});
+    } else {
+        out.push_back(PutAnswered{put.request.ticket, tl::unexpected(kind.error())});
+    }
+    puts_.erase(std::uint64_t{request.id});
+}
+
+}  // namespace durability::store

@@ -1,0 +1,77 @@
+// The puts in progress. Each is staged, compared with the topic's content, and then committed by a
+// sync job, one at a time.
+#pragma once
+
+#include "store/operations/topic_replacement.hpp"
+#include "store/read/snapshot.hpp"
+
+#include <map>
+#include <memory>
+#include <optional>
+
+namespace durability::store {
+
+struct PutTableParts : TopicReplacementParts {
+    ArrivalCounter& counter_;
+    RecordFile& records_;
+    GroupHealth& health_;
+    Committer& committer_;
+    GroupLifecycle& lifecycle_;
+};
+
+class PutTable : private PutTableParts {
+  public:
+    explicit PutTable(const PutTableParts& parts) : PutTableParts(parts) {}
+
+    void begin(BeginPut command);
+    void add(const PutSamples& command, Out& out);
+    void commit(CommitPut command, Out& out);
+    // Does nothing to a put whose commit was asked for.
+    void abort(std::uint64_t id);
+    void abort_all();
+
+    // A put is being compared; do_slice() does about a megabyte of that.
+    [[nodiscard]] bool work_due() const;
+    void do_slice(Out& out);
+    // Adds the sync of a finished segment, or the commit of a put. It must come before the groups'
+    // own work, because a commit waits for a job without any.
+    void add_work(SyncWork& job, Out& out);
+
+  private:
+    enum class Stage : std::uint8_t {
+        staging,
+        comparing,
+        waiting,  // for a job
+        committing
+    };
+    struct Put {
+        Put(const StagedPutParts& parts, BeginPut command) : staged(parts, std::move(command)) {}
+        StagedPut staged;
+        Stage stage{Stage::staging};
+        Status outcome{};  // of syncing its segments so far
+        CommitPut request{};
+        std::vector<GroupHandle> pinned{};               // the groups that get samples
+        std::unique_ptr<SnapshotContent> old_content{};  // while comparing
+        std::unique_ptr<SnapshotContent> new_content{};
+        std::optional<TopicReplacement> replacement{};  // while committing
+    };
+
+    [[nodiscard]] bool begin_comparing(Put& put);
+    // Nothing: it is not known yet whether both contents are equal.
+    [[nodiscard]] static std::optional<bool> compare(Put& put);
+    void prepare(Put& put, Out& out);
+    // Nothing: the put goes on.
+    [[nodiscard]] std::optional<Result<PutOutcome::Kind>> judge(Put& put, TopicReplacement& change);
+    [[nodiscard]] Status open_groups(Put& put, Out& out);
+    // Whether the topic's groups have no file operations pending. The error says why waiting cannot
+    // help.
+    [[nodiscard]] Result<bool> is_quiet(Put& put) const;
+    void add_commit(Put& put, SyncWork& job, Out& out);
+    void end_commit(Put& put, const Status& outcome, bool may_be_committed, Out& out);
+    // Answers, and destroys `put`.
+    void finish(Put& put, const Result<PutOutcome::Kind>& kind, Out& out);
+
+    std::map<std::uint64_t, std::unique_ptr<Put>> puts_;  // by id
+};
+
+}  // namespace durability::store
