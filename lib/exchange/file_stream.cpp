@@ -33,8 +33,8 @@ std::string proc_path_of(const UniqueFd& file) {
 }
 
 // Empty where the file system cannot do that, or /proc is missing to name the file later.
-UniqueFd open_unnamed(const std::string& folder, unsigned mode) {
-    UniqueFd file(::open(folder.c_str(), O_WRONLY | O_TMPFILE | O_CLOEXEC, mode));
+UniqueFd open_unnamed(const std::string& folder) {
+    UniqueFd file(::open(folder.c_str(), O_WRONLY | O_TMPFILE | O_CLOEXEC, 0666));
     if (file && ::access(proc_path_of(file).c_str(), F_OK) != 0) file.reset();
     return file;
 }
@@ -110,9 +110,7 @@ NewFile::~NewFile() {
     if (!temporary_.empty()) ::unlink(temporary_.c_str());
 }
 
-Result<std::unique_ptr<NewFile>> NewFile::create(const std::string& path,
-                                                 IfExists if_exists,
-                                                 unsigned mode) {
+Result<std::unique_ptr<NewFile>> NewFile::create(const std::string& path, IfExists if_exists) {
     if (struct stat there{}; ::stat(path.c_str(), &there) == 0) {
         if (!S_ISREG(there.st_mode)) {
             return fail(Errc::invalid_argument,
@@ -121,10 +119,10 @@ Result<std::unique_ptr<NewFile>> NewFile::create(const std::string& path,
         if (if_exists == IfExists::refuse) return exists_already(path);
     }
     std::unique_ptr<NewFile> file(new NewFile(path, if_exists));
-    file->file_ = open_unnamed(folder_of(path), mode);
+    file->file_ = open_unnamed(folder_of(path));
     if (file->file_) return file;
     std::string name = temporary_beside(path);
-    file->file_ = UniqueFd(::open(name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode));
+    file->file_ = UniqueFd(::open(name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666));
     if (!file->file_) return file_error("write", path);
     file->temporary_ = std::move(name);
     return file;
@@ -144,6 +142,12 @@ Status NewFile::write(ByteView bytes) {
         flushed_ = size_;
     }
     return {};
+}
+
+Status NewFile::restrict_to_owner() {
+    // FAT, as on a USB stick, has no modes and says EPERM.
+    if (::fchmod(file_.get(), 0600) == 0 || errno == EPERM) return {};
+    return file_error("restrict access to", path_);
 }
 
 Status NewFile::commit_as(const std::string& path) {

@@ -46,13 +46,14 @@ class NewFile final : public Sink {
     // Errors: in_use (the file exists), invalid_argument (something else has the name), not_found
     // (no such folder), permission, io.
     [[nodiscard]] static Result<std::unique_ptr<NewFile>> create(const std::string& path,
-                                                                 IfExists if_exists,
-                                                                 unsigned mode = 0666);
+                                                                 IfExists if_exists);
     NewFile(const NewFile&) = delete;
     NewFile& operator=(const NewFile&) = delete;
     ~NewFile() override;
 
     Status write(ByteView bytes) override;
+    // Mode 0600 in place of 0666 less the umask.
+    Status restrict_to_owner();
     Status commit() { return commit_as(path_); }
     // Under another name on the same file system.
     Status commit_as(const std::string& path);

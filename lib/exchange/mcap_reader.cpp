@@ -65,9 +65,10 @@ Result<ByteView> McapReader::content_at(const Place& place) {
     section_ = Section::end;
     Status done = seek(place);
     if (done) done = read_prefix();
-    if (done && record_.opcode == Opcode::message) done = read_message_header();
     if (!done) return tl::unexpected(done.error());
-    return content();
+    auto bytes = content();
+    if (!bytes || record_.opcode != Opcode::message) return bytes;
+    return bytes->subspan(std::min(message_header_size, bytes->size()));
 }
 
 void McapReader::rewind(std::uint64_t offset) {

@@ -52,10 +52,10 @@ class McapReader {
     // The content of the record that next() gave; at most once for each. Valid until the next call.
     Result<ByteView> content();
 
-    // These two are for a file that was read to its end.
-    // The content of a record that next() gave. Ascending places cost one pass over their chunks.
+    // For a file that was checked before, possibly by another reader: the content of a record that
+    // next() gave. Ascending places cost one pass over their chunks.
     Result<ByteView> content_at(const Place& place);
-    // Makes next() go on at a record outside chunks, up to the last record that it gave before.
+    // After the end of the file: makes next() give records again, from one outside chunks on.
     void rewind(std::uint64_t offset);
 
     // Those that were read so far.

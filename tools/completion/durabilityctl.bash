@@ -40,7 +40,7 @@ _durabilityctl() {
                 ((i++))
                 ;;
             --socket=* | --state-dir=* | --domain=*) where+=("$(dequote "${words[i]}" 2>/dev/null)") ;;
-            --writer | --instance | --related | --payload | --since | --event | --topic | --format | --listen | --config | -c)
+            --writer | --instance | --related | --payload | --since | --event | --topic | --format | --listen | --config | -c | --at | --bag)
                 # A word of its own in COMP_WORDS where "=" stands between.
                 [[ ${words[i + 1]-} == = ]] && ((i++))
                 ((i++))
@@ -56,7 +56,7 @@ _durabilityctl() {
             _filedir
             return
             ;;
-        --state-dir)
+        --state-dir | --bag)
             _filedir -d
             return
             ;;
@@ -89,7 +89,7 @@ _durabilityctl() {
             mapfile -t COMPREPLY < <(compgen -W "$(_durabilityctl_help "$program" events | sed -n '/^Events:/,/^$/s/^  //p')" -- "$cur")
             return
             ;;
-        --domain | -d | --since | --listen) return ;;
+        --domain | -d | --since | --listen | --at) return ;;
     esac
     $split && return
     if [[ $cur == -* && -z $options_ended ]]; then
@@ -102,7 +102,10 @@ _durabilityctl() {
         )" -- "$cur")
     elif [[ -z $topic ]]; then
         usage=$(_durabilityctl_help "$program" "$command" | head -n 1)
-        [[ $usage == *TOPIC* ]] && _durabilityctl_topics "$program" topics "${where[@]}"
+        case $usage in
+            *TOPIC*) _durabilityctl_topics "$program" topics "${where[@]}" ;;
+            *FILE* | *PATH*) _filedir mcap ;;
+        esac
     fi
 }
 complete -F _durabilityctl durabilityctl

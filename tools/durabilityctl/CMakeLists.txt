@@ -13,8 +13,9 @@ set_source_files_properties(web/server.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION
 add_library(durability_ctl STATIC ${durabilityctl_sources} ${CMAKE_CURRENT_BINARY_DIR}/web_files.cpp)
 target_include_directories(durability_ctl PUBLIC ${PROJECT_SOURCE_DIR}/tools)
 target_link_libraries(durability_ctl
-    PRIVATE durability_warnings nlohmann_json::nlohmann_json
-    PUBLIC durability::store durability::types durability::config durability::control Boost::program_options)
+    PRIVATE durability_warnings nlohmann_json::nlohmann_json ${durabilityd_yaml_target}
+    PUBLIC durability::store durability::types durability::config durability::control durability::exchange
+        Boost::program_options)
 target_precompile_headers(durability_ctl REUSE_FROM durability_base)
 durabilityd_verify_headers(durability_ctl ${PROJECT_SOURCE_DIR}/tools *.hpp)
 

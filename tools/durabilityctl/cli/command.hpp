@@ -42,6 +42,9 @@ enum class Takes : std::uint32_t {
     yes = 1U << 22U,           // --yes
     listen = 1U << 23U,        // --listen ADDRESS[:PORT]
     config = 1U << 24U,        // --config FILE
+    at = 1U << 25U,            // --at TIME
+    bag = 1U << 26U,           // --bag DIR
+    force = 1U << 27U,         // --force
 };
 [[nodiscard]] constexpr Takes operator|(Takes a, Takes b) {
     return static_cast<Takes>(static_cast<std::uint32_t>(a) | static_cast<std::uint32_t>(b));
@@ -72,9 +75,12 @@ struct Arguments {
     bool follow{false};
     std::optional<std::int64_t> since_ns;  // since 1970 UTC
     std::string event;                     // empty: every kind
-    std::string topic;                     // of events; empty: all
-    std::string listen;                    // empty: not given
-    std::string config_file;               // empty: not given
+    std::vector<std::string> topics;       // empty: all
+    std::string at;                        // valid for parse_moment(); empty: not given
+    std::string bag;                       // empty: not given
+    bool force{false};
+    std::string listen;       // empty: not given
+    std::string config_file;  // empty: not given
     bool watch{false};
     bool wide{false};
     bool prometheus{false};
@@ -115,6 +121,9 @@ Outcome run_events(const Arguments& arguments);
 Outcome run_instances(const Arguments& arguments);
 Outcome run_echo(const Arguments& arguments);
 Outcome run_dump(const Arguments& arguments);
+Outcome run_export(const Arguments& arguments);
+Outcome run_import(const Arguments& arguments);
+Outcome run_play(const Arguments& arguments);
 Outcome run_verify(const Arguments& arguments);
 Outcome run_repair(const Arguments& arguments);
 Outcome run_purge(const Arguments& arguments);

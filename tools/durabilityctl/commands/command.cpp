@@ -1,5 +1,6 @@
 #include "durabilityctl/cli/command.hpp"
 
+#include "durabilityctl/formats/moment.hpp"
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/formats/since.hpp"
 #include "durabilityctl/sources/source.hpp"
@@ -23,6 +24,7 @@ namespace po = boost::program_options;
 
 constexpr Takes live = Takes::socket | Takes::json;
 constexpr Takes at_rest = Takes::socket | Takes::state_dir | Takes::json;
+constexpr Takes exchanging = Takes::socket | Takes::domain | Takes::topic | Takes::progress;
 
 // The commands of a group are adjacent.
 constexpr std::array all_commands{
@@ -139,6 +141,30 @@ constexpr std::array all_commands{
             1,
             at_rest | Takes::names | Takes::domain | Takes::utc,
             run_instances},
+    Command{"Data",
+            "export",
+            "[FILE]",
+            "Write the stored topics to an MCAP file or a ROS 2 bag.",
+            0,
+            1,
+            exchanging | Takes::state_dir | Takes::bag | Takes::force,
+            run_export},
+    Command{"Data",
+            "import",
+            "PATH",
+            "Store the latched topics of an MCAP file or a bag.",
+            1,
+            1,
+            exchanging | Takes::state_dir | Takes::at | Takes::dry_run,
+            run_import},
+    Command{"Data",
+            "play",
+            "PATH",
+            "Serve the latched topics of a file or bag in --domain N.",
+            1,
+            1,
+            exchanging | Takes::at,
+            run_play},
     Command{"Control",
             "setup",
             "",
@@ -246,7 +272,10 @@ constexpr std::array named_options{
                 Takes::since,
                 "--since TIME      not older than: 10min, 12:00, \"2024-05-01 12:00\""},
     NamedOption{"event", Takes::event, "--event NAME      of this kind only"},
-    NamedOption{"topic", Takes::topic, "--topic TOPIC     about this topic only"},
+    NamedOption{"topic", Takes::topic, "--topic TOPIC     this topic only; may be repeated"},
+    NamedOption{"at", Takes::at, "--at TIME         the state at 10:42, or 90s after the start"},
+    NamedOption{"bag", Takes::bag, "--bag DIR         write a ROS 2 bag into the new folder DIR"},
+    NamedOption{"force", Takes::force, "--force           replace FILE if it exists"},
     NamedOption{"watch", Takes::watch, "--watch           again every second, until q is pressed"},
     NamedOption{"format", Takes::format, "--format KIND     openmetrics (default) or prometheus"},
     NamedOption{"wide", Takes::wide, "--wide            all there is, in long lines"},
@@ -283,7 +312,10 @@ po::options_description described() {
         ("follow", po::bool_switch(), "")
         ("since", po::value<std::string>(), "")
         ("event", po::value<std::string>(), "")
-        ("topic", po::value<std::string>(), "")
+        ("topic", po::value<std::vector<std::string>>(), "")
+        ("at", po::value<std::string>(), "")
+        ("bag", po::value<std::string>(), "")
+        ("force", po::bool_switch(), "")
         ("watch", po::bool_switch(), "")
         ("format", po::value<std::string>(), "")
         ("wide", po::bool_switch(), "")
@@ -337,6 +369,13 @@ Status check(const Command& command, const Arguments& arguments, const po::varia
     }
     if (map.count("config") > 0 && arguments.config_file.empty())
         return usage("--config names no file");
+    if (map.count("at") > 0 &&
+        !parse_moment(arguments.at, system_now().wall.time_since_epoch().count())) {
+        return usage(
+            fmt::format("--at {} is neither a duration from the start, such as 90s, nor a time "
+                        "such as 10:42 or \"2024-05-01 10:42:07.5\"",
+                        quote_if_needed(arguments.at)));
+    }
     if (!arguments.socket.empty() && !arguments.state_dir.empty()) {
         return usage("--socket asks a daemon, --state-dir opens a store: give one of them");
     }
@@ -382,7 +421,7 @@ Status read_selection(const po::variables_map& map, Arguments& arguments) {
                             has_advice ? "; " + duration.error() : ""));
         }
     }
-    arguments.topic = text_of(map, "topic");
+    if (map.count("topic") > 0) arguments.topics = map["topic"].as<std::vector<std::string>>();
     arguments.event = text_of(map, "event");
     if (arguments.event.empty()) return {};
     std::array<std::string_view, event_kind_count> names;
@@ -451,6 +490,9 @@ Result<Arguments> collect(const po::variables_map& map) {
     }
     arguments.listen = text_of(map, "listen");
     arguments.config_file = text_of(map, "config");
+    arguments.at = text_of(map, "at");
+    arguments.bag = text_of(map, "bag");
+    arguments.force = map["force"].as<bool>();
     const bool about = arguments.help || arguments.version;
     if (arguments.command.empty() && about) return arguments;
     if (arguments.command.empty()) arguments.command = "status";
@@ -479,6 +521,7 @@ const Command* find_command(std::string_view name) {
 Outcome run_command(const Command& command, const Arguments& arguments) {
     Outcome first = command.run(arguments);
     if (first || first.error().code != Errc::not_found || arguments.words.empty()) return first;
+    if (command.words.find("TOPIC") == std::string_view::npos) return first;
     Arguments again = arguments;
     for (const std::string& topic : possible_topics(arguments.words.front())) {
         if (topic == arguments.words.front()) continue;

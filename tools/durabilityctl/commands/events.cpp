@@ -23,9 +23,10 @@ constexpr auto again_after = std::chrono::seconds{1};
 bool is_wanted(const Event& event, const Arguments& arguments) {
     if (arguments.since_ns && event.wall_ns < *arguments.since_ns) return false;
     if (!arguments.event.empty() && event.name != arguments.event) return false;
-    if (arguments.topic.empty()) return true;
-    const std::vector<std::string> names = possible_topics(arguments.topic);
-    return std::ranges::find(names, event.topic) != names.end();
+    const auto selects = [&](const std::string& typed) {
+        return typed.empty() || std::ranges::count(possible_topics(typed), event.topic) > 0;
+    };
+    return arguments.topics.empty() || std::ranges::any_of(arguments.topics, selects);
 }
 
 // False when nobody reads it any more.

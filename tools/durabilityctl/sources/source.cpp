@@ -97,13 +97,6 @@ std::string meant_topic(const std::vector<DomainStatus>& domains, const std::str
     return found == names.end() ? typed : *found;
 }
 
-std::vector<std::uint32_t> numbers_of(const std::vector<DomainStatus>& domains) {
-    std::vector<std::uint32_t> numbers;
-    for (const DomainStatus& domain : domains)
-        numbers.push_back(domain.domain);
-    return numbers;
-}
-
 // Rows of other domains and topics leave; the JSON is made anew from what remains.
 void filter(const Arguments& arguments, control::Command command, control::Reply& reply) {
     if (arguments.domain < 0 && arguments.words.empty()) return;
@@ -137,6 +130,10 @@ std::string socket_path(const Arguments& arguments) {
     return config::control_socket(default_configuration());
 }
 
+std::vector<std::uint32_t> configured_domains() {
+    return default_configuration().domains;
+}
+
 Result<control::Reply> ask_daemon(const Arguments& arguments, const control::Request& request) {
     // Longer than the daemon takes to say that its disk does not answer.
     constexpr auto patience = std::chrono::seconds{40};
@@ -144,7 +141,7 @@ Result<control::Reply> ask_daemon(const Arguments& arguments, const control::Req
     if (line) {
         auto reply = control::decode_reply(*line);
         if (!reply || reply->status.domains.empty()) return reply;
-        const auto known = numbers_of(reply->status.domains);
+        const auto known = domains_in(reply->status.domains);
         filter(arguments, request.command, *reply);
         if (!reply->status.domains.empty()) return reply;
         return fail(Errc::not_found,

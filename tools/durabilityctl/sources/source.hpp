@@ -5,6 +5,8 @@
 
 #include "control/client.hpp"
 
+#include <algorithm>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -16,6 +18,17 @@ namespace durability::ctl {
 
 // The control socket to ask: --socket, else that of the default configuration.
 [[nodiscard]] std::string socket_path(const Arguments& arguments);
+
+// Those of the default configuration.
+[[nodiscard]] std::vector<std::uint32_t> configured_domains();
+
+// The member `domain` of each row.
+template <class Row>
+[[nodiscard]] std::vector<std::uint32_t> domains_in(const std::vector<Row>& rows) {
+    std::vector<std::uint32_t> domains(rows.size());
+    std::ranges::transform(rows, domains.begin(), &Row::domain);
+    return domains;
+}
 
 // Where the store to read is: --state-dir, else what a running daemon says, else as in the default
 // configuration.

@@ -142,6 +142,10 @@ std::vector<Arrival> StoreAtRest::living_values(const store::GroupStatus& group)
     return living;
 }
 
+std::unique_ptr<ContentSource> StoreAtRest::content(const std::string& topic) {
+    return reader_->content(topic);
+}
+
 void StoreAtRest::for_each_sample(GroupHandle group,
                                   const std::function<bool(const store::ReadSample&)>& each) {
     std::vector<store::Completion> out;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "model/status.hpp"
+#include "model/topic_content.hpp"
 #include "store/api/commands.hpp"
 #include "store/api/key_finder.hpp"
 #include "store/fs/file_system.hpp"
@@ -63,6 +64,9 @@ class StoreAtRest {
     // in memory. Stops when `each` says false.
     void for_each_sample(GroupHandle group,
                          const std::function<bool(const store::ReadSample&)>& each);
+
+    // Of a topic over all its groups. It must not outlive this object.
+    [[nodiscard]] std::unique_ptr<ContentSource> content(const std::string& topic);
 
   private:
     StoreAtRest(std::uint32_t domain, std::unique_ptr<store::StoreReader> reader);

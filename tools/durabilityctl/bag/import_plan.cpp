@@ -1,0 +1,133 @@
+#include "durabilityctl/bag/import_plan.hpp"
+
+#include "durabilityctl/bag/open_recording.hpp"
+#include "durabilityctl/bag/topic_choice.hpp"
+#include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/views/overview.hpp"
+#include "durabilityctl/views/transfer_progress.hpp"
+
+#include "base/text.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+
+namespace durability::ctl {
+namespace {
+
+std::string last_name_in(std::string path) {
+    while (path.size() > 1 && path.ends_with('/'))
+        path.pop_back();
+    return std::filesystem::path(path).filename().string();
+}
+
+// Why the topic is left out; empty if it is taken.
+std::string why_left_out(const RecordedTopic& topic, Chosen chosen) {
+    if (!topic.obstacle.empty() || chosen == Chosen::by_name) return topic.obstacle;
+    const std::string reason =
+        is_velocity_command(topic.topic) ? "it can move a robot" : topic.reservation;
+    return reason.empty() ? reason : reason + how_to_name(topic.topic);
+}
+
+}  // namespace
+
+bool is_velocity_command(std::string_view topic) {
+    return topic.find("cmd_vel") != std::string_view::npos;
+}
+
+std::string content_text(const TopicDescription& topic) {
+    return fmt::format("{}: {}, {}",
+                       people_name(topic.topic),
+                       counted(topic.revision.samples, "sample"),
+                       rounded_size(topic.payload_bytes));
+}
+
+ImportPlan::ImportPlan(const Arguments& arguments)
+    : command_(arguments.command),
+      path_(arguments.words.front()),
+      shows_progress_(arguments.progress),
+      options_{PutMode::replace,
+               fmt::format("{} {}", command_, printable(last_name_in(path_), 100)),
+               arguments.dry_run} {}
+
+Result<ImportPlan> ImportPlan::make(const Arguments& arguments, bool takes_secured) {
+    ImportPlan plan(arguments);
+    ProgressLine progress("check", arguments.progress);
+    auto recording = open_recording(plan.path_, arguments.at, progress);
+    progress.clear();
+    if (!recording) return tl::unexpected(recording.error());
+    plan.recording_ = std::move(*recording);
+    if (auto selected = plan.select(arguments, takes_secured); !selected)
+        return in_file(plan.path_, selected.error());
+    return plan;
+}
+
+Status ImportPlan::select(const Arguments& arguments, bool takes_secured) {
+    const std::vector<RecordedTopic> recorded = recording_->topics();
+    std::vector<std::string> names(recorded.size());
+    std::ranges::transform(recorded, names.begin(), &RecordedTopic::topic);
+    const auto chosen = choose_topics(
+        arguments.topics, names, arguments.at.empty() ? "the recording" : "that moment");
+    if (!chosen) return tl::unexpected(chosen.error());
+    for (std::size_t i = 0; i < recorded.size(); ++i) {
+        if ((*chosen)[i] == Chosen::no) continue;
+        std::string reason = why_left_out(recorded[i], (*chosen)[i]);
+        if (reason.empty()) {
+            const auto content = recording_->content(i);
+            if (!content) return tl::unexpected(content.error());
+            if (takes_secured || !(*content)->description().is_protected()) {
+                indexes_.push_back(i);
+                topics_.push_back((*content)->description());
+                continue;
+            }
+            reason = "it was recorded under DDS Security, and would be served without";
+        }
+        const std::string text = fmt::format("{} is left out: {}", people_name(names[i]), reason);
+        if ((*chosen)[i] == Chosen::by_name) return fail(Errc::unsupported, text);
+        print_error(text);
+    }
+    if (topics_.empty()) return fail(Errc::not_found, "there is no latched topic to " + command_);
+    return {};
+}
+
+Status ImportPlan::check_rules(const control::DaemonAddress& daemon) const {
+    PutOptions trial = options_;
+    trial.dry_run = true;
+    std::optional<Errc> refusal;
+    for (const TopicDescription& topic : topics_) {
+        const auto begun = control::Put::begin(daemon, topic, trial);
+        if (begun) continue;
+        const Errc code = begun.error().code;
+        if (code == Errc::unavailable || code == Errc::io) return tl::unexpected(begun.error());
+        print_error(begun.error().text());
+        refusal = refusal.value_or(code);
+    }
+    if (!refusal) return {};
+    return fail(*refusal, "nothing was changed; --topic selects a part of the topics");
+}
+
+Status ImportPlan::put(const control::DaemonAddress& daemon, const Report& report) {
+    if (auto checked = check_rules(daemon); !checked) return checked;
+    TransferProgress progress{{command_, shows_progress_}};
+    for (const TopicDescription& topic : topics_)
+        progress.total += topic.payload_bytes;
+    for (std::size_t i = 0; i < topics_.size(); ++i) {
+        const auto content = recording_->content(indexes_[i]);
+        if (!content) return in_file(path_, content.error());
+        WatchedContent watched(**content, people_name(topics_[i].topic), progress);
+        auto outcome = control::put(daemon, watched, options_);
+        progress.line.clear();
+        if (!outcome) {
+            print_error(fmt::format("{} stopped at {}, after {} of {}",
+                                    command_,
+                                    people_name(topics_[i].topic),
+                                    i,
+                                    counted(topics_.size(), "topic")));
+            return tl::unexpected(outcome.error());
+        }
+        report(topics_[i], *outcome);
+    }
+    return {};
+}
+
+}  // namespace durability::ctl

@@ -1,0 +1,90 @@
+// durabilityctl import FILE.mcap | DIR
+#include "durabilityctl/bag/import_plan.hpp"
+#include "durabilityctl/bag/private_daemon.hpp"
+#include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/sources/source.hpp"
+#include "durabilityctl/sources/state_source.hpp"
+#include "durabilityctl/sources/store_at_rest.hpp"
+
+#include "base/text.hpp"
+#include "store/fs/posix_file_system.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace durability::ctl {
+namespace {
+
+std::string outcome_text(const TopicDescription& topic, const PutOutcome& outcome, bool dry_run) {
+    const std::string publishers =
+        printable(fmt::format("{}", fmt::join(outcome.publishers, ", ")));
+    if (outcome.kind == PutOutcome::Kind::kept_local) {
+        return fmt::format("not imported, because {} publishes the topic; stop that and try again",
+                           publishers.empty() ? "a running publisher" : publishers);
+    }
+    std::string text = dry_run ? "would be imported" : "imported";
+    if (outcome.kind == PutOutcome::Kind::same) text = "already there";
+    if (!dry_run && outcome.revision.samples < topic.revision.samples)
+        text += fmt::format("; the topic's contract keeps {}", outcome.revision.samples);
+    if (!publishers.empty()) text += fmt::format("; what {} publishes comes first", publishers);
+    if (!outcome.withheld.empty()) text += "; " + outcome.withheld;
+    return text;
+}
+
+Outcome import_into(const control::DaemonAddress& daemon, ImportPlan& plan, bool dry_run) {
+    int status = 0;
+    const Status done =
+        plan.put(daemon, [&](const TopicDescription& topic, const PutOutcome& outcome) {
+            print(fmt::format(
+                "{}: {}\n", content_text(topic), outcome_text(topic, outcome, dry_run)));
+            flush();
+            if (outcome.kind == PutOutcome::Kind::kept_local) status = exit_status(Errc::in_use);
+        });
+    if (!done) return tl::unexpected(done.error());
+    return status;
+}
+
+Outcome import_by_daemon(const Arguments& arguments, ImportPlan& plan) {
+    const auto domain = ask_about_domain(arguments, control::Command::status);
+    if (!domain) return tl::unexpected(domain.error());
+    return import_into({socket_path(arguments), domain->domain}, plan, arguments.dry_run);
+}
+
+Outcome import_at_rest(const Arguments& arguments, ImportPlan& plan) {
+    store::PosixFileSystem files;
+    const auto folders = domain_folders(files, arguments.state_dir, arguments.domain);
+    if (!folders && folders.error().code != Errc::not_found) return tl::unexpected(folders.error());
+    std::vector<std::uint32_t> domains = folders ? domains_in(*folders) : configured_domains();
+    if (arguments.domain >= 0) domains = {static_cast<std::uint32_t>(arguments.domain)};
+    const auto domain = only_domain(domains);
+    if (!domain) return tl::unexpected(domain.error());
+
+    PrivateDaemonOptions options{*domain, plan.topics()};
+    options.is_offline = true;
+    // A dry run must not create a store.
+    if (folders || !arguments.dry_run) options.state_directory = arguments.state_dir;
+    const auto daemon = PrivateDaemon::start(options);
+    if (!daemon) return tl::unexpected(daemon.error());
+    auto outcome = import_into((*daemon)->address(), plan, arguments.dry_run);
+    if (auto stopped = (*daemon)->stop(); !stopped) return tl::unexpected(stopped.error());
+    if (outcome && !arguments.dry_run) {
+        print(fmt::format(
+            "The topics are in the store of domain {}. A daemon serves a latched topic only if a\n"
+            "rule keeps it: see 'durabilityctl keep'.\n",
+            *domain));
+    }
+    return outcome;
+}
+
+}  // namespace
+
+Outcome run_import(const Arguments& arguments) {
+    auto plan = ImportPlan::make(arguments, /*takes_secured=*/true);
+    if (!plan) return tl::unexpected(plan.error());
+    return arguments.state_dir.empty() ? import_by_daemon(arguments, *plan)
+                                       : import_at_rest(arguments, *plan);
+}
+
+}  // namespace durability::ctl
