@@ -21,12 +21,15 @@ constexpr std::uint64_t greatest_depth = 1'000'000'000;
 std::string rule_keeping(const TopicDescription& topic) {
     const ContractScope scope =
         topic.groups.empty() ? ContractScope::topic : topic.groups.front().contract.scope;
+    // A rule's depth would erase the writers' own, which the store must keep for its next daemon.
+    const bool has_own_history = std::ranges::any_of(
+        topic.writers, [](const ContentWriter& writer) { return writer.qos && writer.qos->history; });
     return fmt::format(
         "  - {{topic: {}, serve: transient_local, storage: disk, hold: 0s, contract: "
-        "{{depth: {}, scope: {}, max_samples: unlimited, max_instances: unlimited, "
+        "{{{}scope: {}, max_samples: unlimited, max_instances: unlimited, "
         "max_samples_per_instance: unlimited, cleanup_delay: infinite}}}}\n",
         TopicSelector::exactly(topic.topic).yaml(),
-        std::clamp<std::uint64_t>(topic.revision.samples, 1, greatest_depth),
+        has_own_history ? "" : fmt::format("depth: {}, ", greatest_depth),
         name(scope));
 }
 
@@ -47,10 +50,12 @@ Result<std::string> write_private_config(const std::string& folder,
     }
     Status written =
         replace_file(rules + "/others.yaml", "topics:\n  - {topic: \"*\", serve: never}\n");
-    std::string main =
+    std::string main = fmt::format(
         "shutdown: goodbye\n"
-        "log: {level: warning}\n"
-        "limits: {sample_size: 1GiB, buffers: 2GiB}\n";
+        "log: {{level: warning}}\n"
+        "limits: {{sample_size: 1GiB, buffers: 2GiB}}\n"
+        "default_contract: {{depth: {}, max_samples: unlimited}}\n",
+        greatest_depth);
     if (is_store_temporary) main += "store: {sync: none}\n";
     const std::string path = folder + "/durabilityd.yaml";
     if (written) written = replace_file(path, main);

@@ -1,0 +1,22 @@
+# MCAP: the library, how bags are read, and export, import and play with the real daemon but no DDS peers.
+durabilityd_add_test(exchange_test LABELS unit
+    SOURCES mcap_test.cpp state_file_test.cpp
+    LIBS durability::exchange PkgConfig::LIBLZ4)
+durabilityd_add_test(exchange_commands_test LABELS tools PRIVATE_NETWORK BY_CASE
+    SOURCES bag_test.cpp commands_test.cpp
+    LIBS durability_ctl PkgConfig::LIBLZ4)
+add_dependencies(exchange_commands_test durabilityd durabilityctl)
+
+# Files by other authors, which are not part of the repository:
+#   DURABILITYD_MCAP_CORPUS=FOLDER cmake --preset release && ctest --preset release -R mcap_corpus
+if(DEFINED ENV{DURABILITYD_MCAP_CORPUS})
+    durabilityd_add_test(mcap_corpus_test LABELS unit SOURCES corpus_test.cpp
+        LIBS durability_ctl nlohmann_json::nlohmann_json)
+    set_tests_properties(mcap_corpus_test PROPERTIES ENVIRONMENT "DURABILITYD_MCAP_CORPUS=$ENV{DURABILITYD_MCAP_CORPUS}")
+endif()
+
+if(DURABILITYD_BENCH)
+    add_executable(bench_exchange bench_main.cpp)
+    target_link_libraries(bench_exchange PRIVATE durability_warnings durability::exchange durability::control)
+    add_dependencies(bench_exchange durabilityd durabilityctl)
+endif()

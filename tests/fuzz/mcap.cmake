@@ -1,0 +1,1 @@
+durabilityd_add_fuzz_target(mcap CORPUS mcap.hex LIBS durability_ctl)

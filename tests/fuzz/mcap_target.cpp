@@ -1,0 +1,79 @@
+// Bytes as a bag's MCAP file, as a state file, and as the YAML of a bag. Damage is reported with an
+// offset, and what passed the check can be read.
+#include "durabilityctl/bag/bag_content.hpp"
+#include "durabilityctl/bag/bag_metadata.hpp"
+#include "durabilityctl/bag/bag_scan.hpp"
+
+#include "exchange/state_file.hpp"
+#include "exchange/state_writer.hpp"
+
+#include <cstdlib>
+
+using namespace durability;
+
+namespace {
+
+// Keeps the fuzzer below its own limits of memory and time.
+constexpr exchange::ReadLimits fuzz_limits{1U << 20U, 1U << 20U, 4U << 20U};
+
+void require(bool condition) {
+    if (!condition) std::abort();
+}
+
+void require_offset(const Error& error) {
+    require(error.code != Errc::corrupt || error.detail.find("offset") != std::string::npos);
+}
+
+void require_round_trip(ContentSource& content) {
+    const auto bytes = exchange::to_state_file(content, WallTime{});
+    require(bytes.has_value());
+    exchange::MemorySource source(*bytes);
+    const auto file = exchange::StateFile::open(source);
+    require(file && (*file)->topics().size() == 1);
+    require(exchange::to_state_file(*(*file)->content(0), WallTime{}).value_or(Buffer{}) == *bytes);
+}
+
+bool is_within_limits(exchange::Source& source) {
+    exchange::McapReader reader(source, fuzz_limits);
+    while (true) {
+        const auto record = reader.next();
+        if (!record) require_offset(record.error());
+        if (!record || !record->has_value()) return record.has_value();
+    }
+}
+
+void read_as_state(exchange::Source& source) {
+    const auto file = exchange::StateFile::open(source, fuzz_limits);
+    if (!file) return require_offset(file.error());
+    for (std::size_t i = 0; i < (*file)->topics().size(); ++i)
+        require_round_trip(*(*file)->content(i));
+}
+
+void read_as_bag(const std::shared_ptr<exchange::Source>& source) {
+    ctl::BagScan scan({}, "");
+    require(scan.add_file(source).has_value());
+    const auto bag = ctl::recording_of(scan.finish().value());
+    const auto topics = bag->topics();
+    for (std::size_t i = 0; i < topics.size(); ++i) {
+        if (!topics[i].obstacle.empty()) continue;
+        const auto content = bag->content(i);
+        content ? require_round_trip(**content) : require_offset(content.error());
+    }
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    if (size > 0 && data[0] != exchange::mcap_magic[0]) {
+        const std::string_view text(reinterpret_cast<const char*>(data), size);
+        require(ctl::parse_offered_qos(text).depth <= ctl::most_bag_messages);
+        for (const auto& file : ctl::parse_bag_metadata(text).value_or(ctl::BagMetadata{}).files)
+            require(file.find('/') == std::string::npos);
+        return 0;
+    }
+    const auto source = std::make_shared<exchange::MemorySource>(ByteView(data, size));
+    read_as_state(*source);
+    if (is_within_limits(*source)) read_as_bag(source);
+    return 0;
+}
