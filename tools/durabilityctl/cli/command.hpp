@@ -17,34 +17,35 @@ namespace durability::ctl {
 // Options that a command may take; a bit each.
 enum class Takes : std::uint32_t {
     nothing = 0,
-    socket = 1U << 0U,         // --socket PATH
-    state_dir = 1U << 1U,      // --state-dir DIR
-    json = 1U << 2U,           // --json
-    names = 1U << 3U,          // --names
-    goodbye = 1U << 4U,        // --goodbye
-    payload = 1U << 5U,        // --payload none|hex
-    domain = 1U << 6U,         // --domain N
-    writer = 1U << 7U,         // --writer GUID
-    instance = 1U << 8U,       // --instance KEYHASH
-    progress = 1U << 9U,       // --progress
-    dry_run = 1U << 10U,       // --dry-run
-    related = 1U << 11U,       // --related GUID[:NUMBER]
-    follow = 1U << 12U,        // --follow
-    since = 1U << 13U,         // --since TIME
-    event = 1U << 14U,         // --event NAME
-    topic = 1U << 15U,         // --topic TOPIC
-    watch = 1U << 16U,         // --watch
-    format = 1U << 17U,        // --format openmetrics|prometheus
-    utc = 1U << 18U,           // --utc
-    until_reboot = 1U << 19U,  // --until-reboot
-    full_length = 1U << 20U,   // --full-length
-    wide = 1U << 21U,          // --wide
-    yes = 1U << 22U,           // --yes
-    listen = 1U << 23U,        // --listen ADDRESS[:PORT]
-    config = 1U << 24U,        // --config FILE
-    at = 1U << 25U,            // --at TIME
-    bag = 1U << 26U,           // --bag DIR
-    force = 1U << 27U,         // --force
+    socket = 1U << 0U,           // --socket PATH
+    state_dir = 1U << 1U,        // --state-dir DIR
+    json = 1U << 2U,             // --json
+    names = 1U << 3U,            // --names
+    goodbye = 1U << 4U,          // --goodbye
+    payload = 1U << 5U,          // --payload none|hex
+    domain = 1U << 6U,           // --domain N
+    writer = 1U << 7U,           // --writer GUID
+    instance = 1U << 8U,         // --instance KEYHASH
+    progress = 1U << 9U,         // --progress
+    dry_run = 1U << 10U,         // --dry-run
+    related = 1U << 11U,         // --related GUID[:NUMBER]
+    follow = 1U << 12U,          // --follow
+    since = 1U << 13U,           // --since TIME
+    event = 1U << 14U,           // --event NAME
+    topic = 1U << 15U,           // --topic TOPIC
+    watch = 1U << 16U,           // --watch
+    format = 1U << 17U,          // --format openmetrics|prometheus
+    utc = 1U << 18U,             // --utc
+    until_reboot = 1U << 19U,    // --until-reboot
+    full_length = 1U << 20U,     // --full-length
+    wide = 1U << 21U,            // --wide
+    yes = 1U << 22U,             // --yes
+    listen = 1U << 23U,          // --listen ADDRESS[:PORT]
+    config = 1U << 24U,          // --config FILE
+    at = 1U << 25U,              // --at TIME
+    bag = 1U << 26U,             // --bag DIR
+    force = 1U << 27U,           // --force
+    show_protected = 1U << 28U,  // --show-protected
 };
 [[nodiscard]] constexpr Takes operator|(Takes a, Takes b) {
     return static_cast<Takes>(static_cast<std::uint32_t>(a) | static_cast<std::uint32_t>(b));
@@ -79,6 +80,7 @@ struct Arguments {
     std::string at;                        // valid for parse_moment(); empty: not given
     std::string bag;                       // empty: not given
     bool force{false};
+    bool show_protected{false};
     std::string listen;       // empty: not given
     std::string config_file;  // empty: not given
     bool watch{false};
@@ -132,6 +134,7 @@ Outcome run_reload(const Arguments& arguments);
 Outcome run_setup(const Arguments& arguments);
 Outcome run_keep(const Arguments& arguments);
 Outcome run_forget(const Arguments& arguments);
+Outcome run_adopt(const Arguments& arguments);
 Outcome run_stop(const Arguments& arguments);
 Outcome run_show(const Arguments& arguments);
 Outcome run_metrics(const Arguments& arguments);

@@ -8,8 +8,6 @@
 
 namespace durability::ctl {
 
-Outcome run_adopt(const Arguments& arguments);
-
 Outcome run_adopt(const Arguments& arguments) {
     control::Request request{control::Command::adopt};
     request.topic = arguments.words.front();

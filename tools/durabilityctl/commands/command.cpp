@@ -74,7 +74,7 @@ constexpr std::array all_commands{
             "Serve a read-only status page for a browser.",
             0,
             0,
-            Takes::socket | Takes::listen,
+            Takes::socket | Takes::listen | Takes::show_protected,
             run_web},
     Command{"Monitoring",
             "metrics",
@@ -190,6 +190,14 @@ constexpr std::array all_commands{
             Takes::socket,
             run_forget},
     Command{"Control",
+            "adopt",
+            "TOPIC",
+            "Serve samples that had another DDS Security protection.",
+            1,
+            1,
+            live | Takes::domain,
+            run_adopt},
+    Command{"Control",
             "reload",
             "",
             "Reload the configuration; on any error nothing changes.",
@@ -289,6 +297,9 @@ constexpr std::array named_options{
     NamedOption{"listen",
                 Takes::listen,
                 "--listen ADDRESS  with an optional :PORT (default: 127.0.0.1:7480)"},
+    NamedOption{"show-protected",
+                Takes::show_protected,
+                "--show-protected  also show messages recorded under DDS Security"},
     NamedOption{"goodbye", Takes::goodbye, "--goodbye         dispose both participants"},
 };
 
@@ -315,6 +326,7 @@ po::options_description described() {
         ("topic", po::value<std::vector<std::string>>(), "")
         ("at", po::value<std::string>(), "")
         ("bag", po::value<std::string>(), "")
+        ("show-protected", po::bool_switch(), "")
         ("force", po::bool_switch(), "")
         ("watch", po::bool_switch(), "")
         ("format", po::value<std::string>(), "")
@@ -492,6 +504,7 @@ Result<Arguments> collect(const po::variables_map& map) {
     arguments.config_file = text_of(map, "config");
     arguments.at = text_of(map, "at");
     arguments.bag = text_of(map, "bag");
+    arguments.show_protected = map["show-protected"].as<bool>();
     arguments.force = map["force"].as<bool>();
     const bool about = arguments.help || arguments.version;
     if (arguments.command.empty() && about) return arguments;
