@@ -256,7 +256,7 @@ TEST_CASE("play refuses the daemon's domain, and leaves nothing behind") {
         REQUIRE_FALSE(line.empty());
         CHECK_THAT(play.output(), Contains("/secret is left out"));
         const std::string socket = line.substr(line.rfind(' ') + 1);
-        CHECK(succeeded(run_tool({"topics", "--names", "--socket", socket})) == "rt/map\n");
+        CHECK(succeeded(run_tool({"topics", "--names", "--socket", socket})) == "/map\n");
         const std::string status = succeeded(run_tool({"status", "--json", "--socket", socket}));
         const int pid = std::stoi(status.substr(status.find("\"pid\":") + 6));
 
