@@ -8,6 +8,7 @@
 // also where it can be read: nobody here can tell whether it is genuine.
 #pragma once
 
+#include "wire/frame.hpp"
 #include "wire/header.hpp"
 #include "wire/submessage.hpp"
 
@@ -23,6 +24,9 @@ struct ReceiverState {
     GuidPrefix destination;  // zero: everybody who hears it
     Timestamp timestamp{};   // invalid if there is none
 };
+
+// An INFO_* submessage changes the state; any other kind does not.
+[[nodiscard]] tl::expected<void, DecodeError> apply_info(const Frame& frame, ReceiverState& state);
 
 class MessageReader {
   public:
@@ -44,21 +48,12 @@ class MessageReader {
     }
 
   private:
-    // One submessage as it lies in the datagram, not yet decoded.
-    struct Frame {
-        std::uint8_t id{0};
-        std::uint8_t flags{0};
-        ByteView body;
-    };
-    [[nodiscard]] Decoded<Frame> next_frame();
-    [[nodiscard]] tl::expected<void, DecodeError> apply_info(const Frame& frame);
     // Whether the frame is a wrapping, or in one.
     [[nodiscard]] bool is_wrapped(std::uint8_t id);
     void note_skipped(const Frame& frame);
-    void end() { position_ = datagram_.size(); }
+    void end() { rest_ = {}; }
 
-    ByteView datagram_;
-    std::size_t position_{0};
+    ByteView rest_;  // of the datagram
     std::uint8_t wrapped_until_{0};  // the kind of the submessage that ends the wrapping; 0: none
     Decoded<Header> header_;
     ReceiverState state_;

@@ -30,6 +30,9 @@ inline constexpr std::uint16_t entity_name = 0x0062;
 inline constexpr std::uint16_t builtin_endpoint_qos = 0x0077;
 inline constexpr std::uint16_t domain_tag = 0x4014;      // carries the must-understand flag
 inline constexpr std::uint16_t identity_token = 0x1001;  // DDS Security 1.1, 7.4.1.4
+inline constexpr std::uint16_t permissions_token = 0x1002;
+inline constexpr std::uint16_t endpoint_security_info = 0x1004;
+inline constexpr std::uint16_t participant_security_info = 0x1005;
 
 // SEDP (9.6.2.2.2) and the policies of DDS.
 inline constexpr std::uint16_t time_based_filter = 0x0004;

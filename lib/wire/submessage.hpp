@@ -38,6 +38,7 @@ inline constexpr std::uint8_t data_frag = 0x16;
 inline constexpr std::uint8_t data_batch = 0x18;
 inline constexpr std::uint8_t heartbeat_batch = 0x19;
 // DDS Security 1.1, 7.3.6: what lies between a prefix and its postfix is protected.
+inline constexpr std::uint8_t secured_body = 0x30;
 inline constexpr std::uint8_t secured_prefix = 0x31;
 inline constexpr std::uint8_t secured_postfix = 0x32;
 inline constexpr std::uint8_t secured_message_prefix = 0x33;
