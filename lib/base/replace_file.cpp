@@ -23,13 +23,13 @@ tl::unexpected<Error> failed(const char* what, const std::string& path) {
 
 }  // namespace
 
-Status replace_file(const std::string& path, std::string_view text) {
+Status replace_file(const std::string& path, std::string_view text, unsigned mode) {
     const std::string beside = path + ".tmp";
     UniqueFd file(::open(
-        beside.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0644));
+        beside.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, mode));
     if (!file) return failed("write", beside);
     Status status;
-    if (::fchmod(file.get(), 0644) != 0) status = failed("write", beside);
+    if (::fchmod(file.get(), mode) != 0) status = failed("write", beside);
     while (status && !text.empty()) {
         const ssize_t written = ::write(file.get(), text.data(), text.size());
         if (written < 0 && errno == EINTR) continue;

@@ -8,8 +8,10 @@
 
 namespace durability {
 
-// Writes the file beside and renames it; readable for everybody, whatever the process's mask.
+// Writes the file beside and renames it; it gets `mode`, whatever the process's mask.
 // Errors: permission, io.
-[[nodiscard]] Status replace_file(const std::string& path, std::string_view text);
+[[nodiscard]] Status replace_file(const std::string& path,
+                                  std::string_view text,
+                                  unsigned mode = 0644);
 
 }  // namespace durability

@@ -19,6 +19,7 @@ BuiltinEndpoints::BuiltinEndpoints(rtps::WriterOptions writer_options,
 BuiltinTopic& BuiltinEndpoints::add_topic(EntityId writer,
                                           EntityId reader,
                                           std::uint32_t writer_bit) {
+    is_secured_ = is_secured_ || (writer_bit & builtin_endpoint::security) != 0;
     return topics_.emplace_back(writer, reader, writer_bit, writer_options_, reader_options_);
 }
 
@@ -140,6 +141,10 @@ void BuiltinEndpoints::on(const wire::Heartbeat& heartbeat,
     topic->reader.on_heartbeat(writer, heartbeat, now, outbox, received_);
     if (!topic->reader.numbering_restarted(writer)) return;
     const Remote& remote = remotes_.at(from.source);
+    // Anybody may have sent this HEARTBEAT in the name of an authenticated participant.
+    if ((remote.endpoints & builtin_endpoint::secure_publications_writer) != 0 &&
+        (topic->writer_bit & builtin_endpoint::security) == 0 && is_secured_)
+        return;
     unmatch(from.source, remote.endpoints);
     match(from.source, remote, remote.endpoints, now, outbox);
     restarted_.push_back(from.source);
@@ -175,6 +180,13 @@ bool BuiltinEndpoints::has_answered(GuidPrefix prefix) const {
     return std::ranges::any_of(topics_, [prefix](const BuiltinTopic& topic) {
         return topic.writer.has_answered({prefix, topic.reader.id()});
     });
+}
+
+SequenceNumber BuiltinEndpoints::last_number() const {
+    SequenceNumber last{0};
+    for (const BuiltinTopic& topic : topics_)
+        last = std::max(last, topic.writer.last());
+    return last;
 }
 
 void BuiltinEndpoints::tick_readers(MonoTime now, rtps::Outbox& outbox) {

@@ -85,6 +85,9 @@ class BuiltinEndpoints {
     // The participant has answered a HEARTBEAT of ours by now.
     [[nodiscard]] bool has_answered(GuidPrefix prefix) const;
 
+    // The greatest number that any of the writers used so far.
+    [[nodiscard]] SequenceNumber last_number() const;
+
     void tick_readers(MonoTime now, rtps::Outbox& outbox);
     void tick_writers(MonoTime now, rtps::Outbox& outbox);
     [[nodiscard]] MonoTime next_deadline() const;
@@ -114,6 +117,7 @@ class BuiltinEndpoints {
     rtps::WriterOptions writer_options_;
     rtps::ReaderOptions reader_options_;
     std::deque<BuiltinTopic> topics_;
+    bool is_secured_{false};  // some of the topics are of DDS Security
     std::unordered_map<GuidPrefix, Remote> remotes_;
     std::vector<rtps::ReceivedSample> received_;
     std::vector<GuidPrefix> restarted_;

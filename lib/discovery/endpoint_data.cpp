@@ -164,6 +164,8 @@ Buffer encode_endpoint(const EndpointData& data) {
     for (const Locator& locator : data.multicast)
         list.locator(pid::multicast_locator, locator);
     if (data.expects_inline_qos) list.boolean(pid::expects_inline_qos, true);
+    if (data.security_info.has(SecurityInfo::is_valid))
+        list.octets(pid::endpoint_security_info, data.security_info.encoded());
     const auto role = data.is_writer() ? wire::EndpointRole::writer : wire::EndpointRole::reader;
     wire::encode_qos(list, data.qos, role);
     list.finish();

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "base/bytes.hpp"
+#include "discovery/security_info.hpp"
 #include "model/guid.hpp"
 #include "model/locator.hpp"
 #include "model/qos.hpp"
@@ -33,6 +34,9 @@ struct EndpointData {
     VendorId vendor;
     // Policies that count as not set, because their values mean nothing: ids of parameters.
     std::vector<std::uint16_t> ignored_policies;
+    // Of an endpoint of ours: what is announced. Of a remote one, whose masks are not believed, it
+    // only tells whether the announcement came on a secure SEDP topic.
+    SecurityInfo security_info{};
     friend bool operator==(const EndpointData&, const EndpointData&) = default;
 
     [[nodiscard]] bool is_writer() const { return guid.entity.is_writer(); }
@@ -48,6 +52,9 @@ struct UnusableEndpoint {
                                  // with over_limit: there is no room
     Guid guid{};
     std::string topic{};
+    // Both are set only if DDS Security denies the endpoint.
+    std::string reason{};
+    std::string cure{};
     friend bool operator==(const UnusableEndpoint&, const UnusableEndpoint&) = default;
 };
 

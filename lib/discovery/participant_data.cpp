@@ -2,8 +2,10 @@
 
 #include "discovery/parameter_walk.hpp"
 #include "wire/parameter_id.hpp"
+#include "wire/security_message.hpp"
 
 #include <array>
+#include <charconv>
 #include <utility>
 
 namespace durability::discovery {
@@ -20,6 +22,7 @@ bool names_host(std::string_view property) {
     return property == "__Hostname" || property == "fastdds.physical_data.host";
 }
 
+constexpr std::string_view process_id_property = "__Pid";
 constexpr std::string_view server_role_property = "PARTICIPANT_TYPE";
 constexpr std::array<std::pair<std::string_view, ServerRole>, 4> server_roles{
     {{"CLIENT", ServerRole::client},
@@ -66,6 +69,11 @@ class ParticipantDecoder {
             case pid::identity_token:
                 data_.is_secured = true;
                 return std::nullopt;
+            case pid::participant_security_info: {
+                ByteReader in(parameter.value, order);
+                data_.security_info = {in.u32(), in.u32()};
+                return std::nullopt;
+            }
             case pid::vendor_product_version:
                 if (!parameter.value.empty()) data_.major_release = parameter.value[0];
                 return std::nullopt;
@@ -89,6 +97,8 @@ class ParticipantDecoder {
         if (data_.guid.entity != entity::participant || data_.guid.prefix == unknown_prefix) {
             return wire::decode_failure(wire::DecodeError::bad_parameter);
         }
+        if (data_.is_secured && !process_id_.empty())
+            data_.properties.emplace_back(process_id_property, std::move(process_id_));
         return std::move(data_);
     }
 
@@ -134,6 +144,7 @@ class ParticipantDecoder {
         for (auto& property : *list) {
             if (property.first == server_role_property)
                 data_.server_role = server_role_named(property.second);
+            if (property.first == process_id_property) process_id_ = property.second;
             if (!property.first.starts_with(own_property_prefix) &&
                 !names_program(property.first) && !names_host(property.first))
                 continue;
@@ -145,11 +156,9 @@ class ParticipantDecoder {
     const wire::StringLimits& limits_;
     ParticipantData data_;
     Guid key_hash_;
+    std::string process_id_;
     SeenParameters seen_;
 };
-
-// A DataHolder without a class, properties and binary properties (DDS Security 1.1, 7.2.3).
-constexpr std::array<std::uint8_t, 16> some_identity{1};
 
 void append_locators(wire::ParameterListBuilder& list,
                      std::uint16_t id,
@@ -175,6 +184,15 @@ std::string host_of(const ParticipantData& participant) {
         if (names_host(name)) return value.substr(0, value.find(':'));
     }
     return {};
+}
+
+std::uint32_t process_id_of(const ParticipantData& participant) {
+    std::uint32_t id = 0;
+    for (const auto& [name, value] : participant.properties) {
+        if (name == process_id_property)
+            std::from_chars(value.data(), value.data() + value.size(), id);
+    }
+    return id;
 }
 
 wire::Decoded<ParticipantData> decode_participant(ByteView payload,
@@ -206,7 +224,12 @@ Buffer encode_participant(const ParticipantData& data) {
         list.octets(pid::vendor_product_version,
                     std::array<std::uint8_t, 4>{data.major_release, 0, 0, 0});
     }
-    if (data.is_secured) list.octets(pid::identity_token, some_identity);
+    if (data.is_secured) {
+        list.octets(pid::identity_token, wire::encode_token({std::string(identity_token_class)}));
+        list.octets(pid::permissions_token, wire::encode_token({std::string(permissions_token_class)}));
+    }
+    if (data.security_info != SecurityInfo{})
+        list.octets(pid::participant_security_info, data.security_info.encoded());
     if (!data.entity_name.empty()) list.string(pid::entity_name, data.entity_name);
     if (const Properties properties = properties_to_send(data); !properties.empty())
         list.properties(pid::property_list, properties);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "base/bytes.hpp"
+#include "discovery/security_info.hpp"
 #include "model/guid.hpp"
 #include "model/locator.hpp"
 #include "model/rtps_time.hpp"
@@ -34,6 +35,12 @@ inline constexpr std::uint32_t type_reply_writer = 1U << 14U;
 inline constexpr std::uint32_t type_reply_reader = 1U << 15U;
 inline constexpr std::uint32_t type_lookup =
     type_request_writer | type_request_reader | type_reply_writer | type_reply_reader;
+// DDS Security 1.1, 7.4.1.4. The bit of each reader follows that of its writer.
+inline constexpr std::uint32_t secure_publications_writer = 1U << 16U;
+inline constexpr std::uint32_t secure_subscriptions_writer = 1U << 18U;
+inline constexpr std::uint32_t secure_liveliness_writer = 1U << 20U;
+inline constexpr std::uint32_t secure_participant_writer = 1U << 26U;
+inline constexpr std::uint32_t security = 0x0fff0000U;
 // The endpoints of SPDP and SEDP.
 inline constexpr std::uint32_t discovery = 0x0000003fU;
 // What this implementation has.
@@ -48,6 +55,10 @@ using Properties = std::vector<std::pair<std::string, std::string>>;
 inline constexpr std::string_view own_property_prefix = "durabilityd.";
 inline constexpr std::string_view own_role_property = "durabilityd.role";
 inline constexpr std::size_t max_own_properties = 16;
+
+// The built-in plugins of DDS Security, as a secured participant announces them.
+inline constexpr std::string_view identity_token_class = "DDS:Auth:PKI-DH:1.0";
+inline constexpr std::string_view permissions_token_class = "DDS:Access:Permissions:1.0";
 
 // The property PARTICIPANT_TYPE of Fast DDS.
 enum class ServerRole : std::uint8_t {
@@ -74,12 +85,16 @@ struct ParticipantData {
     bool is_secured{false};  // it has an identity to prove (DDS Security)
     Properties properties;
     ServerRole server_role{ServerRole::none};
+    SecurityInfo security_info{};  // all zero: not announced
     friend bool operator==(const ParticipantData&, const ParticipantData&) = default;
 };
 
 // The names of its program, or its own, and of its host; empty where it announces none.
 [[nodiscard]] std::string program_of(const ParticipantData& participant);
 [[nodiscard]] std::string host_of(const ParticipantData& participant);
+
+// The process id that a secured Cyclone DDS participant announces; 0 for all others.
+[[nodiscard]] std::uint32_t process_id_of(const ParticipantData& participant);
 
 // `payload` begins with the encapsulation header; PL_CDR in either byte order. `sender` is the
 // vendor of the message header, used where the list names none. Locators of unknown kinds are left

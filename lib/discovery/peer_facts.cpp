@@ -37,7 +37,12 @@ GuidPrefix process_of(const ParticipantData& participant) {
     if (!peer_facts(participant.vendor).shares_position) return process;
     const auto at = std::ranges::find_if(participant.default_unicast, &Locator::is_udp_v4);
     if (at == participant.default_unicast.end()) return process;
-    // Four octets of the prefix, the address, the port.
+    // Four octets of the prefix, the address, the port. A secured prefix begins with a hash of the
+    // certificate's subject, so the process id takes the place of these four.
+    if (const std::uint32_t id = process_id_of(participant); id != 0) {
+        for (std::size_t i = 0; i < 4; ++i)
+            process.octets[i] = static_cast<std::uint8_t>(id >> (8 * i));
+    }
     std::copy(at->address.begin() + 12, at->address.end(), process.octets.begin() + 4);
     process.octets[8] = static_cast<std::uint8_t>(at->port >> 8U);
     process.octets[9] = static_cast<std::uint8_t>(at->port);

@@ -3,6 +3,7 @@
 #include "base/invariant.hpp"
 #include "discovery/departure.hpp"
 #include "wire/parameter_id.hpp"
+#include "wire/security_message.hpp"
 
 #include <algorithm>
 #include <array>
@@ -41,6 +42,15 @@ bool is_user_defined(EntityId id) {
     return (id.value & 0xc0U) == 0;
 }
 
+bool announces_writers(EntityId announcer) {
+    return announcer == entity::publications_writer ||
+           announcer == wire::secure_entity::publications_writer;
+}
+
+bool is_liveliness_writer(EntityId id) {
+    return id == entity::participant_message_writer || id == wire::secure_entity::liveliness_writer;
+}
+
 }  // namespace
 
 rtps::ReaderLimits default_sedp_reader_limits() {
@@ -59,18 +69,31 @@ Sedp::Sedp(GuidPrefix own, SedpOptions options)
     : own_(own),
       options_(std::move(options)),
       endpoints_(writer_options(options_), reader_options(options_)),
-      publications_{endpoints_.add_topic(entity::publications_writer,
-                                         entity::publications_reader,
-                                         builtin_endpoint::publications_writer),
-                    {}},
-      subscriptions_{endpoints_.add_topic(entity::subscriptions_writer,
-                                          entity::subscriptions_reader,
-                                          builtin_endpoint::subscriptions_writer),
-                     {}},
-      messages_(endpoints_.add_topic(entity::participant_message_writer,
-                                     entity::participant_message_reader,
-                                     builtin_endpoint::participant_message_writer)),
-      table_(options_.max_writers, options_.max_readers) {}
+      table_(options_.max_writers, options_.max_readers) {
+    const auto add_announcements = [this](EntityId writer, EntityId reader, std::uint32_t bit) {
+        announcements_.push_back({endpoints_.add_topic(writer, reader, bit), {}});
+    };
+    add_announcements(entity::publications_writer,
+                      entity::publications_reader,
+                      builtin_endpoint::publications_writer);
+    add_announcements(entity::subscriptions_writer,
+                      entity::subscriptions_reader,
+                      builtin_endpoint::subscriptions_writer);
+    messages_ = &endpoints_.add_topic(entity::participant_message_writer,
+                                      entity::participant_message_reader,
+                                      builtin_endpoint::participant_message_writer);
+    if (!options_.denial) return;
+    namespace secure = wire::secure_entity;
+    add_announcements(secure::publications_writer,
+                      secure::publications_reader,
+                      builtin_endpoint::secure_publications_writer);
+    add_announcements(secure::subscriptions_writer,
+                      secure::subscriptions_reader,
+                      builtin_endpoint::secure_subscriptions_writer);
+    secure_messages_ = &endpoints_.add_topic(secure::liveliness_writer,
+                                             secure::liveliness_reader,
+                                             builtin_endpoint::secure_liveliness_writer);
+}
 
 void Sedp::add_participant(const ParticipantFound& found, MonoTime now, rtps::Outbox& outbox) {
     Remote remote;
@@ -100,11 +123,16 @@ void Sedp::remove_participant(GuidPrefix prefix, LossReason reason) {
                       events_);
 }
 
-// Clients of a discovery server exchange participant messages, but no SEDP.
+// Clients of a discovery server exchange participant messages, but no SEDP. Of an authenticated
+// participant only a protected answer counts.
 void Sedp::ask(GuidPrefix prefix, rtps::Outbox& outbox) {
-    const bool has_sedp =
-        (endpoints_.endpoints_of(prefix) & builtin_endpoint::publications_reader) != 0;
-    BuiltinTopic& topic = has_sedp ? publications_.topic : messages_;
+    const std::uint32_t has = endpoints_.endpoints_of(prefix);
+    BuiltinTopic* chosen = messages_;
+    for (const Announcements& announcements : announcements_) {
+        BuiltinTopic& one = announcements.topic;
+        if (announces_writers(one.writer.id()) && (has & one.writer_bit << 1U) != 0) chosen = &one;
+    }
+    BuiltinTopic& topic = *chosen;
     topic.writer.ask({prefix, topic.reader.id()}, outbox);
 }
 
@@ -114,7 +142,7 @@ void Sedp::add_relayed(EndpointData data) {
 
 void Sedp::refuse_relayed(UnusableEndpoint endpoint) {
     const Guid announcer{endpoint.guid.prefix,
-                         announcements_of(endpoint.guid.entity).topic.writer.id()};
+                         announcements_[topic_of(endpoint.guid.entity)].topic.writer.id()};
     refuse(announcer, std::move(endpoint));
 }
 
@@ -173,7 +201,7 @@ void Sedp::refresh_audience(EntityId id) {
         if (admit(local, peer) && is_told(local, peer)) has_grown = true;
     }
     if (!has_grown) return;
-    Announcements& announcements = announcements_of(id);
+    Announcements& announcements = announcements_[topic_of(id, local.security_info)];
     announcements.live.erase(local.number);
     local.number = announcements.topic.writer.add(local.announcement);
     announcements.live.emplace(local.number, id);
@@ -194,8 +222,9 @@ SequenceNumber Sedp::announce(const EndpointData& data, Audience audience, bool 
     }
     invariant(data.guid.prefix == own_, "an endpoint that is announced is one of ours");
     const EntityId id = data.guid.entity;
-    Announcements& announcements = announcements_of(id);
+    Announcements& announcements = announcements_.at(topic_of(id, data.security_info));
     Local& local = locals_[id];
+    local.security_info = data.security_info;
     const bool promised = !local.liveliness_lease.infinite();
     announcements.live.erase(local.number);
     set_audience(local, std::move(audience));
@@ -221,14 +250,24 @@ void Sedp::retract(EntityId id) {
     change.inline_qos = encode_departure(guid);
     change.instance = to_octets(guid);
     change.dispose = true;
-    Announcements& announcements = announcements_of(id);
-    if (const auto local = locals_.find(id); local != locals_.end()) {
-        announcements.live.erase(local->second.number);
-        const bool promised = !local->second.liveliness_lease.infinite();
-        locals_.erase(local);
-        if (promised) schedule_liveliness();
+    const auto local = locals_.find(id);
+    if (local == locals_.end()) {
+        // An earlier run may have used either the plain topic or the secure one.
+        for (std::size_t at = topic_of(id); at < announcements_.size(); at += 2)
+            announcements_[at].topic.writer.add(change);
+        return;
     }
+    Announcements& announcements = announcements_[topic_of(id, local->second.security_info)];
+    announcements.live.erase(local->second.number);
+    const bool promised = !local->second.liveliness_lease.infinite();
+    locals_.erase(local);
+    if (promised) schedule_liveliness();
     announcements.topic.writer.add(std::move(change));
+}
+
+bool Sedp::is_announced_to(const GuidPrefix& peer, EntityId id) const {
+    const auto local = locals_.find(id);
+    return local != locals_.end() && is_told(local->second, peer);
 }
 
 bool Sedp::acknowledged_by(GuidPrefix peer, EntityId id) const {
@@ -237,7 +276,7 @@ bool Sedp::acknowledged_by(GuidPrefix peer, EntityId id) const {
     if (!is_told(local->second, peer)) return false;
     const auto& recipients = local->second.recipients;
     if (recipients && recipients->at(peer).has_contents) return true;
-    const BuiltinTopic& topic = announcements_of(id).topic;
+    const BuiltinTopic& topic = announcements_[topic_of(id, local->second.security_info)].topic;
     return topic.writer.acknowledged_by({peer, topic.reader.id()}, local->second.number);
 }
 
@@ -293,7 +332,7 @@ void Sedp::take_news(MonoTime now) {
 
 void Sedp::take_sample(const rtps::ReceivedSample& sample) {
     // A liveliness message did its work by arriving: any message renews the lease (fact sheet 1.4).
-    if (sample.irrelevant || sample.writer.entity == entity::participant_message_writer) return;
+    if (sample.irrelevant || is_liveliness_writer(sample.writer.entity)) return;
     const auto remote = remotes_.find(sample.writer.prefix);
     if (remote == remotes_.end()) return;
     const auto qos = wire::decode_inline_qos(sample.inline_qos, sample.order);
@@ -317,14 +356,21 @@ void Sedp::take_departure(const rtps::ReceivedSample& sample, const wire::Inline
         report_malformed(sample.writer, guid.error());
         return;
     }
-    const bool of_a_writer = sample.writer.entity == entity::publications_writer;
+    const bool of_a_writer = announces_writers(sample.writer.entity);
     if (guid->prefix != sample.writer.prefix || guid->entity.is_writer() != of_a_writer) return;
-    table_.remove(*guid, LossReason::disposed, events_);
+    if (may_change(sample.writer, *guid)) table_.remove(*guid, LossReason::disposed, events_);
+}
+
+bool Sedp::may_change(const Guid& announcer, const Guid& endpoint) const {
+    if (!options_.denial || wire::secure_entity::needs_authentication(announcer.entity))
+        return true;
+    const EndpointData* known = find(endpoint);
+    return known == nullptr || !known->security_info.has(SecurityInfo::discovery_protected);
 }
 
 void Sedp::take_announcement(const rtps::ReceivedSample& sample, const Remote& remote) {
     auto data = decode_endpoint(sample.payload.view(), options_.string_limits, remote.vendor);
-    const bool of_a_writer = sample.writer.entity == entity::publications_writer;
+    const bool of_a_writer = announces_writers(sample.writer.entity);
     if (!data) {
         refuse(sample.writer, std::move(data.error()));
         return;
@@ -334,12 +380,20 @@ void Sedp::take_announcement(const rtps::ReceivedSample& sample, const Remote& r
         return;
     }
     // Built-in endpoints of the standard and of vendors are nobody's topics.
-    if (is_user_defined(data->guid.entity)) table_.put(std::move(*data), events_);
+    if (!is_user_defined(data->guid.entity) || !may_change(sample.writer, data->guid)) return;
+    if (wire::secure_entity::needs_authentication(sample.writer.entity))
+        data->security_info.attributes = SecurityInfo::discovery_protected;
+    if (auto denied = options_.denial ? options_.denial(*data) : std::nullopt) {
+        table_.remove(data->guid, LossReason::disposed, events_);
+        table_.note_unusable(*std::move(denied));
+        return;
+    }
+    table_.put(std::move(*data), events_);
 }
 
 void Sedp::refuse(const Guid& announcer, UnusableEndpoint endpoint) {
     MalformedAnnouncement event{announcer, endpoint.error, endpoint.parameter};
-    const bool of_a_writer = announcer.entity == entity::publications_writer;
+    const bool of_a_writer = announces_writers(announcer.entity);
     if (endpoint.guid.prefix == announcer.prefix && is_user_defined(endpoint.guid.entity) &&
         (of_a_writer ? endpoint.guid.entity.is_writer() : endpoint.guid.entity.is_reader())) {
         event.endpoint = endpoint.guid;
@@ -350,16 +404,16 @@ void Sedp::refuse(const Guid& announcer, UnusableEndpoint endpoint) {
 }
 
 void Sedp::take_acknowledgements() {
-    while (const auto acked = publications_.topic.writer.next_event()) {
-        if (const auto remote = remotes_.find(acked->reader.prefix); remote != remotes_.end())
-            report_acknowledged(publications_, remote->second.acked_writers, *acked);
+    for (std::size_t at = 0; at < announcements_.size(); ++at) {
+        while (const auto acked = announcements_[at].topic.writer.next_event()) {
+            if (const auto remote = remotes_.find(acked->reader.prefix); remote != remotes_.end())
+                report_acknowledged(announcements_[at], remote->second.acked.at(at), *acked);
+        }
     }
-    while (const auto acked = subscriptions_.topic.writer.next_event()) {
-        if (const auto remote = remotes_.find(acked->reader.prefix); remote != remotes_.end())
-            report_acknowledged(subscriptions_, remote->second.acked_readers, *acked);
-    }
-    while (messages_.writer.next_event()) {
-        // Nobody waits for these.
+    for (BuiltinTopic* topic : {messages_, secure_messages_}) {
+        while (topic != nullptr && topic->writer.next_event()) {
+            // Nobody waits for these.
+        }
     }
 }
 
@@ -401,14 +455,18 @@ void Sedp::assert_liveliness(MonoTime now) {
     liveliness_sent_ = now;
     for (const LivelinessKind kind :
          {LivelinessKind::automatic, LivelinessKind::manual_by_participant}) {
-        const bool promised = std::ranges::any_of(locals_, [&](const auto& local) {
-            return local.second.liveliness == kind && !local.second.liveliness_lease.infinite();
-        });
-        if (promised) assert_liveliness(kind);
+        for (const bool is_secure : {false, true}) {
+            const bool promised = std::ranges::any_of(locals_, [&](const auto& entry) {
+                const Local& local = entry.second;
+                return local.liveliness == kind && !local.liveliness_lease.infinite() &&
+                       local.security_info.has(SecurityInfo::liveliness_protected) == is_secure;
+            });
+            if (promised) assert_liveliness(kind, is_secure ? *secure_messages_ : *messages_);
+        }
     }
 }
 
-void Sedp::assert_liveliness(LivelinessKind kind) {
+void Sedp::assert_liveliness(LivelinessKind kind, BuiltinTopic& topic) {
     const std::uint8_t octet =
         kind == LivelinessKind::automatic ? automatic_liveliness : manual_liveliness;
     // ParticipantMessageData (9.6.3.1): CDR_LE, prefix, kind, one octet of nothing.
@@ -420,7 +478,7 @@ void Sedp::assert_liveliness(LivelinessKind kind) {
     rtps::Change change;
     change.payload = std::move(message);
     change.instance = to_octets(Guid{own_, EntityId{octet}});  // the key is prefix and kind
-    messages_.writer.add(std::move(change));
+    topic.writer.add(std::move(change));
 }
 
 }  // namespace durability::discovery

@@ -19,7 +19,7 @@
 #include "wire/message_reader.hpp"
 #include "wire/qos_parameters.hpp"
 
-#include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -56,6 +56,9 @@ struct SedpOptions {
     std::size_t push_bytes{2'048};
     wire::StringLimits string_limits;
     rtps::ReaderLimits reader_limits{default_sedp_reader_limits()};
+    // Set with DDS Security, which adds the secure topics. An endpoint for which it returns a value
+    // is unusable.
+    std::function<std::optional<UnusableEndpoint>(const EndpointData&)> denial{};
 };
 
 class Sedp {
@@ -85,6 +88,9 @@ class Sedp {
     void retract(EntityId local);
     // Whether that peer has acknowledged the newest announcement of `local`.
     [[nodiscard]] bool acknowledged_by(GuidPrefix peer, EntityId local) const;
+
+    // Whether `local` is announced, and that peer is in its audience.
+    [[nodiscard]] bool is_announced_to(const GuidPrefix& peer, EntityId local) const;
 
     // Has the participant say something, if it lives.
     void ask(GuidPrefix prefix, rtps::Outbox& outbox);
@@ -122,11 +128,7 @@ class Sedp {
     [[nodiscard]] std::optional<SedpEvent> next_event();
 
     // The greatest number that any of the built-in writers used so far.
-    [[nodiscard]] SequenceNumber last_number() const {
-        return std::max({publications_.topic.writer.last(),
-                         subscriptions_.topic.writer.last(),
-                         messages_.writer.last()});
-    }
+    [[nodiscard]] SequenceNumber last_number() const { return endpoints_.last_number(); }
     [[nodiscard]] const std::map<Guid, EndpointData>& writers() const { return table_.writers(); }
     [[nodiscard]] const std::map<Guid, EndpointData>& readers() const { return table_.readers(); }
     // Writers and readers of a topic, and of a type.
@@ -158,14 +160,14 @@ class Sedp {
         VendorId vendor;  // of the participant, for the parameters that only some vendors mean
         MonoTime added{};
         bool knows_us{false};  // it has sent something to us by name
-        // Announcements up to here were reported as acknowledged.
-        SequenceNumber acked_writers{0};
-        SequenceNumber acked_readers{0};
+        // For each of announcements_: up to here they were reported as acknowledged.
+        std::array<SequenceNumber, 4> acked{};
         rtps::DestinationPtr destination{};
     };
     struct Local {
         SequenceNumber number;
         bool stays_on_host{false};
+        SecurityInfo security_info;
         // These three are set only for an endpoint with an audience.
         Audience audience;
         std::shared_ptr<rtps::Recipients> recipients;
@@ -175,12 +177,13 @@ class Sedp {
         LivelinessKind liveliness{LivelinessKind::automatic};
     };
 
-    [[nodiscard]] Announcements& announcements_of(EntityId local) {
-        return local.is_writer() ? publications_ : subscriptions_;
+    // The place in announcements_.
+    [[nodiscard]] static std::size_t topic_of(EntityId endpoint, const SecurityInfo& info = {}) {
+        return (info.has(SecurityInfo::discovery_protected) ? 2U : 0U) +
+               (endpoint.is_writer() ? 0U : 1U);
     }
-    [[nodiscard]] const Announcements& announcements_of(EntityId local) const {
-        return local.is_writer() ? publications_ : subscriptions_;
-    }
+    // Anybody can write on the plain topics, so those change nothing that the secure ones announced.
+    [[nodiscard]] bool may_change(const Guid& announcer, const Guid& endpoint) const;
     // True if the participant is a new recipient.
     static bool admit(Local& local, const GuidPrefix& peer);
     void set_audience(Local& local, Audience audience) const;
@@ -203,14 +206,15 @@ class Sedp {
 
     void schedule_liveliness();
     void assert_liveliness(MonoTime now);
-    void assert_liveliness(LivelinessKind kind);
+    void assert_liveliness(LivelinessKind kind, BuiltinTopic& topic);
 
     GuidPrefix own_;
     SedpOptions options_;
     BuiltinEndpoints endpoints_;
-    Announcements publications_;
-    Announcements subscriptions_;
-    BuiltinTopic& messages_;
+    // Publications and subscriptions; with DDS Security their secure counterparts follow.
+    std::vector<Announcements> announcements_;
+    BuiltinTopic* messages_{nullptr};
+    BuiltinTopic* secure_messages_{nullptr};  // null without DDS Security
 
     EndpointTable table_;
     std::unordered_map<GuidPrefix, Remote> remotes_;

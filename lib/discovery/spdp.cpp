@@ -57,6 +57,7 @@ bool Spdp::restore(const ParticipantData& data,
     // Only those that answered are remembered.
     acquaint(*remote);
     report_when_located(*remote, now);
+    if (options_.needs_admission) events_.emplace_back(UnprovenAnnouncement{prefix});
     return true;
 }
 
@@ -111,10 +112,17 @@ void Spdp::on_announcement(const wire::ReceiverState& from,
         if (is_of_domain) note_hidden(*decoded, from.source_vendor, now);
         return;
     }
+    if (options_.needs_admission) events_.emplace_back(UnprovenAnnouncement{from.source});
     const auto known = participants_.find(from.source);
     if (known != participants_.end()) {
         if (known->second.is_client()) return;
-        update(known->second, std::move(*decoded), came_from, now);
+        if (known->second.admission == Admission::authenticated) {
+            const MonoTime heard = known->second.heard;
+            update(known->second, known->second.data, came_from, now);
+            known->second.heard = heard;
+        } else {
+            update(known->second, unproven(std::move(*decoded)), came_from, now);
+        }
         note_sighting(known->second, came_from, by_multicast);
         const bool was_confirmed = std::exchange(known->second.confirmed, true);
         if (is_answer(from, known->second, came_from)) acquaint(known->second);
@@ -202,7 +210,13 @@ void Spdp::on_departure(const wire::ReceiverState& from,
         events_.push_back(MalformedAnnouncement{{from.source, data.writer}, key.error()});
         return;
     }
-    if (*key == Guid{from.source, entity::participant}) remove(from.source, LossReason::disposed);
+    if (*key != Guid{from.source, entity::participant}) return;
+    const RemoteParticipant* remote = find(from.source);
+    if (remote != nullptr && remote->admission == Admission::authenticated) {
+        events_.emplace_back(UnprovenAnnouncement{from.source, true});
+    } else {
+        remove(from.source, LossReason::disposed);
+    }
 }
 
 // Absent counts as equal (fact sheet 1.2).
@@ -239,7 +253,8 @@ RemoteParticipant* Spdp::add(ParticipantData data,
     remote.user = std::make_shared<rtps::Destination>(
         rtps::Destination{prefix, user_of(data, came_from), vendor});
     remote.metatraffic->is_stranger = remote.user->is_stranger = true;
-    remote.data = std::move(data);
+    remote.data = unproven(std::move(data));
+    if (options_.needs_admission) remote.admission = Admission::pending;
     remote.heard = remote.announced = now;
     remote.found = remote.counted_at = now;
     remote.sighting = std::move(sighting);
@@ -337,7 +352,9 @@ bool Spdp::has_moved(RemoteParticipant& remote,
 void Spdp::remove(GuidPrefix prefix, LossReason reason) {
     const auto found = participants_.find(prefix);
     if (found == participants_.end()) return;
+    if (found->second.admission == Admission::pending) reason = LossReason::lease_expired;
     report_found(prefix);
+    unreported_.erase(prefix);
     lease_checks_.erase({found->second.checked_at, prefix});
     cancel_greeting(found->second);
     const MonoTime heard = found->second.heard;
@@ -351,7 +368,8 @@ void Spdp::remove(GuidPrefix prefix, LossReason reason) {
 bool Spdp::remove_silent_stranger() {
     const RemoteParticipant* oldest = nullptr;
     for (const auto& [prefix, remote] : participants_) {
-        if (!remote.metatraffic->is_stranger || remote.knows_us) continue;
+        const bool has_answered = !remote.metatraffic->is_stranger || remote.knows_us;
+        if (has_answered && remote.admission != Admission::pending) continue;
         if (oldest == nullptr || remote.heard < oldest->heard) oldest = &remote;
     }
     if (oldest == nullptr) return false;
@@ -434,7 +452,8 @@ void Spdp::renew(GuidPrefix prefix,
     RemoteParticipant& remote = found->second;
     remote.heard = std::max(remote.heard, now);
     if (came_from != nullptr) follow_path(remote, *came_from, now);
-    const bool knows_us_now = addressed == Addressed::us && !remote.knows_us;
+    const bool knows_us_now = addressed == Addressed::us && !remote.knows_us &&
+                              remote.admission != Admission::pending;
     if (note_reached(remote, at) || knows_us_now) events_.push_back(ParticipantReachesUs{prefix});
     if (!knows_us_now) return;
     remote.knows_us = true;

@@ -65,6 +65,8 @@ struct SpdpOptions {
     std::vector<std::uint32_t> broadcasts;
     // Who may take part; outlives the machine, and may change (drop_refused()). Null: everybody.
     const AccessList* access{nullptr};
+    // With DDS Security: nobody is reported as found before admit().
+    bool needs_admission{false};
 };
 
 // A participant that was not there before. `returning`: it is one we remembered from before a
@@ -97,13 +99,25 @@ struct ParticipantReachesUs {
 struct TwinFound {
     Locator at;
 };
+// With SpdpOptions::needs_admission: an announcement or a goodbye that anybody may have sent.
+struct UnprovenAnnouncement {
+    GuidPrefix prefix;
+    bool is_goodbye{false};
+};
 using SpdpEvent = std::variant<ParticipantFound,
+                               UnprovenAnnouncement,
                                ParticipantChanged,
                                ParticipantLost,
                                ParticipantReachesUs,
                                TwinFound,
                                MalformedAnnouncement,
                                LimitReached>;
+
+enum class Admission : std::uint8_t {
+    pending,
+    unauthenticated,  // also everybody while DDS Security is off
+    authenticated     // clear announcements neither change it nor renew its lease
+};
 
 struct RemoteParticipant {
     ParticipantData data;
@@ -130,6 +144,7 @@ struct RemoteParticipant {
     MonoTime counted_at{};
     Sighting sighting{};
     bool is_listed{false};  // by a discovery server that answers
+    Admission admission{Admission::unauthenticated};
     // The participant is a client of a discovery server.
     [[nodiscard]] bool is_client() const { return !sighting.servers.empty(); }
 };
@@ -206,6 +221,20 @@ class Spdp {
     // A DATA of an SPDP writer that carries our own GUID prefix: our own words, which the network
     // brings back to us, or a twin's.
     void on_own_prefix(const wire::Data& data);
+
+    // --- DDS Security. Each does nothing for an unknown participant.
+    // `proven` is what an authenticated participant has said of itself; may be repeated with news.
+    void admit(const ParticipantData& proven, MonoTime now);
+    void admit_unauthenticated(const GuidPrefix& prefix);
+    // A participant that was never admitted counts as expired, whatever `reason` is.
+    void remove(GuidPrefix prefix, LossReason reason);
+    // The participant is reported as lost, but stays known, and waits for admission again.
+    void suspend(const GuidPrefix& prefix);
+    // A number that is above all of earlier runs, for another best-effort writer.
+    [[nodiscard]] SequenceNumber take_number() {
+        return std::exchange(next_number_, next(next_number_));
+    }
+    [[nodiscard]] Duration lease_of(const RemoteParticipant& remote) const;
 
     // A server, at that address, lists the participant or a change of it.
     void add_client(ParticipantData data, ServerId id, const Locator& server, MonoTime now);
@@ -356,12 +385,12 @@ class Spdp {
     void report_overdue(MonoTime now);
     void probe_local_sockets(MonoTime now, rtps::Outbox& outbox);
     void note_hidden(const ParticipantData& data, VendorId vendor, MonoTime now);
-    void remove(GuidPrefix prefix, LossReason reason);
+    // Without the parts that only an authenticated participant may announce.
+    [[nodiscard]] ParticipantData unproven(ParticipantData data) const;
     // Makes room for a new participant. False: all others have answered us.
     bool remove_silent_stranger();
     [[nodiscard]] bool is_of_own_domain(const ParticipantData& data) const;
     [[nodiscard]] bool is_for_us(const ParticipantData& data, GuidPrefix source) const;
-    [[nodiscard]] Duration lease_of(const RemoteParticipant& remote) const;
     void schedule_lease(GuidPrefix prefix, RemoteParticipant& remote);
     void expire_leases(MonoTime now);
 

@@ -127,11 +127,16 @@ void Spdp::report_when_located(const RemoteParticipant& remote, MonoTime now) {
 }
 
 void Spdp::report_found(GuidPrefix prefix) {
-    const auto entry = unreported_.extract(prefix);
-    if (entry.empty()) return;
+    const auto entry = unreported_.find(prefix);
+    if (entry == unreported_.end()) return;
     const RemoteParticipant& remote = participants_.at(prefix);
+    if (remote.admission == Admission::pending) {
+        entry->second.due = MonoTime::max();  // until it is admitted
+        return;
+    }
     events_.emplace_back(
-        ParticipantFound{remote.data, remote.metatraffic, remote.user, entry.mapped().returning});
+        ParticipantFound{remote.data, remote.metatraffic, remote.user, entry->second.returning});
+    unreported_.erase(entry);
 }
 
 void Spdp::report_overdue(MonoTime now) {

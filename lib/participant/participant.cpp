@@ -1,5 +1,7 @@
 #include "participant/participant.hpp"
 
+#include "security/security.hpp"
+
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -22,6 +24,18 @@ discovery::SedpOptions sedp_options(const ParticipantOptions& options) {
     return sedp;
 }
 
+// `security` is where the participant will keep its Security.
+ParticipantOptions with_security(ParticipantOptions options,
+                                 const std::unique_ptr<security::Security>* security) {
+    if (!options.security) return options;
+    security::announce_security(*options.security->credentials, options.own);
+    options.spdp.needs_admission = true;
+    options.sedp.denial = [security](const discovery::EndpointData& remote) {
+        return (*security)->endpoints().denial(remote);
+    };
+    return options;
+}
+
 discovery::TypeLookupOptions type_lookup_options(const ParticipantOptions& options) {
     discovery::TypeLookupOptions type_lookup = options.type_lookup;
     type_lookup.first_number = options.sedp.first_number;
@@ -33,7 +47,7 @@ discovery::TypeLookupOptions type_lookup_options(const ParticipantOptions& optio
 
 Participant::Participant(ParticipantOptions options)
     : prefix_(options.own.guid.prefix),
-      options_(std::move(options)),
+      options_(with_security(std::move(options), &security_)),
       outbox_(own_header(prefix_, vendor::own)),
       spdp_outbox_(own_header(prefix_, options_.spdp_header_vendor)),
       spdp_(options_.own, options_.spdp),
@@ -41,7 +55,15 @@ Participant::Participant(ParticipantOptions options)
       type_lookup_(prefix_, type_lookup_options(options_)),
       announcer_(spdp_, options_.sedp.first_number, options_.first_count),
       memory_(std::make_shared<rtps::ReceiveMemory>(options_.reader_limits.fragments,
-                                                    options_.reader_limits.reorder_bytes)) {}
+                                                    options_.reader_limits.reorder_bytes)) {
+    if (!options_.security) return;
+    security_ =
+        std::make_unique<security::Security>(*std::exchange(options_.security, std::nullopt),
+                                             sedp_options(options_),
+                                             security::Security::Machines{spdp_, sedp_, outbox_});
+}
+
+Participant::~Participant() = default;
 
 void Participant::ignore(const GuidPrefix& prefix) {
     spdp_.ignore(prefix);
@@ -51,6 +73,7 @@ void Participant::restore_peer(const discovery::ParticipantData& peer,
                                MonoTime now,
                                std::vector<std::uint32_t> reaches_us_at,
                                discovery::Sighting sighting) {
+    last_input_ = now;
     if (spdp_.restore(peer, now, std::move(reaches_us_at), std::move(sighting))) collect_events();
 }
 
@@ -69,6 +92,7 @@ void Participant::set_locators(std::vector<Locator> metatraffic,
     own.metatraffic_unicast = std::move(metatraffic);
     own.default_unicast = std::move(user);
     spdp_.set_own(std::move(own), now);
+    if (security_) security_->announce();
     announcer_.refresh();
 }
 
@@ -87,11 +111,13 @@ void Participant::set_properties(discovery::Properties properties, MonoTime now)
     if (own.properties == properties) return;
     own.properties = std::move(properties);
     spdp_.set_own(std::move(own), now);
+    if (security_) security_->announce();
 }
 
 void Participant::goodbye() {
     spdp_.goodbye(spdp_outbox_);
     announcer_.goodbye();
+    if (security_) security_->goodbye(last_input_);
 }
 
 // --- receiving ---
@@ -117,6 +143,7 @@ void Participant::receive(ByteView datagram, const Locator& from, MonoTime now, 
         return;
     }
     const GuidPrefix sender = reader.header()->prefix;
+    if (security_) return receive_secured(*reader.header(), datagram, from, now, at);
     if (sender == prefix_) return look_for_twin(reader);
     if (spdp_.is_ignored(sender)) return;
 
@@ -132,13 +159,7 @@ void Participant::receive(ByteView datagram, const Locator& from, MonoTime now, 
         if (state.destination != unknown_prefix && state.destination != prefix_) continue;
         if (state.source == prefix_ || spdp_.is_ignored(state.source)) continue;
         if (const std::pair named{state.source, state.destination}; renewed != named) {
-            spdp_.renew(state.source,
-                        now,
-                        state.destination == prefix_ ? discovery::Addressed::us
-                                                     : discovery::Addressed::everybody,
-                        at,
-                        &from);
-            if (state.destination == prefix_) spdp_.note_answer(state.source, from);
+            renew(state, from, now, at);
             renewed = named;
         }
         if (options_.has_discovery_servers && announcer_.on(**submessage, state, now)) continue;
@@ -149,6 +170,19 @@ void Participant::receive(ByteView datagram, const Locator& from, MonoTime now, 
     }
     credit(reader.state().source, datagram.size(), now);
     collect_events();
+}
+
+void Participant::renew(const wire::ReceiverState& state,
+                        const Locator& from,
+                        MonoTime now,
+                        std::uint32_t at) {
+    const bool names_us = state.destination == prefix_;
+    spdp_.renew(state.source,
+                now,
+                names_us ? discovery::Addressed::us : discovery::Addressed::everybody,
+                at,
+                &from);
+    if (names_us) spdp_.note_answer(state.source, from);
 }
 
 void Participant::credit(const GuidPrefix& source, std::size_t octets, MonoTime now) {
@@ -325,6 +359,14 @@ void Participant::on(const wire::NackFrag& nack_frag,
 }
 
 void Participant::unreachable(const Locator& locator) {
+    if (security_) {
+        security_->peers().on_port_closed(locator);
+        collect_events();
+        // The writers of a peer that has said goodbye did not crash.
+        std::erase_if(probes_, [this](const auto& entry) {
+            return spdp_.find(entry.first.prefix) == nullptr;
+        });
+    }
     for (auto probe = probes_.begin(); probe != probes_.end();) {
         const rtps::DestinationPtr& destination = probe->second.destination;
         // An address that a local process still announces may belong to another host by now.
@@ -344,6 +386,10 @@ void Participant::unreachable(const Locator& locator) {
 
 void Participant::tick(MonoTime now) {
     if (spdp_.next_deadline() <= now) spdp_.tick(now, spdp_outbox_);
+    if (security_) {
+        last_input_ = now;
+        security_->tick(now);
+    }
     collect_events();
     if (sedp_.next_deadline() <= now) sedp_.tick(now, outbox_);
     if (type_lookup_.next_deadline() <= now) type_lookup_.tick(now, outbox_);
@@ -375,6 +421,7 @@ MonoTime Participant::next_deadline() const {
     }
     for (const auto& [writer, probe] : probes_)
         due = std::min(due, probe.again);
+    if (security_) due = std::min(due, security_->next_deadline());
     if (own_writer_) due = std::min(due, own_writer_->next_deadline());
     return due;
 }
@@ -396,16 +443,21 @@ void Participant::note_deadlines() {
     touched_.clear();
 }
 
+std::optional<rtps::Transmit> Participant::next_announcement() {
+    while (auto transmit = spdp_outbox_.next_transmit()) {
+        const discovery::RemoteParticipant* remote = spdp_.find(transmit->receiver);
+        transmit->is_announcement = remote == nullptr || !spdp_.has_several_paths(*remote);
+        if (may_go_out(*transmit)) return transmit;
+    }
+    return std::nullopt;
+}
+
 std::optional<rtps::Transmit> Participant::next_transmit() {
+    if (security_) return next_secured_transmit();
     // Discovery first: what is sent for endpoints a peer has not heard of is lost.
-    for (rtps::Outbox* outbox : {&spdp_outbox_, &outbox_}) {
-        while (auto transmit = outbox->next_transmit()) {
-            if (outbox == &spdp_outbox_) {
-                const discovery::RemoteParticipant* remote = spdp_.find(transmit->receiver);
-                transmit->is_announcement = remote == nullptr || !spdp_.has_several_paths(*remote);
-            }
-            if (may_go_out(*transmit)) return transmit;
-        }
+    if (auto transmit = next_announcement()) return transmit;
+    while (auto transmit = outbox_.next_transmit()) {
+        if (may_go_out(*transmit)) return transmit;
     }
     while (auto transmit = announcer_.next_transmit()) {
         if (may_go_out(*transmit)) return transmit;
@@ -415,6 +467,7 @@ std::optional<rtps::Transmit> Participant::next_transmit() {
 
 void Participant::collect_events() {
     while (auto event = spdp_.next_event()) {
+        if (security_ && !tell_security(*event)) continue;
         std::visit(
             [&](auto& found) {
                 using T = std::decay_t<decltype(found)>;
@@ -437,11 +490,13 @@ void Participant::collect_events() {
                     sedp_.remove_participant(found.prefix, found.reason);
                     type_lookup_.remove_participant(found.prefix);
                 }
-                events_.emplace_back(std::move(found));
+                if constexpr (!std::is_same_v<T, discovery::UnprovenAnnouncement>)
+                    events_.emplace_back(std::move(found));
             },
             *event);
     }
     while (auto event = sedp_.next_event()) {
+        if (security_ && !tell_security(*event)) continue;
         if (const auto* lost = std::get_if<discovery::ReaderLost>(&*event); lost && own_writer_)
             own_writer_->unmatch(lost->guid);
         std::visit([&](auto& found) { events_.emplace_back(std::move(found)); }, *event);
@@ -449,6 +504,7 @@ void Participant::collect_events() {
     while (auto event = type_lookup_.next_event()) {
         std::visit([&](auto& found) { events_.emplace_back(std::move(found)); }, *event);
     }
+    if (security_) collect_security_events();
 }
 
 std::optional<ParticipantEvent> Participant::next_event() {
@@ -459,7 +515,16 @@ std::optional<ParticipantEvent> Participant::next_event() {
 }
 
 std::int32_t Participant::last_count() const {
-    return std::max(outbox_.last_count(), announcer_.last_count());
+    return std::max(
+        {outbox_.last_count(), announcer_.last_count(), security_ ? security_->last_count() : 0});
+}
+
+SequenceNumber Participant::last_builtin_number() const {
+    return std::max({sedp_.last_number(),
+                     type_lookup_.last_number(),
+                     announcer_.last_number(),
+                     own_writer_ ? own_writer_->last() : SequenceNumber{0},
+                     security_ ? security_->last_number() : SequenceNumber{0}});
 }
 
 }  // namespace durability::participant

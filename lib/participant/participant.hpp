@@ -7,6 +7,8 @@
 // are taken out. Not thread-safe; belongs to the loop.
 #pragma once
 
+#include "security/security_options.hpp"
+
 #include "base/deadlines.hpp"
 #include "base/time.hpp"
 #include "discovery/sedp.hpp"
@@ -30,6 +32,10 @@
 #include <unordered_map>
 #include <vector>
 
+namespace durability::security {
+class Security;
+}
+
 namespace durability::participant {
 
 struct ParticipantOptions {
@@ -44,6 +50,7 @@ struct ParticipantOptions {
     // HEARTBEAT and ACKNACK counts begin here, above those of an earlier run (fact sheet 12.3).
     std::int32_t first_count{1};
     bool has_discovery_servers{false};
+    std::optional<security::SecurityOptions> security{};  // nothing: DDS Security is off
 };
 
 struct ParticipantCounters {
@@ -59,6 +66,9 @@ class Participant {
 
   public:
     explicit Participant(ParticipantOptions options);
+    Participant(const Participant&) = delete;
+    Participant& operator=(const Participant&) = delete;
+    ~Participant();
 
     // Before anything else: nothing of the sister participant is ever looked at.
     void ignore(const GuidPrefix& prefix);
@@ -101,6 +111,17 @@ class Participant {
     // What ingest readers received, in order per writer. To be emptied by the caller before the
     // datagram they came in is gone, since payloads may be borrowed from it.
     [[nodiscard]] std::vector<rtps::ReceivedSample>& samples() { return samples_; }
+
+    // --- DDS Security; without it the first two do nothing
+
+    // The time by which certificates and grants are judged. Before start(), and in each turn.
+    void set_wall_time(Now now);
+    // See security::Security::take_records().
+    [[nodiscard]] security::KeyRecords take_key_records();
+    // Null: DDS Security is off.
+    [[nodiscard]] const security::Security* security() const { return security_.get(); }
+    // Whether the remote endpoint has the announcement of the local one, and its keys.
+    [[nodiscard]] bool is_known_by(const Guid& remote, EntityId local) const;
 
     // --- discovery servers; see Spdp and Sedp
 
@@ -256,11 +277,7 @@ class Participant {
     // The greatest HEARTBEAT or ACKNACK count so far; the next run must start above it.
     [[nodiscard]] std::int32_t last_count() const;
     // The same of the numbers of all writers but that of SPDP and those that replay.
-    [[nodiscard]] SequenceNumber last_builtin_number() const {
-        const SequenceNumber own = own_writer_ ? own_writer_->last() : SequenceNumber{0};
-        return std::max(
-            {sedp_.last_number(), type_lookup_.last_number(), announcer_.last_number(), own});
-    }
+    [[nodiscard]] SequenceNumber last_builtin_number() const;
 
   private:
     struct IngestReader {
@@ -296,6 +313,23 @@ class Participant {
                   bool stays_on_host = false);
     // The writer's port is closed. True if a goodbye may still come through a discovery server.
     [[nodiscard]] bool may_have_exited(const Guid& writer, Probe& probe);
+    // Each takes the place of the unsecured way; participant_security.cpp.
+    void receive_secured(const wire::Header& header,
+                         ByteView datagram,
+                         const Locator& from,
+                         MonoTime now,
+                         std::uint32_t at);
+    [[nodiscard]] std::optional<rtps::Transmit> next_secured_transmit();
+    // False: the event ends here.
+    [[nodiscard]] bool tell_security(const discovery::SpdpEvent& event);
+    [[nodiscard]] bool tell_security(const discovery::SedpEvent& event);
+    void collect_security_events();
+    void share_keys(EntityId local, const Guid& remote);
+    [[nodiscard]] std::optional<rtps::Transmit> next_announcement();
+    void renew(const wire::ReceiverState& state,
+               const Locator& from,
+               MonoTime now,
+               std::uint32_t at);
     void look_for_twin(wire::MessageReader& reader);
     // What came of a stranger allows so much to be sent to it.
     void credit(const GuidPrefix& source, std::size_t octets, MonoTime now);
@@ -353,6 +387,7 @@ class Participant {
     discovery::Sedp sedp_;
     discovery::TypeLookup type_lookup_;
     discovery::ServerAnnouncer announcer_;
+    std::unique_ptr<security::Security> security_;
     discovery::StrangerBudget strangers_;
     std::shared_ptr<rtps::ReceiveMemory> memory_;  // of all of readers_
     std::unordered_map<EntityId, IngestReader> readers_;

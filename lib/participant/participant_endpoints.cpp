@@ -1,5 +1,7 @@
 // Endpoints of ours: created and matched as the service decides. What arrives for them is routed in
 // participant.cpp.
+#include "security/security.hpp"
+
 #include "base/invariant.hpp"
 #include "discovery/peer_facts.hpp"
 #include "model/rtps_time.hpp"
@@ -45,6 +47,11 @@ bool have_same_port(const discovery::RemoteParticipant& one,
 void Participant::announce(const discovery::EndpointData& data,
                            discovery::Audience audience,
                            bool stays_on_host) {
+    if (security_) {
+        if (const auto secured = security_->endpoints().add_local(data))
+            sedp_.announce(*secured, std::move(audience), stays_on_host);
+        return;
+    }
     if (options_.has_discovery_servers) announcer_.announce(data, audience, stays_on_host);
     sedp_.announce(data, std::move(audience), stays_on_host);
 }
@@ -77,6 +84,7 @@ void Participant::add_writer(const discovery::EndpointData& data) {
 void Participant::match_own_writer(const discovery::EndpointData& reader,
                                    MonoTime now,
                                    bool gets_alternative) {
+    share_keys(own_writer_->id(), reader.guid);
     if (auto destination = destination_of(reader))
         own_writer_->match(reader.guid, std::move(destination), now, outbox_, gets_alternative);
 }
@@ -101,6 +109,7 @@ void Participant::announce_replay_writer(const discovery::EndpointData& data,
 
 void Participant::retract(EntityId id) {
     sedp_.retract(id);
+    if (security_) security_->endpoints().remove_local(id);
     if (options_.has_discovery_servers) announcer_.retract(id);
     const auto reader = readers_.find(id);
     std::erase_if(writers_, [&](const auto& entry) {
@@ -159,6 +168,7 @@ void Participant::match_writer(EntityId reader,
     const auto entry = readers_.find(reader);
     auto destination = destination_of(writer);
     if (entry == readers_.end() || destination == nullptr) return;
+    share_keys(reader, writer.guid);
     writers_[writer.guid].reader = &entry->second;
     if (entry->second.reliable) {
         entry->second.reliable->match(writer.guid, std::move(destination), options, now);
@@ -176,6 +186,7 @@ void Participant::match_echo(EntityId reader, const discovery::EndpointData& wri
     if (const auto source = writers_.find(writer.guid);
         source != writers_.end() && source->second.reader == &entry->second)
         return;
+    share_keys(reader, writer.guid);
     const auto [known, is_new] = echoes_.try_emplace(writer.guid);
     Echo& echo = known->second;
     if (is_new) echo.count = options_.first_count;
@@ -312,8 +323,9 @@ void Participant::ask(IngestReader& reader, const Guid& writer, MonoTime now) {
 bool Participant::replaced(const discovery::RemoteParticipant& owner) const {
     return std::ranges::any_of(spdp_.participants(), [&](const auto& entry) {
         const discovery::RemoteParticipant& other = entry.second;
-        return other.heard > owner.heard && other.found >= owner.found &&
-               have_same_port(owner, other) && !may_share_ports(owner.data, other.data);
+        return other.admission != discovery::Admission::pending && other.heard > owner.heard &&
+               other.found >= owner.found && have_same_port(owner, other) &&
+               !may_share_ports(owner.data, other.data);
     });
 }
 
@@ -403,6 +415,7 @@ void Participant::match_reader(EntityId replay_writer,
     const discovery::RemoteParticipant* owner = spdp_.find(reader.guid.prefix);
     auto destination = destination_of(reader);
     if (owner == nullptr || destination == nullptr) return;
+    share_keys(replay_writer, reader.guid);
     rtps::ReplayReaderTraits with_durability = traits;
     with_durability.is_volatile = reader.qos.durability == DurabilityKind::volatile_;
     with_durability.catches_up = reader.qos.durability == DurabilityKind::transient_local;

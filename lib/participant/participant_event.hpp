@@ -1,6 +1,8 @@
 // What a participant tells the service. Values; taken out with Participant::next_event().
 #pragma once
 
+#include "security/authentication/notice.hpp"
+
 #include "discovery/sedp.hpp"
 #include "discovery/spdp.hpp"
 #include "discovery/type_lookup_event.hpp"
@@ -68,6 +70,7 @@ using ParticipantEvent = std::variant<discovery::ParticipantFound,
                                       HistoryDelivered,
                                       ReaderSpoke,
                                       MalformedDatagram,
-                                      NumberingRestarted>;
+                                      NumberingRestarted,
+                                      security::Notice>;
 
 }  // namespace durability::participant

@@ -78,6 +78,13 @@ Status DomainRuntime::be_new(service::DomainOptions& options,
     auto prefix = random_prefix(side);
     if (!prefix) return tl::unexpected(prefix.error());
     service::DomainOptions::SideOptions& own = options.sides[side];
+    if (options.credentials) {
+        const auto secret = security::new_secret(*options.credentials);
+        if (!secret) return fail(Errc::io, "read random numbers for a key");
+        *prefix = secret->prefix;
+        own.keys = {*secret};
+        report_key_failure(keys_->begin(side, *secret));
+    }
     const SideSockets& sockets = sockets_.sides[side];
     own.identity = {*prefix, sockets.metatraffic->port(), sockets.user->port()};
     own.is_new = true;
@@ -98,6 +105,30 @@ void DomainRuntime::place(service::DomainOptions& options) const {
         own.user = sockets_.user_locators(side);
     }
     options.broadcasts = net::broadcasts_of(sockets_.interfaces);
+}
+
+// Peers never authenticate a GUID again while they know it, so a GUID returns only with its keys.
+bool DomainRuntime::resume_keys(service::DomainOptions& options,
+                                service::Side side,
+                                const GuidPrefix& prefix) {
+    if (options.credentials) {
+        options.sides[side].keys = keys_->resume(side, prefix, *options.credentials);
+        return options.sides[side].keys.has_value();
+    }
+    const bool was_secured = (prefix.octets[0] & 0x80U) != 0;  // DDS Security 1.1, 9.3.3
+    if (was_secured) keys_->remove(side);
+    return !was_secured;
+}
+
+void DomainRuntime::report_key_failure(const Status& status) {
+    if (status) return;
+    const std::string domain = std::to_string(domain_);
+    shared_.events.report(service::make_event(EventKind::KeyFileFailed,
+                                              {{"domain", domain},
+                                               {"reason", status.error().text()},
+                                               {"cure", "make room in store.runtime_directory"}}),
+                          domain,
+                          system_now());
 }
 
 // The identity of an earlier run, if it was on this machine, its ports could be taken again and
@@ -128,7 +159,8 @@ Status DomainRuntime::choose_identity(service::DomainOptions& options) {
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
         const auto& earlier = stored.sides[side];
         const bool has_ports = earlier && sockets_.has_ports_of(side, *earlier);
-        if (has_ports && void_for_both.empty()) {
+        const bool may_return = has_ports && void_for_both.empty();
+        if (may_return && resume_keys(options, side, earlier->prefix)) {
             options.sides[side].identity = *earlier;
             continue;
         }
@@ -139,6 +171,8 @@ Status DomainRuntime::choose_identity(service::DomainOptions& options) {
             reason = stored.damaged ? "the stored identity is not usable" : "";
         } else if (!has_ports) {
             reason = sockets_.sides[side].moved;
+        } else if (may_return && !options.is_first_of_boot) {
+            reason = "its DDS Security keys are gone, or the security settings have changed";
         }
         if (auto done = be_new(options, side, reason); !done) return done;
     }

@@ -2,6 +2,7 @@
 
 #include "base/clock.hpp"
 #include "runtime/boot_marker.hpp"
+#include "runtime/keystore.hpp"
 #include "service/rules/key_finders.hpp"
 #include "store/fs/posix_file_system.hpp"
 
@@ -61,6 +62,8 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     std::unique_ptr<DomainRuntime> runtime(new DomainRuntime(shared, domain, std::move(on_turn)));
     runtime->progress_ = progress;
     const Now now = system_now();
+    auto credentials = load_credentials(config, domain);
+    if (!credentials) return tl::unexpected(credentials.error());
 
     store::StoreOptions store_options;
     store_options.disk_directory = fmt::format("{}/{}", config.store.directory, domain);
@@ -93,6 +96,7 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     service::DomainOptions options;
     options.domain = domain;
     options.config = config;
+    options.credentials = *std::move(credentials);
     options.host_name = host_name();
     options.is_first_of_boot = is_first_of_boot;
     store::Inventory inventory = (*store)->inventory();
@@ -130,6 +134,7 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
 
 Status DomainRuntime::connect(service::DomainOptions& options, store::Store& store) {
     const Config& config = options.config;
+    keys_.emplace(config.store.runtime_directory, domain_);
     if (auto chosen = choose_identity(options); !chosen) return tl::unexpected(chosen.error());
     transports_.emplace(shared_.context, shared_.buffers, sockets_, shared_.max_connections);
     auto announce_to = announce_locators(config.network, domain_, sockets_.port_base);
@@ -276,6 +281,9 @@ void DomainRuntime::submit_last_commands() {
 
 void DomainRuntime::transmit() {
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
+        // A key is stored before it is used or acknowledged, because it never comes again.
+        const security::KeyRecords records = service_->participant_of(side).take_key_records();
+        if (!records.empty()) report_key_failure(keys_->save(side, records));
         bool more = true;
         while (more) {
             transmits_.clear();
@@ -344,7 +352,12 @@ void DomainRuntime::stop(bool goodbye) {
     service_->end(system_now());
     submit_last_commands();
     if (announced) {
-        if (goodbye) service_->goodbye();
+        if (goodbye) {
+            service_->goodbye();
+            // Peers that hear the goodbye drop the keys, and those that miss it do not.
+            for (const service::Side side : {service::Side::ingest, service::Side::replay})
+                keys_->remove(side);
+        }
         transmit();
     }
     take_leave();

@@ -131,6 +131,11 @@ class DomainRuntime {
     Status choose_identity(service::DomainOptions& options);
     // Another one, and an event unless `reason` is empty.
     Status be_new(service::DomainOptions& options, service::Side side, const std::string& reason);
+    // Whether the participant may return under `prefix`, as far as DDS Security goes.
+    [[nodiscard]] bool resume_keys(service::DomainOptions& options,
+                                   service::Side side,
+                                   const GuidPrefix& prefix);
+    void report_key_failure(const Status& status);
     // Where both can be reached.
     void place(service::DomainOptions& options) const;
     // What is to be on disk before peers hear of them.
@@ -152,7 +157,7 @@ class DomainRuntime {
     DomainSockets sockets_;
     std::optional<DomainTransports> transports_;  // set when the sockets are bound
     std::optional<HostResolver> resolver_;
-    std::optional<KeyFiles> keys_;  // set with DDS Security
+    std::optional<KeyFiles> keys_;  // set when the sockets are bound
     std::vector<std::string> wanted_interfaces_;
     std::vector<std::uint32_t> known_addresses_;  // announced under the present identity
     std::unique_ptr<service::DomainService> service_;

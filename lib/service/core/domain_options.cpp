@@ -70,6 +70,11 @@ participant::ParticipantOptions participant_options(const DomainOptions& domain,
     options.reader_limits = reader_limits(limits);
     options.first_count = reserved.count + 1;
     options.has_discovery_servers = !domain.config.network.discovery_servers.empty();
+    if (own.keys) {
+        options.security = {domain.credentials,
+                            *own.keys,
+                            {limits.handshakes, limits.replay_window, limits.remote_participants}};
+    }
     return options;
 }
 

@@ -34,6 +34,7 @@ struct DomainOptions {
         // Where this participant can be reached, with its ports.
         std::vector<Locator> metatraffic;
         std::vector<Locator> user;
+        std::optional<security::StoredKeys> keys{};  // set with `credentials`, unless offline
     };
     PerSide<SideOptions> sides;
     std::shared_ptr<const security::Credentials> credentials;  // null: DDS Security is off

@@ -17,7 +17,7 @@ struct LimitUse {
     std::string_view limit;  // "limits.matches"
     std::uint64_t used{0};
 };
-using LimitUses = std::array<LimitUse, 9>;
+using LimitUses = std::array<LimitUse, 10>;
 
 class LimitBook {
   public:

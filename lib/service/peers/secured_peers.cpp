@@ -2,6 +2,7 @@
 
 #include "base/text.hpp"
 #include "discovery/peer_facts.hpp"
+#include "service/peers/security_report.hpp"
 
 #include <fmt/format.h>
 
@@ -14,16 +15,16 @@ namespace {
 constexpr Duration patience = std::chrono::seconds{5};
 
 constexpr std::string_view secured_reason =
-    "it uses DDS Security (SROS 2), which durabilityd does not speak: its writers and readers are "
+    "it uses DDS Security (SROS 2), and the daemon has no keystore: its writers and readers are "
     "not known";
-constexpr std::string_view cure =
-    "start it with ROS_SECURITY_ENABLE=false, or allow unauthenticated participants in its "
-    "governance file";
+constexpr std::string_view cure = "set security.keystore: see durabilityd-security(7)";
 
 }  // namespace
 
 void SecuredPeers::on_event(const participant::ParticipantEvent& event, Side side, Now now) {
-    if (side != Side::ingest) return;
+    if (const auto* notice = std::get_if<security::Notice>(&event))
+        report_security(context_, *participants_[side], *notice, side, now);
+    if (side != Side::ingest || ingest_.security() != nullptr) return;
     if (const auto* found = std::get_if<discovery::ParticipantFound>(&event)) {
         if (found->data.is_secured)
             judged_at_.emplace(found->data.guid.prefix, after(now.mono, patience));
@@ -33,6 +34,8 @@ void SecuredPeers::on_event(const participant::ParticipantEvent& event, Side sid
 }
 
 void SecuredPeers::tick(Now now) {
+    for (const auto& participant : participants_)
+        participant->set_wall_time(now);
     for (auto& [prefix, judged_at] : judged_at_) {
         if (judged_at > now.mono || judged_at == MonoTime::min()) continue;
         judged_at = MonoTime::min();
@@ -57,6 +60,7 @@ MonoTime SecuredPeers::next_deadline() const {
 }
 
 std::vector<std::string> SecuredPeers::remarks(Now now) const {
+    if (ingest_.security() != nullptr) return security_remarks(ingest_);
     std::vector<std::string> result;
     for (const auto& [prefix, judged_at] : judged_at_) {
         const discovery::RemoteParticipant* remote = ingest_.spdp().find(prefix);

@@ -1,6 +1,7 @@
-// Participants that use DDS Security, which this daemon does not speak. Those that talk to others
-// in clear as well are served like everybody; of the rest nothing can be kept, and that is told
-// once. No I/O; belongs to the loop.
+// What the service knows of DDS Security. With it switched on, this passes on the wall clock and
+// reports refusals. With it off, secured participants that talk to others in clear as well are
+// served like everybody; of the rest nothing can be kept, and that is told once. No I/O; belongs to
+// the loop.
 #pragma once
 
 #include "base/time.hpp"
@@ -17,7 +18,7 @@ namespace durability::service {
 class SecuredPeers {
   public:
     SecuredPeers(Context& context, const Participants& participants)
-        : context_(context), ingest_(*participants[Side::ingest]) {}
+        : context_(context), participants_(participants), ingest_(*participants[Side::ingest]) {}
 
     void on_event(const participant::ParticipantEvent& event, Side side, Now now);
 
@@ -29,6 +30,7 @@ class SecuredPeers {
 
   private:
     Context& context_;
+    const Participants& participants_;
     const participant::Participant& ingest_;
     std::map<GuidPrefix, MonoTime> judged_at_;
 };

@@ -104,6 +104,14 @@ void remark_unusable(const discovery::Sedp& ingest,
     const auto remark = [&](const discovery::Sedp& sedp, bool writers) {
         for (const auto& [guid, endpoint] : sedp.unusable()) {
             if (endpoint.topic != result.topic || guid.entity.is_writer() != writers) continue;
+            if (!endpoint.reason.empty()) {
+                result.remarks.push_back(fmt::format("the {} {} is denied: {}; {}",
+                                                     role_of(guid),
+                                                     to_string(guid),
+                                                     endpoint.reason,
+                                                     endpoint.cure));
+                continue;
+            }
             const std::string_view policy = wire::policy_name(endpoint.parameter);
             const std::string_view limit = limit_of(guid, endpoint.error, endpoint.parameter);
             result.remarks.push_back(fmt::format(

@@ -33,7 +33,7 @@ LateReader DomainFacts::describe(const ServedGroup& group,
     // A best-effort reader never says that it matches.
     late.types_may_differ = reader.qos.reliability == ReliabilityKind::reliable &&
                             discovery::may_match(group.replay, reader);
-    late.knows_us = from_.replay.sedp().acknowledged_by(prefix, group.replay.guid.entity);
+    late.knows_us = from_.replay.is_known_by(reader.guid, group.replay.guid.entity);
     return late;
 }
 

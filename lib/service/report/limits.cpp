@@ -1,5 +1,7 @@
 // How much of each limit is used. The options of the configuration are the list of limits; what
 // bounds one thing and not all together has no use.
+#include "security/security.hpp"
+
 #include "config/schema.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/replay/replay.hpp"
@@ -28,6 +30,8 @@ LimitUses limit_uses(const DomainView& domain) {
     const rtps::ReceiveMemory& memory = ingest.receive_memory();
     const auto taken =
         memory.fragments.bytes() + memory.held.used + domain.ingest.recorder().sets().bytes();
+    const std::size_t handshakes =
+        ingest.security() == nullptr ? 0 : ingest.security()->peers().handshakes();
     return {{{"limits.remote_participants", ingest.spdp().participants().size()},
              {"limits.remote_writers", ingest.sedp().writers().size()},
              {"limits.remote_readers", domain.replay_side.sedp().readers().size()},
@@ -36,7 +40,8 @@ LimitUses limit_uses(const DomainView& domain) {
              {"limits.buffers", taken},
              {"limits.coherent_sets", domain.ingest.recorder().sets().in_progress()},
              {"limits.lost_processes", domain.replay.progress().lost_processes()},
-             {"limits.type_lookups", ingest.type_lookup().pending()}}};
+             {"limits.type_lookups", ingest.type_lookup().pending()},
+             {"limits.handshakes", handshakes}}};
 }
 
 std::vector<LimitStatus> limit_status(const DomainSnapshot& domain) {

@@ -11,8 +11,8 @@
 namespace durability::service {
 namespace {
 
-constexpr std::string_view topic = "ros_discovery_info";
-constexpr std::string_view type = "rmw_dds_common::msg::dds_::ParticipantEntitiesInfo_";
+constexpr std::string_view graph_topic = "ros_discovery_info";
+constexpr std::string_view graph_type = "rmw_dds_common::msg::dds_::ParticipantEntitiesInfo_";
 constexpr std::size_t guid_size = 16;
 constexpr std::size_t guid_size_of_humble = 24;
 
@@ -103,7 +103,7 @@ bool may_speak_for(const GuidPrefix& speaker, const GuidPrefix& participant) {
 }
 
 void RosGraph::on_writer_found(const discovery::EndpointData& writer, Now now) {
-    if (writer.topic != topic || writer.type != type) return;
+    if (writer.topic != graph_topic || writer.type != graph_type) return;
     if (reader_ == entity::unknown) {
         reader_ = context_.claim(Side::ingest, std::string(reader_name), EntityKind::reader_no_key);
         type_hash_ = type_hash_in(writer.qos.user_data);
@@ -122,8 +122,8 @@ discovery::EndpointData RosGraph::endpoint(EntityId id) const {
     data.guid = {participant_.spdp().own().guid.prefix, id};
     data.participant = participant_.spdp().own().guid;
     data.vendor = vendor::own;
-    data.topic = topic;
-    data.type = type;
+    data.topic = graph_topic;
+    data.type = graph_type;
     data.qos.durability = DurabilityKind::transient_local;
     data.qos.reliability = ReliabilityKind::reliable;
     data.qos.history = {HistoryKind::keep_last, 1};
@@ -139,7 +139,7 @@ void RosGraph::begin_to_speak(const GuidPrefix& listener, std::size_t size, Now 
         writer_ = context_.claim(Side::ingest, std::string(writer_name), EntityKind::writer_no_key);
         participant_.add_writer(endpoint(writer_));
     }
-    for (const Guid& guid : participant_.sedp().of_topic(std::string(topic))) {
+    for (const Guid& guid : participant_.sedp().of_topic(std::string(graph_topic))) {
         if (guid.prefix != listener) continue;
         if (const auto* reader = participant_.sedp().find_reader(guid))
             on_reader_found(*reader, now);
@@ -150,7 +150,7 @@ void RosGraph::begin_to_speak(const GuidPrefix& listener, std::size_t size, Now 
 // one position, can be matched at different times.
 void RosGraph::on_reader_found(const discovery::EndpointData& reader, Now now) {
     const auto size = guid_sizes_.find(reader.guid.prefix);
-    if (size != guid_sizes_.end() && reader.topic == topic && reader.type == type)
+    if (size != guid_sizes_.end() && reader.topic == graph_topic && reader.type == graph_type)
         participant_.match_own_writer(reader, now.mono, size->second == guid_size_of_humble);
 }
 
@@ -162,12 +162,12 @@ void RosGraph::on_participant_lost(const GuidPrefix& participant) {
 RosGraph::Kind RosGraph::kind_of(const GuidPrefix& participant) const {
     if (const auto known = nodes_.find(participant); known != nodes_.end())
         return known->second.kind;
-    const std::set<Guid>& endpoints = participant_.sedp().of_topic(std::string(topic));
+    const std::set<Guid>& endpoints = participant_.sedp().of_topic(std::string(graph_topic));
     for (auto guid = endpoints.lower_bound({participant, entity::unknown});
          guid != endpoints.end() && guid->prefix == participant;
          ++guid) {
         const discovery::EndpointData* writer = participant_.sedp().find_writer(*guid);
-        if (writer != nullptr && writer->type == type) return Kind::pending;
+        if (writer != nullptr && writer->type == graph_type) return Kind::pending;
     }
     return Kind::not_ros;
 }

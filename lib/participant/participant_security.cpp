@@ -1,0 +1,115 @@
+// Where a participant hands messages and events to security::Security.
+#include "security/security.hpp"
+
+#include "participant/participant.hpp"
+
+#include <utility>
+
+namespace durability::participant {
+
+void Participant::set_wall_time(Now now) {
+    if (!security_) return;
+    last_input_ = now.mono;
+    security_->set_time(now);
+    collect_events();
+}
+
+security::KeyRecords Participant::take_key_records() {
+    return security_ ? security_->take_records() : security::KeyRecords{};
+}
+
+bool Participant::is_known_by(const Guid& remote, EntityId local) const {
+    return sedp_.acknowledged_by(remote.prefix, local) &&
+           (!security_ || security_->endpoints().has_keys(local, remote));
+}
+
+void Participant::share_keys(EntityId local, const Guid& remote) {
+    if (security_) security_->endpoints().match(local, remote);
+}
+
+// A copy of the store has no keys and so gets another GUID. A twin could only be a forgery.
+void Participant::receive_secured(const wire::Header& header,
+                                  ByteView datagram,
+                                  const Locator& from,
+                                  MonoTime now,
+                                  std::uint32_t at) {
+    if (security_->unavailable() || spdp_.is_ignored(header.prefix)) return;
+    security::MessageOpener& opener = security_->opener();
+    if (const auto opened = opener.open(header, datagram); !opened) {
+        ++counters_.malformed;
+        events_.emplace_back(MalformedDatagram{header.prefix, opened.error()});
+    }
+    for (const security::OpenedSubmessage& opened : opener.opened()) {
+        const wire::ReceiverState& state = opened.state;
+        if (spdp_.is_ignored(state.source)) continue;
+        const auto is_authenticated = [&] {
+            const discovery::RemoteParticipant* remote = spdp_.find(state.source);
+            return remote != nullptr && remote->admission == discovery::Admission::authenticated;
+        };
+        if (opened.proves_life || !is_authenticated()) renew(state, from, now, at);
+        if (!security_->take(opened, now)) dispatch(opened.submessage, state, from, now, at);
+    }
+    credit(header.prefix, datagram.size(), now);
+    collect_events();
+}
+
+std::optional<rtps::Transmit> Participant::next_secured_transmit() {
+    const auto next = [this]() -> std::optional<rtps::Transmit> {
+        if (auto announcement = next_announcement()) return announcement;
+        while (auto handshake = security_->peers().next_handshake()) {
+            std::erase_if(handshake->to, [this](const Locator& to) { return spdp_.refuses(to); });
+            if (!handshake->to.empty()) return handshake;
+        }
+        while (auto sealed = security_->next_transmit()) {
+            if (may_go_out(*sealed)) return sealed;
+        }
+        return std::nullopt;
+    };
+    auto transmit = next();
+    while (transmit && security_->unavailable())
+        transmit = next();
+    return transmit;
+}
+
+bool Participant::tell_security(const discovery::SpdpEvent& event) {
+    discovery::BuiltinEndpoints& secure_spdp = security_->secure_spdp();
+    if (const auto* announcement = std::get_if<discovery::UnprovenAnnouncement>(&event)) {
+        if (!security_->unavailable())
+            security_->peers().on_announcement(*announcement, last_input_);
+        return false;
+    }
+    if (const auto* found = std::get_if<discovery::ParticipantFound>(&event)) {
+        secure_spdp.add_participant(*found, last_input_, outbox_);
+    } else if (const auto* changed = std::get_if<discovery::ParticipantChanged>(&event)) {
+        secure_spdp.change_participant(changed->data, last_input_, outbox_);
+    } else if (const auto* lost = std::get_if<discovery::ParticipantLost>(&event)) {
+        secure_spdp.remove_participant(lost->prefix);
+        security_->peers().on_lost(lost->prefix, last_input_);
+    }
+    return true;
+}
+
+bool Participant::tell_security(const discovery::SedpEvent& event) {
+    security::EndpointAccess& endpoints = security_->endpoints();
+    if (const auto* writer = std::get_if<discovery::WriterFound>(&event)) {
+        endpoints.on_found(writer->data);
+    } else if (const auto* reader = std::get_if<discovery::ReaderFound>(&event)) {
+        endpoints.on_found(reader->data);
+    } else if (const auto* lost_writer = std::get_if<discovery::WriterLost>(&event)) {
+        endpoints.on_lost(lost_writer->guid, lost_writer->reason);
+    } else if (const auto* lost_reader = std::get_if<discovery::ReaderLost>(&event)) {
+        endpoints.on_lost(lost_reader->guid, lost_reader->reason);
+    } else if (const auto* known = std::get_if<discovery::LocalAcknowledged>(&event)) {
+        return endpoints.on_acknowledged(known->peer, known->local);
+    }
+    return true;
+}
+
+void Participant::collect_security_events() {
+    for (const discovery::LocalAcknowledged& known : security_->take_acknowledged())
+        events_.emplace_back(known);
+    while (auto notice = security_->next_notice())
+        events_.emplace_back(*std::move(notice));
+}
+
+}  // namespace durability::participant

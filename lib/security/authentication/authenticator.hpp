@@ -1,0 +1,100 @@
+// The handshakes of one participant: who begins, repetitions, timeouts, and limits.handshakes.
+//
+// A handshake that times out gives up its slot but keeps its state, also across a restart: a stock
+// peer that has answered a Request repeats that answer, and ignores any other Request.
+#pragma once
+
+#include "security/authentication/handshake.hpp"
+#include "security/authentication/handshake_channel.hpp"
+#include "security/authentication/notice.hpp"
+
+#include "discovery/spdp.hpp"
+
+#include <map>
+#include <set>
+#include <vector>
+
+namespace durability::security {
+
+class Authenticator {
+  public:
+    static constexpr Duration timeout = std::chrono::seconds{10};
+    // All outlive the authenticator.
+    struct Parts {
+        const HandshakeContext& context;
+        discovery::Spdp& spdp;
+        Notices& notices;
+    };
+    struct Outcome {
+        GuidPrefix peer;
+        tl::expected<Agreement, Refusal> result;
+    };
+
+    Authenticator(const Parts& parts, std::size_t max_handshakes)
+        : parts_(parts),
+          max_active_(max_handshakes),
+          channel_(parts.context.own.guid.prefix, max_handshakes) {}
+
+    // The peer, which Spdp knows, has announced itself and needs a handshake. Begins or resumes
+    // one, or waits for the peer to begin.
+    void request(const GuidPrefix& peer, MonoTime now);
+    // A submessage of the peer's handshake writer. It is examined by tick().
+    void receive(const GuidPrefix& peer, const wire::Submessage& submessage, MonoTime now);
+    // The peer has answered under the keys in use. Only a handshake that it has begun goes on.
+    void settle(const GuidPrefix& peer);
+    void forget(const GuidPrefix& peer);
+
+    // Does the arithmetic of a few handshakes at most, so that a crowd does not stall the loop.
+    [[nodiscard]] std::vector<Outcome> tick(MonoTime now);
+    [[nodiscard]] MonoTime next_deadline() const { return due_; }
+    // In clear. They have a budget of their own, because StrangerBudget is too small for them.
+    [[nodiscard]] std::optional<rtps::Transmit> next_transmit() { return channel_.next_transmit(); }
+    [[nodiscard]] std::size_t active() const { return active_.size(); }
+
+    void take_records(KeyRecords& records);
+    // Ignores the records of others. One that is no longer valid is removed.
+    void restore(const std::string& name, const GuidPrefix& peer, ByteView record);
+    // Forgets restored handshakes whose peers Spdp does not know.
+    void forget_unknown();
+
+  private:
+    struct Attempt {
+        std::optional<Handshake> handshake;
+        wire::MessageIdentity identity;  // of the handshake's last token
+        wire::MessageIdentity related;
+        std::optional<wire::SecurityMessage> inbox;
+        std::optional<Refusal> refusal;  // of the last message that was examined
+        MonoTime ends{MonoTime::max()};  // max: dormant
+        MonoTime due{MonoTime::max()};   // of the next repetition
+        Duration delay{};
+        int credit{0};  // messages that may be sent while the peer is a stranger
+        bool wants_slot{false};
+        bool was_refused{false};
+    };
+
+    [[nodiscard]] bool initiates_with(const GuidPrefix& peer) const;
+    [[nodiscard]] bool take_slot(const GuidPrefix& peer, Attempt& attempt, MonoTime now);
+    void initiate(const GuidPrefix& peer, Attempt& attempt, MonoTime now);
+    [[nodiscard]] std::optional<Outcome> examine(const GuidPrefix& peer,
+                                                 Attempt& attempt,
+                                                 const wire::SecurityMessage& message,
+                                                 MonoTime now);
+    [[nodiscard]] Outcome refuse(const GuidPrefix& peer,
+                                 Attempt& attempt,
+                                 const Handshake::Failure& failure);
+    [[nodiscard]] Outcome expire(const GuidPrefix& peer, Attempt& attempt);
+    // The handshake has a new token.
+    void send_new(const GuidPrefix& peer, Attempt& attempt, MonoTime now);
+    void send(const GuidPrefix& peer, Attempt& attempt, MonoTime now);
+
+    Parts parts_;
+    std::size_t max_active_;
+    HandshakeChannel channel_;
+    std::map<GuidPrefix, Attempt> attempts_;
+    std::map<GuidPrefix, std::uint32_t> active_;  // who holds a slot, with its address
+    std::set<GuidPrefix> changed_;                // since take_records()
+    GuidPrefix last_examined_;                    // so that every peer gets its turn
+    MonoTime due_{MonoTime::max()};
+};
+
+}  // namespace durability::security
