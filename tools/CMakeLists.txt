@@ -1,1 +1,2 @@
 add_subdirectory(durabilityctl)
+add_subdirectory(fleet)

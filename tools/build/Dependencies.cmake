@@ -17,6 +17,9 @@ pkg_check_modules(LIBLZ4 REQUIRED IMPORTED_TARGET liblz4)
 pkg_check_modules(LIBDEFLATE REQUIRED IMPORTED_TARGET libdeflate)
 pkg_check_modules(LIBMD REQUIRED IMPORTED_TARGET libmd)
 pkg_check_modules(LIBSYSTEMD REQUIRED IMPORTED_TARGET libsystemd)
+# Optional, for durability-fleet alone. Debian 12's CMake package of libnats names an archive that it does not ship.
+find_library(DURABILITYD_NATS_LIBRARY nats)
+find_path(DURABILITYD_NATS_INCLUDE nats/nats.h)
 
 # yaml-cpp 0.8 renamed its target.
 if(TARGET yaml-cpp::yaml-cpp)

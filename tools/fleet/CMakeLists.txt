@@ -1,0 +1,34 @@
+# Adds a library of these folders. Tests and the benchmark link the libraries without the program.
+function(durability_fleet_library name)
+    cmake_parse_arguments(ARG "" "" "FOLDERS;LIBS" ${ARGN})
+    add_library(${name} STATIC)
+    foreach(folder IN LISTS ARG_FOLDERS)
+        file(GLOB sources CONFIGURE_DEPENDS ${folder}/*.cpp)
+        target_sources(${name} PRIVATE ${sources})
+        durabilityd_verify_headers(${name} ${PROJECT_SOURCE_DIR}/tools ${folder}/*.hpp)
+    endforeach()
+    target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR}/tools)
+    target_link_libraries(${name} PRIVATE durability_warnings PUBLIC nlohmann_json::nlohmann_json ${ARG_LIBS})
+    target_precompile_headers(${name} REUSE_FROM durability_base)
+    set_target_properties(${name} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+endfunction()
+
+durability_fleet_library(durability_fleet_protocol FOLDERS protocol settings LIBS durability::config)
+set_target_properties(durability_fleet_protocol PROPERTIES EXCLUDE_FROM_ALL ON)
+if(NOT DURABILITYD_NATS_LIBRARY OR NOT DURABILITYD_NATS_INCLUDE)
+    message(STATUS "No libnats: durability-fleet is left out")
+    return()
+endif()
+
+durability_fleet_library(durability_fleet_program FOLDERS nats local commands
+    LIBS durability_fleet_protocol durability::control durability::exchange
+         PRIVATE ${DURABILITYD_NATS_LIBRARY} PkgConfig::LIBSYSTEMD)
+target_include_directories(durability_fleet_program SYSTEM PRIVATE ${DURABILITYD_NATS_INCLUDE})
+add_executable(durability-fleet main.cpp)
+target_link_libraries(durability-fleet PRIVATE durability_warnings durability_fleet_program)
+if(DURABILITYD_PORTABLE)
+    # The package brings its own libnats (tools/build/InstallFleet.cmake). Unlike RUNPATH, RPATH also holds for the
+    # libraries that libnats needs.
+    set_target_properties(durability-fleet PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/durability-fleet")
+    target_link_options(durability-fleet PRIVATE LINKER:--disable-new-dtags)
+endif()

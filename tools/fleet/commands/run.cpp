@@ -1,0 +1,142 @@
+// `run`: keeps the link connected, and gives it the time.
+#include "fleet/commands/command.hpp"
+#include "fleet/local/event_lines.hpp"
+#include "fleet/local/socket_daemon.hpp"
+#include "fleet/local/state_directory.hpp"
+#include "fleet/protocol/link.hpp"
+
+#include "base/clock.hpp"
+#include "base/text.hpp"
+#include "config/default_file.hpp"
+#include "config/loader.hpp"
+
+#include <systemd/sd-daemon.h>
+
+#include <algorithm>
+#include <csignal>
+#include <thread>
+
+#include <unistd.h>
+
+namespace durability::fleet {
+namespace {
+
+constexpr Duration shortest_pause = std::chrono::seconds{1};
+constexpr Duration longest_pause = std::chrono::seconds{10};
+constexpr Duration watchdog_period = std::chrono::seconds{10};
+
+std::string default_socket() {
+    config::Sources sources;
+    sources.file = config::default_file();
+    const auto loaded = config::load(sources);
+    return config::control_socket(loaded ? loaded->config : Config{});
+}
+
+class LinkService final : public Host {
+  public:
+    LinkService(const Settings& settings,
+                const StateDirectory& directory,
+                std::string socket,
+                std::optional<Ledger> ledger)
+        : settings_(settings),
+          directory_(directory),
+          stream_(settings),
+          daemon_({std::move(socket), settings.domain}),
+          link_(settings.policy, stream_, daemon_, *this, std::move(ledger)) {}
+
+    // Returns only if the TLS files are unusable at the start.
+    Status run() {
+        Duration spread{};
+        for (bool is_first = true;; is_first = false) {
+            const MonoTime begun = system_now().mono;
+            Status connected = connect();
+            if (is_first && !connected && connected.error().code == Errc::configuration)
+                return connected;
+            note_down(connected ? serve() : connected.error());
+            stream_.disconnect();
+            if (system_now().mono - begun > 3 * longest_pause) spread = {};
+            spread = std::min(spread + shortest_pause, longest_pause - shortest_pause);
+            const auto jitter = random() % static_cast<std::uint64_t>(spread.count());
+            std::this_thread::sleep_for(shortest_pause +
+                                        Duration(static_cast<Duration::rep>(jitter)));
+        }
+    }
+
+    Status save(const Ledger& ledger) override { return directory_.save(ledger); }
+    void report(const LinkEvent& event) override { lines_.report(event); }
+    std::uint64_t random() override { return random_number(); }
+
+  private:
+    Status connect() {
+        ::sd_notify(0, "WATCHDOG=1");
+        if (auto connected = stream_.connect(random()); !connected) return connected;
+        if (settings_.policy.receive.patterns.empty()) return {};
+        return stream_.connection().subscribe(head_subject(site_name));
+    }
+
+    // Returns what has ended the connection.
+    Error serve() {
+        link_.on_connected();
+        MonoTime watchdog_due{};
+        for (bool is_first = true;; is_first = false) {
+            const MonoTime now = system_now().mono;
+            if (now >= watchdog_due) {
+                ::sd_notify(0, "WATCHDOG=1");
+                watchdog_due = now + watchdog_period;
+            }
+            if (directory_.take_adoption()) link_.adopt();
+            const Due due = link_.step(now);
+            if (!due) return due.error();
+            if (is_first) note_up();
+            const auto heard = stream_.connection().wait(*due - system_now().mono);
+            if (!heard) return heard.error();
+            if (const auto& announcement = *heard) link_.on_announcement(*announcement);
+        }
+    }
+
+    void note_up() {
+        const std::string server = stream_.connection().server().text();
+        down_reason_.clear();
+        report({"LinkUp", Severity::notice, {{"server", server}}});
+        ::sd_notify(0, ("STATUS=connected to " + server).c_str());
+    }
+
+    void note_down(const Error& error) {
+        if (std::exchange(down_reason_, error.text()) == error.text()) return;
+        report({"LinkDown", Severity::warning, {{"reason", down_reason_}}});
+        ::sd_notify(0, ("STATUS=" + printable(down_reason_)).c_str());
+    }
+
+    const Settings& settings_;
+    const StateDirectory& directory_;
+    EventLines lines_;
+    JetStream stream_;
+    SocketDaemon daemon_;
+    Link link_;
+    std::string down_reason_;
+};
+
+}  // namespace
+
+Status run_link(const Arguments& arguments, const Settings& settings) {
+    StateDirectory directory(arguments.state_directory());
+    if (auto locked = directory.lock(); !locked) return locked;
+    const auto ledger = directory.load();
+    if (!ledger && ledger.error().code != Errc::corrupt) return tl::unexpected(ledger.error());
+    // A new life restores before it sends, so nothing is lost with the ledger.
+    if (!ledger)
+        EventLines().report(
+            {"LedgerDamaged", Severity::warning, {{"reason", ledger.error().text()}}});
+
+    // The protocol survives a power cut at any point, so a stop has nothing to finish.
+    for (const int signal : {SIGTERM, SIGINT})
+        std::ignore = std::signal(signal, [](int) { ::_exit(0); });
+    LinkService service(settings,
+                        directory,
+                        arguments.has("socket") ? arguments.value("socket") : default_socket(),
+                        ledger.value_or(std::nullopt));
+    ::sd_notify(0, "READY=1");
+    return service.run();
+}
+
+}  // namespace durability::fleet

@@ -1,0 +1,188 @@
+// `status`: what the heads say. The site sees every member, and a robot itself and the site.
+#include "fleet/commands/command.hpp"
+#include "fleet/protocol/json.hpp"
+
+#include "base/clock.hpp"
+#include "base/text.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace durability::fleet {
+namespace {
+
+struct MemberRow {
+    std::string name;
+    std::optional<Head> head;    // empty: it cannot be read
+    std::int64_t last_heard{0};  // seconds since 1970, by the server's clock
+    std::vector<std::string> problems{};
+    // The site's topics that it should have in another state, or not at all.
+    std::vector<std::string> outdated{};
+};
+
+std::int64_t seconds_of(WallTime time) {
+    return std::chrono::floor<std::chrono::seconds>(time.time_since_epoch()).count();
+}
+
+std::vector<std::string> outdated_topics(const Report& report, const Head& site) {
+    const Selection selection{report.receive};
+    std::vector<std::string> topics;
+    for (const Entry& entry : site.topics) {
+        const Report::Received newest{entry.topic, entry.sha256};
+        if (std::ranges::count(report.received, newest) == 0 && selection.matches(entry.topic))
+            topics.push_back(shown_name(entry.topic));
+    }
+    for (const Report::Received& received : report.received) {
+        if (find_entry(site.topics, received.topic) == nullptr)
+            topics.push_back(shown_name(received.topic));
+    }
+    return topics;
+}
+
+// The site comes first.
+Result<std::vector<MemberRow>> read_rows(Stream& stream, std::vector<std::string> names) {
+    std::erase(names, site_name);
+    names.emplace(names.begin(), site_name);
+    std::vector<MemberRow> rows;
+    std::optional<Head> site;
+    for (const std::string& name : names) {
+        const auto answer = stream.read(head_subject(name));
+        if (!answer) return tl::unexpected(answer.error());
+        const auto& message = *answer;
+        if (!message) continue;
+        MemberRow& row = rows.emplace_back(MemberRow{name, {}, seconds_of(message->time)});
+        auto head = parse_head(message->bytes);
+        if (!head) {
+            row.problems.push_back("HeadUnreadable: " + head.error().text());
+            continue;
+        }
+        if (name == site_name) site = *head;
+        if (site) row.outdated = outdated_topics(head->report, *site);
+        row.problems = head->report.problems;
+        row.head = *std::move(head);
+    }
+    return rows;
+}
+
+Json topics_json(const std::vector<Entry>& entries) {
+    Json list = Json::array();
+    for (const Entry& entry : entries) {
+        Json& item = list.emplace_back();
+        item["topic"] = shown_name(entry.topic);
+        item["bytes"] = entry.size;
+        item["sha256"] = entry.sha256;
+    }
+    return list;
+}
+
+std::string status_json(const std::vector<MemberRow>& rows,
+                        const std::optional<JetStream::Info>& info) {
+    Json json;
+    if (info) {
+        json["stream"]["replicas"] = info->shape.replicas;
+        json["stream"]["bytes"] = info->bytes;
+        json["stream"]["max_bytes"] = info->shape.max_bytes ? Json(*info->shape.max_bytes) : Json();
+    }
+    json["members"] = Json::array();
+    for (const MemberRow& row : rows) {
+        const Head head = row.head.value_or(Head{});
+        Json& item = json["members"].emplace_back();
+        item["name"] = row.name;
+        item["last_heard"] = row.last_heard;
+        item["unsent_seconds"] = head.unsent_seconds;
+        item["topics"] = topics_json(head.topics);
+        item["former"] = topics_json(head.former);
+        item["up_to_date"] = row.head && row.outdated.empty();
+        item["outdated"] = row.outdated;
+        item["problems"] = row.problems;
+    }
+    return to_text(json) + '\n';
+}
+
+std::string age_text(std::int64_t seconds) {
+    if (seconds < 120) return fmt::format("{}s", std::max<std::int64_t>(seconds, 0));
+    if (seconds < 2 * 3'600) return fmt::format("{}min", seconds / 60);
+    return seconds < 2 * 86'400 ? fmt::format("{}h", seconds / 3'600)
+                                : fmt::format("{}d", seconds / 86'400);
+}
+
+std::string topics_text(const std::vector<Entry>& entries) {
+    constexpr std::size_t most_named = 3;
+    if (entries.empty()) return "-";
+    std::vector<std::string> names;
+    std::uint64_t bytes = 0;
+    for (const Entry& entry : entries) {
+        bytes += entry.size;
+        if (names.size() < most_named) names.push_back(printable(shown_name(entry.topic)));
+    }
+    if (entries.size() > most_named)
+        names.push_back(fmt::format("+{}", entries.size() - most_named));
+    return fmt::format("{} ({})", fmt::join(names, " "), rounded_size(bytes));
+}
+
+std::string status_table(const std::vector<MemberRow>& rows) {
+    if (rows.empty()) return "No member has been heard yet.\n";
+    const std::int64_t now = seconds_of(system_now().wall);
+    std::size_t width = 4;
+    for (const MemberRow& row : rows)
+        width = std::max(width, row.name.size());
+    const auto line = [width](std::string_view name,
+                              std::string_view heard,
+                              std::string_view unsent,
+                              std::string_view site,
+                              std::string_view topics) {
+        return fmt::format(
+            "{:{}}  {:10}  {:6}  {:11}  {}\n", name, width, heard, unsent, site, topics);
+    };
+    std::string text = line("NAME", "HEARD", "UNSENT", "FROM SITE", "SENT");
+    std::string notes;
+    for (const MemberRow& row : rows) {
+        const Head head = row.head.value_or(Head{});
+        const auto unsent = static_cast<std::int64_t>(head.unsent_seconds);
+        const char* from_site = head.report.received.empty() ? "-" : "up to date";
+        text += line(row.name,
+                     age_text(now - row.last_heard) + " ago",
+                     unsent == 0 ? "-" : age_text(unsent + now - row.last_heard),
+                     row.outdated.empty() ? from_site : "outdated",
+                     topics_text(head.topics));
+        for (const std::string& topic : row.outdated)
+            notes += fmt::format(
+                "{}: lacks the site's newest state of {}\n", row.name, printable(topic));
+        if (!head.former.empty())
+            notes += fmt::format(
+                "{0}: has a former state of {1}; see 'durability-fleet export {0} FILE --former'\n",
+                row.name,
+                topics_text(head.former));
+        for (const std::string& problem : row.problems)
+            notes += fmt::format("{}: {}\n", row.name, printable(problem, 1'024));
+    }
+    return notes.empty() ? text : text + '\n' + notes;
+}
+
+}  // namespace
+
+Status show_status(const Arguments& arguments, const Settings& settings) {
+    JetStream stream(settings);
+    if (auto connected = stream.connect(random_number()); !connected) return connected;
+    Result<std::vector<std::string>> names = std::vector{settings.policy.name};
+    Result<std::optional<JetStream::Info>> info = std::nullopt;
+    if (settings.policy.name == site_name) {
+        info = stream.info();
+        if (!info) return tl::unexpected(info.error());
+        names = stream.members();
+        if (!names) return tl::unexpected(names.error());
+    }
+    const auto rows = read_rows(stream, *names);
+    if (!rows) return tl::unexpected(rows.error());
+    if (arguments.has("json")) {
+        print(status_json(*rows, *info));
+        return {};
+    }
+    if (const auto& found = *info) print(describe(*found) + "\n\n");
+    print(status_table(*rows));
+    return {};
+}
+
+}  // namespace durability::fleet

@@ -1,0 +1,65 @@
+#include "fleet/local/socket_daemon.hpp"
+
+#include "fleet/protocol/head.hpp"
+
+#include "base/text.hpp"
+#include "exchange/state_writer.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace durability::fleet {
+
+Result<Feed> SocketDaemon::feed() {
+    return control::feed(address_);
+}
+
+Result<Daemon::State> SocketDaemon::get(const std::string& topic) {
+    const auto content = control::get(address_, topic);
+    if (!content) return tl::unexpected(content.error());
+    const TopicDescription& description = (*content)->description();
+    if (description.revision.samples == 0) return State{};
+    if (description.payload_bytes > largest_state)
+        return fail(Errc::resource_limit,
+                    fmt::format("it is larger than {}", format_size(largest_state)));
+    const auto is_confined = [](const GroupMeta& group) { return group.key.stays_on_host; };
+    State state{{},
+                description.revision,
+                description.is_protected(),
+                std::ranges::any_of(description.groups, is_confined)};
+    // The file has no time of its own, so that an unchanged state keeps its hash.
+    auto file = exchange::to_state_file(**content, {});
+    if (!file) return tl::unexpected(file.error());
+    state.file = *std::move(file);
+    return state;
+}
+
+Result<PutOutcome> SocketDaemon::put(const std::string& topic,
+                                     ByteView file,
+                                     const PutOptions& options) {
+    if (file.empty()) {
+        const auto emptying = control::Put::begin(address_, {topic}, options);
+        if (!emptying) return tl::unexpected(emptying.error());
+        return (*emptying)->commit();
+    }
+    exchange::MemorySource source(file);
+    const auto state = open_state(source, topic);
+    if (!state) return tl::unexpected(state.error());
+    return control::put(address_, *(*state)->content(0), options);
+}
+
+Result<std::unique_ptr<exchange::StateFile>> open_state(exchange::Source& source,
+                                                        const std::string& topic) {
+    exchange::ReadLimits limits;
+    limits.record_size = largest_state;
+    limits.total_size = 2 * largest_state;  // the samples, and the headers of their records
+    auto state = exchange::StateFile::open(source, limits);
+    if (!state) return state;
+    const std::vector<TopicDescription>& topics = (*state)->topics();
+    if (topics.size() != 1 || topics.front().topic != topic)
+        return fail(Errc::corrupt, "the file in the stream is not that of this topic");
+    return state;
+}
+
+}  // namespace durability::fleet

@@ -1,0 +1,32 @@
+// The daemon behind its control socket, and a topic's state as an MCAP file.
+#pragma once
+
+#include "fleet/protocol/ports.hpp"
+
+#include "control/transfer_client.hpp"
+#include "exchange/state_file.hpp"
+
+#include <memory>
+#include <string>
+
+namespace durability::fleet {
+
+class SocketDaemon final : public Daemon {
+  public:
+    explicit SocketDaemon(control::DaemonAddress address) : address_(std::move(address)) {}
+
+    Result<Feed> feed() override;
+    Result<State> get(const std::string& topic) override;
+    Result<PutOutcome> put(const std::string& topic,
+                           ByteView file,
+                           const PutOptions& options) override;
+
+  private:
+    control::DaemonAddress address_;
+};
+
+// Checks an untrusted file whole: it must hold `topic` and no other, within the size limit.
+[[nodiscard]] Result<std::unique_ptr<exchange::StateFile>> open_state(exchange::Source& source,
+                                                                      const std::string& topic);
+
+}  // namespace durability::fleet

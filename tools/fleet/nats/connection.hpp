@@ -1,0 +1,58 @@
+// One connection to one NATS server: requests with their replies, and one subscription. It never
+// reconnects by itself, because libnats would then send a request that had timed out.
+#pragma once
+
+#include "fleet/settings/settings.hpp"
+
+#include "base/bytes.hpp"
+#include "base/time.hpp"
+#include "durability/error.hpp"
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace durability::fleet {
+
+class Connection {
+  public:
+    using Headers = std::map<std::string, std::string>;
+    struct Reply {
+        Buffer bytes;
+        Headers headers;
+    };
+
+    // Tries the servers in turn, beginning with number `first` modulo their count. Errors:
+    // configuration (the TLS files), permission, unavailable.
+    [[nodiscard]] static Result<std::unique_ptr<Connection>> open(const Settings& settings,
+                                                                  std::uint64_t first);
+    Connection(const Connection&) = delete;
+    Connection& operator=(const Connection&) = delete;
+    ~Connection();
+
+    [[nodiscard]] const ServerAddress& server() const;
+
+    // Errors: not_found (nothing serves the subject), permission, io (time-out), unavailable.
+    Result<Reply> request(const std::string& subject,
+                          ByteView bytes,
+                          const Headers& headers,
+                          Duration timeout);
+
+    // Whether the server answers a ping within a second.
+    [[nodiscard]] bool is_responsive();
+
+    Status subscribe(const std::string& subject);
+    // Waits for the subscription's next message, or, without a subscription, for the time to pass.
+    // A message is empty if some were dropped. Error: unavailable.
+    Result<std::optional<Buffer>> wait(Duration timeout);
+
+  private:
+    struct Handles;
+    explicit Connection(std::unique_ptr<Handles> handles);
+
+    std::unique_ptr<Handles> handles_;
+};
+
+}  // namespace durability::fleet

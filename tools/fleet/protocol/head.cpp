@@ -1,0 +1,184 @@
+#include "fleet/protocol/head.hpp"
+
+#include "fleet/protocol/json.hpp"
+
+#include "base/sha256.hpp"
+#include "base/text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+namespace durability::fleet {
+namespace {
+
+constexpr std::uint64_t head_version = 1;
+constexpr std::size_t id_digits = 16;
+// Leaves room to count on, and is exact in every JSON reader.
+constexpr std::uint64_t largest_number = std::uint64_t{1} << 53U;
+
+bool is_hex(std::string_view text, std::size_t digits) {
+    return text.size() == digits && text.find_first_not_of("0123456789abcdef") == text.npos;
+}
+
+Json entries_json(const std::vector<Entry>& entries) {
+    Json list = Json::array();
+    for (const Entry& entry : entries) {
+        Json& item = list.emplace_back();
+        item["topic"] = entry.topic;
+        item["life"] = entry.life;
+        item["slot"] = std::string(1, entry.slot);
+        item["size"] = entry.size;
+        item["sha256"] = entry.sha256;
+        item["first_sequence"] = entry.first_sequence;
+        item["last_sequence"] = entry.last_sequence;
+    }
+    return list;
+}
+
+// A list that is missing is an error, because an empty list of topics deletes them all.
+bool read_entries(const Json& json, const char* key, std::vector<Entry>& entries) {
+    if (!member_of(json, key).is_array()) return false;
+    for (const Json& item : list_of(json, key)) {
+        const std::string slot = text_of(item, "slot");
+        if (slot.size() != 1 || slot[0] < 'a' || slot[0] > 'z') return false;
+        Entry entry{text_of(item, "topic"),
+                    text_of(item, "life"),
+                    slot[0],
+                    number_of(item, "size"),
+                    text_of(item, "sha256"),
+                    number_of(item, "first_sequence"),
+                    number_of(item, "last_sequence")};
+        if (!is_topic_name(entry.topic) || !is_hex(entry.life, id_digits) ||
+            !is_hex(entry.sha256, 64) || entry.size == 0 || entry.size > largest_state)
+            return false;
+        entries.push_back(std::move(entry));
+    }
+    return true;
+}
+
+bool has_each_topic_once(const std::vector<Entry>& entries) {
+    std::set<std::string_view> topics;
+    for (const Entry& entry : entries)
+        topics.insert(entry.topic);
+    return topics.size() == entries.size();
+}
+
+// Otherwise emptying a spent place could destroy a state.
+bool has_each_place_once(const Head& head) {
+    std::set<std::string> places;
+    for (const auto* entries : {&head.topics, &head.former, &head.spent}) {
+        for (const Entry& entry : *entries) {
+            if (!places.insert(entry.life + entry.slot + entry.topic).second) return false;
+        }
+    }
+    return true;
+}
+
+std::vector<std::string> texts_of(const Json& json, const char* key) {
+    std::vector<std::string> texts;
+    for (const Json& item : list_of(json, key)) {
+        if (item.is_string()) texts.push_back(item.get<std::string>());
+    }
+    return texts;
+}
+
+}  // namespace
+
+std::size_t Entry::size_of_part(std::size_t part) const {
+    return std::min<std::uint64_t>(part_size, size - part * part_size);
+}
+
+const Entry* find_entry(const std::vector<Entry>& entries, std::string_view topic) {
+    const auto found = std::ranges::find(entries, topic, &Entry::topic);
+    return found == entries.end() ? nullptr : &*found;
+}
+
+Buffer encode_head(const Head& head) {
+    Json json;
+    json["version"] = head_version;
+    json["lineage"] = head.lineage;
+    json["life"] = head.life;
+    json["count"] = head.count;
+    json["token"] = head.token;
+    json["topics"] = entries_json(head.topics);
+    json["former"] = entries_json(head.former);
+    json["spent"] = entries_json(head.spent);
+    json["receive"] = head.report.receive;
+    json["problems"] = head.report.problems;
+    json["unsent_seconds"] = head.unsent_seconds;
+    for (const auto& [topic, sha256] : head.report.received) {
+        Json& item = json["received"].emplace_back();
+        item["topic"] = topic;
+        item["sha256"] = sha256;
+    }
+    const std::string text = to_text(json);
+    return {text.begin(), text.end()};
+}
+
+Result<Head> parse_head(ByteView bytes) {
+    if (bytes.size() > largest_head) return fail(Errc::corrupt, "the head is too large");
+    const Json json = parse_json(bytes);
+    const std::uint64_t version = number_of(json, "version");
+    if (version == 0) return fail(Errc::corrupt, "the head is not JSON with a version");
+    if (version > head_version) {
+        return fail(Errc::version,
+                    fmt::format("the head has version {}; upgrade durability-fleet", version));
+    }
+    Head head;
+    head.lineage = text_of(json, "lineage");
+    head.life = text_of(json, "life");
+    head.count = number_of(json, "count");
+    head.token = text_of(json, "token");
+    if (!is_hex(head.lineage, id_digits) || !is_hex(head.life, id_digits) ||
+        !is_hex(head.token, id_digits) || head.count == 0 || head.count > largest_number)
+        return fail(Errc::corrupt, "the head has no valid lineage, life, count or token");
+    if (!read_entries(json, "topics", head.topics) || !read_entries(json, "former", head.former) ||
+        !read_entries(json, "spent", head.spent) || head.topics.size() > most_topics ||
+        !has_each_topic_once(head.topics) || !has_each_topic_once(head.former) ||
+        !has_each_place_once(head))
+        return fail(Errc::corrupt, "the head has an invalid list of topics");
+    head.report.receive = texts_of(json, "receive");
+    head.report.problems = texts_of(json, "problems");
+    for (const Json& item : list_of(json, "received")) {
+        Report::Received received{text_of(item, "topic"), text_of(item, "sha256")};
+        if (is_hex(received.sha256, 64)) head.report.received.push_back(std::move(received));
+    }
+    head.unsent_seconds = std::min(number_of(json, "unsent_seconds"), largest_number);
+    return head;
+}
+
+bool is_member_name(std::string_view name) {
+    return !name.empty() && name.size() <= 64 &&
+           name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-") == name.npos;
+}
+
+bool is_topic_name(std::string_view topic) {
+    return !topic.empty() && topic.size() <= longest_topic_name && is_utf8(topic) &&
+           topic.find('\0') == topic.npos;
+}
+
+std::string to_id(std::uint64_t random) {
+    return fmt::format("{:016x}", random);
+}
+
+std::string sha256_hex(ByteView bytes) {
+    return to_hex(sha256(bytes));
+}
+
+std::string head_subject(std::string_view member) {
+    return fmt::format("dur.{}.head", member);
+}
+
+// Topic names may contain blanks, dots and wildcards, which subjects may not.
+std::string place_subject(std::string_view member, const Entry& entry) {
+    const std::string topic = sha256_hex(bytes_of(entry.topic)).substr(0, 32);
+    return fmt::format("dur.{}.part.{}.{}.{}", member, topic, entry.life, entry.slot);
+}
+
+std::string part_subject(std::string_view member, const Entry& entry, std::size_t part) {
+    return fmt::format("{}.{}", place_subject(member, entry), part);
+}
+
+}  // namespace durability::fleet

@@ -1,0 +1,71 @@
+#include "fleet/protocol/ledger.hpp"
+
+#include "fleet/protocol/json.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace durability::fleet {
+namespace {
+
+constexpr std::uint64_t ledger_version = 1;
+constexpr std::array<std::string_view, 3> phase_names{"synced", "superseded", "unrestored"};
+
+}  // namespace
+
+std::string encode_ledger(const Ledger& ledger) {
+    Json json;
+    json["version"] = ledger_version;
+    json["name"] = ledger.name;
+    json["store"] = ledger.store;
+    json["life"] = ledger.life;
+    json["count"] = ledger.count;
+    json["tokens"] = ledger.tokens;
+    json["site_count"] = ledger.site_count;
+    for (const auto& [topic, own] : ledger.own) {
+        Json& item = json["own"].emplace_back();
+        item["topic"] = topic;
+        item["phase"] = std::string(phase_names.at(static_cast<std::size_t>(own.phase)));
+        item["revision"] = to_string(own.revision);
+        item["sha256"] = own.sha256;
+    }
+    for (const auto& [topic, received] : ledger.received) {
+        Json& item = json["received"].emplace_back();
+        item["topic"] = topic;
+        item["lineage"] = received.lineage;
+        item["revision"] = to_string(received.revision);
+        item["sha256"] = received.sha256;
+    }
+    return to_text(json) + '\n';
+}
+
+std::optional<Ledger> parse_ledger(std::string_view text) {
+    const Json json = parse_json(bytes_of(text));
+    Ledger ledger{text_of(json, "name"), text_of(json, "store"), text_of(json, "life")};
+    if (number_of(json, "version") != ledger_version || ledger.life.size() != 16)
+        return std::nullopt;
+    ledger.count = number_of(json, "count");
+    ledger.site_count = number_of(json, "site_count");
+    for (const Json& token : list_of(json, "tokens")) {
+        if (!token.is_string()) return std::nullopt;
+        ledger.tokens.push_back(token.get<std::string>());
+    }
+    for (const Json& item : list_of(json, "own")) {
+        const auto* phase = std::ranges::find(phase_names, text_of(item, "phase"));
+        const auto revision = parse_revision(text_of(item, "revision"));
+        if (phase == phase_names.end() || !revision) return std::nullopt;
+        ledger.own[text_of(item, "topic")] = {
+            static_cast<OwnTopic::Phase>(phase - phase_names.begin()),
+            *revision,
+            text_of(item, "sha256")};
+    }
+    for (const Json& item : list_of(json, "received")) {
+        const auto revision = parse_revision(text_of(item, "revision"));
+        if (!revision) return std::nullopt;
+        ledger.received[text_of(item, "topic")] = {
+            text_of(item, "lineage"), text_of(item, "sha256"), *revision};
+    }
+    return ledger;
+}
+
+}  // namespace durability::fleet

@@ -1,0 +1,50 @@
+// What a computer remembers of the fleet between runs.
+#pragma once
+
+#include "model/topic_content.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace durability::fleet {
+
+struct OwnTopic {
+    enum class Phase : std::uint8_t {
+        synced,      // `revision` of the store is the state with `sha256`; both empty: deleted
+        superseded,  // the store's state wins, and the stream's becomes the former one
+        unrestored   // the store's state was damaged or in memory, so the stream's is the truth
+    };
+    Phase phase{Phase::synced};
+    Revision revision{};
+    std::string sha256{};
+    friend bool operator==(const OwnTopic&, const OwnTopic&) = default;
+};
+
+struct ReceivedTopic {
+    std::string lineage;  // of the site's last head that listed the topic
+    std::string sha256;
+    Revision revision{};  // of the store, after the put
+    friend bool operator==(const ReceivedTopic&, const ReceivedTopic&) = default;
+};
+
+struct Ledger {
+    std::string name;
+    std::string store;
+    std::string life;
+    std::uint64_t count{0};  // of the last head that the server took; 0: the name is not claimed
+    // Of the heads of this life that the stream may hold, oldest first. Saved before they are used.
+    std::vector<std::string> tokens{};
+    std::map<std::string, OwnTopic> own{};
+    std::map<std::string, ReceivedTopic> received{};
+    std::uint64_t site_count{0};  // of the site's last head that was believed
+    friend bool operator==(const Ledger&, const Ledger&) = default;
+};
+
+[[nodiscard]] std::string encode_ledger(const Ledger& ledger);
+[[nodiscard]] std::optional<Ledger> parse_ledger(std::string_view text);
+
+}  // namespace durability::fleet

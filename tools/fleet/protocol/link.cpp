@@ -1,0 +1,147 @@
+#include "fleet/protocol/link.hpp"
+
+#include "fleet/protocol/receiver.hpp"
+#include "fleet/protocol/restorer.hpp"
+#include "fleet/protocol/sender.hpp"
+
+#include <algorithm>
+
+namespace durability::fleet {
+
+// Everything that belongs to one store under one life.
+struct Link::Life {
+    explicit Life(Context shared) : context(std::move(shared)) {}
+
+    Due step(MonoTime now);
+    Status watch_store();
+    [[nodiscard]] Report report() const;
+
+    Context context;
+    Ownership ownership{context};
+    Upkeep upkeep{context, ownership};
+    Restorer restorer{context, ownership};
+    Sender sender{context, ownership, upkeep};
+    SiteWatch site{context};
+    Receiver receiver{context, site};
+    bool has_new_feed{true};
+};
+
+Due Link::Life::step(MonoTime now) {
+    if (std::exchange(has_new_feed, false)) {
+        if (auto watched = watch_store(); !watched) return tl::unexpected(watched.error());
+    }
+    const auto unsent = std::chrono::floor<std::chrono::seconds>(sender.unsent_for(now));
+    ownership.set_report(report(), static_cast<std::uint64_t>(unsent.count()), now);
+
+    const bool had_head = ownership.has_head();
+    Due due = ownership.step(now);
+    if (!had_head && ownership.has_head()) upkeep.distrust_spent(now);
+    const auto then = [&due](auto next_step) {
+        if (!due) return;
+        const Due next = next_step();
+        due = next ? Due(std::min(*due, *next)) : next;
+    };
+    then([&] { return restorer.step(now); });
+    then([&] { return site.step(now); });
+    then([&] { return receiver.step(now); });
+    then([&] { return upkeep.step(sender.upload(), now); });
+    then([&] { return sender.step(now); });
+    return due;
+}
+
+Status Link::Life::watch_store() {
+    std::vector<std::string> ambiguous;
+    for (const FeedTopic& local : context.store.topics()) {
+        if (!context.policy.send.matches(local.topic) || context.policy.sends(local.topic))
+            continue;
+        ambiguous.push_back(local.topic);
+        context.problems.raise(
+            "TopicAmbiguous",
+            local.topic,
+            "it matches both 'send' and 'receive' and goes neither way; narrow a pattern");
+    }
+    context.problems.keep_only("TopicAmbiguous", ambiguous);
+    receiver.watch_store();
+    return restorer.watch_store();
+}
+
+Report Link::Life::report() const {
+    Report report{context.policy.receive.patterns, {}, context.problems.texts()};
+    for (const auto& [topic, received] : context.ledger.received) {
+        const FeedTopic* local = context.store.find(topic);
+        const Revision revision = context.store.revision(topic);
+        const bool is_gone =
+            revision != received.revision && (revision.samples == 0 || local->has_local_writer);
+        if (!is_gone && report.received.size() < most_topics && context.policy.receives(topic))
+            report.received.push_back({topic, received.sha256});
+    }
+    return report;
+}
+
+Link::Link(
+    const Policy& policy, Stream& stream, Daemon& daemon, Host& host, std::optional<Ledger> ledger)
+    : policy_(policy), stream_(stream), daemon_(daemon), host_(host), saved_(std::move(ledger)) {}
+
+Link::~Link() = default;
+
+Due Link::step(MonoTime now) {
+    if (!follow_daemon(now)) return feed_due_;
+    return life_->step(now).map([this](MonoTime due) { return std::min(due, feed_due_); });
+}
+
+void Link::on_connected() {
+    if (!life_) return;
+    life_->ownership.forget_head();
+    life_->site.read_again();
+}
+
+void Link::on_announcement(ByteView bytes) {
+    if (life_) life_->site.on_announcement(bytes);
+}
+
+void Link::adopt() {
+    life_.reset();
+    saved_.reset();
+    feed_due_ = {};
+}
+
+// False while the daemon does not answer.
+bool Link::follow_daemon(MonoTime now) {
+    if (now < feed_due_) return daemon_error_.empty();
+    feed_due_ =
+        now + std::clamp<Duration>(
+                  policy_.every / 10, std::chrono::milliseconds{100}, std::chrono::seconds{2});
+    auto feed = daemon_.feed();
+    if (!feed) {
+        const std::string reason = feed.error().text();
+        if (std::exchange(daemon_error_, reason) != reason)
+            host_.report({"DaemonUnavailable", Severity::warning, {{"reason", reason}}});
+        return false;
+    }
+    if (!std::exchange(daemon_error_, {}).empty())
+        host_.report({"DaemonAvailable", Severity::notice});
+    if (life_ && life_->context.ledger.store == feed->store) {
+        life_->context.store.update(*std::move(feed));
+        life_->has_new_feed = true;
+    } else {
+        begin_life(*std::move(feed));
+    }
+    return true;
+}
+
+void Link::begin_life(Feed feed) {
+    Ledger ledger = std::exchange(saved_, std::nullopt).value_or(Ledger{});
+    if (ledger.name != policy_.name || ledger.store != feed.store) {
+        ledger = {policy_.name, feed.store, to_id(host_.random())};
+        host_.report({"NewLife", Severity::notice, {{"name", ledger.name}, {"life", ledger.life}}});
+    }
+    life_ = std::make_unique<Life>(Context{policy_,
+                                           stream_,
+                                           host_,
+                                           std::move(ledger),
+                                           LocalStore(daemon_, std::move(feed)),
+                                           Problems(host_),
+                                           Pacer(policy_.max_rate)});
+}
+
+}  // namespace durability::fleet

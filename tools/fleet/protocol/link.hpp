@@ -1,0 +1,50 @@
+// One member of a fleet: the protocol between its daemon and the stream. It has no socket, clock or
+// thread. The caller connects the stream, and calls step() when it is due.
+#pragma once
+
+#include "fleet/protocol/context.hpp"
+
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace durability::fleet {
+
+class Link {
+  public:
+    // The references outlive the link. `ledger` is what the host saved last.
+    Link(const Policy& policy,
+         Stream& stream,
+         Daemon& daemon,
+         Host& host,
+         std::optional<Ledger> ledger);
+    Link(const Link&) = delete;
+    Link& operator=(const Link&) = delete;
+    ~Link();
+
+    // Transfers at most one part in each direction. After an error, connect anew.
+    Due step(MonoTime now);
+    // Reads both heads again: anything may have happened while there was no connection.
+    void on_connected();
+    // A message on the subject of the site's head.
+    void on_announcement(ByteView bytes);
+    // Begins a new life, which takes the name from whoever has it.
+    void adopt();
+
+  private:
+    struct Life;
+
+    bool follow_daemon(MonoTime now);
+    void begin_life(Feed feed);
+
+    const Policy& policy_;
+    Stream& stream_;
+    Daemon& daemon_;
+    Host& host_;
+    std::optional<Ledger> saved_;
+    std::unique_ptr<Life> life_;
+    MonoTime feed_due_{};
+    std::string daemon_error_;  // of the last feed
+};
+
+}  // namespace durability::fleet

@@ -1,0 +1,131 @@
+#include "fleet/protocol/restorer.hpp"
+
+#include "base/quoting.hpp"
+
+#include <algorithm>
+
+namespace durability::fleet {
+
+bool awaits_restore(const Entry& entry, const Ledger& ledger) {
+    const auto own = ledger.own.find(entry.topic);
+    if (own == ledger.own.end()) return entry.life != ledger.life;
+    return own->second.phase == OwnTopic::Phase::unrestored;
+}
+
+Status Restorer::watch_store() {
+    std::vector<std::string> damaged;
+    std::vector<std::string> in_memory;
+    bool has_changed = false;
+    for (const FeedTopic& local : context_.store.topics()) {
+        const std::string& topic = local.topic;
+        if (context_.store.is_reliable(topic) || !context_.policy.sends(topic)) continue;
+        if (local.is_damaged) {
+            damaged.push_back(topic);
+            context_.problems.raise(
+                "TopicDamaged", topic, "it is not sent; see 'durabilityctl verify'");
+        } else {
+            in_memory.push_back(topic);
+            context_.problems.raise(
+                "NotOnDisk",
+                topic,
+                "it is not sent; run " +
+                    cited(shell_command("durabilityctl keep", shown_name(topic))));
+        }
+        if (!context_.ledger.own.contains(topic)) continue;
+        OwnTopic::Phase& phase = context_.ledger.own[topic].phase;
+        has_changed = has_changed || phase != OwnTopic::Phase::unrestored;
+        phase = OwnTopic::Phase::unrestored;
+    }
+    context_.problems.keep_only("TopicDamaged", damaged);
+    context_.problems.keep_only("NotOnDisk", in_memory);
+    std::erase_if(restored_while_damaged_, [&](const std::string& topic) {
+        return std::ranges::find(damaged, topic) == damaged.end();
+    });
+    return has_changed ? context_.save() : Status{};
+}
+
+bool Restorer::is_wanted(const Entry& entry) const {
+    if (!context_.policy.sends(entry.topic) || !awaits_restore(entry, context_.ledger))
+        return false;
+    const FeedTopic* local = context_.store.find(entry.topic);
+    if (local == nullptr) return true;
+    return local->is_damaged ? !restored_while_damaged_.contains(entry.topic)
+                             : local->storage == StorageKind::disk;
+}
+
+Due Restorer::step(MonoTime now) {
+    if (!ownership_.has_head()) return never;
+    Download* download = downloads_.current();
+    if (download == nullptr) return choose(now);
+    const Entry entry = download->entry();
+    const Entry* listed = find_entry(ownership_.head().topics, entry.topic);
+    if (listed == nullptr || *listed != entry || !is_wanted(entry)) {
+        downloads_.end();
+        return now;
+    }
+    if (now < context_.down.ready()) return context_.down.ready();
+    context_.down.charge(download->next_size(), now);
+    Status status = download->step(context_.stream, context_.host, now);
+    if (!status && status.error().code == Errc::corrupt) {
+        status = note_failure(entry, status.error(), now);
+    } else if (status && download->is_whole()) {
+        status = restore(entry, download->file(), now);
+    }
+    if (!status) return tl::unexpected(status.error());
+    return now;
+}
+
+Due Restorer::choose(MonoTime now) {
+    const Entry* smallest = nullptr;
+    MonoTime due = never;
+    for (const Entry& entry : ownership_.head().topics) {
+        if (!is_wanted(entry)) continue;
+        due = std::min(due, backoff_.due(entry.topic));
+        if (backoff_.due(entry.topic) <= now &&
+            (smallest == nullptr || entry.size < smallest->size))
+            smallest = &entry;
+    }
+    if (smallest != nullptr) downloads_.begin(context_.policy.name, *smallest);
+    return due;
+}
+
+Status Restorer::restore(const Entry& entry, ByteView file, MonoTime now) {
+    const auto outcome =
+        context_.store.put(entry.topic, file, {PutMode::restore, "fleet " + context_.policy.name});
+    if (!outcome) return note_failure(entry, outcome.error(), now);
+    downloads_.end();
+    const bool is_kept = outcome->kind == PutOutcome::Kind::kept_local;
+    context_.note_withheld(entry.topic, *outcome);
+    Status noted = note(
+        entry, is_kept ? OwnTopic::Phase::superseded : OwnTopic::Phase::synced, outcome->revision);
+    context_.host.report(
+        {is_kept ? "LocalStateKept" : "TopicRestored",
+         Severity::notice,
+         {{"topic", shown_name(entry.topic)}, {"bytes", std::to_string(entry.size)}}});
+    return noted;
+}
+
+Status Restorer::note_failure(const Entry& entry, const Error& error, MonoTime now) {
+    // A copy that cannot be read must not hold back a publisher's newer state for ever.
+    constexpr unsigned most_attempts = 3;
+    const FeedTopic* local = context_.store.find(entry.topic);
+    downloads_.set_aside();
+    context_.problems.raise("RestoreFailed", entry.topic, error.text());
+    if (backoff_.fail(entry.topic, now) < most_attempts || error.code != Errc::corrupt ||
+        local == nullptr || !local->has_local_writer)
+        return {};
+    return note(entry, OwnTopic::Phase::superseded, {});
+}
+
+Status Restorer::note(const Entry& entry, OwnTopic::Phase phase, Revision revision) {
+    backoff_.reset(entry.topic);
+    context_.problems.clear("RestoreFailed", entry.topic);
+    if (!context_.store.is_reliable(entry.topic)) {
+        phase = OwnTopic::Phase::unrestored;
+        restored_while_damaged_.insert(entry.topic);
+    }
+    context_.ledger.own[entry.topic] = {phase, revision, entry.sha256};
+    return context_.save();
+}
+
+}  // namespace durability::fleet

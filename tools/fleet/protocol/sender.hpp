@@ -1,0 +1,50 @@
+// Copies a member's own topics into the stream: claims a free slot in the head, writes the parts,
+// and then commits the head. Until the commit, readers see the old state.
+#pragma once
+
+#include "fleet/protocol/transfer.hpp"
+#include "fleet/protocol/upkeep.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace durability::fleet {
+
+class Sender {
+  public:
+    Sender(Context& context, Ownership& ownership, const Upkeep& upkeep)
+        : context_(context), ownership_(ownership), upkeep_(upkeep), up_(context.policy.max_rate) {}
+
+    Due step(MonoTime now);
+
+    // The place that is being written, or null.
+    [[nodiscard]] const Entry* upload() const { return upload_ ? &upload_->entry() : nullptr; }
+    // The age of the oldest change that is not in the stream.
+    [[nodiscard]] Duration unsent_for(MonoTime now) const;
+
+  private:
+    [[nodiscard]] bool is_unsent(const std::string& topic) const;
+    [[nodiscard]] std::string objection(const std::string& topic, const Daemon::State& state) const;
+    MonoTime plan_round(MonoTime now);
+    Status begin(const std::string& topic, MonoTime now);
+    Status advance(Upload& upload, MonoTime now);
+    Status commit(const std::string& topic, const Entry* entry, MonoTime now);
+    Status note_synced(const std::string& topic, const std::string& sha256);
+    void note_failure(const std::string& topic, const Error& error, MonoTime now);
+
+    Context& context_;
+    Ownership& ownership_;
+    const Upkeep& upkeep_;
+    Pacer up_;
+    Backoff backoff_{std::chrono::minutes{5}};
+    std::map<std::string, MonoTime> unsent_since_;
+    std::map<std::string, MonoTime> not_before_;  // by Policy::every
+    // The smallest topic comes last and goes first. Each round ends, so that none is starved.
+    std::vector<std::string> round_;
+    std::optional<Upload> upload_;
+    Revision revision_{};  // of the state that was read last
+};
+
+}  // namespace durability::fleet
