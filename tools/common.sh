@@ -31,6 +31,8 @@ packages_for() {
 }
 
 is_installed() {
+    # Other builds of Node.js bring their own npm, and conflict with Debian's.
+    if [ "$1" = npm ] && command -v npm >/dev/null; then return 0; fi
     [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]
 }
 
@@ -46,6 +48,10 @@ install_packages() {
     as_root apt-get -q -o DPkg::Lock::Timeout=300 update </dev/null >&2
     as_root env DEBIAN_FRONTEND=noninteractive apt-get -q -y -o DPkg::Lock::Timeout=300 \
         install --no-install-recommends "${missing[@]}" </dev/null >&2
+    # The package starts a server that is open to the network. Tests start their own, in a private one.
+    if [[ " ${missing[*]} " == *" nats-server "* ]] && [ -d /run/systemd/system ]; then
+        as_root systemctl disable --now nats-server >&2
+    fi
 }
 
 in_ci() { [ "${CI:-}" = true ]; }

@@ -43,6 +43,6 @@ case "${1:-}" in
         ;;
     '') set -- tests/install/debian_13.sh --inside ;;
 esac
-mapfile -t packages < <(packages_for build peers test browser lint eslint)
+mapfile -t packages < <(packages_for build fleet nats peers test browser lint eslint)
 system=$("$root/tests/support/debian_root.sh" trixie "${packages[@]}")
 exec unshare -m --propagation private "$0" --mounted "$system" "$@"

@@ -1,0 +1,82 @@
+// A daemon for simulated members. A topic's file is its value.
+#pragma once
+
+#include "fleet/protocol/ports.hpp"
+
+#include <map>
+#include <string>
+
+namespace durability::fleet {
+
+class MemoryDaemon final : public Daemon {
+  public:
+    struct Topic {
+        std::string value;
+        FeedTopic facts;
+        bool is_confined{false};
+        bool has_live_publisher{false};
+    };
+
+    std::string store{"first"};
+    std::map<std::string, Topic> topics;
+    std::optional<Error> refusal;  // of every put
+    unsigned puts{0};
+
+    Topic& publish(const std::string& name, std::string value) {
+        Topic& topic = topics[name];
+        topic.value = std::move(value);
+        topic.facts.topic = name;
+        topic.facts.revision = {++arrival_, 1};
+        topic.facts.payload_bytes = topic.value.size();
+        topic.facts.has_local_writer = true;
+        return topic;
+    }
+    [[nodiscard]] std::string value(const std::string& name) const {
+        const auto found = topics.find(name);
+        return found == topics.end() ? "" : found->second.value;
+    }
+
+    Result<Feed> feed() override {
+        Feed feed{0, store, {}, {}};
+        for (const auto& [name, topic] : topics)
+            feed.topics.push_back(topic.facts);
+        return feed;
+    }
+
+    Result<State> get(const std::string& name) override {
+        if (!topics.contains(name)) return State{};
+        const Topic& topic = topics[name];
+        return State{{topic.value.begin(), topic.value.end()},
+                     topic.facts.revision,
+                     topic.facts.is_protected,
+                     topic.is_confined};
+    }
+
+    Result<PutOutcome> put(const std::string& name,
+                           ByteView file,
+                           const PutOptions& options) override {
+        if (refusal) return tl::unexpected(*refusal);
+        const std::string value(reinterpret_cast<const char*>(file.data()), file.size());
+        if (const auto found = topics.find(name); found != topics.end()) {
+            const Topic& topic = found->second;
+            if (topic.value == value)
+                return PutOutcome{PutOutcome::Kind::same, topic.facts.revision};
+            if (topic.has_live_publisher ||
+                (options.mode == PutMode::restore && topic.facts.has_local_writer))
+                return PutOutcome{PutOutcome::Kind::kept_local, topic.facts.revision};
+        }
+        ++puts;
+        if (value.empty()) {
+            topics.erase(name);
+            return PutOutcome{};
+        }
+        FeedTopic& facts = publish(name, value).facts;
+        facts.has_local_writer = false;
+        return PutOutcome{PutOutcome::Kind::stored, facts.revision};
+    }
+
+  private:
+    Arrival arrival_{0};
+};
+
+}  // namespace durability::fleet

@@ -1,0 +1,1 @@
+durabilityd_add_fuzz_target(fleet_head CORPUS fleet_head.hex LIBS durability_fleet_protocol)

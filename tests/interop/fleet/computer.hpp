@@ -1,0 +1,58 @@
+// A member of a fleet: a daemon on a DDS domain of its own, and durability-fleet beside it.
+#pragma once
+
+#include "nats_server.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <memory>
+#include <string>
+
+namespace durability::interop {
+
+// Incompressible bytes that follow from the seed, which a subscriber checks.
+struct Map {
+    unsigned seed{1};
+    std::size_t size{100'000};
+};
+inline constexpr std::size_t large_map = 30'000'000;
+
+// The site sends /site_map. A robot sends /map, and receives /site_map. Functions throw
+// std::runtime_error with the output of what has failed.
+class Computer {
+  public:
+    // Starts the daemon, with an empty store or with a copy of the disk of a stopped computer.
+    Computer(const NatsServers& servers, std::string name, const Computer* original = nullptr);
+
+    [[nodiscard]] World& world() { return world_; }
+
+    void start_link(const std::string& max_rate = "unlimited");
+    void kill_link();
+    // Waits for a line of the link that comes after the one that was awaited last.
+    void await(const std::string& text);
+    [[nodiscard]] bool has_said(const std::string& text) const;
+    // Runs durability-fleet with this computer's settings.
+    test::Ran run(Words words) const;
+    [[nodiscard]] std::string link_directory() const { return world_.directory() / "fleet"; }
+
+    // A stock publisher that ends once the daemon has the map.
+    void publish(const Map& map, const std::string& topic = "rt/map");
+    // Whether a late stock subscriber gets exactly this map: empty if so, else what is wrong.
+    [[nodiscard]] std::string flaws_of(const Map& map,
+                                       const std::string& topic = "rt/map",
+                                       Vendor vendor = Vendor::cyclone) const;
+
+  private:
+    const NatsServers& servers_;
+    std::string name_;
+    World world_;
+    std::unique_ptr<test::Process> link_;
+    std::size_t lines_seen_{0};
+};
+
+// The member's row of `status --json` at the site; null if it has none.
+[[nodiscard]] nlohmann::json status_of(const NatsServers& servers, const std::string& name);
+// Whether a new computer under the name r1 gets this map back: empty if so.
+[[nodiscard]] std::string flaws_after_new_card(const NatsServers& servers, const Map& map);
+
+}  // namespace durability::interop

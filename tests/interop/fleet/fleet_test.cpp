@@ -1,0 +1,189 @@
+// What a fleet promises, and what an operator does.
+#include "computer.hpp"
+
+#include "control/transfer_client.hpp"
+
+#include <catch2/catch.hpp>
+
+namespace durability::interop::fleet_test {
+
+using Catch::Contains;
+
+bool has_site_map(const NatsServers& servers, const std::string& name) {
+    const auto row = status_of(servers, name);
+    return !row.is_null() && row.at("up_to_date") == true;
+}
+
+TEST_CASE("a wiped robot gets its state back, and a late reader receives it") {
+    const NatsServers servers;
+    servers.set_up();
+    const Map map{7};
+    {
+        Computer robot(servers, "r1");
+        robot.start_link();
+        robot.publish(map);
+        robot.await("event=TopicSent topic=/map");
+    }
+    Computer wiped(servers, "r1");
+    wiped.start_link();
+    wiped.await("event=TopicRestored topic=/map");
+    for (const Vendor vendor : both_vendors)
+        CHECK(wiped.flaws_of(map, "rt/map", vendor) == "");
+    CHECK(!wiped.has_said("event=TopicSent"));
+
+    run_tool(wiped.world(), {"purge", "/map", "--yes"});
+    wiped.await("event=TopicDeleted topic=/map");
+    CHECK(status_of(servers, "r1").at("topics").empty());
+}
+
+TEST_CASE("a map that was confined to its host is restored as confined") {
+    // Loopback is a publisher's choice only on a host that has another network.
+    need_success({"sh",
+                  {"-ec",
+                   "ip link add eth0 type veth peer name eth1; ip address add 192.0.2.1/24 dev "
+                   "eth0; ip link set eth0 up; ip link set eth1 up"},
+                  {}});
+    const auto start = [](Computer& robot) {
+        robot.world().stop_daemon();
+        robot.world().use_daemon_interfaces({});
+        robot.world().start_daemon();
+        robot.start_link();
+    };
+    const NatsServers servers;
+    servers.set_up();
+    Computer robot(servers, "r1");
+    start(robot);
+    robot.publish({1});
+    robot.await("event=TopicSent");
+    Computer wiped(servers, "r1");
+    start(wiped);
+    wiped.await("event=TopicRestored");
+    const auto content = control::get({wiped.world().directory() / "run/control.sock"}, "rt/map");
+    REQUIRE(content);
+    CHECK((*content)->description().groups.at(0).key.stays_on_host);
+    CHECK(wiped.flaws_of({1}) == "");
+    need_success({"ip", {"link", "delete", "eth0"}, {}});
+}
+
+TEST_CASE("a site map reaches every robot, also one that was off, and status shows who has it") {
+    const NatsServers servers;
+    servers.set_up();
+    Computer site(servers, "site");
+    Computer r1(servers, "r1");
+    Computer r2(servers, "r2");
+    for (Computer* computer : {&site, &r1, &r2})
+        computer->start_link();
+    site.publish({1}, "rt/site_map");
+    r1.await("event=TopicReceived topic=/site_map");
+    r2.await("event=TopicReceived topic=/site_map");
+    r2.kill_link();
+
+    const Map newer{2};
+    site.publish(newer, "rt/site_map");
+    r1.await("event=TopicReceived topic=/site_map");
+    CHECK(r1.flaws_of(newer, "rt/site_map") == "");
+    CHECK(test::wait_until([&] { return has_site_map(servers, "r1"); }, patience));
+    CHECK(!has_site_map(servers, "r2"));
+    CHECK_THAT(servers.run({"status"}).output,
+               Contains("s ago") && Contains("up to date") &&
+                   Contains("r2: lacks the site's newest state of /site_map"));
+
+    site.kill_link();
+    r2.start_link();
+    r2.await("event=TopicReceived topic=/site_map");
+    CHECK(r2.flaws_of(newer, "rt/site_map") == "");
+    CHECK(test::wait_until([&] { return has_site_map(servers, "r2"); }, patience));
+
+    run_tool(site.world(), {"purge", "/site_map", "--yes"});
+    site.start_link();
+    r1.await("event=TopicDeleted topic=/site_map");
+    CHECK(kept_samples(r1.world(), "rt/site_map") == 0);
+}
+
+TEST_CASE("a site map waits for a live local publisher") {
+    const NatsServers servers;
+    servers.set_up();
+    Computer site(servers, "site");
+    Computer robot(servers, "r1");
+    const auto publisher = robot.world().publisher(Vendor::cyclone,
+                                                   {"--topic",
+                                                    "rt/site_map",
+                                                    "--durability",
+                                                    "transient_local",
+                                                    "--history",
+                                                    "keep_last:1",
+                                                    "--count",
+                                                    "1",
+                                                    "--seed",
+                                                    "9",
+                                                    "--wait-matched",
+                                                    "1"});
+    publisher->write_line("wait_acks");
+    REQUIRE(not_acknowledged(*publisher) == "");
+    site.publish({1}, "rt/site_map");
+    site.start_link();
+    robot.start_link();
+    robot.await("event=ReceiveFailed topic=/site_map");
+    CHECK(robot.has_said("event=LocalPublisher topic=/site_map"));
+    CHECK(robot.flaws_of({9}, "rt/site_map") == "");
+    meet(*publisher, Fate::ended);
+    robot.await("event=TopicReceived topic=/site_map");
+    CHECK(robot.flaws_of({1}, "rt/site_map") == "");
+}
+
+TEST_CASE("a map that a new card has published stays, and the former one can be exported") {
+    const NatsServers servers;
+    servers.set_up();
+    {
+        Computer robot(servers, "r1");
+        robot.start_link();
+        robot.publish({1});
+        robot.await("event=TopicSent");
+    }
+    Computer robot(servers, "r1");
+    robot.publish({2});
+    robot.start_link();
+    robot.await("event=LocalStateKept topic=/map");
+    robot.await("event=TopicSent");
+    CHECK(robot.flaws_of({2}) == "");
+
+    const std::string file = servers.path("former.mcap");
+    CHECK_THAT(servers.run({"export", "r1", file, "--former"}).output, Contains("Wrote 1 topic"));
+    CHECK_THAT(servers.run({"export", "r1", file}).output, Contains("--force"));
+    Computer viewer(servers, "r2");
+    run_tool(viewer.world(), {"import", file});
+    CHECK(viewer.flaws_of({1}) == "");
+
+    CHECK_THAT(servers.run({"forget", "r1", "--former"}).output, Contains("1 former state"));
+    robot.publish({3});
+    robot.await("event=TopicSent");
+    CHECK(status_of(servers, "r1").at("former").empty());
+    CHECK(!robot.has_said("NameInUse"));
+    robot.kill_link();
+    CHECK(servers.run({"forget", "r1"}).status == 0);
+    CHECK_THAT(servers.run({"status"}).output, Contains("1 replica, 0 B") && Contains("No member"));
+}
+
+TEST_CASE("a link waits for its stream and its daemon, and fills a stream that was lost") {
+    NatsServers servers;
+    Computer robot(servers, "r1");
+    robot.start_link();
+    robot.await("'durability-fleet setup'");
+    robot.publish({1});
+    servers.set_up();
+    robot.await("event=TopicSent");
+    robot.world().stop_daemon();
+    robot.await("event=DaemonUnavailable");
+    robot.world().start_daemon();
+    robot.await("event=DaemonAvailable");
+
+    servers.kill(0);
+    servers.erase_storage(0);
+    servers.start(0);
+    servers.set_up();
+    robot.await("event=TopicSent");
+    CHECK(!robot.has_said("event=TopicDeleted"));
+    CHECK(flaws_after_new_card(servers, {1}) == "");
+}
+
+}  // namespace durability::interop::fleet_test

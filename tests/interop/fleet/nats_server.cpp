@@ -1,0 +1,121 @@
+#include "nats_server.hpp"
+
+#include <fmt/format.h>
+
+#include <csignal>
+#include <cstdlib>
+#include <stdexcept>
+
+namespace durability::interop {
+namespace {
+
+constexpr std::size_t first_client_port = 4'222;
+constexpr std::size_t first_route_port = 6'222;
+
+std::string server_program() {
+    const char* other = std::getenv("DURABILITYD_NATS_SERVER");
+    return other == nullptr ? "/usr/sbin/nats-server" : other;
+}
+
+void replace_all(std::string& text, std::string_view from, const std::string& to) {
+    for (auto at = text.find(from); at != text.npos; at = text.find(from, at + to.size()))
+        text.replace(at, from.size(), to);
+}
+
+}  // namespace
+
+std::string need_success(const test::Launch& launch) {
+    test::Process process(launch);
+    const auto ended = process.wait(patience);
+    if (ended && ended->status == 0) return process.output();
+    throw std::runtime_error(fmt::format("{} failed:\n{}", launch.program, process.output()));
+}
+
+NatsServers::NatsServers(std::size_t count) : nodes_(count) {
+    need_success({test::source_path("tests/interop/fleet/make_certificates.sh"),
+                  {folder_.path(), "site", "r1", "r2", "stranger"},
+                  {}});
+    is_version_2_9_ =
+        need_success({server_program(), {"--version"}, {}}).find("v2.9.") != std::string::npos;
+    std::string common =
+        need_success({test::program_path("durability-fleet"), {"server-config", "r1", "r2"}, {}});
+    replace_all(common, "/etc/nats/", path(""));
+    if (is_version_2_9_) replace_all(common, "sync_interval: always", "");
+    std::string routes;
+    for (std::size_t node = 0; node < count; ++node)
+        routes += fmt::format("nats://127.0.0.1:{}\n", first_route_port + node);
+    for (std::size_t node = 0; node < count; ++node) {
+        std::string text = common;
+        replace_all(
+            text, "port: 4222", fmt::format("listen: 127.0.0.1:{}", first_client_port + node));
+        replace_all(text, "/var/lib/nats", path(fmt::format("storage-{}", node)));
+        if (count > 1) {
+            text += fmt::format(
+                "\nserver_name: n{}\ncluster {{\nname: fleet\nlisten: 127.0.0.1:{}\nroutes: "
+                "[\n{}]\n}}\n",
+                node,
+                first_route_port + node,
+                routes);
+        }
+        folder_.write(fmt::format("server-{}.conf", node), text);
+        start(node);
+    }
+}
+
+void NatsServers::start(std::size_t node) {
+    nodes_[node] = std::make_unique<test::Process>(
+        test::Launch{server_program(), {"-c", path(fmt::format("server-{}.conf", node))}, {}});
+    if (!nodes_[node]->wait_line("Server is ready", patience))
+        throw std::runtime_error("nats-server does not start:\n" + nodes_[node]->output());
+}
+
+void NatsServers::kill(std::size_t node) {
+    nodes_[node]->kill(SIGKILL);
+    if (!nodes_[node]->wait(patience)) throw std::runtime_error("nats-server survives SIGKILL");
+}
+
+void NatsServers::erase_storage(std::size_t node) const {
+    std::filesystem::remove_all(path(fmt::format("storage-{}", node)));
+}
+
+// The node that has said so last. A line begins with the process id in brackets, and the time.
+std::size_t NatsServers::stream_leader() const {
+    std::pair<std::string, std::size_t> newest;
+    for (std::size_t node = 0; node < nodes_.size(); ++node) {
+        for (const std::string& line : nodes_[node]->lines()) {
+            if (line.find("new stream leader for") != line.npos)
+                newest = std::max(newest, {line.substr(line.find(']')), node});
+        }
+    }
+    if (newest.first.empty()) throw std::runtime_error("no leader:\n" + nodes_[0]->output());
+    return newest.second;
+}
+
+std::string NatsServers::settings_of(const std::string& name) const {
+    std::string text = fmt::format(
+        "name: {0}\ntls: {{ ca: {1}ca.pem, certificate: {1}{0}.pem, key: {1}{0}.key }}\nservers:\n",
+        name,
+        path(""));
+    for (std::size_t node = 0; node < nodes_.size(); ++node)
+        text += fmt::format("  - 127.0.0.1:{}\n", first_client_port + node);
+    return text;
+}
+
+test::Ran NatsServers::run_with(const std::string& settings, Words words) const {
+    words.insert(words.end(), {"--config", folder_.write("command.yaml", settings)});
+    return test::run_program("durability-fleet", std::move(words), patience);
+}
+
+void NatsServers::set_up(const Words& options) const {
+    Words words{"setup"};
+    words.insert(words.end(), options.begin(), options.end());
+    test::Ran ran;
+    const auto is_made = [&] {
+        ran = run(words);
+        return ran.status == 0 || nodes_.size() == 1;
+    };
+    if (!test::wait_until(is_made, patience) || ran.status != 0)
+        throw std::runtime_error("setup failed:\n" + ran.output);
+}
+
+}  // namespace durability::interop

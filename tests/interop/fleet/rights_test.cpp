@@ -1,0 +1,70 @@
+// TLS and rights as `server-config` sets them up, and what a member with a wrong set-up is told.
+#include "computer.hpp"
+
+#include <catch2/catch.hpp>
+
+namespace durability::interop::rights_test {
+
+using Catch::Contains;
+
+std::string changed(std::string text, const std::string& from, const std::string& to) {
+    return text.replace(text.find(from), from.size(), to);
+}
+
+TEST_CASE("a robot's certificate gives no access to another robot or to the stream") {
+    const NatsServers servers;
+    servers.set_up();
+    Computer robot(servers, "r1");
+    robot.start_link();
+    robot.publish({1});
+    robot.await("event=TopicSent");
+    CHECK_THAT(robot.run({"status"}).output, Contains("/map"));
+
+    const std::string file = servers.path("r1.mcap");
+    const auto as = [&](const std::string& name) {
+        return changed(servers.settings_of("r2"), "name: r2", "name: " + name);
+    };
+    const test::Ran read = servers.run_with(as("r1"), {"export", "r1", file});
+    CHECK(read.status == 77);
+    CHECK_THAT(read.output, Contains("Permissions Violation") && Contains("'name' must be"));
+    CHECK(!std::filesystem::exists(file));
+    CHECK(servers.run_with(as("site"), {"forget", "r1"}).status == 77);
+    CHECK(status_of(servers, "r1").at("topics").size() == 1);
+}
+
+TEST_CASE("a wrong TLS set-up is refused with its fix") {
+    const NatsServers servers;
+    servers.set_up();
+    const auto status_with = [&](const std::string& settings) {
+        const test::Ran ran = servers.run_with(settings, {"status"});
+        CHECK(ran.status != 0);
+        return ran.output;
+    };
+    const std::string sound = servers.settings_of("r1");
+    CHECK_THAT(status_with(changed(sound, "ca.pem", "foreign.pem")), Contains("tls.ca must be"));
+    CHECK_THAT(status_with(changed(sound, "127.0.0.1", "localhost")),
+               Contains("must have the name"));
+    CHECK_THAT(status_with(changed(sound, "r1.key", "r2.key")), Contains("tls: "));
+    CHECK_THAT(status_with(changed(sound, "r1.key", "absent.key")), Contains("absent.key"));
+    CHECK_THAT(
+        status_with(changed(changed(sound, "r1.pem", "foreign.pem"), "r1.key", "foreign.key")),
+        Contains("tls.certificate"));
+    CHECK_THAT(status_with(servers.settings_of("stranger")), Contains("CN=stranger"));
+    CHECK_THAT(status_with("name: r1\nservers: 127.0.0.1\ntls: none\n"), Contains("set up 'tls'"));
+}
+
+TEST_CASE("setup may be repeated, and refuses replicas on an old server") {
+    const NatsServers servers;
+    servers.set_up({"--max-bytes", "1GiB"});
+    const test::Ran again = servers.run({"setup"});
+    CHECK(again.status == 0);
+    CHECK_THAT(again.output, Contains("of 1.0 GiB"));
+    CHECK_THAT(servers.run({"setup", "--replica", "3"}).output,
+               Contains("did you mean --replicas?"));
+    const test::Ran replicated = servers.run({"setup", "--replicas", "3"});
+    CHECK(replicated.status != 0);
+    CHECK((replicated.output.find("older than 2.10.27") != std::string::npos) ==
+          servers.is_version_2_9());
+}
+
+}  // namespace durability::interop::rights_test
