@@ -1,0 +1,102 @@
+# `tools/demo fleet`: a server, a site and two robots. Sourced by tools/demo, inside its private network.
+# Each computer is a folder, a DDS domain, a daemon and a link.
+# shellcheck shell=bash disable=SC2154
+
+declare -A domain=([site]=0 [r1]=1 [r2]=2) running=()
+end() {
+    [ ${#running[@]} -eq 0 ] || kill -KILL "${running[@]}" 2>/dev/null || true
+    wait 2>/dev/null || true
+    rm -rf "$work"
+} 2>/dev/null
+
+fleet() { "$bin/durability-fleet" --config "$work/$1.yaml" "${@:2}"; }
+show_status() { fleet site status | sed 's/^./     &/'; }
+
+switch_on() {
+    local name=$1 disk=$work/$1
+    mkdir -p "$disk"
+    rm -f "$disk"/*.log
+    "$bin/durabilityd" --config "$work/daemon.yaml" --domain "${domain[$name]}" --state-dir "$disk/state" \
+        --runtime-dir "$disk/run" 2>"$disk/daemon.log" &
+    running[$name-daemon]=$!
+    wait_for "$disk/daemon.log" event=Ready
+    "$bin/durability-fleet" run --config "$work/$name.yaml" --state-dir "$disk/fleet" \
+        --socket "$disk/run/control.sock" 2>"$disk/link.log" &
+    running[$name-link]=$!
+    wait_for "$disk/link.log" event=LinkUp
+}
+
+switch_off() {
+    local process
+    for process in "$1-link" "$1-daemon"; do
+        kill -KILL "${running[$process]}"
+        wait "${running[$process]}" || true
+        unset "running[$process]"
+    done
+} 2>/dev/null
+
+# peer COMPUTER pub|sub TOPIC [OPTION...]
+peer() {
+    "$bin/peer_cyclone" "$2" --domain "${domain[$1]}" --topic "rt$3" --durability transient_local \
+        --history keep_last:1 "${@:4}" >"$work/peer.log" 2>&1
+}
+publish() {
+    printf 'wait_acks\nexit\n' | peer "$1" pub "$2" --node map_server --count 1 --size 2000000 --wait-matched 1
+    wait_for "$work/$1/link.log" "event=TopicSent topic=$2"
+}
+late_reader_gets() {
+    if ! peer "$1" sub "$2" --expect 1 --timeout 15 </dev/null || ! grep -q '^SAMPLE .* ok=1 ' "$work/peer.log"; then
+        die "the reader on $1 did not get $2"
+    fi
+    note "A program that starts on $1 now gets $2, byte for byte."
+}
+# Waits until the site knows that so many members have its map.
+await_confirmations() {
+    local i
+    for ((i = 0; i < 200; i++)); do
+        [ "$(fleet site status | grep -c 'up to date')" -lt "$1" ] || return 0
+        sleep 0.1
+    done
+    die "the site did not hear from its robots"
+}
+
+echo "topics: [{ topic: /map, storage: disk }, { topic: /site_map, storage: disk }]" >"$work/daemon.yaml"
+for name in site r1 r2; do
+    printf 'name: %s\nservers: [127.0.0.1]\ntls: none\nevery: 1s\nmax_rate: unlimited\n' $name >"$work/$name.yaml"
+done
+echo 'send: [/site_map]' >>"$work/site.yaml"
+printf 'send: [/map]\nreceive: [/site_map]\n' | tee -a "$work/r1.yaml" >>"$work/r2.yaml"
+
+title "1. A server, a site and two robots"
+/usr/sbin/nats-server --addr 127.0.0.1 --jetstream --store_dir "$work/server" 2>"$work/server.log" &
+running[server]=$!
+wait_for "$work/server.log" 'Server is ready'
+quietly fleet site setup
+for name in site r1 r2; do switch_on $name; done
+note "Robot r1 builds a map of 2 MB on /map, and its mapping node ends."
+publish r1 /map
+
+title "2. The site publishes a map while r2 is off"
+switch_off r2
+publish site /site_map
+await_confirmations 1
+show_status
+note "r2 is switched on again."
+switch_on r2
+wait_for "$work/r2/link.log" event=TopicReceived
+late_reader_gets r2 /site_map
+
+title "3. r1 gets a new card"
+switch_off r1
+rm -rf "${work:?}/r1"
+note "Everything on r1 is erased. It starts with nothing but its configuration:"
+switch_on r1
+wait_for "$work/r1/link.log" event=TopicRestored
+wait_for "$work/r1/link.log" event=TopicReceived
+sed 's/^/     /' "$work/r1/link.log"
+late_reader_gets r1 /map
+
+title "Result"
+await_confirmations 2
+show_status
+note "No node was changed, and none published twice. A real fleet uses TLS; see durability-fleet(8)."
