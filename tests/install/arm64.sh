@@ -11,8 +11,10 @@ trap 'echo "failed in line $LINENO: $BASH_COMMAND"' ERR
 packages=$root/build/package/arm64 emulator=(qemu-aarch64 -L "$root/build/sysroot-arm64")
 [ "$(dpkg --print-architecture)" != arm64 ] || packages=$root/build/package emulator=()
 package=$(echo "$packages"/durabilityd_*_arm64.deb)
-[[ $(dpkg-deb -f "$package" Depends) == *libc6*libstdc++6*libsystemd0* ]]
+[[ $(dpkg-deb -f "$package" Depends) == *libc6*libexpat1*libssl3*libstdc++6*libsystemd0* ]]
 dpkg-deb -x "$package" "$scratch"
 "${emulator[@]}" "$scratch/usr/bin/durabilityctl" --version
+dpkg-deb -x "$packages"/durability-fleet_*_arm64.deb "$scratch"
+"${emulator[@]}" "$scratch/usr/bin/durability-fleet" --version
 unshare -rn "$root/tests/install/serves_late_reader.sh" "$1" "${emulator[@]}" "$scratch/usr/sbin/durabilityd" \
     --config "$scratch/etc/durabilityd/durabilityd.yaml" --state-dir "$scratch/state" --runtime-dir "$scratch/run"

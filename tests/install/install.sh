@@ -20,9 +20,12 @@ install_under "$prefix"
 grep -q '^# edited' "$prefix/etc/durabilityd/durabilityd.yaml"
 CTL=$prefix/bin/durabilityctl unshare -rn "$here/serves_late_reader.sh" "$build/bin" "$prefix/bin/durabilityd"
 [ -d "$prefix/var/lib/durabilityd/0" ]
+[ ! -x "$build/bin/durability-fleet" ] || "$prefix/bin/durability-fleet" --help | grep -F "$prefix/etc/durabilityd/fleet.yaml"
 
 for prefix in /usr /usr/local /opt/durabilityd; do
     DESTDIR=$scratch/staged install_under $prefix
     grep -qx "ExecStart=$prefix/sbin/durabilityd" "staged$prefix/lib/systemd/system/durabilityd.service"
+    [ ! -x "$build/bin/durability-fleet" ] ||
+        grep -q "^ExecStart=$prefix/bin/durability-fleet " "staged$prefix/lib/systemd/system/durability-fleet.service"
     cmp "$here/../../config/durabilityd.yaml" "staged${prefix%/usr}/etc/durabilityd/durabilityd.yaml"
 done

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The unit, alone and with each drop-in of systemd/examples, all that is commented in it included: systemd reads
-# it without a remark, and the sandbox stays as tight as it is. Status 77, with a message, where systemd-analyze is not installed.
+# The units, the daemon's also with each drop-in of systemd/examples, all that is commented in it included: systemd reads
+# them without a remark, and the sandbox stays as tight as it is. Status 77, with a message, where systemd-analyze is not installed.
 set -euo pipefail
 # shellcheck source=tests/support/skip.sh
 . "$(dirname "$0")/../support/skip.sh"
@@ -10,12 +10,12 @@ scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 status=0
 
-# check UNIT_DIRECTORY WHAT: the program itself need not be installed for this.
+# check UNIT_DIRECTORY WHAT [UNIT]: the program itself need not be installed for this.
 check() {
-    local unit=$1/durabilityd.service remarks
-    sed -i 's|^ExecStart=/usr/sbin/durabilityd|ExecStart=/bin/true|; s|^ExecReload=/usr/bin/durabilityctl|ExecReload=/bin/true|' \
+    local unit=$1/${3:-durabilityd.service} remarks
+    sed -i 's|^ExecStart=/usr/s*bin/durability[a-z-]*|ExecStart=/bin/true|; s|^ExecReload=/usr/bin/durabilityctl|ExecReload=/bin/true|' \
         "$unit" "$1"/durabilityd.service.d/*.conf
-    remarks=$(SYSTEMD_UNIT_PATH=$1: systemd-analyze verify --man=no "$unit" 2>&1 | grep -F durabilityd || true)
+    remarks=$(SYSTEMD_UNIT_PATH=$1: systemd-analyze verify --man=no "$unit" 2>&1 | grep -F durability || true)
     [ -z "$remarks" ] || {
         printf '%s:\n%s\n' "$2" "$remarks"
         status=1
@@ -46,6 +46,8 @@ if grep -rn '^#*PrivateUsers=' systemd; then
 fi
 prepare alone
 check "$scratch/alone" "durabilityd.service"
+cp systemd/durability-fleet.service "$scratch/alone/"
+check "$scratch/alone" durability-fleet.service durability-fleet.service
 examples=0
 for example in systemd/examples/*.conf; do
     name=$(basename "$example" .conf)

@@ -1,6 +1,9 @@
 # The Debian packages, from the programs and the library of this build. Nobody packs those that are instrumented.
 if(NOT DURABILITYD_SANITIZE AND NOT DURABILITYD_COVERAGE AND NOT DURABILITYD_FUZZ)
     add_custom_target(tests_package ALL DEPENDS durabilityd durabilityctl durability)
+    if(TARGET durability-fleet)
+        add_dependencies(tests_package durability-fleet)
+    endif()
     add_test(NAME package COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package.sh ${CMAKE_BINARY_DIR})
     add_test(NAME package_debian_13
         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/other_release.sh ${CMAKE_BINARY_DIR} trixie)

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # The Debian packages of a build: what is in them, what lintian says, and their life on a machine: new, disabled,
 # upgraded, removed, purged, without and with a running systemd (below); the library as other programs find it
-# (inside_library.sh); the unit's command line, and an upgrade with the store of an older build (inside_upgrade.sh). The
-# machine is a copy of this one that vanishes: an overlay in a private mount and network namespace, with a systemctl
-# that only notes what it is told.
+# (inside_library.sh); the unit's command line, and an upgrade with the store of an older build (inside_upgrade.sh); the
+# fleet link (inside_fleet.sh). The machine is a copy of this one that vanishes: an overlay in a private mount and
+# network namespace, with a systemctl that only notes what it is told.
 #   package.sh BUILD_DIRECTORY
 # Status 77, with a message, where something that it needs is missing.
 set -euo pipefail
@@ -87,7 +87,8 @@ fi
 build=$1
 # shellcheck source=tests/support/skip.sh
 . "$(dirname "$0")/../support/skip.sh"
-need_programs cpack dpkg-architecture dpkg-deb dpkg-shlibdeps file ip lintian perl pkg-config readelf setpriv
+PATH=$PATH:/usr/sbin
+need_programs cpack dpkg-architecture dpkg-deb dpkg-shlibdeps file ip lintian nats-server perl pkg-config readelf setpriv
 here=$(dirname "$(realpath "$0")")
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
@@ -101,6 +102,8 @@ pack() {
 pack out
 package=$(echo "$scratch"/out/durabilityd_*.deb)
 library=$(echo "$scratch"/out/libdurability-dev_*.deb)
+fleet=$(echo "$scratch"/out/durability-fleet_*.deb)
+[ -f "$fleet" ] || skip "durability-fleet is not built: libnats is not installed"
 status=0
 
 # Every file, with its mode; directories are those of the files and conf.d.
@@ -146,8 +149,26 @@ drwxr-xr-x root/root /etc/durabilityd/conf.d/
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-guarantees.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-networks.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-ros2.7.gz
+-rw-r--r-- root/root /usr/share/man/man7/durabilityd-security.7.gz
 -rw-r--r-- root/root /usr/share/man/man8/durabilityd.8.gz
 FILES
+libnats=$(readelf -d "$build/bin/durability-fleet" | grep -oE 'libnats\.so[.0-9]*')
+holds "$fleet" <<FILES
+-rwxr-xr-x root/root /usr/bin/durability-fleet
+-rw-r--r-- root/root /usr/lib/durability-fleet/$libnats
+-rw-r--r-- root/root /usr/lib/durability-fleet/libprotobuf-c.so.1
+-rw-r--r-- root/root /usr/lib/systemd/system/durability-fleet.service
+-rw-r--r-- root/root /usr/lib/sysusers.d/durability-fleet.conf
+-rw-r--r-- root/root /usr/share/bash-completion/completions/durability-fleet
+-rw-r--r-- root/root /usr/share/doc/durability-fleet/changelog.Debian.gz
+-rw-r--r-- root/root /usr/share/doc/durability-fleet/changelog.gz
+-rw-r--r-- root/root /usr/share/doc/durability-fleet/copyright
+-rw-r--r-- root/root /usr/share/man/man8/durability-fleet.8.gz
+FILES
+if dpkg-deb -f "$fleet" Depends | grep -E 'libnats|libprotobuf'; then
+    echo "durability-fleet depends on libraries that it brings"
+    status=1
+fi
 triplet=$(dpkg-architecture -qDEB_HOST_MULTIARCH)
 build_type=$(sed -n 's/^CMAKE_BUILD_TYPE:[A-Z]*=//p' "$build/CMakeCache.txt" | tr '[:upper:]' '[:lower:]')
 holds "$library" <<FILES
@@ -180,9 +201,12 @@ wanted=$'/etc/durabilityd/conf.d/zz-ros2.yaml\n/etc/durabilityd/durabilityd.yaml
 # One package for Ubuntu 22.04 to 26.04 and Debian 12 and 13: of other packages the programs need what all of these have,
 # in the version of the oldest.
 dpkg-deb -x "$package" "$scratch/tree"
-for program in usr/sbin/durabilityd usr/bin/durabilityctl; do
+dpkg-deb -x "$fleet" "$scratch/tree"
+for program in usr/sbin/durabilityd usr/bin/durabilityctl usr/bin/durability-fleet; do
+    common='lib(c|m|stdc\+\+|gcc_s|systemd)\.so\.[0-9]+|libcrypto\.so\.3|libexpat\.so\.1|ld-linux.*'
+    [ $program != usr/bin/durability-fleet ] || common+="|$libnats"
     needed=$(readelf -d "$scratch/tree/$program" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p' |
-        grep -vxE 'lib(c|m|stdc\+\+|gcc_s|systemd)\.so\.[0-9]+|ld-linux.*' || true)
+        grep -vxE "$common" || true)
     # newest NAME: the highest version of its symbols that the program asks for.
     newest() { readelf -V "$scratch/tree/$program" | grep -oE "\b$1_[0-9.]+" | sort -V | tail -1; }
     not_above() { [ "$(printf '%s\n%s\n' "$1" "$2" | sort -V | tail -1)" = "$2" ]; }
@@ -206,14 +230,14 @@ fi
 rm "$bare/usr/lib/$triplet/libdurability.a"
 sed -i '/libdurability\.a$/d' "$bare/DEBIAN/md5sums"
 dpkg-deb --root-owner-group -b "$bare" "$scratch/$(basename "$library")" >/dev/null
-"$here/../../tools/deb/check" "$package" "$scratch/$(basename "$library")" >"$scratch/lintian" || {
+"$here/../../tools/deb/check" "$package" "$fleet" "$scratch/$(basename "$library")" >"$scratch/lintian" || {
     cat "$scratch/lintian"
     status=1
 }
 rm -rf "$bare" "$scratch/sections"
 
 [ "$(id -u)" -eq 0 ] || skip "what the package does when it is installed: only root can try"
-# The copy: this machine below, a tmpfs above, for each of the three anew.
+# The copy: this machine below, a tmpfs above, for each script anew.
 cat >"$scratch/enter" <<'ENTER'
 set -e
 copy=$1 files=$2
@@ -243,6 +267,7 @@ ENTER
 mkdir "$scratch/copy" "$scratch/given"
 pack older -D CPACK_PACKAGE_VERSION=0.0.9 -D CPACK_COMPONENTS_ALL=daemon
 cp "$package" "$scratch/given/new.deb"
+cp "$fleet" "$scratch/given/fleet.deb"
 cp "$library" "$scratch/given/libdurability-dev.deb"
 cp "$scratch"/older/durabilityd_*.deb "$scratch/given/previous.deb"
 cp -r "$here" "$scratch/given/package"
@@ -261,5 +286,6 @@ inside() {
 inside /package/package.sh --inside /new.deb
 inside /package/inside_library.sh
 inside /package/inside_upgrade.sh
+inside /package/inside_fleet.sh
 [ -x "$scratch/given/peer" ] || skip "the checks with stock peers, which are not built"
 exit $status

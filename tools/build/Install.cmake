@@ -1,10 +1,11 @@
-# Install rules, in two components: `daemon` (programs, configuration, manual) and `development` (the library).
+# Install rules, in the components `daemon` (programs, configuration, manual), `development` (the library) and `fleet`.
 set(durabilityd_doc_dir ${CMAKE_INSTALL_DATADIR}/doc/durabilityd)
 
 install(TARGETS durabilityd RUNTIME DESTINATION ${CMAKE_INSTALL_SBINDIR})
 install(TARGETS durabilityctl RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 configure_file(tools/build/InstallForPrefix.cmake.in ${PROJECT_BINARY_DIR}/install/InstallForPrefix.cmake @ONLY)
-install(SCRIPT ${PROJECT_BINARY_DIR}/install/InstallForPrefix.cmake)
+install(CODE "include(\"${PROJECT_BINARY_DIR}/install/InstallForPrefix.cmake\")
+    durabilityd_install_daemon_files()")
 install(FILES systemd/durabilityd.catalog DESTINATION lib/systemd/catalog)
 install(FILES systemd/durabilityd.sysusers.conf DESTINATION lib/sysusers.d RENAME durabilityd.conf)
 foreach(program durabilityd durabilityctl)
@@ -13,12 +14,16 @@ foreach(program durabilityd durabilityctl)
 endforeach()
 foreach(section 1 5 7 8)
     file(GLOB pages CONFIGURE_DEPENDS man/*.${section})
+    list(FILTER pages EXCLUDE REGEX "/durability-fleet\\.8$")
     install(FILES ${pages} DESTINATION ${CMAKE_INSTALL_DATADIR}/man/man${section})
 endforeach()
 file(GLOB examples CONFIGURE_DEPENDS systemd/examples/*.conf config/examples/*.yaml)
 install(FILES ${examples} DESTINATION ${durabilityd_doc_dir}/examples)
 install(FILES README.md tools/deb/copyright DESTINATION ${durabilityd_doc_dir})
 install(FILES CHANGELOG.md DESTINATION ${durabilityd_doc_dir} RENAME changelog)
+if(TARGET durability-fleet)
+    include(${CMAKE_CURRENT_LIST_DIR}/InstallFleet.cmake)
+endif()
 
 # The library: archive, headers, CMake package, pkg-config file, example (lib/example).
 set(durability_doc_dir ${CMAKE_INSTALL_DATADIR}/doc/libdurability-dev)

@@ -1,4 +1,5 @@
-# The Debian packages (tools/package): the component `daemon` is durabilityd, `development` is libdurability-dev.
+# The Debian packages (tools/package): the component `daemon` is durabilityd, `development` is libdurability-dev, and
+# `fleet` is durability-fleet.
 
 # A package holds the programs and the library, which are built before; it need not wait for every test as well.
 set(CMAKE_SKIP_INSTALL_ALL_DEPENDENCY ${DURABILITYD_DEVELOPER})
@@ -60,4 +61,22 @@ string(TIMESTAMP durabilityd_build_date "%a, %d %b %Y %H:%M:%S +0000" UTC)
 configure_file(tools/deb/changelog.in ${PROJECT_BINARY_DIR}/changelog.Debian @ONLY)
 install(FILES ${PROJECT_BINARY_DIR}/changelog.Debian DESTINATION ${durabilityd_doc_dir})
 install(FILES ${PROJECT_BINARY_DIR}/changelog.Debian DESTINATION ${durability_doc_dir} COMPONENT development)
+if(TARGET durability-fleet)
+    list(APPEND CPACK_COMPONENTS_ALL fleet)
+    set(CPACK_DEBIAN_FLEET_PACKAGE_NAME durability-fleet)
+    set(CPACK_DEBIAN_FLEET_DESCRIPTION
+"fleet link for durabilityd, on NATS JetStream
+Copies a robot's retained topics to a NATS JetStream server, restores them
+to a new computer, and brings the site's topics to every robot.
+
+A single robot does not need this package. The server is not part of it.")
+    set(CPACK_DEBIAN_FLEET_PACKAGE_SHLIBDEPS ON)
+    set(CPACK_DEBIAN_FLEET_PACKAGE_DEPENDS "durabilityd (>= ${PROJECT_VERSION}), ${CPACK_DEBIAN_DAEMON_PACKAGE_DEPENDS}")
+    set(CPACK_DEBIAN_FLEET_PACKAGE_SUGGESTS nats-server)
+    set(CPACK_DEBIAN_FLEET_PACKAGE_CONTROL_STRICT_PERMISSION ON)
+    foreach(file postinst prerm postrm)
+        list(APPEND CPACK_DEBIAN_FLEET_PACKAGE_CONTROL_EXTRA ${PROJECT_SOURCE_DIR}/tools/deb/fleet/${file})
+    endforeach()
+    install(FILES ${PROJECT_BINARY_DIR}/changelog.Debian DESTINATION ${durability_fleet_doc_dir} COMPONENT fleet)
+endif()
 include(CPack)
