@@ -19,6 +19,10 @@ std::uint64_t mcap_time(WallTime time) {
     return static_cast<std::uint64_t>(std::max<std::int64_t>(time.time_since_epoch().count(), 0));
 }
 
+std::optional<InstanceKey> key_of(const ContentSample& sample, const MissingKeyFinder& find_key) {
+    return sample.meta.key || !find_key ? sample.meta.key : find_key(sample);
+}
+
 // Whether a late reader would get the sample as a value at that moment.
 bool is_living_value(const ContentSample& sample,
                      const TopicDescription& topic,
@@ -26,8 +30,7 @@ bool is_living_value(const ContentSample& sample,
                      WallTime moment) {
     const SampleMeta& meta = sample.meta;
     if (meta.lifecycle != Lifecycle::data || meta.payload_kind != PayloadKind::data) return false;
-    const auto dispose = meta.key ? disposed.find(*meta.key) : disposed.end();
-    if (dispose != disposed.end() && sample.arrival < dispose->second) return false;
+    if (disposed.covers(sample)) return false;
     const ContentWriter& writer = topic.writers[sample.writer];
     const QosDuration lifespan =
         writer.qos ? writer.qos->lifespan : topic.groups[writer.group].qos.lifespan;
@@ -43,18 +46,26 @@ void append_sample(Buffer& record, PayloadPlace place, const ContentSample& samp
 
 }  // namespace
 
-Result<DisposedInstances> find_disposed(ContentSource& content) {
-    DisposedInstances disposed;
+bool DisposedInstances::covers(const ContentSample& sample) const {
+    if (disposes.empty()) return false;
+    const auto key = key_of(sample, find_key);
+    const auto dispose = key ? disposes.find(key->hash) : disposes.end();
+    return dispose != disposes.end() && sample.arrival < dispose->second;
+}
+
+Result<DisposedInstances> find_disposed(ContentSource& content, MissingKeyFinder find_key) {
+    DisposedInstances disposed{std::move(find_key)};
     while (true) {
-        const auto sample = content.next();
-        if (!sample) return tl::unexpected(sample.error());
-        if (*sample == nullptr) return disposed;
-        const SampleMeta& meta = (*sample)->meta;
-        if (!meta.key || meta.lifecycle == Lifecycle::unregister) continue;
-        if (meta.lifecycle == Lifecycle::data) {
-            disposed.erase(*meta.key);
+        const auto next = content.next();
+        if (!next) return tl::unexpected(next.error());
+        if (*next == nullptr) return disposed;
+        const ContentSample& sample = **next;
+        const auto key = key_of(sample, disposed.find_key);
+        if (!key || sample.meta.lifecycle == Lifecycle::unregister) continue;
+        if (sample.meta.lifecycle == Lifecycle::data) {
+            disposed.disposes.erase(key->hash);
         } else {
-            disposed[*meta.key] = (*sample)->arrival;
+            disposed.disposes[key->hash] = sample.arrival;
         }
     }
 }

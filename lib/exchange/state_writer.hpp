@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -24,10 +25,19 @@ struct StateFileOptions {
     std::function<Schema(const GroupMeta&)> find_schema{};
 };
 
-// The instances that are disposed, each with the arrival of its dispose.
-using DisposedInstances = std::map<InstanceKey, Arrival>;
+// For a sample that was stored before its type was known, and so without its key hash.
+using MissingKeyFinder = std::function<std::optional<InstanceKey>(const ContentSample&)>;
+
+struct DisposedInstances {
+    MissingKeyFinder find_key{};          // may be empty
+    std::map<KeyHash, Arrival> disposes{};  // the last of each instance
+
+    // Whether a later dispose has ended the sample's instance.
+    [[nodiscard]] bool covers(const ContentSample& sample) const;
+};
 // Reads `content` to its end.
-[[nodiscard]] Result<DisposedInstances> find_disposed(ContentSource& content);
+[[nodiscard]] Result<DisposedInstances> find_disposed(ContentSource& content,
+                                                      MissingKeyFinder find_key = {});
 
 struct WrittenChannel {
     Channel channel;

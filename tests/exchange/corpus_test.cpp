@@ -63,7 +63,9 @@ Lines messages_listed_in(const fs::path& file) {
     std::map<std::string, std::string> topics;
     Lines messages;
     for (const auto& record : listing.at("records")) {
-        const auto fields = record.at("fields").get<std::map<std::string, nlohmann::json>>();
+        std::map<std::string, nlohmann::json> fields;
+        for (const auto& field : record.at("fields"))
+            fields[field.at(0)] = field.at(1);
         const auto text = [&](const char* name) { return fields.at(name).get<std::string>(); };
         if (record.at("type") == "Channel") topics[text("id")] = text("topic");
         if (record.at("type") != "Message") continue;

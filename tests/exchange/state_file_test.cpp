@@ -34,7 +34,7 @@ Content random_content(const std::string& topic, std::mt19937& random, std::size
             content.add(test::noise(size, random()), static_cast<std::uint32_t>(random() % 3));
         sample.received = WallTime{Duration{random()}};
         if (random() % 4 == 0) sample.meta.lifecycle = static_cast<Lifecycle>(random() % 4);
-        if (random() % 2 == 0) sample.meta.key = InstanceKey{{}, random() % 50};
+        if (random() % 2 == 0) sample.meta.key = InstanceKey{{static_cast<std::uint8_t>(random() % 50)}, random()};
         if (random() % 9 == 0) sample.meta.related = RelatedSample{0x83, sample.meta.id};
         if (random() % 9 == 0) sample.meta.coherent_set = SequenceNumber{3};
         if (random() % 9 == 0) sample.meta.source_timestamp = invalid_timestamp;
@@ -67,9 +67,9 @@ TEST_CASE("viewers see only living values, on one channel for each type") {
     content.description.groups.back().key.partitions = {"left"};
     content.description.writers.push_back({1, {}, "", WriterQos{{99, 0}}});
     content.description.writers.push_back({1, {}, "", WriterQos{{101, 0}}});
-    const auto add = [&](std::uint8_t mark, std::uint64_t key, Lifecycle lifecycle) {
+    const auto add = [&](std::uint8_t mark, std::uint8_t key, Lifecycle lifecycle) {
         auto& meta = content.add({mark}).meta;
-        meta.key = InstanceKey{{}, key};
+        meta.key = InstanceKey{{key}};
         meta.lifecycle = lifecycle;
     };
     add(1, 1, Lifecycle::data);
@@ -95,6 +95,21 @@ TEST_CASE("viewers see only living values, on one channel for each type") {
     REQUIRE(reader.channels().size() == 1);
     CHECK(reader.channels().at(1).topic == "/things");
     CHECK(reader.schemas().at(1) == Schema{"std_msgs/msg/String", "ros2msg", ""});
+}
+
+TEST_CASE("a dispose also covers a sample that was stored without its key") {
+    Content content("things");
+    content.add({1});
+    content.add({2});
+    auto& dispose = content.add({}).meta;
+    dispose.lifecycle = Lifecycle::dispose;
+    dispose.key = InstanceKey{{1}};
+    test::ContentReader first_pass(content);
+    const auto disposed = find_disposed(
+        first_pass, [](const ContentSample& sample) { return InstanceKey{{sample.payload[0]}}; });
+    test::ContentReader second_pass(content);
+    CHECK(disposed.value().covers(*second_pass.next().value()));
+    CHECK_FALSE(disposed.value().covers(*second_pass.next().value()));
 }
 
 TEST_CASE("every changed byte of a state file is refused with an offset") {

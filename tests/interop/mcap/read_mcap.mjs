@@ -32,7 +32,11 @@ function decoded(schema, data) {
     schema.encoding === "ros2msg"
       ? new rosSerialization.MessageReader(rosParser.parse(text, { ros2: true }))
       : new idlSerialization.MessageReader(schema.name, idlParser.parseIDL(text));
-  return reader.readMessage(data);
+  try {
+    return reader.readMessage(data);
+  } catch (error) {
+    return { undecodable: error.message };
+  }
 }
 
 function plain(key, value) {

@@ -70,9 +70,13 @@ TEST_CASE("@mcap/core reads an export, and its schemas decode the messages", "[.
         const std::string start = fmt::format("\n{0} peers::{0} ", type.name);
         for (std::size_t at = 0; (at = text.find(start, at)) != std::string::npos; ++at)
             messages += text.substr(at, text.find('\n', at + 1) - at);
-        CAPTURE(type.name);
-        CHECK_THAT(messages,
-                   Contains("\"seq\":1") && Contains("\"seq\":2") && !Contains("\"seq\":3"));
+        CAPTURE(messages, type.name);
+        CHECK(std::ranges::count(messages, '\n') == 2);
+        // The decoder parses these schemas, but reads neither optional members nor the DHEADER of
+        // a sequence.
+        if (type.name == "OptionalKey" || type.name == "MutableKey" || type.name == "AppendableKey")
+            continue;
+        CHECK_THAT(messages, Contains("\"seq\":1") && Contains("\"seq\":2"));
     }
 
     output_of(tool_in(world, {"export", file, "--force", "--topic", "/*"}));

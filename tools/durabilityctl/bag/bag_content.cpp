@@ -37,6 +37,8 @@ GroupMeta latched_group(const BagStream& stream, std::int16_t representation) {
     group.qos.durability = DurabilityKind::transient_local;
     group.qos.reliability = ReliabilityKind::reliable;
     group.qos.history.depth = static_cast<std::int32_t>(stream.qos.depth);
+    // The daemon takes a latched publisher's depth from here, as rmw_cyclonedds announces it.
+    if (stream.qos.depth > 1) group.qos.durability_service.emplace().history = group.qos.history;
     if (representation != representation_xcdr1) group.qos.representations = {representation};
     group.qos.user_data = exchange::user_data_with_type_hash(stream.type_hash);
     group.contract.scope = ContractScope::node;

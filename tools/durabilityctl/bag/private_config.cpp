@@ -18,18 +18,28 @@ namespace {
 constexpr std::size_t rules_per_file = 500;
 constexpr std::uint64_t greatest_depth = 1'000'000'000;
 
+// Whether QoS and the default contract keep all samples. Such a topic gets no depth in its rule,
+// because that would erase the depths of its writers, which the store's next daemon needs.
+bool needs_no_depth(const TopicDescription& topic) {
+    const auto has_history = [](const auto& writer) { return writer.qos && writer.qos->history; };
+    const auto follows_qos = [](const GroupMeta& group) {
+        const auto& announced = group.qos.durability_service;
+        return (announced && !announced->is_default()) ||
+               (group.contract.history == ContractHistory::keep_last && group.contract.depth == 1);
+    };
+    return std::ranges::any_of(topic.writers, has_history) &&
+           std::ranges::all_of(topic.groups, follows_qos);
+}
+
 std::string rule_keeping(const TopicDescription& topic) {
     const ContractScope scope =
         topic.groups.empty() ? ContractScope::topic : topic.groups.front().contract.scope;
-    // A rule's depth would erase the writers' own, which the store must keep for its next daemon.
-    const bool has_own_history = std::ranges::any_of(
-        topic.writers, [](const ContentWriter& writer) { return writer.qos && writer.qos->history; });
     return fmt::format(
         "  - {{topic: {}, serve: transient_local, storage: disk, hold: 0s, contract: "
         "{{{}scope: {}, max_samples: unlimited, max_instances: unlimited, "
         "max_samples_per_instance: unlimited, cleanup_delay: infinite}}}}\n",
         TopicSelector::exactly(topic.topic).yaml(),
-        has_own_history ? "" : fmt::format("depth: {}, ", greatest_depth),
+        needs_no_depth(topic) ? "" : fmt::format("depth: {}, ", greatest_depth),
         name(scope));
 }
 
@@ -50,12 +60,10 @@ Result<std::string> write_private_config(const std::string& folder,
     }
     Status written =
         replace_file(rules + "/others.yaml", "topics:\n  - {topic: \"*\", serve: never}\n");
-    std::string main = fmt::format(
+    std::string main =
         "shutdown: goodbye\n"
-        "log: {{level: warning}}\n"
-        "limits: {{sample_size: 1GiB, buffers: 2GiB}}\n"
-        "default_contract: {{depth: {}, max_samples: unlimited}}\n",
-        greatest_depth);
+        "log: {level: warning}\n"
+        "limits: {sample_size: 1GiB, buffers: 2GiB}\n";
     if (is_store_temporary) main += "store: {sync: none}\n";
     const std::string path = folder + "/durabilityd.yaml";
     if (written) written = replace_file(path, main);

@@ -4,6 +4,7 @@
 #include "durabilityctl/bag/topic_choice.hpp"
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/state_source.hpp"
+#include "durabilityctl/sources/store_at_rest.hpp"
 #include "durabilityctl/views/overview.hpp"
 #include "durabilityctl/views/transfer_progress.hpp"
 
@@ -63,6 +64,19 @@ Result<std::vector<ExportedTopic>> topics_to_export(const DomainStatus& domain,
     return topics;
 }
 
+exchange::MissingKeyFinder key_finder_of(const TopicDescription& topic) {
+    std::map<Guid, store::KeyFinder> by_writer;
+    std::vector<store::KeyFinder> by_group(topic.groups.size());
+    std::ranges::transform(topic.groups, by_group.begin(), keys_by_type());
+    for (const ContentWriter& writer : topic.writers)
+        by_writer.emplace(writer.guid, by_group[writer.group]);
+    return [by_writer = std::move(by_writer)](const ContentSample& sample) {
+        const auto found = by_writer.find(sample.meta.id.writer);
+        const bool is_described = found != by_writer.end() && found->second;
+        return is_described ? found->second(sample.meta, sample.payload) : std::nullopt;
+    };
+}
+
 class Export {
   public:
     Export(StateSource& source,
@@ -97,7 +111,7 @@ class Export {
         if (!topic.is_keyed) return {};
         const auto content = source_.content(topic.name);
         if (!content) return tl::unexpected(content.error());
-        return exchange::find_disposed(**content);
+        return exchange::find_disposed(**content, key_finder_of((*content)->description()));
     }
 
     Status add(const ExportedTopic& topic) {
