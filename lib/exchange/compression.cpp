@@ -51,7 +51,6 @@ class ZstdDecompressor final : public Decompressor {
 class Lz4Decompressor final : public Decompressor {
   public:
     Lz4Decompressor() { Lz4Decompressor::reset(); }
-    // LZ4F_resetDecompressionContext() of liblz4 1.9 keeps the remaining size of the old frame.
     void reset() override {
         LZ4F_dctx* context = nullptr;
         if (::LZ4F_isError(::LZ4F_createDecompressionContext(&context, LZ4F_VERSION)) != 0)

@@ -126,6 +126,7 @@ TEST_CASE("import and export give equal bytes, with a daemon and without") {
                Contains("export: ") && Contains("Exported 302 samples of 2 topics") &&
                    Contains("viewers cannot decode Plain"));
     check_file(live);
+    first.stop();  // two daemons of one domain would exchange their samples
 
     Robot second;
     succeeded(run_tool({"import", live, "--state-dir", second.store(), "-d", "7", "--dry-run"}));

@@ -4,7 +4,7 @@ durabilityd_add_test(tools_test LABELS tools
         progress_test.cpp golden_test.cpp refusals_test.cpp view_test.cpp live_view_test.cpp sample_daemon.cpp
         ../support/prepared_store.cpp ../support/fake_daemon.cpp ../support/pseudo_terminal.cpp
     LIBS durability_test_processes durability_ctl util)
-add_dependencies(tools_test durabilityctl)
+add_dependencies(tools_test durabilityd durabilityctl)
 # Unusual topic names: in rules of the real daemon, in suggested commands, and in tables.
 durabilityd_add_test(topic_names_test LABELS tools PRIVATE_NETWORK
     SOURCES keep_names_test.cpp shown_names_test.cpp ../support/fake_daemon.cpp ../support/prepared_store.cpp

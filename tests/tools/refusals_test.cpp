@@ -2,6 +2,7 @@
 // that is in use, damaged, missing, or not to be read.
 #include "durabilityctl/cli/command.hpp"
 
+#include "exchange/foreign_mcap.hpp"
 #include "store/fs/posix_file_system.hpp"
 #include "support/fake_daemon.hpp"
 #include "support/places.hpp"
@@ -31,17 +32,30 @@ namespace fs = std::filesystem;
 
 namespace {
 
+// A name that is still free for `export`, or a file for `import` and `play`.
+std::string mcap_operand(const Command& command) {
+    static const ScratchFolder folder;
+    static int exports = 0;
+    if (command.name == "export") return folder.path(std::to_string(++exports) + ".mcap");
+    ForeignMcap bag;
+    bag.message(bag.channel("/tf_static", "tf2_msgs/msg/TFMessage"), 1, transforms({"laser"}, 1));
+    return folder.write("bag.mcap", text_of(bag.finish()));
+}
+
 // The command with a word where it needs one.
 std::vector<std::string> typed(const Command& command, std::vector<std::string> options = {}) {
     std::vector<std::string> words{std::string(command.name)};
-    for (std::size_t i = 0; i < command.min_words; ++i)
+    if (command.words == "PATH" || command.words == "[FILE]")
+        words.push_back(mcap_operand(command));
+    while (words.size() <= command.min_words)
         words.emplace_back("rt/map");
     words.insert(words.end(), options.begin(), options.end());
     return words;
 }
 
 bool changes_store(const Command& command) {
-    return command.name == "purge" || command.name == "compact" || command.name == "repair";
+    return command.name == "purge" || command.name == "compact" || command.name == "repair" ||
+           command.name == "import";
 }
 
 class Store {
@@ -83,7 +97,7 @@ TEST_CASE("every command names what is wrong with its arguments") {
         if (command.min_words > 0) {
             const Ran less = run_tool({name});
             CHECK(less.status == 64);
-            CHECK_THAT(less.output, Contains(name + " needs TOPIC"));
+            CHECK_THAT(less.output, Contains(name + " needs " + std::string(command.words)));
         }
         const bool has_payload = takes(command.options, Takes::payload);
         const Ran foreign =
@@ -125,7 +139,8 @@ TEST_CASE("every command says what can be done where no daemon answers") {
         CAPTURE(command->name);
         // These look at files, and need no daemon; top wants a terminal first, and web waits.
         if (command->name == "verify" || command->name == "repair" || command->name == "dump" ||
-            command->name == "setup" || command->name == "top" || command->name == "web") {
+            command->name == "play" || command->name == "setup" || command->name == "top" ||
+            command->name == "web") {
             continue;
         }
         const Ran ran = run_tool(typed(*command, {"--socket", "/nonexistent/control.sock"}));
@@ -144,6 +159,7 @@ TEST_CASE("every command that looks at a store names a directory that is missing
     REQUIRE(::mkdir(empty.c_str(), 0755) == 0);
     for (const Command* command : commands_with(Takes::state_dir)) {
         CAPTURE(command->name);
+        if (command->name == "import") continue;  // creates the store
         for (const std::string& directory : {std::string("/nonexistent/state"), empty}) {
             const Ran ran = run_tool(typed(*command, {"--state-dir", directory}));
             CHECK(ran.status == 69);
@@ -184,7 +200,8 @@ TEST_CASE("a damaged store is told of by all, and ends the checking ones with 65
         if (changes_store(*command)) continue;
         CAPTURE(command->name);
         const Ran ran = run_tool(typed(*command, {"--state-dir", store.state()}));
-        const bool checks = command->name == "verify" || command->name == "dump";
+        const bool checks =
+            command->name == "verify" || command->name == "dump" || command->name == "export";
         CHECK(ran.status == (checks ? 65 : 0));
         CHECK_THAT(ran.output, Contains("CorruptLog") || Contains("damaged"));
     }

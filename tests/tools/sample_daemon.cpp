@@ -258,7 +258,14 @@ std::string sample_answer(const control::Request& request) {
             return reply(encode_data(std::vector<RuleForTopic>{}));
         case Command::stop:
         case Command::compact:
+        case Command::adopt:
             return reply("{}");
+        case Command::feed:
+        case Command::get:
+        case Command::put:
+        case Command::data:
+        case Command::commit:
+            return control::encode_reply(Error{Errc::unsupported, 0, "the sample has no store"});
         case Command::status:
         case Command::topics:
         case Command::writers:

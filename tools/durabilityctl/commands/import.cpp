@@ -46,13 +46,16 @@ Outcome import_into(const control::DaemonAddress& daemon, ImportPlan& plan, bool
     return status;
 }
 
-Outcome import_by_daemon(const Arguments& arguments, ImportPlan& plan) {
+Outcome import_by_daemon(const Arguments& arguments) {
+    // Asked first, because checking a large bag takes long.
     const auto domain = ask_about_domain(arguments, control::Command::status);
     if (!domain) return tl::unexpected(domain.error());
-    return import_into({socket_path(arguments), domain->domain}, plan, arguments.dry_run);
+    auto plan = ImportPlan::make(arguments, /*takes_secured=*/true);
+    if (!plan) return tl::unexpected(plan.error());
+    return import_into({socket_path(arguments), domain->domain}, *plan, arguments.dry_run);
 }
 
-Outcome import_at_rest(const Arguments& arguments, ImportPlan& plan) {
+Outcome import_at_rest(const Arguments& arguments) {
     store::PosixFileSystem files;
     const auto folders = domain_folders(files, arguments.state_dir, arguments.domain);
     if (!folders && folders.error().code != Errc::not_found) return tl::unexpected(folders.error());
@@ -60,14 +63,16 @@ Outcome import_at_rest(const Arguments& arguments, ImportPlan& plan) {
     if (arguments.domain >= 0) domains = {static_cast<std::uint32_t>(arguments.domain)};
     const auto domain = only_domain(domains);
     if (!domain) return tl::unexpected(domain.error());
+    auto plan = ImportPlan::make(arguments, /*takes_secured=*/true);
+    if (!plan) return tl::unexpected(plan.error());
 
-    PrivateDaemonOptions options{*domain, plan.topics()};
+    PrivateDaemonOptions options{*domain, plan->topics()};
     options.is_offline = true;
     // A dry run must not create a store.
     if (folders || !arguments.dry_run) options.state_directory = arguments.state_dir;
     const auto daemon = PrivateDaemon::start(options);
     if (!daemon) return tl::unexpected(daemon.error());
-    auto outcome = import_into((*daemon)->address(), plan, arguments.dry_run);
+    auto outcome = import_into((*daemon)->address(), *plan, arguments.dry_run);
     if (auto stopped = (*daemon)->stop(); !stopped) return tl::unexpected(stopped.error());
     if (outcome && !arguments.dry_run) {
         print(fmt::format(
@@ -81,10 +86,7 @@ Outcome import_at_rest(const Arguments& arguments, ImportPlan& plan) {
 }  // namespace
 
 Outcome run_import(const Arguments& arguments) {
-    auto plan = ImportPlan::make(arguments, /*takes_secured=*/true);
-    if (!plan) return tl::unexpected(plan.error());
-    return arguments.state_dir.empty() ? import_by_daemon(arguments, *plan)
-                                       : import_at_rest(arguments, *plan);
+    return arguments.state_dir.empty() ? import_by_daemon(arguments) : import_at_rest(arguments);
 }
 
 }  // namespace durability::ctl
