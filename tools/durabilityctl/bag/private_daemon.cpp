@@ -109,8 +109,12 @@ int keep_daemon(pid_t daemon, int lifeline) {
 }
 
 Errc code_of_status(int status) {
-    for (const Errc code :
-         {Errc::corrupt, Errc::io, Errc::in_use, Errc::permission, Errc::configuration}) {
+    for (const Errc code : {Errc::invalid_argument,
+                            Errc::corrupt,
+                            Errc::io,
+                            Errc::in_use,
+                            Errc::permission,
+                            Errc::configuration}) {
         if (exit_status(code) == status) return code;
     }
     return Errc::unavailable;
