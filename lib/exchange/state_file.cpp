@@ -28,7 +28,7 @@ Result<std::optional<Record>> next_of_state(McapReader& reader) {
 Result<ByteView> state_body(McapReader& reader, const Record& record, StateRecord kind) {
     const std::uint64_t offset = record.place.offset;
     if (record.opcode != state_opcode) return damaged(offset, "a message belongs to no sample");
-    const auto content = reader.content();
+    auto content = reader.content();
     if (!content) return content;
     if (content->size() <= record_crc_size) return damaged(offset, "a state record is too short");
     const ByteView covered = content->first(content->size() - record_crc_size);

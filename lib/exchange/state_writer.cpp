@@ -71,7 +71,8 @@ Result<DisposedInstances> find_disposed(ContentSource& content, MissingKeyFinder
 }
 
 StateWriter::StateWriter(Sink& sink, StateFileOptions options)
-    : options_(std::move(options)), mcap_(sink, options_.is_ros_only ? "ros2" : "", "durabilityd") {}
+    : options_(std::move(options)),
+      mcap_(sink, options_.is_ros_only ? "ros2" : "", "durabilityd") {}
 
 Status StateWriter::write_record(ByteView tail) {
     Buffer crc;
@@ -134,9 +135,10 @@ Status StateWriter::add(ContentSource& content, const DisposedInstances& dispose
             return fail(Errc::internal, "a topic's samples do not match its revision");
         if (*next == nullptr) return end_samples();
         const ContentSample& sample = **next;
-        auto added = is_living_value(sample, topic, disposed, options_.moment)
-                         ? add_as_message(sample, (*channel_ids)[topic.writers[sample.writer].group])
-                         : add_inline(sample);
+        auto added =
+            is_living_value(sample, topic, disposed, options_.moment)
+                ? add_as_message(sample, (*channel_ids)[topic.writers[sample.writer].group])
+                : add_inline(sample);
         if (added && record_.size() >= samples_record_size) added = end_samples();
         if (!added) return added;
     }
@@ -179,10 +181,9 @@ Status StateWriter::finish() {
 }
 
 Result<Buffer> to_state_file(ContentSource& content, WallTime moment) {
-    const bool is_ros_only =
-        std::ranges::all_of(content.description().groups, [](const GroupMeta& group) {
-            return is_ros_topic(group.key.topic, group.key.type);
-        });
+    const bool is_ros_only = std::ranges::all_of(
+        content.description().groups,
+        [](const GroupMeta& group) { return is_ros_topic(group.key.topic, group.key.type); });
     MemorySink sink;
     StateWriter writer(sink, {moment, is_ros_only});
     Status written = writer.add(content);

@@ -29,7 +29,7 @@ struct StateFileOptions {
 using MissingKeyFinder = std::function<std::optional<InstanceKey>(const ContentSample&)>;
 
 struct DisposedInstances {
-    MissingKeyFinder find_key{};          // may be empty
+    MissingKeyFinder find_key{};            // may be empty
     std::map<KeyHash, Arrival> disposes{};  // the last of each instance
 
     // Whether a later dispose has ended the sample's instance.

@@ -34,7 +34,8 @@ Content random_content(const std::string& topic, std::mt19937& random, std::size
             content.add(test::noise(size, random()), static_cast<std::uint32_t>(random() % 3));
         sample.received = WallTime{Duration{random()}};
         if (random() % 4 == 0) sample.meta.lifecycle = static_cast<Lifecycle>(random() % 4);
-        if (random() % 2 == 0) sample.meta.key = InstanceKey{{static_cast<std::uint8_t>(random() % 50)}, random()};
+        if (random() % 2 == 0)
+            sample.meta.key = InstanceKey{{static_cast<std::uint8_t>(random() % 50)}, random()};
         if (random() % 9 == 0) sample.meta.related = RelatedSample{0x83, sample.meta.id};
         if (random() % 9 == 0) sample.meta.coherent_set = SequenceNumber{3};
         if (random() % 9 == 0) sample.meta.source_timestamp = invalid_timestamp;

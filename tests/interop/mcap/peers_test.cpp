@@ -158,7 +158,8 @@ TEST_CASE("a secured topic is exported only by name, and stays protected") {
     World open(serve_latched);
     open.start_daemon();
     CHECK_THAT(output_of(tool_in(open, {"import", file})), Contains("adopt"));
-    const auto outsider = latched_reader(open, Vendor::cyclone, node.topic(), 3, {"--timeout", "3"});
+    const auto outsider =
+        latched_reader(open, Vendor::cyclone, node.topic(), 3, {"--timeout", "3"});
     CHECK(summaries(*outsider).at(0).valid == 0);
 
     output_of(tool_in(robot, {"purge", node.topic(), "--yes"}));
