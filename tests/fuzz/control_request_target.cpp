@@ -34,9 +34,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         require(decode_reply(encode_reply(reply->data)).has_value());
         (void)encode_data(Command::status, reply->status);
     }
-    if (const auto feed = decode_feed(line)) require(decode_feed(encode_reply(encode_data(*feed))) == feed);
+    if (const auto feed = decode_feed(line))
+        require(decode_feed(encode_reply(encode_data(*feed))) == *feed);
     if (const auto outcome = decode_put_outcome(line))
-        require(decode_put_outcome(encode_reply(encode_data(*outcome))) == outcome);
-    if (const auto header = decode_piece_header(line)) require(header->bytes <= largest_description);
+        require(decode_put_outcome(encode_reply(encode_data(*outcome))) == *outcome);
+    if (const auto header = decode_piece_header(line))
+        require(header->bytes <= largest_description);
     return 0;
 }

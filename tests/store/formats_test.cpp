@@ -3,6 +3,7 @@
 
 #include "base/sha256.hpp"
 #include "store/fs/posix_file_system.hpp"
+#include "store/store_reader.hpp"
 #include "support/places.hpp"
 #include "support/process.hpp"
 #include "support/scratch_folder.hpp"
@@ -100,6 +101,20 @@ TEST_CASE("a store of format 3 opens with its offer, its writers' QoS and its op
     CHECK(numbers_of(world.kept(group.handle)) == std::vector<std::int64_t>{5, 2, 3});
     world.tell(Sweep{wall_at(1'800'000'060)});
     CHECK(numbers_of(world.kept(group.handle)) == std::vector<std::int64_t>{5, 3});
+}
+
+TEST_CASE("a store of format 4 opens with its protection, and completes its put") {
+    Unpacked stored("store/formats/format-4");
+    StoreWorld& world = stored.world;
+    const OpenedGroup group = world.opened("t");
+    using enum ProtectionKind;
+    CHECK(group.meta.key.protection ==
+          Protection{Buffer(32, 7), true, true, true, sign, encrypt, encrypt, false});
+    CHECK(world.kept(group.handle).at(1).payload == Buffer{0, 1, 0, 0, 'e', 'f', 'g'});
+    const auto reader =
+        StoreReader::open(stored.files, world.options.disk_directory, "", {}, world.out);
+    CHECK(reader.value()->content("t")->description().writers.at(0).node == "/map_server");
+    CHECK(world.count(EventKind::CorruptLog) + world.count(EventKind::ForeignFile) == 0);
 }
 
 }  // namespace formats_test

@@ -22,7 +22,8 @@ constexpr std::string_view rules =
 struct Daemon {
     Daemon() { world.start_daemon(); }
     [[nodiscard]] bool has_put_folder() const {
-        const std::filesystem::directory_iterator entries(world.state_directory() / std::to_string(world.domain()));
+        const std::filesystem::directory_iterator entries(world.state_directory() /
+                                                          std::to_string(world.domain()));
         return std::any_of(begin(entries), end(entries), [](const auto& entry) {
             return entry.path().filename().string().starts_with("put-");
         });
@@ -43,7 +44,8 @@ TEST_CASE_METHOD(Daemon, "large and small samples come back as they were put, al
     CHECK((back.payloads == content.payloads));
     CHECK(back.description.revision == outcome.revision);
     CHECK(back.description.writers.at(0).node == "/logger");
-    CHECK(back.samples.back().meta.source_timestamp == content.samples.back().meta.source_timestamp);
+    CHECK(back.samples.back().meta.source_timestamp ==
+          content.samples.back().meta.source_timestamp);
     put_as(same, world, back);
     CHECK(get(world, "/map").samples.empty());
 }
@@ -51,7 +53,8 @@ TEST_CASE_METHOD(Daemon, "large and small samples come back as they were put, al
 TEST_CASE_METHOD(Daemon, "the feed waits for a change, and lists a topic that no rule serves") {
     const Feed empty = control::feed(address_of(world)).value();
     CHECK(empty.topics.empty());
-    auto waiting = std::async(std::launch::async, [&] { return control::feed(address_of(world), empty.state); });
+    auto waiting = std::async(std::launch::async,
+                              [&] { return control::feed(address_of(world), empty.state); });
     const PutOutcome outcome = put_as(stored, world, latched("/map", {"a"}));
     const Feed changed = waiting.get().value();
     REQUIRE(changed.topics.size() == 1);
@@ -72,12 +75,14 @@ TEST_CASE_METHOD(Daemon, "a refusal names the fix, and changes nothing") {
         CHECK(outcome.error().code == code);
         return outcome.error().text();
     };
-    CHECK_THAT(refusal(latched("/other", {"a"}), Errc::configuration), Contains("durabilityctl keep /other"));
+    CHECK_THAT(refusal(latched("/other", {"a"}), Errc::configuration),
+               Contains("durabilityctl keep /other"));
     CHECK_THAT(refusal(latched("/covered", {"a"}), Errc::configuration),
                Contains("crash cover") && Contains("durabilityctl keep /covered"));
     CHECK_THAT(refusal(latched("/never", {"a"}), Errc::configuration), Contains("serve: never"));
-    CHECK_THAT(refusal(latched("/map", Words(4, std::string(9'000'000, 'a'))), Errc::resource_limit),
-               Contains("limits.sample_size"));
+    CHECK_THAT(
+        refusal(latched("/map", Words(4, std::string(9'000'000, 'a'))), Errc::resource_limit),
+        Contains("limits.sample_size"));
     Content other_representation = latched("/map", {"b"});
     other_representation.payloads[0][1] = 7;
     CHECK_THAT(refusal(other_representation, Errc::invalid_argument), Contains("representation"));
@@ -98,7 +103,7 @@ TEST_CASE_METHOD(Daemon, "a put without its commit changes nothing") {
     const Content large = latched("/map", {std::string(3'000'000, 'b')});
     auto upload = control::Put::begin(address_of(world), large.description, {}).value();
     REQUIRE(upload->add({.payload = large.payloads[0]}));
-    REQUIRE(test::wait_until([&] { return has_put_folder(); }));
+    REQUIRE(test::wait_until([&] { return has_put_folder(); }, patience));
     CHECK(get(world, "/map").payloads == before.payloads);
     if (GENERATE(true, false)) {
         upload.reset();
@@ -107,7 +112,7 @@ TEST_CASE_METHOD(Daemon, "a put without its commit changes nothing") {
         CHECK(upload->commit().error().code == Errc::unavailable);
         world.start_daemon();
     }
-    CHECK(test::wait_until([&] { return !has_put_folder(); }));
+    CHECK(test::wait_until([&] { return !has_put_folder(); }, patience));
     CHECK(get(world, "/map").payloads == before.payloads);
 }
 
@@ -118,7 +123,7 @@ TEST_CASE_METHOD(Daemon, "a fifth put at a time is asked to try again") {
         one = control::Put::begin(address_of(world), content.description, {}).value();
     CHECK(put(world, content).error().code == Errc::unavailable);
     open.pop_back();
-    CHECK(test::wait_until([&] { return put(world, content).has_value(); }));
+    CHECK(test::wait_until([&] { return put(world, content).has_value(); }, patience));
     world.stop_daemon();
 }
 
