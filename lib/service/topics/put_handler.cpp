@@ -45,18 +45,25 @@ Result<store::BeginPut> PutHandler::plan(const TopicDescription& content,
     return plan_put(context_, content, options, id);
 }
 
-store::CommitPut PutHandler::commit_command(PendingPut& put) {
-    store::CommitPut command{.id = put.id};
-    for (const ServedGroup* group : context_.groups.of_topic(put.description.topic)) {
-        command.live.insert(group->returning.begin(), group->returning.end());
+// A writer that has yet to return after a restart of the daemon counts as live, but not after a
+// reboot. Nor does one whose port is closed, although its lease lasts.
+std::set<Guid> PutHandler::live_sources(const std::string& topic) const {
+    std::set<Guid> live;
+    for (const ServedGroup* group : context_.groups.of_topic(topic)) {
+        for (const Guid& source : group->returning) {
+            if (publishers_.of(source).is_live()) live.insert(source);
+        }
         for (const auto& [guid, writer] : group->writers) {
-            const bool has_ended = group->authors.contains(writer.source) &&
-                                   publishers_.of(writer.source).end == Publisher::End::crash;
-            if (has_ended) continue;  // its port is closed, and its lease has yet to expire
-            command.live.insert(writer.source);
-            command.live.insert(writer.relayed.origins().begin(), writer.relayed.origins().end());
+            if (publishers_.of(writer.source).end == Publisher::End::crash) continue;
+            live.insert(writer.source);
+            live.insert(writer.relayed.origins().begin(), writer.relayed.origins().end());
         }
     }
+    return live;
+}
+
+store::CommitPut PutHandler::commit_command(PendingPut& put) {
+    store::CommitPut command{.id = put.id, .live = live_sources(put.description.topic)};
     const std::uint64_t before = publishers_.reserve_frame_order(put.inspected);
     for (std::size_t i = 0; i < put.publishers.size(); ++i) {
         for (auto& [frame, order] : put.publishers[i].frames)
@@ -73,11 +80,9 @@ store::CommitPut PutHandler::commit_command(PendingPut& put) {
 PutOutcome PutHandler::on_answer(const PendingPut& put, const store::PutResult& result, Now now) {
     PutOutcome outcome{result.kind, result.revision};
     if (result.has_changed && phase_ != Phase::ended) on_stored(put, result, now);
-    for (const ServedGroup* group : context_.groups.of_topic(put.description.topic)) {
-        for (const auto& [guid, writer] : group->writers) {
-            const std::string& node = publishers_.of(writer.source).node;
-            outcome.publishers.push_back(node.empty() ? to_string(guid) : node);
-        }
+    for (const Guid& source : live_sources(put.description.topic)) {
+        const std::string& node = publishers_.of(source).node;
+        outcome.publishers.push_back(node.empty() ? to_string(source) : node);
     }
     for (const GroupMeta& group : put.description.groups) {
         if (const auto withheld = context_.access.withholding(group.key))

@@ -40,6 +40,7 @@ class PutHandler : private PutHandlerParts {
     void restore(const store::Record& record);
 
   private:
+    [[nodiscard]] std::set<Guid> live_sources(const std::string& topic) const;
     void on_stored(const PendingPut& put, const store::PutResult& result, Now now);
     void serve_group(const store::OpenedGroup& stored, Now now);
 };

@@ -10,24 +10,9 @@
 namespace durability::store {
 namespace {
 
-constexpr std::uint64_t compared_at_once = 1U << 20U;
-
 Status sync_path(FileSystem& files, const std::string& path) {
     const auto file = files.open(path, OpenMode::read_write);
     return file ? (*file)->sync() : tl::unexpected(file.error());
-}
-
-bool is_same_sample(const TopicDescription& ours,
-                    const ContentSample& one,
-                    const TopicDescription& theirs,
-                    const ContentSample& other) {
-    const ContentWriter& writer = ours.writers[one.writer];
-    const ContentWriter& other_writer = theirs.writers[other.writer];
-    return one.meta.lifecycle == other.meta.lifecycle &&
-           one.meta.source_timestamp == other.meta.source_timestamp &&
-           (!one.payload.empty() || one.meta.key == other.meta.key) &&
-           std::ranges::equal(one.payload, other.payload) && writer.node == other_writer.node &&
-           ours.groups[writer.group].key == theirs.groups[other_writer.group].key;
 }
 
 tl::unexpected<Error> unknown_put() {
@@ -100,27 +85,12 @@ bool PutTable::begin_comparing(Put& put) {
         const auto open = [&] { return files_.open(segment.path, OpenMode::read_only); };
         return Snapshot::Origin{open, segment.path, segment.salt, segment.writer};
     };
-    put.old_content = std::make_unique<SnapshotContent>(
-        take_snapshot(*this, records_.table(), description.topic));
-    put.new_content = std::make_unique<SnapshotContent>(
-        Snapshot::make(description, indexes, origin_of, options_.limits.open_files / 4));
+    auto stored = take_snapshot(*this, records_.table(), description.topic);
+    auto given = Snapshot::make(description, indexes, origin_of, options_.limits.open_files / 4);
+    if (!stored || !given) return false;
+    put.comparison = std::make_unique<SnapshotComparison>(*std::move(stored), *std::move(given));
     put.stage = Stage::comparing;
     return true;
-}
-
-// What cannot be read counts as different, so a put heals it.
-std::optional<bool> PutTable::compare(Put& put) {
-    for (std::uint64_t bytes = 0; bytes < compared_at_once;) {
-        const auto ours = put.old_content->next();
-        const auto theirs = put.new_content->next();
-        if (!ours || !theirs) return false;
-        if (*ours == nullptr || *theirs == nullptr) return *ours == *theirs;
-        if (!is_same_sample(
-                put.old_content->description(), **ours, put.new_content->description(), **theirs))
-            return false;
-        bytes += largest_sample_header + (*ours)->payload.size();
-    }
-    return std::nullopt;
 }
 
 bool PutTable::work_due() const {
@@ -133,13 +103,12 @@ void PutTable::do_slice(Out& out) {
         puts_, Stage::comparing, [](const auto& one) { return one.second->stage; });
     if (found == puts_.end()) return;
     Put& put = *found->second;
-    const std::optional<bool> is_equal = compare(put);
+    const std::optional<bool> is_equal = put.comparison->step();
     if (!is_equal) return;
-    const TopicDescription& compared = put.old_content->description();
+    const TopicDescription& compared = put.comparison->first();
     if (*is_equal && compared.revision == state_of_topic(*this, compared.topic).revision)
         return finish(put, PutOutcome::Kind::same, out);
-    put.old_content.reset();
-    put.new_content.reset();
+    put.comparison.reset();
     prepare(put, out);
 }
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "store/operations/topic_replacement.hpp"
-#include "store/read/snapshot.hpp"
+#include "store/read/snapshot_comparison.hpp"
 
 #include <map>
 #include <memory>
@@ -50,15 +50,12 @@ class PutTable : private PutTableParts {
         Stage stage{Stage::staging};
         Status outcome{};  // of syncing its segments so far
         CommitPut request{};
-        std::vector<GroupHandle> pinned{};               // the groups that get samples
-        std::unique_ptr<SnapshotContent> old_content{};  // while comparing
-        std::unique_ptr<SnapshotContent> new_content{};
-        std::optional<TopicReplacement> replacement{};  // while committing
+        std::vector<GroupHandle> pinned{};                 // the groups that get samples
+        std::unique_ptr<SnapshotComparison> comparison{};  // while comparing
+        std::optional<TopicReplacement> replacement{};     // while committing
     };
 
     [[nodiscard]] bool begin_comparing(Put& put);
-    // Nothing: it is not known yet whether both contents are equal.
-    [[nodiscard]] static std::optional<bool> compare(Put& put);
     void prepare(Put& put, Out& out);
     // Nothing: the put goes on.
     [[nodiscard]] std::optional<Result<PutOutcome::Kind>> judge(Put& put, TopicReplacement& change);

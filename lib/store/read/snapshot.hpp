@@ -36,7 +36,8 @@ class Snapshot {
 
     [[nodiscard]] const TopicDescription& description() const { return description_; }
     [[nodiscard]] bool at_end() const { return runs_.empty(); }
-    // Replaces the content of `piece` with the next bytes, less than 1 MiB. Errors: corrupt, io.
+    // Replaces the content of `piece` with the next bytes, less than 1 MiB. A piece never ends
+    // inside a header. Errors: corrupt, io.
     [[nodiscard]] Status read(Buffer& piece);
 
   private:

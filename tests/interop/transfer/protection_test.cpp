@@ -1,8 +1,9 @@
 // Samples that were recorded under DDS Security are never served with less protection.
 #include "content.hpp"
-
 #include "interop/no_harm/scenario.hpp"
+
 #include "support/keystore.hpp"
+#include "support/places.hpp"
 
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
@@ -17,7 +18,8 @@ using Catch::Contains;
 constexpr std::string_view on_disk = "  - {topic: '/*', storage: disk}\n";
 
 struct Secured : test::Keystore {
-    explicit Secured(const test::GovernanceSpec& governance = {}, const test::EnclaveSpec& daemon = {})
+    explicit Secured(const test::GovernanceSpec& governance = {},
+                     const test::EnclaveSpec& daemon = {})
         : Keystore(governance) {
         add("/durabilityd", daemon);
     }
@@ -33,10 +35,28 @@ void restart(World& world, const std::string& security) {
 }
 
 bool is_withheld(const World& world) {
-    return run_tool(world, {"explain", "/map"}).find("durabilityctl adopt /map") != std::string::npos;
+    return run_tool(world, {"explain", "/map"}).find("durabilityctl adopt /map") !=
+           std::string::npos;
 }
 
-TEST_CASE("after security is switched off, subscribers get a protected topic only once it is adopted") {
+// What `durabilityctl web` answers when its page asks for the messages of /map.
+std::string messages_on_page(const World& world, Words words) {
+    words.insert(words.begin(),
+                 {"web", "--listen", "127.0.0.1:0", "--socket", address_of(world).socket_path});
+    test::Process web({test::program_path("durabilityctl"), words, {}});
+    const std::string url = web.wait_line("http://127.0.0.1:", patience).value_or(":0");
+    const std::string script = fmt::format(
+        "exec 3<>/dev/tcp/127.0.0.1/{}; printf 'GET /api/messages?{}/rt/map HTTP/1.0\\r\\n"
+        "Host: localhost\\r\\n\\r\\n' >&3; cat <&3; echo",
+        std::stoi(url.substr(url.rfind(':') + 1)),
+        world.domain());
+    test::Process client({"bash", {"-c", script}, {}});
+    REQUIRE(client.wait(patience));
+    return client.output();
+}
+
+TEST_CASE(
+    "after security is switched off, subscribers get a protected topic only once it is adopted") {
     for_each_vendor([](Site& site, Vendor vendor) {
         const Secured keystore;
         World& world = site.robot.world();
@@ -61,7 +81,8 @@ TEST_CASE("after security is switched off, subscribers get a protected topic onl
     });
 }
 
-TEST_CASE("a stricter governance serves stored samples; a weaker one or another authority does not") {
+TEST_CASE(
+    "a stricter governance serves stored samples; a weaker one or another authority does not") {
     test::GovernanceSpec signing;
     signing.topics.front().payload = signing.topics.front().submessage = "SIGN";
     const Secured keystore(signing);
@@ -74,9 +95,11 @@ TEST_CASE("a stricter governance serves stored samples; a weaker one or another 
     keystore.set_governance(test::governance_xml({}));
     restart(world, keystore.section());
     CHECK_FALSE(is_withheld(world));
-    CHECK_THAT(run_tool(world, {"adopt", "/map"}), Contains("no samples of the topic are withheld"));
+    CHECK_THAT(run_tool(world, {"adopt", "/map"}),
+               Contains("no samples of the topic are withheld"));
     put_as(stored, world, get(world, "/map"));
-    CHECK(get(world, "/map").description.groups.at(0).key.protection.payload == ProtectionKind::encrypt);
+    CHECK(get(world, "/map").description.groups.at(0).key.protection.payload ==
+          ProtectionKind::encrypt);
     keystore.set_governance(test::governance_xml(signing));
     restart(world, keystore.section());
     CHECK(is_withheld(world));
@@ -100,13 +123,17 @@ TEST_CASE("unprotected samples are withheld on a secured robot, also after an ea
     CHECK(is_withheld(world));
 }
 
-TEST_CASE("protected content keeps its protection in a put") {
+TEST_CASE("protected content keeps its protection in a put, and the web page hides it") {
     World world;
     restart(world, "");
     Content content = latched("/map", {"secret"});
-    content.description.groups.front().key.protection = {.authorities = Buffer(32, 1), .read_control = true};
+    content.description.groups.front().key.protection = {.authorities = Buffer(32, 1),
+                                                         .read_control = true};
     CHECK_THAT(put_as(stored, world, content).withheld, Contains("durabilityctl adopt /map"));
     CHECK(get(world, "/map").description.is_protected());
+    CHECK_THAT(messages_on_page(world, {}),
+               Contains("--show-protected") && Contains(R"("messages":[])"));
+    CHECK_THAT(messages_on_page(world, {"--show-protected"}), Contains("received_ms"));
     CHECK(is_withheld(world));
 }
 
@@ -119,7 +146,8 @@ TEST_CASE("a topic that the daemon's grant denies is neither served nor put") {
     (GENERATE(true, false) ? grant.publish : grant.subscribe) = {"rt/other"};
     keystore.set_permissions("/durabilityd", test::permissions_xml("/durabilityd", grant));
     restart(world, keystore.section());
-    CHECK_THAT(run_tool(world, {"events"}), Contains("AccessDenied") && !Contains("ServedFromStoredMeta"));
+    CHECK_THAT(run_tool(world, {"events"}),
+               Contains("AccessDenied") && !Contains("ServedFromStoredMeta"));
     CHECK_THAT(run_tool(world, {"explain", "/map"}), Contains("permissions"));
     CHECK(put(world, latched("/map", {"b"})).error().code == Errc::permission);
     put_as(stored, world, latched("/other", {"b"}));

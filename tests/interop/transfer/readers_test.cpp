@@ -1,6 +1,5 @@
 // What subscribers get of a put: H1, H2 and H6 of durabilityd-guarantees(7).
 #include "content.hpp"
-
 #include "interop/no_harm/scenario.hpp"
 
 #include <catch2/catch.hpp>
@@ -54,7 +53,8 @@ TEST_CASE("a put yields to a live publisher, brings an old value back, and is su
         site.robot.await_live_writers("/map", 0);
         put_as(stored, world, backup);
         expect_late_subscribers(site.robot, {{"/map", {"yesterday"}}});
-        latch_and_end(site.robot, {site.robot, vendor, "map_server"}, "/map", "tomorrow", Fate::ended);
+        latch_and_end(
+            site.robot, {site.robot, vendor, "map_server"}, "/map", "tomorrow", Fate::ended);
         await([&] { return get(world, "/map").samples.size() == 1; }, "the put is purged");
         expect_late_subscribers(site.robot, {{"/map", {"tomorrow"}}});
     });
@@ -78,6 +78,20 @@ TEST_CASE("a live publisher's transform wins over that of a put, frame by frame"
     });
 }
 
+TEST_CASE("a put does not yield to a publisher from before a reboot") {
+    run_once([](Site& site) {
+        site.robot.start_daemon(kept);
+        World& world = site.robot.world();
+        Node server(site.robot, Vendor::cyclone, "map_server");
+        server.latch_acknowledged("/map", "old");
+        world.stop_daemon();
+        server.end(Fate::killed);
+        std::filesystem::remove_all(world.directory() / "run");
+        world.start_daemon();
+        put_as(stored, world, latched("/map", {"new"}));
+    });
+}
+
 TEST_CASE("a subscriber that stayed gets what was put while the daemon was offline") {
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon(kept);
@@ -92,7 +106,8 @@ TEST_CASE("a subscriber that stayed gets what was put while the daemon was offli
         world.start_daemon();
         const auto sockets = site.robot.launch({"cat", "/proc/net/udp"});
         expect(sockets->wait(patience).has_value(), "the sockets are listed");
-        const auto fds = std::filesystem::path("/proc") / std::to_string(world.daemon().pid()) / "fd";
+        const auto fds =
+            std::filesystem::path("/proc") / std::to_string(world.daemon().pid()) / "fd";
         for (const auto& fd : std::filesystem::directory_iterator(fds)) {
             const std::string target = std::filesystem::read_symlink(fd);
             if (!target.starts_with("socket:[")) continue;
