@@ -50,9 +50,15 @@ std::string messages_on_page(const World& world, Words words) {
         "Host: localhost\\r\\n\\r\\n' >&3; cat <&3; echo",
         std::stoi(url.substr(url.rfind(':') + 1)),
         world.domain());
-    test::Process client({"bash", {"-c", script}, {}});
-    REQUIRE(client.wait(patience));
-    return client.output();
+    std::string answer;
+    // The server knows no store until the daemon has first answered it.
+    const auto finds_store = [&] {
+        test::Process client({"bash", {"-c", script}, {}});
+        answer = client.wait(patience) ? client.output() : "";
+        return answer.find("No such file") == std::string::npos;
+    };
+    REQUIRE(test::wait_until(finds_store, patience));
+    return answer;
 }
 
 TEST_CASE(
