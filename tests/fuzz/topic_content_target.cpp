@@ -29,7 +29,8 @@ Buffer decode_in_pieces(const TopicDescription& description, ByteView bytes, std
             continue;
         }
         const ByteView payload = (*sample)->payload;
-        require((*sample)->writer < description.writers.size() && payload.size() <= largest_payload);
+        require((*sample)->writer < description.writers.size() &&
+                payload.size() <= largest_payload);
         encode_sample_header(**sample, again);
         again.insert(again.end(), payload.begin(), payload.end());
     }
@@ -47,7 +48,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     require(decode_description(encoded) == description);
     const ByteView samples = in.rest();
     const Buffer whole = decode_in_pieces(*description, samples, size);
-    require(whole.size() <= samples.size() && std::equal(whole.begin(), whole.end(), samples.begin()));
+    require(whole.size() <= samples.size() &&
+            std::equal(whole.begin(), whole.end(), samples.begin()));
     for (const std::size_t piece : {1U, 50U})
         require(decode_in_pieces(*description, samples, piece) == whole);
     return 0;

@@ -40,7 +40,10 @@ auto last_result(StoreWorld& world) -> decltype(Answer::result) {
 
 // One writer for each group; the samples go to the writers in turn.
 struct Upload {
-    Upload(StoreWorld& target, std::uint64_t put_id, std::vector<GroupMeta> groups, PutMode mode = PutMode::replace)
+    Upload(StoreWorld& target,
+           std::uint64_t put_id,
+           std::vector<GroupMeta> groups,
+           PutMode mode = PutMode::replace)
         : world(target), id(put_id), writers(static_cast<std::uint32_t>(groups.size())) {
         BeginPut begin{.id = id, .description = {"t", std::move(groups)}, .mode = mode};
         for (std::uint32_t i = 0; i < writers; ++i)
@@ -70,7 +73,8 @@ struct Upload {
         world.out.clear();
         world.store->execute(CommitPut{1, id, std::move(live)}, world.out);
         world.work();
-        return last_result<PutAnswered>(world).map([](const PutResult& result) { return result.kind; });
+        return last_result<PutAnswered>(world).map(
+            [](const PutResult& result) { return result.kind; });
     }
 
     StoreWorld& world;
@@ -238,7 +242,8 @@ TEST_CASE_METHOD(Fixture, "restore replaces what was put, and gives way to what 
     CHECK(Upload(world, 8, {all}, PutMode::restore).add(payloads(2, 1)).commit() == Kind::stored);
     CHECK_FALSE(feed_of(world).topics.at(0).has_local_writer);
     record(all, payloads(3, 1));
-    CHECK(Upload(world, 9, {all}, PutMode::restore).add(payloads(9, 1)).commit() == Kind::kept_local);
+    CHECK(Upload(world, 9, {all}, PutMode::restore).add(payloads(9, 1)).commit() ==
+          Kind::kept_local);
     expect(payloads(2, 2));
 }
 
@@ -248,9 +253,11 @@ TEST_CASE_METHOD(Fixture, "the value of a live writer stays, and a put gets only
     const GroupHandle group = world.group(meta);
     world.append(group, writer_guid(1), 1, payload_of(50), key_of(0));
     world.append(group, writer_guid(2), 1, payload_of(51), key_of(5));
-    CHECK(Upload(world, 7, {meta}).add(payloads(1, 1), 100, true).commit({writer_guid(1)}) == Kind::kept_local);
+    CHECK(Upload(world, 7, {meta}).add(payloads(1, 1), 100, true).commit({writer_guid(1)}) ==
+          Kind::kept_local);
     CHECK(content_of(world) == payloads(50, 2));
-    CHECK(Upload(world, 8, {meta}).add(payloads(1, 2), 100, true).commit({writer_guid(1)}) == Kind::stored);
+    CHECK(Upload(world, 8, {meta}).add(payloads(1, 2), 100, true).commit({writer_guid(1)}) ==
+          Kind::stored);
     expect({payload_of(50), payload_of(2)});
 }
 
@@ -274,7 +281,8 @@ TEST_CASE_METHOD(Fixture, "a value that is published during a put is not replace
 }
 
 TEST_CASE_METHOD(Fixture, "KEEP_LAST keeps the newest samples of a put") {
-    CHECK(Upload(world, 7, {unkeyed_topic("t", keep_last(2))}).add(payloads(1, 30, 999)).commit() == Kind::stored);
+    CHECK(Upload(world, 7, {unkeyed_topic("t", keep_last(2))}).add(payloads(1, 30, 999)).commit() ==
+          Kind::stored);
     expect(payloads(29, 2, 999));
 }
 
@@ -317,9 +325,11 @@ TEST_CASE_METHOD(Fixture, "a put that is abandoned or ends amid a sample leaves 
 }
 
 TEST_CASE("a put is whole or absent after a power cut or a kill at any call") {
-    const PowerCut cut = GENERATE(PowerCut::drop_unsynced, PowerCut::keep_everything, PowerCut::mangle);
+    const PowerCut cut =
+        GENERATE(PowerCut::drop_unsynced, PowerCut::keep_everything, PowerCut::mangle);
     // Memory does not survive a power cut.
-    const StorageKind third = cut == PowerCut::keep_everything ? StorageKind::memory : StorageKind::disk;
+    const StorageKind third =
+        cut == PowerCut::keep_everything ? StorageKind::memory : StorageKind::disk;
     std::set<Payloads> seen;
     bool was_complete = false;
     for (std::uint64_t call = 1; !was_complete; ++call) {
@@ -362,8 +372,10 @@ TEST_CASE("a put is whole or absent after an I/O error at any call") {
     }
 }
 
-TEST_CASE_METHOD(Fixture, "a protected group is marked in its files, and does not expire while withheld") {
-    all.key.protection = {.authorities = Buffer(32, 7), .read_control = true, .payload = ProtectionKind::encrypt};
+TEST_CASE_METHOD(Fixture,
+                 "a protected group is marked in its files, and does not expire while withheld") {
+    all.key.protection = {
+        .authorities = Buffer(32, 7), .read_control = true, .payload = ProtectionKind::encrypt};
     all.contract.max_age = std::chrono::seconds{10};
     record(all, payloads(1, 2));
     REQUIRE(world.reopen());

@@ -152,8 +152,8 @@ Status PutFolders::move_files(FileSystem& files, const Place& place) {
     for (const DirectoryEntry& entry : *entries) {
         if (!is_staged_name(entry.name)) continue;
         const std::string target = join(place.parent, entry.name.substr(0, group_digits));
-        const Status moved = files.rename(join(place.folder, entry.name),
-                                          join(target, entry.name.substr(group_digits + 1)));
+        Status moved = files.rename(join(place.folder, entry.name),
+                                    join(target, entry.name.substr(group_digits + 1)));
         if (!moved) return moved;
         if (place.is_durable) targets.insert(target);
     }

@@ -1,8 +1,9 @@
 // A topic's content in memory, and its way to and from a world's daemon.
 #pragma once
 
-#include "control/transfer_client.hpp"
 #include "interop/harness.hpp"
+
+#include "control/transfer_client.hpp"
 
 #include <string>
 #include <vector>
@@ -21,7 +22,9 @@ struct Content {
 [[nodiscard]] control::DaemonAddress address_of(const World& world);
 // Throws at an error.
 [[nodiscard]] Content get(const World& world, const std::string& topic);
-[[nodiscard]] Result<PutOutcome> put(const World& world, const Content& content, PutOptions options = {});
+[[nodiscard]] Result<PutOutcome> put(const World& world,
+                                     const Content& content,
+                                     PutOptions options = {});
 // Throws unless the outcome is of that kind.
 PutOutcome put_as(PutOutcome::Kind kind, const World& world, const Content& content);
 

@@ -28,7 +28,7 @@ struct Daemon {
             return entry.path().filename().string().starts_with("put-");
         });
     }
-    World world{rules, "limits: {sample_size: 8MiB}\n"};
+    World world{rules, "limits: {sample_size: 6MiB}\n"};
 };
 
 TEST_CASE_METHOD(Daemon, "large and small samples come back as they were put, also after a kill") {
@@ -81,7 +81,7 @@ TEST_CASE_METHOD(Daemon, "a refusal names the fix, and changes nothing") {
                Contains("crash cover") && Contains("durabilityctl keep /covered"));
     CHECK_THAT(refusal(latched("/never", {"a"}), Errc::configuration), Contains("serve: never"));
     CHECK_THAT(
-        refusal(latched("/map", Words(4, std::string(9'000'000, 'a'))), Errc::resource_limit),
+        refusal(latched("/map", Words(4, std::string(7'000'000, 'a'))), Errc::resource_limit),
         Contains("limits.sample_size"));
     Content other_representation = latched("/map", {"b"});
     other_representation.payloads[0][1] = 7;
