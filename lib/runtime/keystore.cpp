@@ -75,7 +75,7 @@ class EnclaveFolder {
     [[nodiscard]] std::string cure(const std::string& file, Errc code) const {
         // Under the unit the file seems missing or closed, and no other advice would help.
         const bool is_hidden = config::is_hidden_from_unit(file);
-        const std::string hidden(config::hidden_keystore_advice);
+        std::string hidden(config::hidden_keystore_advice);
         if (is_hidden && !has_directory_entry(options_.keystore)) return hidden;
         std::string advice = "copy the file from the keystore again";
         if (code == Errc::permission) {

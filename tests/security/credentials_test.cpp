@@ -102,8 +102,8 @@ TEST_CASE("a peer is refused with the reason") {
     CHECK_THAT(verdict_on(*daemon, peer), Contains("signed with another key"));
     peer.permissions = keystore.files("/durabilityd").permissions;
     CHECK_THAT(verdict_on(*daemon, peer), Contains("has no grant with that subject_name"));
-    peer.permissions = genuine.permissions;
-    std::ranges::search(peer.permissions, std::string_view("2099-")).front() = '3';
+    std::string extended(genuine.permissions.begin(), genuine.permissions.end());
+    peer.permissions = bytes(extended.replace(extended.find("2099-"), 1, "3"));
     CHECK_THAT(verdict_on(*daemon, peer), Contains("changed after signing"));
     peer.permissions = bytes(test::permissions_xml("/talker", {}));
     CHECK_THAT(verdict_on(*daemon, peer), Contains("not a signed S/MIME document"));

@@ -342,7 +342,8 @@ Result<std::shared_ptr<const Credentials>> Credentials::make(const EnclaveFiles&
     auto trust = load_trust(files, domain, max_entries);
     if (!trust) return tl::unexpected(trust.error());
     // The certificate file is sent to every peer as it is.
-    if (!std::ranges::search(files.certificate, std::string_view("PRIVATE KEY-----")).empty())
+    const std::string published(files.certificate.begin(), files.certificate.end());
+    if (published.find("PRIVATE KEY-----") != std::string::npos)
         return refuse_enclave_file(
             names("cert.pem"), "holds a private key", "keep it in key.pem only");
     const auto own = check_identity(*trust, files.certificate, files.permissions, names);

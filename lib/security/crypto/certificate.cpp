@@ -176,7 +176,7 @@ Result<PrivateKey> PrivateKey::parse(ByteView pem) {
     if (!in) return fail(Errc::invalid_argument, "is empty");
     if (EVP_PKEY* key = PEM_read_bio_PrivateKey(in.get(), nullptr, x509::no_password, nullptr))
         return PrivateKey(key);
-    if (!std::ranges::search(pem, std::string_view("ENCRYPTED")).empty())
+    if (std::string(pem.begin(), pem.end()).find("ENCRYPTED") != std::string::npos)
         return fail(Errc::unsupported, "is protected by a password");
     return fail(Errc::invalid_argument, "holds no private key in PEM format");
 }
