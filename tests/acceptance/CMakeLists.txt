@@ -3,10 +3,10 @@ if(NOT TARGET durabilityd)
     return()
 endif()
 add_executable(acceptance
-    cycles.cpp installed_daemon.cpp main.cpp pairs.cpp ports.cpp report.cpp scenarios.cpp)
+    cycles.cpp installed_daemon.cpp main.cpp pairs.cpp ports.cpp report.cpp scenarios.cpp secured_peer.cpp)
 target_include_directories(acceptance PRIVATE ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(acceptance PRIVATE durability_warnings durability_sim_peers durability_test_processes
-    nlohmann_json::nlohmann_json Boost::program_options)
+    durability_test_keystore nlohmann_json::nlohmann_json Boost::program_options)
 target_precompile_headers(acceptance REUSE_FROM durability_test_processes)
 
 durabilityd_add_test(acceptance_test

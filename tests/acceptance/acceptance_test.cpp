@@ -54,7 +54,7 @@ TEST_CASE("an acceptance run fills every limit, gives all back, and says so in i
     const auto report = nlohmann::json::parse(in, nullptr, false);
     if (report.is_discarded()) FAIL(made.output);
     CHECK(report["daemon_version"].get<std::string>().starts_with("durabilityd "));
-    CHECK(report["limits"].size() > 8);
+    CHECK(report["limits"].size() > 13);
     for (const auto& limit : report["limits"]) {
         INFO(limit.dump(2));
         CHECK(limit["cycles"] == 3);

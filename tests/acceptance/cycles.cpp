@@ -128,15 +128,20 @@ CyclesReport run_cycles(const Scenario& scenario,
     report.name = scenario.name;
     report.limit = scenario.limit;
     report.capability = scenario.capability;
-    const std::string config = fmt::format(
+    std::string config = fmt::format(
         "limits: {}\n"
         "topics: [{{ topic: \"*\", serve: transient_local, storage: {}, "
         "contract: {{ history: keep_all }} }}]\n",
         scenario.limits,
         scenario.storage);
+    test::Keystore keystore;
+    if (scenario.is_secured) {
+        keystore.add("/durabilityd");
+        config += fmt::format("security: {{ keystore: {} }}\n", keystore.path());
+    }
     InstalledDaemon daemon(programs, port_base, config);
     test::Peers peers(port_base);
-    Stage stage{peers, daemon};
+    Stage stage{peers, daemon, keystore, port_base};
     Cycles cycle(scenario, stage, report);
     std::vector<double> times;
     while (report.cycles < cycles) {

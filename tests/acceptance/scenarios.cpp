@@ -1,5 +1,7 @@
 #include "acceptance/scenarios.hpp"
 
+#include "acceptance/secured_peer.hpp"
+
 #include "base/clock.hpp"
 
 #include <fmt/format.h>
@@ -64,6 +66,40 @@ void write_sample(Stage& stage, std::size_t size) {
 void purge_map(Stage& stage) {
     end_all(stage);
     stage.daemon.purge(map);
+}
+
+// A GUID begins with the vendor id. This one is above the daemon's, which therefore begins a
+// handshake; the application never answers.
+void announce_identity(Stage& stage, int /*index*/) {
+    stage.peers.start(VendorId{0xffff}).announce_identity(system_now());
+}
+
+// A secured peer does `action` again and again until the limit has refused it, and leaves.
+void be_refused(Stage& stage,
+                std::string_view limit,
+                const test::EnclaveSpec& enclave,
+                const std::function<void(SecuredPeer&)>& action) {
+    const auto refusals = [&] { return stage.daemon.limits().find(limit)->second.refused; };
+    const std::uint64_t before = refusals();
+    stage.keystore.add("/talker", enclave);
+    SecuredPeer peer(stage.keystore.files("/talker"), stage.port_base);
+    const auto is_refused = [&] {
+        action(peer);
+        return refusals() > before;
+    };
+    if (!peer.run_until(is_refused, step_patience))
+        throw std::runtime_error(fmt::format("waited in vain: {} refuses the peer", limit));
+}
+
+void present_large_grant(Stage& stage, int /*index*/) {
+    be_refused(
+        stage, "limits.grants", {.publish = std::vector<std::string>(16, "t")}, [](SecuredPeer&) {
+        });
+}
+
+void send_old_heartbeat(Stage& stage, int /*index*/) {
+    be_refused(
+        stage, "limits.replay_window", {}, [](SecuredPeer& peer) { peer.delay_heartbeat(8); });
 }
 
 const std::array all{
@@ -171,6 +207,36 @@ const std::array all{
                  stage.application->write(one, system_now(), 64);
              },
              purge_map},
+    Scenario{"handshakes with one address",
+             "limits.handshakes",
+             "{ handshakes: 8 }",
+             "DDS Security",
+             {"limits.remote_participants"},
+             nobody,
+             announce_identity,
+             end_all,
+             "disk",
+             true},
+    Scenario{"entries of a permissions document",
+             "limits.grants",
+             "{ grants: 16 }",
+             "DDS Security",
+             {"limits.remote_participants", "limits.handshakes"},
+             nobody,
+             present_large_grant,
+             end_all,
+             "disk",
+             true},
+    Scenario{"the age of a secured message",
+             "limits.replay_window",
+             "{ replay_window: 8 }",
+             "DDS Security",
+             {"limits.remote_participants", "limits.handshakes"},
+             nobody,
+             send_old_heartbeat,
+             end_all,
+             "disk",
+             true},
 };
 
 constexpr std::array not_filled{

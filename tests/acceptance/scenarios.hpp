@@ -4,6 +4,8 @@
 #include "acceptance/installed_daemon.hpp"
 #include "sim/udp_peers.hpp"
 
+#include "support/keystore.hpp"
+
 #include <functional>
 #include <span>
 #include <string_view>
@@ -14,6 +16,8 @@ namespace durability::acceptance {
 struct Stage {
     test::Peers& peers;
     const InstalledDaemon& daemon;
+    test::Keystore& keystore;  // the daemon has an enclave in it if the scenario is secured
+    std::uint16_t port_base{0};
     test::Application* application{nullptr};  // for what needs only one
     test::ModelWriter* writer{nullptr};
 };
@@ -32,6 +36,7 @@ struct Scenario {
     // All of them; called again when nothing came back of it.
     std::function<void(Stage&)> give_back;
     std::string_view storage{"disk"};
+    bool is_secured{false};
 };
 
 [[nodiscard]] std::span<const Scenario> scenarios();
