@@ -14,8 +14,8 @@ if(DURABILITYD_PEERS AND TARGET durabilityd)
         disk_sync.cpp robot_rows.cpp stream.cpp world.cpp)
     target_include_directories(durability_bench PRIVATE ${CMAKE_SOURCE_DIR}/tests)
     target_link_libraries(durability_bench
-        PRIVATE durability_warnings durability_sim_peers durability_test_processes durability::control durability::base
-            fmt::fmt nlohmann_json::nlohmann_json Boost::program_options)
+        PRIVATE durability_warnings durability_test_keystore durability_sim_peers durability_test_processes
+            durability::control durability::base fmt::fmt nlohmann_json::nlohmann_json Boost::program_options)
     # A report says what it compares with.
     find_package(CycloneDDS REQUIRED)
     find_package(fastdds QUIET)

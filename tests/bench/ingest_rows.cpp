@@ -26,13 +26,16 @@ struct Ingest {
     std::vector<Goal> goals;
     bool batched{false};
     bool beside_reader{false};
+    bool secured{false};
 };
 
 double take(const Settings& settings,
             const Stream& stream,
             const std::string& sync,
             bool in_memory = false) {
-    World world(settings.directory, {.sync = sync, .storage = in_memory ? "memory" : "disk"});
+    World world(
+        settings.directory,
+        {.sync = sync, .storage = in_memory ? "memory" : "disk", .secured = stream.secured});
     world.start_daemon();
     const double rate = into_daemon(world, stream);
     world.need_retained(stream.count);
@@ -55,7 +58,8 @@ Goal durable_goal() {
 }
 
 std::string workload_of(const Stream& stream) {
-    return fmt::format("ingest, Cyclone writer{}{}, {} of {} B",
+    return fmt::format("ingest, {}Cyclone writer{}{}, {} of {} B",
+                       stream.secured ? "secured " : "",
                        stream.batched ? " with batching" : "",
                        stream.beside_reader ? " and reader" : "",
                        grouped(stream.count),
@@ -63,8 +67,12 @@ std::string workload_of(const Stream& stream) {
 }
 
 Lines measure_ingest(const Settings& settings, const Ingest& what) {
-    const Stream stream{
-        settings.samples(what.samples), what.size, what.batched, what.beside_reader};
+    const Stream stream{settings.samples(what.samples),
+                        what.size,
+                        what.batched,
+                        what.beside_reader,
+                        "bench",
+                        what.secured};
     std::vector<double> theirs;
     std::vector<std::vector<double>> ours(what.goals.size());
     for (std::size_t i = 0; i < settings.runs; ++i) {
@@ -147,6 +155,13 @@ Lines ingest_beside_reader(const Settings& settings) {
                            {{"P3", 100'000, 100, {{"commit", 1.0}}, false, true},
                             {"P3", 100'000, 1'024, {{"commit", 1.0}}, false, true},
                             {"P3", 300'000, 100, {{"commit", 1.0}}, true, true}});
+}
+
+Lines ingest_secured(const Settings& settings) {
+    const std::vector<Goal> goals{{"commit", 0.9}};
+    return measure_ingests(settings,
+                           {{"S1", 100'000, 100, goals, false, false, true},
+                            {"S1", 5'000, 16 * 1'024, goals, false, false, true}});
 }
 
 Lines ingest_durable(const Settings& settings) {

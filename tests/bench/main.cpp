@@ -37,7 +37,8 @@ const std::vector<Named<Lines>>& rows() {
                                                {"R1", map_with_small_buffers},
                                                {"R2", map_with_loss},
                                                {"R3", live_map},
-{"R4", late_join_over_tcp}};
+                                               {"R4", late_join_over_tcp},
+                                               {"S1", ingest_secured}};
     return all;
 }
 

@@ -12,6 +12,8 @@ namespace durability::bench {
 [[nodiscard]] Lines ingest_batched(const Settings& settings);
 [[nodiscard]] Lines ingest_large(const Settings& settings);
 [[nodiscard]] Lines ingest_beside_reader(const Settings& settings);
+// With DDS Security and the governance of SROS 2, against a secured stock reader.
+[[nodiscard]] Lines ingest_secured(const Settings& settings);
 // Against Fast DDS with its own persistence.
 [[nodiscard]] Lines ingest_durable(const Settings& settings);
 // Late readers whose writer has gone, against the same vendor's own living writer.

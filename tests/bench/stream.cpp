@@ -50,7 +50,7 @@ void need_all(test::Process& reader, const Stream& stream) {
 }  // namespace
 
 double into_stock_reader(const Settings& settings, const Stream& stream) {
-    const World world(settings.directory);
+    const World world(settings.directory, {.secured = stream.secured});
     const auto reader = start_reader(world, stream);
     const auto other = stream.beside_reader ? start_reader(world, stream) : nullptr;
     const double rate = write_all(world, stream);

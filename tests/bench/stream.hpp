@@ -16,6 +16,7 @@ struct Stream {
     bool batched{false};  // the writer packs samples into datagrams (Cyclone's write batching)
     bool beside_reader{false};  // a stock reader takes them too
     std::string topic{"bench"};
+    bool secured{false};
 };
 
 // Samples acknowledged a second, by everybody. Throws when a reader does not get each sample once.

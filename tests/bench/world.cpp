@@ -71,6 +71,12 @@ World::World(const std::string& parent, const Service& service) : domain_(next_d
         service.storage,
         service.after,
         service.history);
+    if (!service.secured) return;
+    test::Keystore& keystore = keystore_.emplace();
+    keystore.add("/durabilityd");
+    keystore.add("/talker");
+    config << fmt::format("security: {{ keystore: {} }}\n", keystore.path());
+    add_peer_options({"--enclave", keystore.folder("/talker")});
 }
 
 World::~World() {

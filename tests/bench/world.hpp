@@ -3,6 +3,7 @@
 // of the process that failed.
 #pragma once
 
+#include "support/keystore.hpp"
 #include "support/process.hpp"
 
 #include <chrono>
@@ -48,6 +49,7 @@ struct Service {
     std::string history{"history: keep_all, max_samples: unlimited"};
     std::string storage{"disk"};
     std::string after{"any_end"};
+    bool secured{false};  // the daemon and all peers, with the governance of SROS 2
 };
 
 // What a daemon retains, over all topics.
@@ -68,7 +70,9 @@ class World {
     [[nodiscard]] std::filesystem::path state_directory() const { return directory_ / "state"; }
 
     // From now on every peer gets these options too.
-    void add_peer_options(Words options) { peer_options_ = std::move(options); }
+    void add_peer_options(const Words& options) {
+        peer_options_.insert(peer_options_.end(), options.begin(), options.end());
+    }
 
     // Starts the daemon and waits until it serves; answers the seconds that took.
     double start_daemon();
@@ -117,6 +121,7 @@ class World {
     std::uint32_t domain_;
     std::filesystem::path directory_;
     Words peer_options_;
+    std::optional<test::Keystore> keystore_;
     std::unique_ptr<test::Process> daemon_;
 };
 

@@ -252,7 +252,8 @@ class KeyType final : public FastType {
         return find_instance([&](std::uint32_t instance) {
             Sample sample;
             fill(&sample, instance, 0, {});
-            return handle_of(sample, false) == handle;
+            // With encrypted payloads, each handle is an MD5.
+            return handle_of(sample, false) == handle || handle_of(sample, true) == handle;
         });
     }
 

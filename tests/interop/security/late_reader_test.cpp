@@ -154,7 +154,15 @@ TEST_CASE("a second secured daemon takes the history from the first, and serves 
     world.start_daemon();
     world.record(nodes, 5);
 
-    World standby(world.domain(), serve_latched, world.security_section("/standby"));
+    // Without a live writer, a daemon takes only the topics that its rules name.
+    std::string rules;
+    for (const Node& node : nodes) {
+        rules += fmt::format(
+            "  - {{ topic: {}, serve: transient_local, "
+            "contract: {{ history: keep_all, cleanup_delay: infinite }} }}\n",
+            node.topic());
+    }
+    World standby(world.domain(), rules, world.security_section("/standby"));
     standby.start_daemon();
     for (const Node& node : nodes) {
         INFO(standby.daemon().output());

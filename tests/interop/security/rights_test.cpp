@@ -116,10 +116,14 @@ TEST_CASE("a daemon serves by itself once its certificate is valid") {
 TEST_CASE("unauthenticated peers get only the open topics of a governance that admits them") {
     const Node stranger{Vendor::cyclone, ""};
     const Node member;
-    SecuredWorld world({.allow_unauthenticated = true,
-                        .join_control = false,
-                        .message = "NONE",
-                        .topics = {{member.topic()}, test::TopicRuleSpec::open("*")}});
+    SecuredWorld world(
+        {.allow_unauthenticated = true,
+         .join_control = false,
+         // An unsecured Fast DDS ignores a participant that protects these.
+         .discovery = "NONE",
+         .liveliness = "NONE",
+         .message = "NONE",
+         .topics = {{member.topic(), false, false}, test::TopicRuleSpec::open("*")}});
     world.start_daemon();
     world.record({member}, 5);
     const auto reader = world.reader(stranger, member.topic(), {"--stay"});
@@ -160,7 +164,7 @@ TEST_CASE("what was recorded under security is withheld without it, until it is 
     expect_report(world, {"explain", member.topic()}, {"adopt"});
     CHECK_FALSE(has_sample(*reader));
 
-    INFO(run_tool(world, {"adopt", member.topic(), "--yes"}));
+    INFO(run_tool(world, {"adopt", member.topic()}));
     CHECK(flaws(*reader, 5) == "");
 }
 

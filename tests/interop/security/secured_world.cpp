@@ -36,7 +36,8 @@ std::string SecuredWorld::security_section(const std::string& enclave) const {
 }
 
 Words SecuredWorld::options_of(const Node& node, const std::string& topic, Words more) const {
-    more.insert(more.begin(), {"--topic", topic, "--durability", "transient_local"});
+    more.insert(more.begin(),
+                {"--topic", topic, "--durability", "transient_local", "--timeout", "60"});
     if (!node.enclave.empty())
         more.insert(more.end(), {"--enclave", keystore.folder(node.enclave)});
     return more;
