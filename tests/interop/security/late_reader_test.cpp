@@ -146,23 +146,23 @@ TEST_CASE("identities with RSA keys are served") {
     expect_service(world);
 }
 
-TEST_CASE("a second secured daemon takes the history from the first, and serves in its place") {
+TEST_CASE("a second secured daemon takes what it missed from the first, and serves in its place") {
     SecuredWorld world;
     world.secure("replay: { priority: 2 }\nshutdown: goodbye\n");
     world.keystore.add("/standby");
     const std::vector<Node> nodes{{Vendor::cyclone}, {Vendor::fastdds}};
+    World standby(world.domain(), serve_latched, world.security_section("/standby"));
     world.start_daemon();
-    world.record(nodes, 5);
-
-    // Without a live writer, a daemon takes only the topics that its rules name.
-    std::string rules;
+    standby.start_daemon();
+    world.event("PeerServiceFound");
+    world.record(nodes, 2, {"--wait-matched", "2"});
+    standby.kill_daemon();
     for (const Node& node : nodes) {
-        rules += fmt::format(
-            "  - {{ topic: {}, serve: transient_local, "
-            "contract: {{ history: keep_all, cleanup_delay: infinite }} }}\n",
-            node.topic());
+        const auto writer = world.writer(node, node.topic(), {"--count", "3", "--start-seq", "3"});
+        REQUIRE(not_acknowledged(*writer) == "");
+        meet(*writer, Fate::ended);
     }
-    World standby(world.domain(), rules, world.security_section("/standby"));
+
     standby.start_daemon();
     for (const Node& node : nodes) {
         INFO(standby.daemon().output());
