@@ -452,8 +452,8 @@ void Spdp::renew(GuidPrefix prefix,
     RemoteParticipant& remote = found->second;
     remote.heard = std::max(remote.heard, now);
     if (came_from != nullptr) follow_path(remote, *came_from, now);
-    const bool knows_us_now = addressed == Addressed::us && !remote.knows_us &&
-                              remote.admission != Admission::pending;
+    const bool knows_us_now =
+        addressed == Addressed::us && !remote.knows_us && remote.admission != Admission::pending;
     if (note_reached(remote, at) || knows_us_now) events_.push_back(ParticipantReachesUs{prefix});
     if (!knows_us_now) return;
     remote.knows_us = true;
@@ -557,6 +557,7 @@ void Spdp::tick(MonoTime now, rtps::Outbox& outbox) {
     expire_leases(now);
     report_overdue(now);
     greet_again(now, outbox);
+    send_reintroductions(outbox);
     probe_local_sockets(now, outbox);
     if (next_announcement_ <= now) {
         announce(outbox);
@@ -570,6 +571,7 @@ void Spdp::tick(MonoTime now, rtps::Outbox& outbox) {
 }
 
 MonoTime Spdp::next_deadline() const {
+    if (!reintroductions_.empty()) return MonoTime::min();
     const MonoTime lease = lease_checks_.empty() ? MonoTime::max() : lease_checks_.begin()->first;
     const MonoTime greeting = greetings_.empty() ? MonoTime::max() : greetings_.begin()->first;
     MonoTime due = std::min(

@@ -230,6 +230,8 @@ class Spdp {
     void remove(GuidPrefix prefix, LossReason reason);
     // The participant is reported as lost, but stays known, and waits for admission again.
     void suspend(const GuidPrefix& prefix);
+    // The next tick() sends the participant a goodbye and an announcement, so that it begins anew.
+    void reintroduce(const GuidPrefix& prefix) { reintroductions_.push_back(prefix); }
     // A number that is above all of earlier runs, for another best-effort writer.
     [[nodiscard]] SequenceNumber take_number() {
         return std::exchange(next_number_, next(next_number_));
@@ -406,6 +408,7 @@ class Spdp {
               ByteView payload,
               PayloadKind kind,
               rtps::Outbox& outbox);
+    void send_reintroductions(rtps::Outbox& outbox);
     void announce_soon(MonoTime now);
 
     ParticipantData own_;
@@ -415,6 +418,7 @@ class Spdp {
     rtps::DestinationPtr everybody_;
     SequenceNumber next_number_;
     std::vector<GuidPrefix> ignored_;
+    std::vector<GuidPrefix> reintroductions_;
 
     std::unordered_map<GuidPrefix, RemoteParticipant> participants_;
     std::map<GuidPrefix, Unreported> unreported_;

@@ -1,4 +1,5 @@
 // The part of Spdp for DDS Security, where an announcement alone proves nothing.
+#include "discovery/departure.hpp"
 #include "discovery/peer_facts.hpp"
 #include "discovery/spdp.hpp"
 
@@ -38,6 +39,19 @@ void Spdp::admit_unauthenticated(const GuidPrefix& prefix) {
     if (found == participants_.end() || found->second.admission != Admission::pending) return;
     found->second.admission = Admission::unauthenticated;
     if (unreported_.at(prefix).due == MonoTime::max()) report_found(prefix);
+}
+
+void Spdp::send_reintroductions(rtps::Outbox& outbox) {
+    for (const GuidPrefix& prefix : std::exchange(reintroductions_, {})) {
+        const RemoteParticipant* remote = find(prefix);
+        if (remote == nullptr) continue;
+        send(remote->metatraffic,
+             encode_departure(own_.guid),
+             encode_participant_key(own_.guid),
+             PayloadKind::key,
+             outbox);
+        announce_to(*remote, outbox);
+    }
 }
 
 void Spdp::suspend(const GuidPrefix& prefix) {

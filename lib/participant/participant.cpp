@@ -467,7 +467,7 @@ std::optional<rtps::Transmit> Participant::next_transmit() {
 
 void Participant::collect_events() {
     while (auto event = spdp_.next_event()) {
-        if (security_ && !tell_security(*event)) continue;
+        if (security_ && !security_->on_event(*event, last_input_)) continue;
         std::visit(
             [&](auto& found) {
                 using T = std::decay_t<decltype(found)>;
@@ -496,7 +496,7 @@ void Participant::collect_events() {
             *event);
     }
     while (auto event = sedp_.next_event()) {
-        if (security_ && !tell_security(*event)) continue;
+        if (security_ && !security_->on_event(*event)) continue;
         if (const auto* lost = std::get_if<discovery::ReaderLost>(&*event); lost && own_writer_)
             own_writer_->unmatch(lost->guid);
         std::visit([&](auto& found) { events_.emplace_back(std::move(found)); }, *event);

@@ -313,16 +313,13 @@ class Participant {
                   bool stays_on_host = false);
     // The writer's port is closed. True if a goodbye may still come through a discovery server.
     [[nodiscard]] bool may_have_exited(const Guid& writer, Probe& probe);
-    // Each takes the place of the unsecured way; participant_security.cpp.
+    // With DDS Security: participant_security.cpp.
     void receive_secured(const wire::Header& header,
                          ByteView datagram,
                          const Locator& from,
                          MonoTime now,
                          std::uint32_t at);
     [[nodiscard]] std::optional<rtps::Transmit> next_secured_transmit();
-    // False: the event ends here.
-    [[nodiscard]] bool tell_security(const discovery::SpdpEvent& event);
-    [[nodiscard]] bool tell_security(const discovery::SedpEvent& event);
     void collect_security_events();
     void share_keys(EntityId local, const Guid& remote);
     [[nodiscard]] std::optional<rtps::Transmit> next_announcement();

@@ -42,11 +42,7 @@ void Participant::receive_secured(const wire::Header& header,
     for (const security::OpenedSubmessage& opened : opener.opened()) {
         const wire::ReceiverState& state = opened.state;
         if (spdp_.is_ignored(state.source)) continue;
-        const auto is_authenticated = [&] {
-            const discovery::RemoteParticipant* remote = spdp_.find(state.source);
-            return remote != nullptr && remote->admission == discovery::Admission::authenticated;
-        };
-        if (opened.proves_life || !is_authenticated()) renew(state, from, now, at);
+        if (security_->renews_lease(opened)) renew(state, from, now, at);
         if (!security_->take(opened, now)) dispatch(opened.submessage, state, from, now, at);
     }
     credit(header.prefix, datagram.size(), now);
@@ -69,40 +65,6 @@ std::optional<rtps::Transmit> Participant::next_secured_transmit() {
     while (transmit && security_->unavailable())
         transmit = next();
     return transmit;
-}
-
-bool Participant::tell_security(const discovery::SpdpEvent& event) {
-    discovery::BuiltinEndpoints& secure_spdp = security_->secure_spdp();
-    if (const auto* announcement = std::get_if<discovery::UnprovenAnnouncement>(&event)) {
-        if (!security_->unavailable())
-            security_->peers().on_announcement(*announcement, last_input_);
-        return false;
-    }
-    if (const auto* found = std::get_if<discovery::ParticipantFound>(&event)) {
-        secure_spdp.add_participant(*found, last_input_, outbox_);
-    } else if (const auto* changed = std::get_if<discovery::ParticipantChanged>(&event)) {
-        secure_spdp.change_participant(changed->data, last_input_, outbox_);
-    } else if (const auto* lost = std::get_if<discovery::ParticipantLost>(&event)) {
-        secure_spdp.remove_participant(lost->prefix);
-        security_->peers().on_lost(lost->prefix, last_input_);
-    }
-    return true;
-}
-
-bool Participant::tell_security(const discovery::SedpEvent& event) {
-    security::EndpointAccess& endpoints = security_->endpoints();
-    if (const auto* writer = std::get_if<discovery::WriterFound>(&event)) {
-        endpoints.on_found(writer->data);
-    } else if (const auto* reader = std::get_if<discovery::ReaderFound>(&event)) {
-        endpoints.on_found(reader->data);
-    } else if (const auto* lost_writer = std::get_if<discovery::WriterLost>(&event)) {
-        endpoints.on_lost(lost_writer->guid, lost_writer->reason);
-    } else if (const auto* lost_reader = std::get_if<discovery::ReaderLost>(&event)) {
-        endpoints.on_lost(lost_reader->guid, lost_reader->reason);
-    } else if (const auto* known = std::get_if<discovery::LocalAcknowledged>(&event)) {
-        return endpoints.on_acknowledged(known->peer, known->local);
-    }
-    return true;
 }
 
 void Participant::collect_security_events() {

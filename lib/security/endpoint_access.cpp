@@ -106,10 +106,6 @@ std::optional<discovery::EndpointData> EndpointAccess::add_local(discovery::Endp
         write_sized(out, octets_of(partition));
     parts_.own.add(data.guid.entity, {rule.submessage, rule.payload}, scope);
     data.security_info = security_info_of(rule);
-    // Among owners of equal strength the lower GUID wins, and a certificate fixes the start of
-    // ours. A live writer must win over a replay all the same. Fast DDS has no strength below 0.
-    if (data.qos.ownership == OwnershipKind::exclusive && data.qos.ownership_strength > 0)
-        --data.qos.ownership_strength;
     return data;
 }
 

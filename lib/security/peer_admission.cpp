@@ -43,8 +43,7 @@ bool has_same_rights(const Identity& one, const Identity& other) {
 
 PeerAdmission::PeerAdmission(const SecurityParts& parts)
     : parts_(parts),
-      authenticator_({parts.context, parts.spdp, parts.notices},
-                     parts.limits.handshakes) {}
+      authenticator_({parts.context, parts.spdp, parts.notices}, parts.limits.handshakes) {}
 
 void PeerAdmission::on_announcement(const discovery::UnprovenAnnouncement& announcement,
                                     MonoTime now) {
@@ -57,7 +56,9 @@ void PeerAdmission::on_announcement(const discovery::UnprovenAnnouncement& annou
             presence.goodbye = now;
             presence.next_probe = now;
         }
-        if (announcement.is_goodbye || presence.asked != MonoTime::max()) due_ = now;
+        if (remote->confirmed && presence.asked != MonoTime::max())
+            presence.announced = std::min(presence.announced, now);
+        if (announcement.is_goodbye) due_ = now;
     } else if (remote->data.is_secured) {
         // A peer that is only remembered may have ended long ago.
         if (remote->confirmed) authenticator_.request(peer, now);
@@ -98,7 +99,7 @@ void PeerAdmission::on_key_exchange(const GuidPrefix& peer,
     if (!is_fresh || !std::holds_alternative<wire::AckNack>(submessage) ||
         !link->has_builtin_keys() || std::exchange(presence->second.is_proven, true))
         return;
-    presence->second.asked = MonoTime::max();
+    presence->second.asked = presence->second.announced = MonoTime::max();
     authenticator_.settle(peer);
     refused_.erase(peer);
     parts_.spdp.admit(link->data(), now);
@@ -192,7 +193,7 @@ MonoTime PeerAdmission::monitor(const GuidPrefix& peer, Presence& presence, Mono
     if (link->channel().next_deadline() <= now)
         parts_.links.edit(peer)->tick(now, parts_.key_outbox);
     if (presence.is_proven && remote->heard > presence.asked) {
-        presence.asked = MonoTime::max();
+        presence.asked = presence.announced = MonoTime::max();
         authenticator_.settle(peer);
     }
     if (remote->heard > after(presence.goodbye, goodbye_reordering))
@@ -218,9 +219,10 @@ MonoTime PeerAdmission::monitor(const GuidPrefix& peer, Presence& presence, Mono
         }
     }
     // The handshake runs beside the old keys. A peer that still has those ignores it.
-    if (is_silent && remote->confirmed && remote->announced >= presence.asked &&
-        std::exchange(presence.handled, remote->announced) != remote->announced)
+    if (now >= after(presence.announced, answer_timeout)) {
+        presence.announced = MonoTime::max();
         authenticator_.request(peer, now);
+    }
     return std::min(presence.next_probe, link->channel().next_deadline());
 }
 
@@ -229,6 +231,14 @@ void PeerAdmission::tick(MonoTime now) {
         cleanup_due_ = after(now, cleanup_interval);
         authenticator_.forget_unknown();
         parts_.links.expire(parts_.limits.lost_peers, now);
+    }
+    for (const GuidPrefix& peer : authenticator_.take_stalled(now)) {
+        // Fast DDS 2.9 can lose the match of its handshake endpoints when it discovers two
+        // participants at once. With keys, the peer may hold samples for us, and must not forget.
+        const discovery::RemoteParticipant* remote = parts_.spdp.find(peer);
+        if (remote != nullptr && remote->data.vendor == vendor::eprosima &&
+            remote->admission == Admission::pending && parts_.links.find(peer) == nullptr)
+            parts_.spdp.reintroduce(peer);
     }
     for (Authenticator::Outcome& outcome : authenticator_.tick(now)) {
         if (outcome.result) {

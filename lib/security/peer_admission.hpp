@@ -69,8 +69,8 @@ class PeerAdmission {
         MonoTime asked{MonoTime::max()};    // when the first unanswered probe was sent
         MonoTime goodbye{MonoTime::max()};  // when a clear goodbye came that is not disproved
         MonoTime next_probe{MonoTime::min()};
-        MonoTime handled{MonoTime::min()};  // the last announcement that led to a handshake
-        bool is_proven{false};              // the peer has answered under this link
+        MonoTime announced{MonoTime::max()};  // its first clear announcement since `asked`
+        bool is_proven{false};                // the peer has answered under this link
     };
 
     Presence& connect(const discovery::RemoteParticipant& remote, Link& link, MonoTime now);

@@ -17,7 +17,7 @@ Security::Security(SecurityOptions options,
     : options_(std::move(options)),
       string_limits_(sedp.string_limits),
       context_{*options_.credentials, machines.spdp.own(), string_limits_, {}},
-      key_outbox_({{}, vendor::own, options_.keys.secret.prefix}),
+      key_outbox_({{}, machines.spdp.own().vendor, options_.keys.secret.prefix}),
       own_(options_.keys.secret),
       parts_{context_,
              options_.limits,
@@ -57,7 +57,9 @@ bool Security::take(const OpenedSubmessage& opened, MonoTime now) {
         take_key_exchange(opened, now);
     } else if (opened.sender == secure::spdp_writer || opened.sender == secure::spdp_reader) {
         std::visit(
-            [&](const auto& part) { secure_spdp().on(part, opened.state, now, parts_.outbox); },
+            [&](const auto& part) {
+                secure_spdp_.endpoints().on(part, opened.state, now, parts_.outbox);
+            },
             opened.submessage);
         take_participant_news(now);
     } else {
@@ -95,6 +97,44 @@ void Security::take_participant_news(MonoTime now) {
     }
 }
 
+bool Security::renews_lease(const OpenedSubmessage& opened) const {
+    if (opened.proves_life) return true;
+    const discovery::RemoteParticipant* remote = parts_.spdp.find(opened.state.source);
+    return remote != nullptr && remote->admission != discovery::Admission::authenticated;
+}
+
+bool Security::on_event(const discovery::SpdpEvent& event, MonoTime now) {
+    discovery::BuiltinEndpoints& secure_spdp = secure_spdp_.endpoints();
+    if (const auto* announcement = std::get_if<discovery::UnprovenAnnouncement>(&event)) {
+        if (!unavailable()) peers_.on_announcement(*announcement, now);
+        return false;
+    }
+    if (const auto* found = std::get_if<discovery::ParticipantFound>(&event)) {
+        secure_spdp.add_participant(*found, now, parts_.outbox);
+    } else if (const auto* changed = std::get_if<discovery::ParticipantChanged>(&event)) {
+        secure_spdp.change_participant(changed->data, now, parts_.outbox);
+    } else if (const auto* lost = std::get_if<discovery::ParticipantLost>(&event)) {
+        secure_spdp.remove_participant(lost->prefix);
+        peers_.on_lost(lost->prefix, now);
+    }
+    return true;
+}
+
+bool Security::on_event(const discovery::SedpEvent& event) {
+    if (const auto* writer = std::get_if<discovery::WriterFound>(&event)) {
+        endpoints_.on_found(writer->data);
+    } else if (const auto* reader = std::get_if<discovery::ReaderFound>(&event)) {
+        endpoints_.on_found(reader->data);
+    } else if (const auto* lost_writer = std::get_if<discovery::WriterLost>(&event)) {
+        endpoints_.on_lost(lost_writer->guid, lost_writer->reason);
+    } else if (const auto* lost_reader = std::get_if<discovery::ReaderLost>(&event)) {
+        endpoints_.on_lost(lost_reader->guid, lost_reader->reason);
+    } else if (const auto* known = std::get_if<discovery::LocalAcknowledged>(&event)) {
+        return endpoints_.on_acknowledged(known->peer, known->local);
+    }
+    return true;
+}
+
 std::optional<rtps::Transmit> Security::next_transmit() {
     for (;;) {
         if (auto sealed = sealer_.next_transmit()) return sealed;
@@ -110,7 +150,7 @@ std::optional<rtps::Transmit> Security::next_transmit() {
 
 void Security::tick(MonoTime now) {
     if (peers_.next_deadline() <= now) peers_.tick(now);
-    if (secure_spdp().next_deadline() > now) return;
+    if (secure_spdp_.endpoints().next_deadline() > now) return;
     secure_spdp_.tick(now, parts_.outbox);
     take_participant_news(now);
 }

@@ -34,6 +34,7 @@ class Security {
     [[nodiscard]] const std::optional<Refusal>& unavailable() const { return validity_.refusal(); }
 
     [[nodiscard]] MessageOpener& opener() { return opener_; }
+    [[nodiscard]] bool renews_lease(const OpenedSubmessage& opened) const;
     // False if the submessage is for other endpoints than those of DDS Security.
     [[nodiscard]] bool take(const OpenedSubmessage& opened, MonoTime now);
     // Keys first, then what the participant's outbox holds.
@@ -43,8 +44,9 @@ class Security {
     [[nodiscard]] const PeerAdmission& peers() const { return peers_; }
     [[nodiscard]] EndpointAccess& endpoints() { return endpoints_; }
     [[nodiscard]] const EndpointAccess& endpoints() const { return endpoints_; }
-    // For the events of Spdp.
-    [[nodiscard]] discovery::BuiltinEndpoints& secure_spdp() { return secure_spdp_.endpoints(); }
+    // For each event of Spdp and of Sedp. False: the event ends here.
+    [[nodiscard]] bool on_event(const discovery::SpdpEvent& event, MonoTime now);
+    [[nodiscard]] bool on_event(const discovery::SedpEvent& event);
     // The own participant data has changed.
     void announce() { secure_spdp_.announce(context_.own); }
     void goodbye(MonoTime now) { secure_spdp_.goodbye(context_.own.guid, now, parts_.outbox); }

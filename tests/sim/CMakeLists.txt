@@ -9,13 +9,14 @@ target_precompile_headers(durability_sim_peers REUSE_FROM durability_test_proces
 file(GLOB days CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/days/*.cpp)
 add_library(durability_sim_world STATIC
     ${days}
+    enclaves.cpp
     sim_daemon.cpp
     world.cpp
     ../support/faulty_file_system.cpp
     ../support/ros_graph.cpp
     ../support/sim_network.cpp)
 target_link_libraries(durability_sim_world
-    PUBLIC durability_sim_peers durability::service Catch2::Catch2 PRIVATE durability_warnings)
+    PUBLIC durability_sim_peers durability::service durability_test_keystore Catch2::Catch2 PRIVATE durability_warnings)
 target_precompile_headers(durability_sim_world REUSE_FROM durability_test_processes)
 
 file(GLOB scenarios CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)

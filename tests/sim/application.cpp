@@ -1,5 +1,7 @@
 #include "sim/application.hpp"
 
+#include "security/security.hpp"
+
 #include "discovery/matching.hpp"
 #include "support/small_key.hpp"
 #include "wire/message_reader.hpp"
@@ -45,6 +47,7 @@ discovery::ParticipantData configured(discovery::ParticipantData data,
     data.lease = choice.lease;
     data.properties = choice.properties;
     if (choice.announces_multicast) data.metatraffic_multicast = data.default_multicast = {group};
+    if (choice.credentials) security::announce_security(*choice.credentials, data);
     return data;
 }
 
@@ -62,13 +65,36 @@ bool is_silent(const AppReader& reader) {
     return reader.data.qos.reliability == ReliabilityKind::best_effort;
 }
 
-discovery::SpdpOptions spdp_options(const Locator& group) {
+discovery::SpdpOptions spdp_options(const Locator& group, bool is_secured) {
     discovery::SpdpOptions options;
+    options.needs_admission = is_secured;
     options.announce_to = {group};
     return options;
 }
 
+discovery::SedpOptions sedp_options(bool is_secured,
+                                    const std::unique_ptr<security::Security>* security) {
+    discovery::SedpOptions options;
+    if (!is_secured) return options;
+    options.denial = [security](const discovery::EndpointData& remote) {
+        return (*security)->endpoints().denial(remote);
+    };
+    return options;
+}
+
+GuidPrefix fitted(GuidPrefix prefix, const CredentialsPtr& credentials) {
+    if (credentials) std::ranges::copy(credentials->own().guid_start(), prefix.octets.begin());
+    return prefix;
+}
+
 }  // namespace
+
+security::OwnSecret secret_for(const security::Credentials& credentials, GuidPrefix& prefix) {
+    security::OwnSecret secret = security::new_secret(credentials).value();
+    std::ranges::copy(credentials.own().guid_start(), prefix.octets.begin());
+    secret.prefix = prefix;
+    return secret;
+}
 
 std::string numbers(int first, int last) {
     std::string text;
@@ -93,15 +119,49 @@ Application::Application(GuidPrefix prefix,
                          Now now,
                          std::uint32_t domain,
                          const ParticipantChoice& choice)
-    : prefix_(prefix),
+    : credentials_(choice.credentials),
+      prefix_(fitted(prefix, credentials_)),
       vendor_(vendor),
       locator_(own),
       is_order_stable_(choice.is_order_stable),
-      out_(header_of(prefix, vendor)),
-      spdp_(configured(participant_data(prefix, vendor, own, domain), choice, group),
-            spdp_options(group)),
-      sedp_(prefix, {}) {
-    spdp_.start(now.mono, out_);
+      out_(header_of(prefix_, vendor)),
+      clear_out_(header_of(prefix_, vendor)),
+      spdp_(configured(participant_data(prefix_, vendor, own, domain), choice, group),
+            spdp_options(group, credentials_ != nullptr)),
+      sedp_(prefix_, sedp_options(credentials_ != nullptr, &security_)) {
+    if (credentials_) {
+        security_ = std::make_unique<security::Security>(
+            security::SecurityOptions{credentials_, {secret_for(*credentials_, prefix_)}},
+            discovery::SedpOptions{},
+            security::Security::Machines{spdp_, sedp_, out_});
+        security_->set_time(now);
+    }
+    spdp_.start(now.mono, announcements());
+}
+
+Application::~Application() = default;
+
+// Fast DDS 2 says goodbye only in clear.
+void Application::goodbye() {
+    if (security_ && vendor_ != vendor::eprosima) security_->goodbye({});
+    if (security_) {
+        // The disposals of its endpoints go first.
+        while (auto sealed = security_->next_transmit())
+            last_words_.push_back(*std::move(sealed));
+    }
+    spdp_.goodbye(announcements());
+}
+
+std::optional<rtps::Transmit> Application::next_transmit() {
+    if (!security_) return out_.next_transmit();
+    if (!last_words_.empty()) {
+        rtps::Transmit first = std::move(last_words_.front());
+        last_words_.pop_front();
+        return first;
+    }
+    if (auto announcement = clear_out_.next_transmit()) return announcement;
+    if (auto handshake = security_->peers().next_handshake()) return handshake;
+    return security_->next_transmit();
 }
 
 void Application::announce_shared_memory_only(Now now) {
@@ -146,7 +206,7 @@ discovery::EndpointData Application::announce(const EndpointChoice& choice, Enti
     data.qos.partitions = choice.partitions;
     data.qos.user_data.assign(choice.user_data.begin(), choice.user_data.end());
     if (choice.applies_depth) announce_depth_as_ros(data);
-    sedp_.announce(data);
+    sedp_.announce(security_ ? security_->endpoints().add_local(data).value() : data);
     return data;
 }
 
@@ -217,6 +277,7 @@ void Application::on_reader(const discovery::EndpointData& reader,
     if (to == nullptr) return;
     for (const auto& writer : std::span(writers_).subspan(first_writer)) {
         if (discovery::match(writer->data(), reader) != discovery::MismatchReason::none) continue;
+        if (security_) security_->endpoints().match(writer->guid().entity, reader.guid);
         writer->match(reader, to, now, out_);
     }
 }
@@ -230,6 +291,7 @@ void Application::join(AppReader& reader, const discovery::EndpointData& writer,
     const auto to = destination(writer.guid.prefix);
     if (to == nullptr || reader.deleted) return;
     if (discovery::match(writer, reader.data) != discovery::MismatchReason::none) return;
+    if (security_) security_->endpoints().match(reader.data.guid.entity, writer.guid);
     if (reader.own) {
         reader.own->match(writer.guid, to, {.resume_after = reader.had[writer.guid]}, now.mono);
         return;
@@ -256,16 +318,34 @@ void Application::on_gone(const Guid& endpoint, discovery::LossReason reason) {
 void Application::receive(ByteView datagram, const Locator& from, Now now) {
     wire::MessageReader message(datagram);
     if (!message.header() || message.header()->prefix == prefix_) return;
+    if (security_) return receive_secured(*message.header(), datagram, from, now);
     while (auto submessage = message.next()) {
         if (!*submessage) return;
         const wire::ReceiverState& state = message.state();
         if (state.destination != unknown_prefix && state.destination != prefix_) continue;
-        spdp_.renew(state.source,
-                    now.mono,
-                    state.destination == prefix_ ? discovery::Addressed::us
-                                                 : discovery::Addressed::everybody);
-        if (state.destination == prefix_) spdp_.note_answer(state.source);
+        renew(state, now);
         dispatch(**submessage, state, from, now);
+        collect(now);
+    }
+}
+
+void Application::renew(const wire::ReceiverState& state, Now now) {
+    spdp_.renew(
+        state.source,
+        now.mono,
+        state.destination == prefix_ ? discovery::Addressed::us : discovery::Addressed::everybody);
+    if (state.destination == prefix_) spdp_.note_answer(state.source);
+}
+
+void Application::receive_secured(const wire::Header& header,
+                                  ByteView datagram,
+                                  const Locator& from,
+                                  Now now) {
+    std::ignore = security_->opener().open(header, datagram);
+    for (const security::OpenedSubmessage& opened : security_->opener().opened()) {
+        if (security_->renews_lease(opened)) renew(opened.state, now);
+        if (!security_->take(opened, now.mono))
+            dispatch(opened.submessage, opened.state, from, now);
         collect(now);
     }
 }
@@ -293,7 +373,7 @@ void Application::dispatch(const wire::Submessage& submessage,
     };
     if (const auto* data = std::get_if<wire::Data>(&submessage)) {
         if (data->writer == entity::spdp_writer)
-            return spdp_.on_data(state, from, *data, now.mono, out_);
+            return spdp_.on_data(state, from, *data, now.mono, announcements());
         const Guid writer{state.source, data->writer};
         if (const auto proxy = proxies_->find(writer); proxy != proxies_->end()) {
             proxy->second.on_data(
@@ -360,7 +440,12 @@ void Application::take_received(AppReader& reader) {
 }
 
 void Application::collect(Now now) {
+    while (security_ && security_->next_notice()) {
+        // An application has no operator.
+    }
+    if (security_) std::ignore = security_->take_acknowledged();
     while (auto event = spdp_.next_event()) {
+        if (security_ && !security_->on_event(*event, now.mono)) continue;
         if (auto* found = std::get_if<discovery::ParticipantFound>(&*event)) {
             sedp_.add_participant(*found, now.mono, out_);
             if (types_) types_->add_participant(*found, now.mono, out_);
@@ -373,6 +458,7 @@ void Application::collect(Now now) {
         }
     }
     while (auto event = sedp_.next_event()) {
+        if (security_ && !security_->on_event(*event)) continue;
         if (auto* writer = std::get_if<discovery::WriterFound>(&*event))
             on_writer(writer->data, now);
         if (auto* reader = std::get_if<discovery::ReaderFound>(&*event))
@@ -386,7 +472,11 @@ void Application::collect(Now now) {
 
 void Application::turn(Now now) {
     answer_acknacks(now);
-    if (spdp_.next_deadline() <= now.mono) spdp_.tick(now.mono, out_);
+    if (spdp_.next_deadline() <= now.mono) spdp_.tick(now.mono, announcements());
+    if (security_) {
+        security_->set_time(now);
+        security_->tick(now.mono);
+    }
     collect(now);
     if (sedp_.next_deadline() <= now.mono) sedp_.tick(now.mono, out_);
     if (types_ && types_->next_deadline() <= now.mono) types_->tick(now.mono, out_);
@@ -404,6 +494,7 @@ void Application::turn(Now now) {
 
 MonoTime Application::next_deadline() const {
     MonoTime due = std::min(spdp_.next_deadline(), sedp_.next_deadline());
+    if (security_) due = std::min(due, security_->next_deadline());
     if (types_) due = std::min(due, types_->next_deadline());
     for (const auto& writer : writers_)
         due = std::min(due, writer->next_deadline());

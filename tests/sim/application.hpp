@@ -3,6 +3,7 @@
 // writers and Cyclone-DDS-like readers are models of their own, after the fact sheet (4.1, 12.1).
 #pragma once
 
+#include "security/security_options.hpp"
 #include "sim/cyclone_proxy.hpp"
 #include "sim/model_writer.hpp"
 #include "sim/sample.hpp"
@@ -15,6 +16,7 @@
 #include "rtps/stateful_reader.hpp"
 
 #include <array>
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -22,7 +24,16 @@
 #include <utility>
 #include <vector>
 
+namespace durability::security {
+class Security;
+}
+
 namespace durability::test {
+
+using CredentialsPtr = std::shared_ptr<const security::Credentials>;
+// A new secret for the prefix, whose first octets it makes fit the certificate.
+[[nodiscard]] security::OwnSecret secret_for(const security::Credentials& credentials,
+                                             GuidPrefix& prefix);
 
 struct EndpointChoice {
     std::string topic{"chatter"};
@@ -51,6 +62,7 @@ struct ParticipantChoice {
     // What it sends to one peer does not depend on who else is present. The machines of lib/ walk
     // hash tables, so ACKNACKs of one instant are answered in the order of GUIDs, not of arrival.
     bool is_order_stable{false};
+    CredentialsPtr credentials{};  // null: without DDS Security
 };
 
 inline constexpr std::array both_vendors{vendor::eprosima, vendor::eclipse};
@@ -85,6 +97,9 @@ class Application {
                 Now now,
                 std::uint32_t domain = 0,
                 const ParticipantChoice& choice = {});
+    Application(const Application&) = delete;
+    Application& operator=(const Application&) = delete;
+    ~Application();
 
     ModelWriter& create_writer(const EndpointChoice& choice, Now now);
     // One that is announced and never writes nor answers.
@@ -113,12 +128,13 @@ class Application {
     void announce_identity(Now now);
     // Disposes every endpoint, as an orderly shutdown does before goodbye().
     void retract_endpoints(Now now);
-    void goodbye() { spdp_.goodbye(out_); }
+    void goodbye();
 
     void receive(ByteView datagram, const Locator& from, Now now);
     void turn(Now now);
     [[nodiscard]] MonoTime next_deadline() const;
-    [[nodiscard]] std::optional<rtps::Transmit> next_transmit() { return out_.next_transmit(); }
+    [[nodiscard]] std::optional<rtps::Transmit> next_transmit();
+    [[nodiscard]] const CredentialsPtr& credentials() const { return credentials_; }
     [[nodiscard]] const Locator& locator() const { return locator_; }
     [[nodiscard]] const GuidPrefix& prefix() const { return prefix_; }
     [[nodiscard]] VendorId vendor() const { return vendor_; }
@@ -136,6 +152,12 @@ class Application {
                   const wire::ReceiverState& state,
                   const Locator& from,
                   Now now);
+    void receive_secured(const wire::Header& header,
+                         ByteView datagram,
+                         const Locator& from,
+                         Now now);
+    void renew(const wire::ReceiverState& state, Now now);
+    [[nodiscard]] rtps::Outbox& announcements() { return security_ ? clear_out_ : out_; }
     void collect(Now now);
     void on_writer(const discovery::EndpointData& writer, Now now);
     void on_reader(const discovery::EndpointData& reader, Now now, std::size_t first_writer = 0);
@@ -146,14 +168,18 @@ class Application {
     [[nodiscard]] rtps::DestinationPtr destination(const GuidPrefix& prefix) const;
     [[nodiscard]] bool shares_proxies() const { return vendor_ == vendor::eclipse; }
 
+    CredentialsPtr credentials_;
     GuidPrefix prefix_;
     VendorId vendor_;
     Locator locator_;
     bool is_order_stable_;
     std::multimap<std::pair<EntityId, Guid>, wire::AckNack> acknacks_;  // by writer and reader
     rtps::Outbox out_;
+    rtps::Outbox clear_out_;  // with DDS Security: for SPDP
     discovery::Spdp spdp_;
     discovery::Sedp sedp_;
+    std::unique_ptr<security::Security> security_;
+    std::deque<rtps::Transmit> last_words_;
     std::optional<discovery::TypeLookup> types_;
     std::uint32_t next_entity_{1};
     std::vector<std::unique_ptr<ModelWriter>> writers_;

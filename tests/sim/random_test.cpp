@@ -2,6 +2,7 @@
 // write, leave and die, the daemon is stopped, killed and cut off for less and more than a lease,
 // the network loses and reorders. Whatever happens, every reader ends up with what it is entitled
 // to, once, and in the order of each writer.
+#include "sim/enclaves.hpp"
 #include "sim/forgeries.hpp"
 #include "sim/schedules.hpp"
 #include "sim/world.hpp"
@@ -52,6 +53,8 @@ struct Ingredients {
     bool haste{false};
     // Writers may be of those that are silent once everything is acknowledged.
     bool silence{false};
+    // Everybody uses DDS Security.
+    const Enclaves* enclaves{nullptr};
 };
 
 // Pairs of a reader and a writer, and those to which the daemon gave a duplicate.
@@ -71,6 +74,7 @@ class Schedule {
             // A few samples out of order, of all writers together.
             world_.config.limits.buffers = 6'000;
         }
+        if (with_.enclaves != nullptr) world_.daemon_credentials = with_.enclaves->daemon;
         if (with_.haste) world_.turn_interval = (1 + below(100)) * 1ms;
         if (!with_.hardships) return;
         const std::array<Duration, 4> delays{infinite_duration, 0s, 1s, 20s};
@@ -180,6 +184,14 @@ class Schedule {
     }
     VendorId any_vendor() { return below(2) == 0 ? vendor::eprosima : vendor::eclipse; }
 
+    Application& start_application(VendorId vendor) {
+        if (with_.enclaves != nullptr) {
+            world_.application_credentials =
+                added_() % 2 == 0 ? with_.enclaves->below : with_.enclaves->above;
+        }
+        return world_.start_application(vendor);
+    }
+
     void act() {
         switch (below(9)) {
             case 0:
@@ -206,7 +218,7 @@ class Schedule {
         if (talkers_.size() >= 4) return write();
         const bool is_silent = with_.silence && added_() % 2 == 0;
         const VendorId vendor = !is_silent ? any_vendor() : below(2) == 0 ? dust_dds : rust_dds;
-        Application& application = world_.start_application(vendor);
+        Application& application = start_application(vendor);
         EndpointChoice choice;
         // It says nothing that anybody could follow, and is served like the others.
         if (added_() % 4 == 0)
@@ -230,7 +242,7 @@ class Schedule {
             application = applications_[below(applications_.size())];
         if (application == nullptr) {
             if (applications_.size() >= 5) return;
-            application = &world_.start_application(any_vendor());
+            application = &start_application(any_vendor());
             applications_.push_back(application);
         }
         // What it is given live before the daemon can know of it, the daemon cannot know of either.
@@ -662,6 +674,17 @@ TEST_CASE("and so it is while somebody forges messages") {
 
 TEST_CASE("and so it is where writers are silent once everything is acknowledged") {
     play(200, 68, [](std::uint64_t) { return Ingredients{.silence = true}; });
+}
+
+TEST_CASE("and so it is under DDS Security") {
+    const Enclaves enclaves;
+    play(60, 999, [&](std::uint64_t seed) {
+        return Ingredients{.reloads = seed % 5 == 0,
+                           .replacements = seed % 7 == 0,
+                           .lifts = seed % 2 == 0,
+                           .forgeries = seed % 3 == 0,
+                           .enclaves = &enclaves};
+    });
 }
 
 TEST_CASE("and so it is when several of these come together") {

@@ -52,12 +52,17 @@ void SimDaemon::begin_service(service::DomainOptions options, store::Inventory i
         };
         events_.on_trace("the service starts");
     }
+    options.credentials = addresses_.credentials;
     options.groups = std::move(inventory.groups);
     options.records = std::move(inventory.records);
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
         const auto port = static_cast<std::uint16_t>(addresses_.locators[side].port);
+        const auto& keys = addresses_.keys[side];
+        const bool lacks_keys =
+            addresses_.credentials && (!keys || keys->secret.prefix != addresses_.prefixes[side]);
+        if (addresses_.credentials) options.sides[side].keys = keys_of(side);
         options.sides[side].identity = {addresses_.prefixes[side], port, port};
-        options.sides[side].is_new = replacing_ || addresses_.are_new;
+        options.sides[side].is_new = replacing_ || addresses_.are_new || lacks_keys;
         options.sides[side].metatraffic = {addresses_.locators[side]};
         options.sides[side].user = {addresses_.locators[side]};
         options.own_addresses.push_back(addresses_.locators[side].ipv4());
@@ -69,6 +74,16 @@ void SimDaemon::begin_service(service::DomainOptions options, store::Inventory i
     replacing_ = false;
     service_ = std::make_unique<service::DomainService>(std::move(options), events_, rate_);
     service_->start(now);
+}
+
+security::StoredKeys SimDaemon::keys_of(service::Side side) {
+    std::optional<security::StoredKeys>& keys = addresses_.keys[side];
+    if (keys && keys->secret.prefix == addresses_.prefixes[side]) {
+        keys->secret = security::next_secret(security::encode_secret(keys->secret)).value();
+    } else {
+        keys = {secret_for(*addresses_.credentials, addresses_.prefixes[side])};
+    }
+    return *keys;
 }
 
 void SimDaemon::replace_participants(Now now) {
@@ -101,6 +116,11 @@ void SimDaemon::take_leave() {
 }
 
 std::optional<rtps::Transmit> SimDaemon::next_transmit(service::Side side) {
+    for (auto& [name, record] : service_->participant_of(side).take_key_records()) {
+        security::KeyRecords& stored = addresses_.keys[side]->records;
+        stored.erase(name);
+        if (!record.empty()) stored.emplace(name, std::move(record));
+    }
     auto& leaving = leaving_[side];
     if (leaving.empty()) return service_->participant_of(side).next_transmit();
     rtps::Transmit first = std::move(leaving.front());

@@ -2,6 +2,8 @@
 // takes simulated time for commands and for the disk; the files survive the daemon.
 #pragma once
 
+#include "sim/application.hpp"
+
 #include "base/time.hpp"
 #include "durability/config.hpp"
 #include "service/domain_service.hpp"
@@ -22,6 +24,9 @@ struct DaemonAddresses {
     bool are_new{false};       // other ones than in the run before
     bool has_loopback{false};  // the ports of `locators` are announced on 127.0.0.1 too
     std::string host_name{"simulated"};
+    CredentialsPtr credentials{};  // null: without DDS Security
+    // What the runtime directory holds; nothing: the participant must be a new one.
+    service::PerSide<std::optional<security::StoredKeys>> keys{};
 };
 
 class SimDaemon {
@@ -91,6 +96,7 @@ class SimDaemon {
     void run_store(Now now);
     void begin_sync(Now now, std::vector<store::Completion>& out);
     void begin_service(service::DomainOptions options, store::Inventory inventory, Now now);
+    [[nodiscard]] security::StoredKeys keys_of(service::Side side);
     void take_leave();
 
     service::EventLog events_;

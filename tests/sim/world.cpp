@@ -131,6 +131,8 @@ SimDaemon& World::start_daemon(std::size_t which) {
             network.set_locators(host.sides[side], {own, group_});
         }
     }
+    if (std::exchange(host.addresses.credentials, daemon_credentials) != daemon_credentials)
+        lose_keys(which);
     host.daemon =
         std::make_unique<SimDaemon>(host.files, config, host.addresses, now_, sweep_interval);
     host.addresses.are_new = false;
@@ -155,12 +157,21 @@ void World::end_daemon(Ending ending, std::size_t which) {
     }
     host.addresses = host.daemon->addresses();
     host.daemon.reset();
+    if (host.addresses.credentials && (ending == Ending::power_cut || ending == Ending::farewell))
+        lose_keys(which);
     host.files.restart(ending == Ending::power_cut ? PowerCut::drop_unsynced
                                                    : PowerCut::keep_everything);
     for (const SimNetwork::Machine machine : host.sides) {
         network.set_locators(machine, {});
         network.close(machine);
     }
+}
+
+void World::lose_keys(std::size_t which) {
+    DaemonAddresses& addresses = hosts_[which]->addresses;
+    addresses.keys = {};
+    for (GuidPrefix& prefix : addresses.prefixes)
+        ++prefix.octets[8];
 }
 
 void World::restart_machine(std::size_t which) {
@@ -199,8 +210,14 @@ Application& World::start_application(VendorId vendor, std::uint32_t network_add
         network.cut(process->machine, isolated);
         network.cut(isolated, process->machine);
     }
-    process->application = std::make_unique<Application>(
-        prefix_of(locators_.size(), vendor), vendor, own, group_, now_);
+    process->application =
+        std::make_unique<Application>(prefix_of(locators_.size(), vendor),
+                                      vendor,
+                                      own,
+                                      group_,
+                                      now_,
+                                      0,
+                                      ParticipantChoice{.credentials = application_credentials});
     locators_.push_back(own);
     processes_.push_back(std::move(process));
     turn_all();
@@ -258,7 +275,9 @@ Application& World::start_participant(const Application& first) {
         vendor::eclipse,
         own,
         group_,
-        now_);
+        now_,
+        0,
+        ParticipantChoice{.credentials = first.credentials()});
     process->application->join_process(first);
     processes_.push_back(std::move(process));
     turn_all();

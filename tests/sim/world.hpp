@@ -63,6 +63,10 @@ class World {
     void use_hosts(std::size_t count);
     Application& start_application(VendorId vendor, const Placement& placement);
 
+    // --- DDS Security, for those that start from now on; null: off. Not with a Placement.
+    CredentialsPtr daemon_credentials;
+    CredentialsPtr application_credentials;
+
     // --- the daemon, or that of the given number
     Duration sweep_interval{std::chrono::seconds{30}};  // of daemons that start
     Config config;  // in force at the next start; keeps everything, serves TRANSIENT_LOCAL writers
@@ -81,6 +85,8 @@ class World {
     void copy_identity(std::size_t from, std::size_t to);
     // Its next start is that of other participants at other addresses; its files stay.
     void move_daemon(std::size_t which = 0);
+    // The runtime directory is lost, so a secured daemon starts as other participants.
+    void lose_keys(std::size_t which = 0);
     // Where its store lies; outlives it.
     [[nodiscard]] FaultyFileSystem& files(std::size_t which = 0) { return hosts_[which]->files; }
     [[nodiscard]] bool has_daemon(std::size_t which = 0) const {

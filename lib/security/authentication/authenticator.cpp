@@ -10,12 +10,18 @@ constexpr std::string_view handshake_class = "dds.sec.auth";
 constexpr std::string_view handshake_suffix = ".handshake";
 constexpr Duration first_repetition = std::chrono::milliseconds{40};
 constexpr Duration longest_repetition = std::chrono::seconds{1};
+constexpr Duration stall_timeout = std::chrono::seconds{3};
 constexpr int steps_per_tick = 4;
 // A handshake is ten times as large as the announcement that asks for it, and that may name the
 // address of a victim. So each message from a stranger buys only this many in return.
 constexpr int credit_per_message = 2;
 
 }  // namespace
+
+void Authenticator::Attempt::wake(MonoTime now) {
+    ends = after(now, timeout);
+    stalls = refusal ? MonoTime::max() : after(now, stall_timeout);
+}
 
 bool Authenticator::initiates_with(const GuidPrefix& peer) const {
     return parts_.context.own.guid.prefix < peer;
@@ -26,7 +32,7 @@ void Authenticator::request(const GuidPrefix& peer, MonoTime now) {
     attempt.credit = credit_per_message;
     if (attempt.ends == MonoTime::max()) {
         attempt.wants_slot = initiates_with(peer) || attempt.handshake.has_value();
-        if (!attempt.wants_slot) attempt.ends = after(now, timeout);
+        if (!attempt.wants_slot) attempt.wake(now);
     }
     due_ = std::min(due_, now);
 }
@@ -84,11 +90,11 @@ bool Authenticator::take_slot(const GuidPrefix& peer, Attempt& attempt, MonoTime
                                       {peer, entity::participant},
                                       "limits.handshakes"});
         }
-        attempt.ends = MonoTime::max();
+        attempt.sleep();
         return false;
     }
     active_.emplace(peer, address);
-    attempt.ends = after(now, timeout);
+    attempt.wake(now);
     attempt.delay = first_repetition;
     attempt.wants_slot = attempt.was_refused = false;
     return true;
@@ -146,13 +152,13 @@ Authenticator::Outcome Authenticator::refuse(const GuidPrefix& peer,
     attempt.refusal = failure;
     // A refused peer must not keep others from their handshakes.
     active_.erase(peer);
-    attempt.ends = attempt.due = MonoTime::max();
+    attempt.sleep();
     return {peer, tl::unexpected(Refusal(failure))};
 }
 
 Authenticator::Outcome Authenticator::expire(const GuidPrefix& peer, Attempt& attempt) {
     active_.erase(peer);
-    attempt.ends = attempt.due = MonoTime::max();
+    attempt.sleep();
     Refusal refusal{"it does not complete the handshake",
                     "check that its enclave has the same authorities and governance as the "
                     "daemon's, and read its own log"};
@@ -185,14 +191,25 @@ void Authenticator::send(const GuidPrefix& peer, Attempt& attempt, MonoTime now)
     if (destination->is_stranger && attempt.credit == 0) return;
     attempt.credit = std::max(attempt.credit - 1, 0);
     channel_.send({attempt.identity,
-                            attempt.related,
-                            {peer, entity::participant},
-                            {},
-                            {},
-                            std::string(handshake_class),
-                            {attempt.handshake->token()}},
-                           parts_.spdp.take_number(),
-                           destination);
+                   attempt.related,
+                   {peer, entity::participant},
+                   {},
+                   {},
+                   std::string(handshake_class),
+                   {attempt.handshake->token()}},
+                  parts_.spdp.take_number(),
+                  destination);
+}
+
+std::vector<GuidPrefix> Authenticator::take_stalled(MonoTime now) {
+    std::vector<GuidPrefix> stalled;
+    if (now < due_) return stalled;
+    for (auto& [peer, attempt] : attempts_) {
+        if (now < attempt.stalls) continue;
+        attempt.stalls = MonoTime::max();
+        stalled.push_back(peer);
+    }
+    return stalled;
 }
 
 std::vector<Authenticator::Outcome> Authenticator::tick(MonoTime now) {
@@ -218,7 +235,7 @@ std::vector<Authenticator::Outcome> Authenticator::tick(MonoTime now) {
         } else if (attempt.due <= now) {
             send(peer, attempt, now);
         }
-        due_ = std::min({due_, attempt.ends, attempt.due});
+        due_ = std::min({due_, attempt.ends, attempt.due, attempt.stalls});
     }
     // Peers were left out, or a slot may have become free for one that came before.
     if (steps == steps_per_tick || !outcomes.empty()) due_ = now;

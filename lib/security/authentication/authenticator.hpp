@@ -46,6 +46,8 @@ class Authenticator {
 
     // Does the arithmetic of a few handshakes at most, so that a crowd does not stall the loop.
     [[nodiscard]] std::vector<Outcome> tick(MonoTime now);
+    // The peers whose handshake has taken much longer than one should; each once in a timeout.
+    [[nodiscard]] std::vector<GuidPrefix> take_stalled(MonoTime now);
     [[nodiscard]] MonoTime next_deadline() const { return due_; }
     // In clear. They have a budget of their own, because StrangerBudget is too small for them.
     [[nodiscard]] std::optional<rtps::Transmit> next_transmit() { return channel_.next_transmit(); }
@@ -66,10 +68,14 @@ class Authenticator {
         std::optional<Refusal> refusal;  // of the last message that was examined
         MonoTime ends{MonoTime::max()};  // max: dormant
         MonoTime due{MonoTime::max()};   // of the next repetition
+        MonoTime stalls{MonoTime::max()};
         Duration delay{};
         int credit{0};  // messages that may be sent while the peer is a stranger
         bool wants_slot{false};
         bool was_refused{false};
+
+        void wake(MonoTime now);
+        void sleep() { ends = due = stalls = MonoTime::max(); }
     };
 
     [[nodiscard]] bool initiates_with(const GuidPrefix& peer) const;

@@ -25,6 +25,9 @@ KeyChannel::Endpoints::Endpoints(const GuidPrefix& peer,
              {.first_number = first_number,
               .first_heartbeat_count = first_count,
               .max_changes = std::numeric_limits<std::size_t>::max(),
+              .repeat_after = {std::chrono::milliseconds{10},
+                               std::chrono::milliseconds{30},
+                               std::chrono::milliseconds{60}},
               .heartbeat_interval = std::chrono::milliseconds{20},
               .max_heartbeat_interval = std::chrono::milliseconds{500},
               .heartbeat_retries = std::numeric_limits<std::uint32_t>::max(),
@@ -74,7 +77,7 @@ std::vector<wire::SecurityMessage> KeyChannel::receive(const wire::Submessage& s
         reader.on_data_frag(writer, *fragment, invalid_timestamp, now, samples);
     } else if (const auto* heartbeat = std::get_if<wire::Heartbeat>(&submessage)) {
         reader.on_heartbeat(writer, *heartbeat, now, outbox, samples);
-        // Fast DDS numbers the tokens for all peers together, and its history may end lower.
+        // A peer cannot number from the start again without a new handshake.
         if (reader.numbering_restarted(writer)) reader.deny_restart(writer, now, outbox);
     } else if (const auto* gap = std::get_if<wire::Gap>(&submessage)) {
         reader.on_gap(writer, *gap, now, samples);

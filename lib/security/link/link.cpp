@@ -104,7 +104,7 @@ void Link::share_keys(EntityId local) {
         message.identity.source = {own_prefix_, wire::secure_entity::key_writer};
         message.destination_participant = data().guid;
         message.class_id = token_class_of(local);
-        for (const KeyMaterial& material : own_.keys_for(local, {peer, ids.second}))
+        for (const KeyMaterial& material : own_.keys_for(local, {peer, ids.second}, data().vendor))
             message.tokens.push_back(to_token(material));
         if (local != entity::participant) {
             message.destination_endpoint = {peer, ids.second};
@@ -158,7 +158,7 @@ void Link::receiver_keys(EntityId local, std::vector<SessionKey*>& keys) {
     for (auto& [ids, shared] : MatchesOf(shared_, local)) {
         if (!shared.receiver_key) {
             shared.receiver_key = SessionKey::for_receiver(
-                own_.keys_for(local, {data().guid.prefix, ids.second}).front());
+                own_.keys_for(local, {data().guid.prefix, ids.second}, data().vendor).front());
         }
         keys.push_back(&*shared.receiver_key);
     }

@@ -52,7 +52,9 @@ OwnKeys::Endpoint* OwnKeys::find(EntityId id) {
     return found == endpoints_.end() ? nullptr : &found->second;
 }
 
-std::vector<KeyMaterial> OwnKeys::keys_for(EntityId local, const Guid& remote) const {
+std::vector<KeyMaterial> OwnKeys::keys_for(EntityId local,
+                                           const Guid& remote,
+                                           VendorId vendor) const {
     const Endpoint& endpoint = endpoints_.at(local);
     std::vector<KeyMaterial> keys;
     if (endpoint.submessage_key) {
@@ -64,6 +66,12 @@ std::vector<KeyMaterial> OwnKeys::keys_for(EntityId local, const Guid& remote) c
         }
     }
     if (endpoint.payload_key) keys.push_back(payload_material(local, endpoint));
+    // A Fast DDS writer waits for a reader's key also where only payloads are protected.
+    if (keys.empty() && endpoint.protection.payload != ProtectionKind::none &&
+        vendor == vendor::eprosima) {
+        keys.push_back(submessage_material(local, endpoint));
+        keys.back().transformation = Transformation::aes256_gmac;
+    }
     return keys;
 }
 

@@ -62,7 +62,10 @@ class OwnKeys {
     [[nodiscard]] bool contains(EntityId id) const { return endpoints_.contains(id); }
 
     // What `remote` needs to open the traffic of `local`: the submessage key, then the payload key.
-    [[nodiscard]] std::vector<KeyMaterial> keys_for(EntityId local, const Guid& remote) const;
+    // `vendor` is that of `remote`.
+    [[nodiscard]] std::vector<KeyMaterial> keys_for(EntityId local,
+                                                    const Guid& remote,
+                                                    VendorId vendor) const;
 
     // One counter serves all keys.
     [[nodiscard]] Nonce next_nonce();
