@@ -106,6 +106,8 @@ std::optional<discovery::EndpointData> EndpointAccess::add_local(discovery::Endp
         write_sized(out, octets_of(partition));
     parts_.own.add(data.guid.entity, {rule.submessage, rule.payload}, scope);
     data.security_info = security_info_of(rule);
+    // An unsecured Fast DDS endpoint refuses an empty mask, and accepts an absent one.
+    if (data.security_info.attributes == SecurityInfo::is_valid) data.security_info = {};
     return data;
 }
 

@@ -20,6 +20,10 @@ constexpr Duration slow_probe_interval = std::chrono::milliseconds{500};
 constexpr Duration answer_timeout = std::chrono::seconds{1};
 // Messages that were on their way with a goodbye do not disprove it.
 constexpr Duration goodbye_reordering = std::chrono::milliseconds{100};
+// A lost peer keeps its link as long as the service remembers it. After a clear goodbye, a peer
+// that lives after all announces itself much sooner.
+constexpr Duration lost_link_timeout = std::chrono::hours{24};
+constexpr Duration departed_link_timeout = std::chrono::minutes{5};
 constexpr Duration cleanup_interval = std::chrono::seconds{30};
 
 // The standard demands little more than the GUID in a handshake. Stock peers sign everything.
@@ -116,11 +120,13 @@ void PeerAdmission::on_proven_goodbye(const GuidPrefix& peer) {
 void PeerAdmission::on_lost(const GuidPrefix& peer, MonoTime now) {
     if (parts_.spdp.find(peer) != nullptr) return;  // only suspended
     authenticator_.forget(peer);
-    present_.erase(peer);
+    const auto presence = present_.extract(peer);
+    const bool has_departed = presence && presence.mapped().goodbye != MonoTime::max();
     refused_.erase(peer);
     if (Link* const link = parts_.links.find(peer)) {
         link->channel().disconnect();
-        parts_.links.set_lost(peer, now);
+        parts_.links.set_lost(peer,
+                              after(now, has_departed ? departed_link_timeout : lost_link_timeout));
         parts_.links.expire(parts_.limits.lost_peers, now);
     }
 }
@@ -269,7 +275,7 @@ void PeerAdmission::restore(const KeyRecords& records, MonoTime now) {
             Link::restore(record, parts_.context, parts_.own, parts_.limits.replay_window, now);
         if (link && link->data().guid == *peer) {
             parts_.links.put(std::move(link));
-            parts_.links.set_lost(peer->prefix, now);
+            parts_.links.set_lost(peer->prefix, after(now, lost_link_timeout));
         } else {
             parts_.links.erase(peer->prefix);
         }

@@ -1,4 +1,4 @@
-// Participants with DDS Security (SROS 2), beside a daemon that does not speak it.
+// Participants with DDS Security (SROS 2), beside a daemon that has no keystore.
 #include "harness.hpp"
 
 #include "support/places.hpp"
@@ -69,7 +69,7 @@ TEST_CASE("a node with SROS 2 is named, with the reason why nothing of it is kep
     INFO(node->output());
     REQUIRE(line.has_value());
     CHECK(line->find("SROS 2") != std::string::npos);
-    CHECK(line->find("ROS_SECURITY_ENABLE=false") != std::string::npos);
+    CHECK(line->find("security.keystore") != std::string::npos);
     CHECK_FALSE(world.daemon().wait_line("latched_secret", 0ms));
 }
 

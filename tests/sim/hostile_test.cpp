@@ -104,7 +104,7 @@ TEST_CASE("a participant with DDS Security is told of once, and why nothing of i
         if (event.kind != EventKind::ParticipantSecured) continue;
         CHECK_THAT(to_line(event),
                    Contains(prefix) && Contains("name=/talker") && Contains("SROS 2") &&
-                       Contains("ROS_SECURITY_ENABLE=false"));
+                       Contains("security.keystore"));
     }
     const auto remarks = world.daemon().explain("chatter").remarks;
     REQUIRE(remarks.size() == 1);

@@ -7,8 +7,6 @@ namespace durability::security {
 namespace {
 
 constexpr std::string_view link_suffix = ".link";
-// As long as the service remembers a lost process.
-constexpr Duration lost_link_timeout = std::chrono::hours{24};
 
 }  // namespace
 
@@ -45,9 +43,9 @@ std::vector<GuidPrefix> LinkTable::peers() const {
 
 void LinkTable::expire(std::size_t max_lost, MonoTime now) {
     while (!lost_.empty()) {
-        const auto [peer, since] =
+        const auto [peer, expires] =
             *std::ranges::min_element(lost_, {}, [](const auto& entry) { return entry.second; });
-        if (lost_.size() <= max_lost && now < after(since, lost_link_timeout)) return;
+        if (lost_.size() <= max_lost && now < expires) return;
         erase(peer);
     }
 }

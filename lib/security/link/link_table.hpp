@@ -21,9 +21,9 @@ class LinkTable {
     void erase(const GuidPrefix& peer);
     [[nodiscard]] std::vector<GuidPrefix> peers() const;
 
-    void set_lost(const GuidPrefix& peer, MonoTime now) { lost_.try_emplace(peer, now); }
+    void set_lost(const GuidPrefix& peer, MonoTime expires) { lost_.try_emplace(peer, expires); }
     void set_present(const GuidPrefix& peer) { lost_.erase(peer); }
-    // Erases the links of peers that were lost a day ago, and the oldest beyond `max_lost`.
+    // Erases the links of lost peers that have expired, and the next ones beyond `max_lost`.
     void expire(std::size_t max_lost, MonoTime now);
 
     [[nodiscard]] static bool is_record(const std::string& name);
