@@ -9,7 +9,8 @@ durabilityd_add_test(fleet_test
     LABELS interop
     BY_CASE
     SOURCES computer.cpp fault_test.cpp fleet_test.cpp nats_server.cpp rights_test.cpp ../harness.cpp
-    LIBS durability::control nlohmann_json::nlohmann_json)
+            ../security/secured_world.cpp
+    LIBS durability::control durability_test_keystore nlohmann_json::nlohmann_json)
 add_dependencies(fleet_test durabilityd durabilityctl durability-fleet peer_cyclone peer_fastdds)
 
 add_test(NAME "interop_debian_13: fleet cluster"

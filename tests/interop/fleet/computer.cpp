@@ -8,29 +8,32 @@
 
 namespace durability::interop {
 
+constexpr std::string_view keep_maps = "  - { topic: '/*map', storage: disk }\n";
+
+Computer::Computer(const NatsServers& servers, std::string name, std::shared_ptr<World> world)
+    : servers_(servers), name_(std::move(name)), world_(std::move(world)) {}
+
 Computer::Computer(const NatsServers& servers, std::string name, const Computer* original)
     : servers_(servers),
       name_(std::move(name)),
-      world_(
-          original == nullptr
-              ? World("  - { topic: '/*map', storage: disk }\n")
-              : World(original->world_.domain(), "  - { topic: '/*map', storage: disk }\n", "")) {
+      world_(original == nullptr
+                 ? std::make_shared<World>(keep_maps)
+                 : std::make_shared<World>(original->world_->domain(), keep_maps, "")) {
     if (original != nullptr) {
         constexpr auto recursive = std::filesystem::copy_options::recursive;
         std::filesystem::copy(
-            original->world_.state_directory(), world_.state_directory(), recursive);
+            original->world_->state_directory(), world_->state_directory(), recursive);
         std::filesystem::copy(original->link_directory(), link_directory(), recursive);
         // The domain is the same, because it is part of the store; the two must not meet.
-        world_.add_daemon_options({"--offline"});
+        world_->add_daemon_options({"--offline"});
     }
-    world_.start_daemon();
+    world_->start_daemon();
 }
 
 void Computer::start_link(const std::string& max_rate) {
-    const std::string file = world_.directory() / "fleet.yaml";
-    std::ofstream(file) << servers_.settings_of(name_)
-                        << (name_ == "site" ? "send: [/site_map]\n"
-                                            : "send: [/map]\nreceive: [/site_map]\n")
+    const std::string file = world_->directory() / "fleet.yaml";
+    std::ofstream(file) << servers_.settings_of(name_) << "send: " << sent_
+                        << (name_ == "site" ? "\n" : "\nreceive: [/site_map]\n")
                         << "every: 1s\nmax_rate: " << max_rate << '\n';
     link_ = std::make_unique<test::Process>(test::Launch{test::program_path("durability-fleet"),
                                                          {"run",
@@ -39,7 +42,7 @@ void Computer::start_link(const std::string& max_rate) {
                                                           "--state-dir",
                                                           link_directory(),
                                                           "--socket",
-                                                          world_.directory() / "run/control.sock"},
+                                                          world_->directory() / "run/control.sock"},
                                                          {}});
     lines_seen_ = 0;
 }
@@ -68,23 +71,23 @@ test::Ran Computer::run(Words words) const {
 }
 
 void Computer::publish(const Map& map, const std::string& topic) {
-    const auto publisher = world_.publisher(Vendor::cyclone,
-                                            {"--topic",
-                                             topic,
-                                             "--durability",
-                                             "transient_local",
-                                             "--history",
-                                             "keep_last:1",
-                                             "--node",
-                                             "map_server",
-                                             "--count",
-                                             "1",
-                                             "--size",
-                                             std::to_string(map.size),
-                                             "--seed",
-                                             std::to_string(map.seed),
-                                             "--wait-matched",
-                                             "1"});
+    const auto publisher = world_->publisher(Vendor::cyclone,
+                                             {"--topic",
+                                              topic,
+                                              "--durability",
+                                              "transient_local",
+                                              "--history",
+                                              "keep_last:1",
+                                              "--node",
+                                              "map_server",
+                                              "--count",
+                                              "1",
+                                              "--size",
+                                              std::to_string(map.size),
+                                              "--seed",
+                                              std::to_string(map.seed),
+                                              "--wait-matched",
+                                              "1"});
     publisher->write_line("wait_acks");
     if (const std::string said = not_acknowledged(*publisher); !said.empty())
         throw std::runtime_error(said);
@@ -92,15 +95,15 @@ void Computer::publish(const Map& map, const std::string& topic) {
 }
 
 std::string Computer::flaws_of(const Map& map, const std::string& topic, Vendor vendor) const {
-    const auto subscriber = world_.subscriber(vendor,
-                                              {"--topic",
-                                               topic,
-                                               "--durability",
-                                               "transient_local",
-                                               "--expect",
-                                               "1",
-                                               "--seed",
-                                               std::to_string(map.seed)});
+    const auto subscriber = world_->subscriber(vendor,
+                                               {"--topic",
+                                                topic,
+                                                "--durability",
+                                                "transient_local",
+                                                "--expect",
+                                                "1",
+                                                "--seed",
+                                                std::to_string(map.seed)});
     return flaws(*subscriber, 1);
 }
 

@@ -23,9 +23,13 @@ class Computer {
   public:
     // Starts the daemon, with an empty store or with a copy of the disk of a stopped computer.
     Computer(const NatsServers& servers, std::string name, const Computer* original = nullptr);
+    // With a daemon that runs already.
+    Computer(const NatsServers& servers, std::string name, std::shared_ptr<World> world);
 
-    [[nodiscard]] World& world() { return world_; }
+    [[nodiscard]] World& world() { return *world_; }
 
+    // For the next start of the link.
+    void send(const std::string& topic) { sent_ = topic; }
     void start_link(const std::string& max_rate = "unlimited");
     void kill_link();
     // Waits for a line of the link that comes after the one that was awaited last.
@@ -33,7 +37,7 @@ class Computer {
     [[nodiscard]] bool has_said(const std::string& text) const;
     // Runs durability-fleet with this computer's settings.
     test::Ran run(Words words) const;
-    [[nodiscard]] std::string link_directory() const { return world_.directory() / "fleet"; }
+    [[nodiscard]] std::string link_directory() const { return world_->directory() / "fleet"; }
 
     // A stock publisher that ends once the daemon has the map.
     void publish(const Map& map, const std::string& topic = "rt/map");
@@ -45,7 +49,8 @@ class Computer {
   private:
     const NatsServers& servers_;
     std::string name_;
-    World world_;
+    std::string sent_{name_ == "site" ? "/site_map" : "/map"};
+    std::shared_ptr<World> world_;
     std::unique_ptr<test::Process> link_;
     std::size_t lines_seen_{0};
 };

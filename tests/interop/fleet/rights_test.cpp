@@ -1,4 +1,5 @@
 // TLS and rights as `server-config` sets them up, and what a member with a wrong set-up is told.
+#include "../security/secured_world.hpp"
 #include "computer.hpp"
 
 #include <catch2/catch.hpp>
@@ -51,6 +52,39 @@ TEST_CASE("a wrong TLS set-up is refused with its fix") {
         Contains("tls.certificate"));
     CHECK_THAT(status_with(servers.settings_of("stranger")), Contains("CN=stranger"));
     CHECK_THAT(status_with("name: r1\nservers: 127.0.0.1\ntls: none\n"), Contains("set up 'tls'"));
+}
+
+TEST_CASE("a secured topic leaves the robot only by its name, and keeps its protection") {
+    const NatsServers servers;
+    servers.set_up();
+    const auto world = std::make_shared<SecuredWorld>();
+    const Node node;
+    world->start_daemon();
+    world->record({node}, 3);
+    Computer robot(servers, "r1", world);
+    robot.send("latched_*");
+    robot.start_link();
+    robot.await("event=TopicNotSent");
+    CHECK(status_of(servers, "r1").at("topics").empty());
+    robot.kill_link();
+    robot.send(node.topic());
+    robot.start_link();
+    robot.await("event=TopicSent");
+
+    const std::string file = servers.path("r1.mcap");
+    CHECK_THAT(servers.run({"export", "r1", file}).output, Contains("is not encrypted"));
+    CHECK(std::filesystem::status(file).permissions() == std::filesystem::perms{0600});
+
+    // The store is replaced under the running link, first without DDS Security.
+    world->stop_daemon();
+    std::filesystem::remove_all(world->state_directory());
+    world->configure(serve_latched, "");
+    world->start_daemon();
+    robot.await("event=TopicWithheld");
+    world->stop_daemon();
+    world->secure();
+    world->start_daemon();
+    CHECK(world->late_flaws({node}, {node}, 3) == "");
 }
 
 TEST_CASE("setup may be repeated, and refuses replicas on an old server") {
