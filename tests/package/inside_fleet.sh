@@ -6,10 +6,10 @@ set -euo pipefail
 . /inside_lib.sh
 loopback_up
 rm -rf /run/systemd/system /etc/durabilityd /var/lib/durabilityd /var/lib/durability-fleet
-rm -f /usr/lib/*/libnats.so* /usr/lib/*/libprotobuf-c.so*
+rm -f /usr/lib/*/libnats.so*
 dpkg --no-triggers -i /new.deb /fleet.deb >$logs/dpkg 2>&1 || fail "durability-fleet cannot be installed"
 [ -L /etc/systemd/system/multi-user.target.wants/durability-fleet.service ] || fail "not enabled when new"
-durability-fleet --version >$logs/version 2>&1 || fail "durability-fleet does not run with the libraries that it brings"
+durability-fleet --version >$logs/version 2>&1 || fail "durability-fleet does not run with the libnats that it brings"
 
 printf 'name: site\nservers: 127.0.0.1\ntls: none\nsend: [kept]\n' >/etc/durabilityd/fleet.yaml
 nats-server --addr 127.0.0.1 --jetstream --store_dir /tmp/nats >$logs/server 2>&1 &

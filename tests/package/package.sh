@@ -156,7 +156,6 @@ libnats=$(readelf -d "$build/bin/durability-fleet" | grep -oE 'libnats\.so[.0-9]
 holds "$fleet" <<FILES
 -rwxr-xr-x root/root /usr/bin/durability-fleet
 -rw-r--r-- root/root /usr/lib/durability-fleet/$libnats
--rw-r--r-- root/root /usr/lib/durability-fleet/libprotobuf-c.so.1
 -rw-r--r-- root/root /usr/lib/systemd/system/durability-fleet.service
 -rw-r--r-- root/root /usr/lib/sysusers.d/durability-fleet.conf
 -rw-r--r-- root/root /usr/share/bash-completion/completions/durability-fleet
@@ -165,8 +164,8 @@ holds "$fleet" <<FILES
 -rw-r--r-- root/root /usr/share/doc/durability-fleet/copyright
 -rw-r--r-- root/root /usr/share/man/man8/durability-fleet.8.gz
 FILES
-if dpkg-deb -f "$fleet" Depends | grep -E 'libnats|libprotobuf'; then
-    echo "durability-fleet depends on libraries that it brings"
+if dpkg-deb -f "$fleet" Depends | grep libnats; then
+    echo "durability-fleet depends on libnats, which it brings"
     status=1
 fi
 triplet=$(dpkg-architecture -qDEB_HOST_MULTIARCH)

@@ -13,15 +13,10 @@ install(CODE "include(\"${PROJECT_BINARY_DIR}/install/InstallForPrefix.cmake\")
     durabilityd_install_fleet_unit()" COMPONENT fleet)
 
 # libnats has another name in each release of a distribution, and Debian 12 has no archive of it. A portable program
-# therefore brings the shared library, and the protobuf-c that this needs.
+# therefore brings the shared library. What that needs, OpenSSL and protobuf-c, has one name everywhere.
 if(DURABILITYD_PORTABLE)
-    find_library(DURABILITYD_PROTOBUF_C_LIBRARY libprotobuf-c.so.1)
-    foreach(library ${DURABILITYD_NATS_LIBRARY} ${DURABILITYD_PROTOBUF_C_LIBRARY})
-        if(library)
-            execute_process(COMMAND ${CMAKE_OBJDUMP} -p ${library} OUTPUT_VARIABLE headers COMMAND_ERROR_IS_FATAL ANY)
-            string(REGEX MATCH "SONAME +([^\n]+)" headers "${headers}")
-            file(REAL_PATH ${library} library)
-            install(FILES ${library} DESTINATION lib/durability-fleet RENAME ${CMAKE_MATCH_1} COMPONENT fleet)
-        endif()
-    endforeach()
+    execute_process(COMMAND ${CMAKE_OBJDUMP} -p ${DURABILITYD_NATS_LIBRARY} OUTPUT_VARIABLE headers COMMAND_ERROR_IS_FATAL ANY)
+    file(REAL_PATH ${DURABILITYD_NATS_LIBRARY} library)
+    string(REGEX MATCH "SONAME +([^\n]+)" headers "${headers}")
+    install(FILES ${library} DESTINATION lib/durability-fleet RENAME ${CMAKE_MATCH_1} COMPONENT fleet)
 endif()

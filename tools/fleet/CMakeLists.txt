@@ -27,8 +27,6 @@ target_include_directories(durability_fleet_program SYSTEM PRIVATE ${DURABILITYD
 add_executable(durability-fleet main.cpp)
 target_link_libraries(durability-fleet PRIVATE durability_warnings durability_fleet_program)
 if(DURABILITYD_PORTABLE)
-    # The package brings its own libnats (tools/build/InstallFleet.cmake). Unlike RUNPATH, RPATH also holds for the
-    # libraries that libnats needs.
+    # The package brings its own libnats (tools/build/InstallFleet.cmake).
     set_target_properties(durability-fleet PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/durability-fleet")
-    target_link_options(durability-fleet PRIVATE LINKER:--disable-new-dtags)
 endif()
