@@ -84,16 +84,17 @@ void measure_recording() {
         for (int pair = 0; pair < pairs; ++pair) {
             alone.push_back(record(robot, topic));
             robot.start_link("1MiB");
+            ::setpriority(PRIO_PROCESS, static_cast<id_t>(robot.link_pid()), 10);  // as in its unit
             robot.await("event=LinkUp");
             linked.push_back(record(robot, topic));
             robot.kill_link();
         }
-        fmt::print(
-            "| {} | {:.0f} | {:.0f} | {:.2f} |\n",
-            is_sent ? "sends the recorded topic each second" : "uploads a map of 30 MB at 1 MiB/s",
-            median(alone),
-            median(linked),
-            median(linked) / median(alone));
+        fmt::print("| {} | {:.0f} | {:.0f} | {:.2f} |\n",
+                   is_sent ? "sends the recorded topic each second"
+                           : "compresses 30 MB, and sends 1 MiB/s",
+                   median(alone),
+                   median(linked),
+                   median(linked) / median(alone));
     }
 }
 

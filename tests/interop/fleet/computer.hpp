@@ -31,6 +31,7 @@ class Computer {
     // For the next start of the link.
     void send(const std::string& topic) { sent_ = topic; }
     void start_link(const std::string& max_rate = "unlimited");
+    [[nodiscard]] pid_t link_pid() const { return link_->pid(); }
     void kill_link();
     // Waits for a line of the link that comes after the one that was awaited last.
     void await(const std::string& text);
