@@ -226,7 +226,8 @@ Buffer encode_participant(const ParticipantData& data) {
     }
     if (data.is_secured) {
         list.octets(pid::identity_token, wire::encode_token({std::string(identity_token_class)}));
-        list.octets(pid::permissions_token, wire::encode_token({std::string(permissions_token_class)}));
+        list.octets(pid::permissions_token,
+                    wire::encode_token({std::string(permissions_token_class)}));
     }
     if (data.security_info != SecurityInfo{})
         list.octets(pid::participant_security_info, data.security_info.encoded());

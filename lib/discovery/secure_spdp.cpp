@@ -9,11 +9,11 @@ namespace durability::discovery {
 
 SecureSpdp::SecureSpdp(const SedpOptions& options)
     : limits_(options.string_limits),
-      endpoints_({.first_number = options.first_number,
-                  .first_heartbeat_count = options.first_count},
-                 {.ack = rtps::AckPolicy::on_receipt,
-                  .limits = options.reader_limits,
-                  .first_count = options.first_count}),
+      endpoints_(
+          {.first_number = options.first_number, .first_heartbeat_count = options.first_count},
+          {.ack = rtps::AckPolicy::on_receipt,
+           .limits = options.reader_limits,
+           .first_count = options.first_count}),
       topic_(endpoints_.add_topic(wire::secure_entity::spdp_writer,
                                   wire::secure_entity::spdp_reader,
                                   builtin_endpoint::secure_participant_writer)) {}

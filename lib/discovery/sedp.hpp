@@ -182,7 +182,8 @@ class Sedp {
         return (info.has(SecurityInfo::discovery_protected) ? 2U : 0U) +
                (endpoint.is_writer() ? 0U : 1U);
     }
-    // Anybody can write on the plain topics, so those change nothing that the secure ones announced.
+    // Anybody can write on the plain topics, so those change nothing that the secure ones
+    // announced.
     [[nodiscard]] bool may_change(const Guid& announcer, const Guid& endpoint) const;
     // True if the participant is a new recipient.
     static bool admit(Local& local, const GuidPrefix& peer);

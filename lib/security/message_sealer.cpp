@@ -22,9 +22,10 @@ void MessageSealer::seal(const rtps::Transmit& clear, Traffic traffic) {
     const Job job{clear, links_.find(clear.receiver), protects_message};
     if (protects_message && job.link == nullptr) return;
     // A datagram that was to fit one packet still does, unless it has a single submessage.
-    const std::size_t limit = clear.datagram.size() <= rtps::ethernet_packet
-                                  ? rtps::ethernet_packet
-                                  : std::max(clear.datagram.size(), rtps::Outbox::default_max_datagram);
+    const std::size_t limit =
+        clear.datagram.size() <= rtps::ethernet_packet
+            ? rtps::ethernet_packet
+            : std::max(clear.datagram.size(), rtps::Outbox::default_max_datagram);
     const std::size_t overhead = wire::header_size + (protects_message ? frames_overhead(1) : 0);
     ByteView frames = ByteView(clear.datagram).subspan(wire::header_size);
     ByteView timestamp;  // the INFO_TS in force
@@ -38,7 +39,8 @@ void MessageSealer::seal(const rtps::Transmit& clear, Traffic traffic) {
         }
         submessage_.clear();
         if (!wire::has_content(*frame) || !seal_submessage(*frame, job.link, submessage_)) continue;
-        if (has_content && overhead + message_.size() + timestamp.size() + submessage_.size() > limit) {
+        if (has_content &&
+            overhead + message_.size() + timestamp.size() + submessage_.size() > limit) {
             end_message(job);
             begin_message(job);
             is_timestamp_written = false;
@@ -87,7 +89,8 @@ bool MessageSealer::seal_submessage(const wire::Frame& frame, Link* link, Buffer
     const EntityId local = endpoints->sender;
     if (local == wire::secure_entity::key_writer || local == wire::secure_entity::key_reader) {
         return link != nullptr &&
-               seal_frames(prefix_id, {link->exchange_key(), own_.next_nonce()}, frame.whole(), out);
+               seal_frames(
+                   prefix_id, {link->exchange_key(), own_.next_nonce()}, frame.whole(), out);
     }
     OwnKeys::Endpoint* const endpoint = own_.find(local);
     if (endpoint == nullptr) return false;

@@ -2,9 +2,10 @@
 // protected is dropped; nothing ever goes out in clear instead.
 #pragma once
 
-#include "rtps/outbox.hpp"
 #include "security/link/link_table.hpp"
 #include "security/transform/envelope.hpp"
+
+#include "rtps/outbox.hpp"
 #include "wire/message_reader.hpp"
 
 #include <deque>
@@ -36,11 +37,8 @@ class MessageSealer {
     // Both append to `out`. False: the submessage must be dropped.
     [[nodiscard]] bool seal_submessage(const wire::Frame& frame, Link* link, Buffer& out);
     [[nodiscard]] bool seal_payload_in(const wire::Frame& frame, SessionKey& key, Buffer& out);
-    [[nodiscard]] bool wrap(std::uint8_t prefix_id,
-                            EntityId local,
-                            Link& link,
-                            ByteView clear,
-                            Buffer& out);
+    [[nodiscard]] bool wrap(
+        std::uint8_t prefix_id, EntityId local, Link& link, ByteView clear, Buffer& out);
     void begin_message(const Job& job);
     void end_message(const Job& job);
 

@@ -7,8 +7,7 @@
 
 namespace durability::wire {
 
-MessageReader::MessageReader(ByteView datagram)
-    : header_(decode_header(datagram)) {
+MessageReader::MessageReader(ByteView datagram) : header_(decode_header(datagram)) {
     if (!header_) return;
     rest_ = datagram.subspan(std::min(header_size, datagram.size()));
     state_.source = header_->prefix;

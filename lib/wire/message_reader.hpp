@@ -53,7 +53,7 @@ class MessageReader {
     void note_skipped(const Frame& frame);
     void end() { rest_ = {}; }
 
-    ByteView rest_;  // of the datagram
+    ByteView rest_;                  // of the datagram
     std::uint8_t wrapped_until_{0};  // the kind of the submessage that ends the wrapping; 0: none
     Decoded<Header> header_;
     ReceiverState state_;

@@ -1,4 +1,5 @@
-// Tokens, and the sample that carries handshakes and keys (DDS Security 1.1, 7.2.3 and 7.2.6). Pure.
+// Tokens, and the sample that carries handshakes and keys (DDS Security 1.1, 7.2.3 and 7.2.6).
+// Pure.
 #pragma once
 
 #include "base/bytes.hpp"

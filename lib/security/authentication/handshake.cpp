@@ -1,9 +1,10 @@
 #include "security/authentication/handshake.hpp"
 
-#include "base/sha256.hpp"
-#include "base/text.hpp"
 #include "security/crypto/octets.hpp"
 #include "security/crypto/symmetric.hpp"
+
+#include "base/sha256.hpp"
+#include "base/text.hpp"
 #include "wire/cdr.hpp"
 #include "wire/parameter_list.hpp"
 
@@ -125,7 +126,8 @@ tl::expected<CertifiedPeer, Handshake::Failure> certify(const HandshakeContext& 
         return handshake_failure("its handshake describes another participant");
     const auto start = identity->guid_start();
     if (!std::equal(start.begin(), start.end(), peer.octets.begin()))
-        return handshake_failure(fmt::format("its GUID does not belong to {}", identity->subject()));
+        return handshake_failure(
+            fmt::format("its GUID does not belong to {}", identity->subject()));
     if (data->domain_id && context.own.domain_id && data->domain_id != context.own.domain_id)
         return handshake_failure("its handshake is for another domain");
     return CertifiedPeer{*std::move(identity), *std::move(data)};
@@ -135,7 +137,8 @@ tl::expected<CertifiedPeer, Handshake::Failure> certify(const HandshakeContext& 
 Agreement agreement_of(CertifiedPeer peer, ByteView secret, const wire::Token& transcript) {
     const ByteView first = transcript.value_of("challenge1");
     const ByteView second = transcript.value_of("challenge2");
-    const auto derive = [hash = sha256(secret)](ByteView one, std::string_view use, ByteView other) {
+    const auto derive = [hash = sha256(secret)](
+                            ByteView one, std::string_view use, ByteView other) {
         return joined({hmac_sha256(sha256(joined({one, octets_of(use), other})), hash)});
     };
     return {std::move(peer),
@@ -199,7 +202,8 @@ tl::expected<Handshake, Handshake::Failure> Handshake::initiate(const HandshakeC
     auto ephemeral = KeyAgreement::generate(KeyAgreement::elliptic_curve);
     auto challenge = random_bytes(challenge_size);
     if (!ephemeral || !challenge)
-        return handshake_failure("OpenSSL makes no key", "check the system's OpenSSL configuration");
+        return handshake_failure("OpenSSL makes no key",
+                                 "check the system's OpenSSL configuration");
     wire::Token token = own_credentials(request_class, context, KeyAgreement::elliptic_curve);
     // Fast DDS demands the properties that the standard calls optional.
     token.properties.push_back({"hash_c1", hash_of_credentials(token)});

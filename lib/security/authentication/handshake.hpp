@@ -2,9 +2,10 @@
 // Final. It makes and checks the three tokens; when to send them is up to the caller.
 #pragma once
 
-#include "discovery/participant_data.hpp"
 #include "security/authentication/credentials.hpp"
 #include "security/crypto/key_agreement.hpp"
+
+#include "discovery/participant_data.hpp"
 #include "wire/security_message.hpp"
 
 #include <optional>

@@ -54,8 +54,8 @@ void HandshakeChannel::send(const wire::SecurityMessage& message,
     const ByteView payload = encoded;
     if (payload.size() <= fragment_size) {
         outbox_.data(destination,
-                    {handshake_reader, handshake_writer, number, {}, payload, PayloadKind::data},
-                    invalid_timestamp);
+                     {handshake_reader, handshake_writer, number, {}, payload, PayloadKind::data},
+                     invalid_timestamp);
         return;
     }
     wire::DataFragFields fields;

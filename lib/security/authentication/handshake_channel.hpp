@@ -22,8 +22,8 @@ class HandshakeChannel {
     void forget(const GuidPrefix& sender);
     // `number` must be above all earlier ones, also when the message is repeated.
     void send(const wire::SecurityMessage& message,
-                     SequenceNumber number,
-                     const rtps::DestinationPtr& destination);
+              SequenceNumber number,
+              const rtps::DestinationPtr& destination);
     [[nodiscard]] std::optional<rtps::Transmit> next_transmit() { return outbox_.next_transmit(); }
 
   private:

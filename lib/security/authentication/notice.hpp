@@ -1,9 +1,10 @@
 // What DDS Security reports to the service, and hands over to be stored.
 #pragma once
 
+#include "security/access_control/refusal.hpp"
+
 #include "base/bytes.hpp"
 #include "model/guid.hpp"
-#include "security/access_control/refusal.hpp"
 
 #include <cstdint>
 #include <deque>

@@ -1,9 +1,9 @@
 #include "security/crypto/key_agreement.hpp"
 
+#include <algorithm>
+
 #include <openssl/err.h>
 #include <openssl/evp.h>
-
-#include <algorithm>
 
 namespace durability::security {
 namespace {

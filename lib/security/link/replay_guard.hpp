@@ -3,6 +3,7 @@
 
 #include "security/transform/peer_keys.hpp"
 #include "security/transform/replay_window.hpp"
+
 #include "wire/submessage.hpp"
 
 #include <map>

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "security/transform/key_material.hpp"
+
 #include "wire/frame.hpp"
 
 #include <optional>

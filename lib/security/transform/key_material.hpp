@@ -1,9 +1,10 @@
 // The keys of the built-in cryptographic plugin (DDS Security 1.1, 9.5.2.1.1 and 9.5.3.3.3).
 #pragma once
 
+#include "security/crypto/symmetric.hpp"
+
 #include "base/bytes.hpp"
 #include "model/protection.hpp"
-#include "security/crypto/symmetric.hpp"
 #include "wire/security_message.hpp"
 
 #include <optional>

@@ -69,7 +69,8 @@ bool PeerKeys::make_room(const Filter& is_pending, MonoTime now) {
     if (has_room()) return true;
     std::set<EndpointPair> expired;
     for (const auto& [pair, received] : received_) {
-        if (is_pending(pair) && after(received.at, pending_key_timeout) <= now) expired.insert(pair);
+        if (is_pending(pair) && after(received.at, pending_key_timeout) <= now)
+            expired.insert(pair);
     }
     erase_if([&](const EndpointPair& pair) { return expired.contains(pair); });
     return has_room();

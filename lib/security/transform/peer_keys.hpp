@@ -1,11 +1,12 @@
 // The keys that one authenticated peer has sent, for itself and for its endpoints.
 #pragma once
 
+#include "security/transform/key_material.hpp"
+
 #include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
 #include "base/time.hpp"
 #include "model/guid.hpp"
-#include "security/transform/key_material.hpp"
 
 #include <functional>
 #include <map>
