@@ -1,6 +1,19 @@
 #include "store/write/sync_work.hpp"
 
 namespace durability::store {
+namespace {
+
+// A chore fails with the first of its groups whose sync has failed.
+Status carry_out(Chore& chore, const SyncWork& work) {
+    auto failed = chore.group ? work.failed.find(*chore.group) : work.failed.end();
+    for (const GroupHandle handle : chore.further_groups) {
+        if (failed == work.failed.end()) failed = work.failed.find(handle);
+    }
+    if (failed != work.failed.end()) return tl::unexpected(failed->second);
+    return chore.carry_out(*work.files);
+}
+
+}  // namespace
 
 void run_sync(SyncWork& work) {
     FileSystem& files = *work.files;
@@ -33,16 +46,8 @@ void run_sync(SyncWork& work) {
     // No two are about the same group.
     files.for_each(work.chores.size(), [&](std::size_t i) {
         Chore& chore = work.chores[i];
-        if (!ours) {
-            chore.outcome = fail(Errc::io, "the folder is not in its place");
-            return;
-        }
-        auto failed = chore.group ? work.failed.find(*chore.group) : work.failed.end();
-        for (const GroupHandle handle : chore.further_groups) {
-            if (failed == work.failed.end()) failed = work.failed.find(handle);
-        }
-        chore.outcome = failed != work.failed.end() ? Status(tl::unexpected(failed->second))
-                                                    : chore.carry_out(files);
+        chore.outcome = ours ? carry_out(chore, work)
+                             : Status(fail(Errc::io, "the folder is not in its place"));
     });
 }
 
