@@ -254,8 +254,9 @@ TEST_CASE("the key of a participant dispose in its three payload forms") {
 }
 
 TEST_CASE("of the properties only those of our own kind are kept, and damaged ones hurt nobody") {
-    const auto read = [](const Properties& properties) {
+    const auto read = [](const Properties& properties, bool is_secured = false) {
         ParticipantData data = full_participant();
+        data.is_secured = is_secured;
         data.properties = properties;
         const auto decoded = decode_participant(encode_participant(data), limits, vendor::own);
         REQUIRE(decoded.has_value());
@@ -264,6 +265,8 @@ TEST_CASE("of the properties only those of our own kind are kept, and damaged on
     const Properties own{{"durabilityd.role", "ingest"}, {"durabilityd.odd", "abcde"}};
     CHECK(read(own) == own);
     CHECK(read({{"__Pid", "17"}, own[0], {"PARTICIPANT_TYPE", "SIMPLE"}, own[1]}) == own);
+    // A secured GUID is a hash, so only the process id tells which participants share a process.
+    CHECK(read({{"__Pid", "17"}, own[0]}, true) == Properties{own[0], {"__Pid", "17"}});
     CHECK(read({}).empty());
     CHECK(read(Properties(100, own[0])).size() == max_own_properties);
     // Too many, too long, cut off: as if there were none.
