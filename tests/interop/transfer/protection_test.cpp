@@ -88,7 +88,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "a stricter governance serves stored samples; a weaker one or another authority does not") {
+    "a stricter governance serves stored samples, a weaker one or another authority does not") {
     test::GovernanceSpec signing;
     signing.topics.front().payload = signing.topics.front().submessage = "SIGN";
     const Secured keystore(signing);
