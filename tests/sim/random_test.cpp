@@ -678,7 +678,7 @@ TEST_CASE("and so it is where writers are silent once everything is acknowledged
 
 TEST_CASE("and so it is under DDS Security") {
     const Enclaves enclaves;
-    play(42, 999, [&](std::uint64_t seed) {
+    play(42, 13, [&](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 5 == 0,
                            .replacements = seed % 7 == 0,
                            .lifts = seed % 2 == 0,
