@@ -228,7 +228,7 @@ Status McapReader::read_schema() {
     if (!bytes) return tl::unexpected(bytes.error());
     ByteReader fields(*bytes);
     const std::uint16_t id = fields.u16();
-    Schema schema{take_string(fields), take_string(fields), take_string(fields)};
+    Schema schema{read_sized_text(fields), read_sized_text(fields), read_sized_text(fields)};
     if (!fields.ok()) return bad_record("a schema is malformed");
     // The specification asks readers to ignore schema 0.
     return id == 0 ? Status{} : enter(schemas_, id, std::move(schema));
@@ -240,7 +240,8 @@ Status McapReader::read_channel() {
     if (!bytes) return tl::unexpected(bytes.error());
     ByteReader fields(*bytes);
     const std::uint16_t id = fields.u16();
-    Channel channel{fields.u16(), take_string(fields), take_string(fields), take_map(fields)};
+    Channel channel{
+        fields.u16(), read_sized_text(fields), read_sized_text(fields), take_map(fields)};
     if (!fields.ok()) return bad_record("a channel is malformed");
     if (channel.schema_id != 0 && !schemas_.contains(channel.schema_id)) {
         // The summary may list a channel without messages before its schema.

@@ -9,22 +9,12 @@ void put_prefix(ByteWriter& out, Opcode opcode, std::uint64_t length) {
     out.u64(length);
 }
 
-void put_string(ByteWriter& out, std::string_view text) {
-    out.u32(static_cast<std::uint32_t>(text.size()));
-    out.bytes(bytes_of(text));
-}
-
-std::string take_string(ByteReader& in) {
-    const ByteView bytes = in.take(in.u32());
-    return {bytes.begin(), bytes.end()};
-}
-
 StringMap take_map(ByteReader& in) {
     StringMap map;
     ByteReader entries(in.take(in.u32()));
     while (entries.ok() && entries.remaining() > 0) {
-        std::string key = take_string(entries);
-        map[std::move(key)] = take_string(entries);
+        std::string key = read_sized_text(entries);
+        map[std::move(key)] = read_sized_text(entries);
     }
     if (!entries.ok()) in.set_failed();
     return map;
@@ -33,9 +23,9 @@ StringMap take_map(ByteReader& in) {
 void append_record(Buffer& out, std::uint16_t id, const Schema& schema) {
     append_record(out, Opcode::schema, [&](ByteWriter& fields) {
         fields.u16(id);
-        put_string(fields, schema.name);
-        put_string(fields, schema.encoding);
-        put_string(fields, schema.data);
+        write_sized_text(fields, schema.name);
+        write_sized_text(fields, schema.encoding);
+        write_sized_text(fields, schema.data);
     });
 }
 
@@ -43,13 +33,13 @@ void append_record(Buffer& out, std::uint16_t id, const Channel& channel) {
     append_record(out, Opcode::channel, [&](ByteWriter& fields) {
         fields.u16(id);
         fields.u16(channel.schema_id);
-        put_string(fields, channel.topic);
-        put_string(fields, channel.message_encoding);
+        write_sized_text(fields, channel.topic);
+        write_sized_text(fields, channel.message_encoding);
         const std::size_t length_at = fields.size();
         fields.u32(0);
         for (const auto& [key, value] : channel.metadata) {
-            put_string(fields, key);
-            put_string(fields, value);
+            write_sized_text(fields, key);
+            write_sized_text(fields, value);
         }
         fields.patch_u32(length_at, static_cast<std::uint32_t>(fields.size() - length_at - 4));
     });

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "base/byte_reader.hpp"
+#include "base/byte_strings.hpp"
 #include "base/byte_writer.hpp"
 #include "base/bytes.hpp"
 #include "durability/error.hpp"
@@ -62,13 +63,7 @@ struct MessageHeader {
     friend bool operator==(const MessageHeader&, const MessageHeader&) = default;
 };
 
-[[nodiscard]] inline ByteView bytes_of(std::string_view text) {
-    return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
-}
-
 void put_prefix(ByteWriter& out, Opcode opcode, std::uint64_t length);
-void put_string(ByteWriter& out, std::string_view text);
-[[nodiscard]] std::string take_string(ByteReader& in);
 [[nodiscard]] StringMap take_map(ByteReader& in);
 
 // Appends a record whose content `fill(ByteWriter&)` writes; for records of less than 4 GiB.

@@ -57,8 +57,8 @@ Buffer McapWriter::Summary::statistics() const {
 McapWriter::McapWriter(Sink& sink, std::string_view profile, std::string_view library)
     : sink_(sink), pending_(mcap_magic.begin(), mcap_magic.end()) {
     append_record(pending_, Opcode::header, [&](ByteWriter& out) {
-        put_string(out, profile);
-        put_string(out, library);
+        write_sized_text(out, profile);
+        write_sized_text(out, library);
     });
 }
 
@@ -151,7 +151,7 @@ Status McapWriter::write_chunk(ByteView tail) {
     chunk_.times.put(out);
     out.u64(uncompressed);
     out.u32(crc32(tail, crc32(chunk_.records)));
-    put_string(out, zstd_name);
+    write_sized_text(out, zstd_name);
     out.u64(compressed);
     done = compressed <= largest_buffered_chunk
                ? write(compressed_)
@@ -186,7 +186,7 @@ void McapWriter::index_chunk(std::uint64_t start,
         out.u64(end - start);
         put_offsets(out, index_offsets);
         out.u64(position() - end);
-        put_string(out, zstd_name);
+        write_sized_text(out, zstd_name);
         out.u64(compressed);
         out.u64(uncompressed);
     });

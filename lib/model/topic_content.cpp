@@ -1,6 +1,7 @@
 #include "model/topic_content.hpp"
 
 #include "base/byte_reader.hpp"
+#include "base/byte_strings.hpp"
 #include "base/byte_writer.hpp"
 #include "model/group_codec.hpp"
 #include "model/transfer.hpp"
@@ -20,21 +21,11 @@ constexpr unsigned content_has_key = 1U << 4U;
 constexpr unsigned content_has_related = 1U << 5U;
 constexpr unsigned content_has_set = 1U << 6U;
 
-void write_counted(ByteWriter& out, const auto& bytes) {
-    out.u32(static_cast<std::uint32_t>(bytes.size()));
-    out.bytes({reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size()});
-}
-
-std::string read_counted_text(ByteReader& in) {
-    const ByteView bytes = in.take(in.u32());
-    return {bytes.begin(), bytes.end()};
-}
-
 void write_content_writer(ByteWriter& out, const ContentWriter& writer) {
     out.u32(writer.group);
     out.bytes(to_octets(writer.guid));
     out.u16(writer.vendor.value);
-    write_counted(out, writer.node);
+    write_sized_text(out, writer.node);
     out.u8(writer.qos ? 1 : 0);
     if (!writer.qos) return;
     out.i32(writer.qos->lifespan.seconds);
@@ -51,7 +42,7 @@ ContentWriter read_content_writer(ByteReader& in) {
     writer.group = in.u32();
     writer.guid = guid_from_octets(in.octets<16>());
     writer.vendor.value = in.u16();
-    writer.node = read_counted_text(in);
+    writer.node = read_sized_text(in);
     if (in.u8() == 0) return writer;
     WriterQos& qos = writer.qos.emplace();
     qos.lifespan.seconds = in.i32();
@@ -141,7 +132,7 @@ bool TopicDescription::is_protected() const {
 void encode_description(const TopicDescription& description, Buffer& out) {
     ByteWriter writer(out);
     writer.u8(description_version);
-    write_counted(writer, description.topic);
+    write_sized_text(writer, description.topic);
     writer.u64(description.revision.newest);
     writer.u64(description.revision.samples);
     writer.u64(description.payload_bytes);
@@ -149,7 +140,7 @@ void encode_description(const TopicDescription& description, Buffer& out) {
     for (const GroupMeta& group : description.groups) {
         Buffer encoded;
         encode_group_meta(group, encoded);
-        write_counted(writer, encoded);
+        write_sized(writer, encoded);
     }
     writer.u32(static_cast<std::uint32_t>(description.writers.size()));
     for (const ContentWriter& source : description.writers)
@@ -160,7 +151,7 @@ std::optional<TopicDescription> decode_description(ByteView bytes) {
     ByteReader in(bytes);
     if (in.u8() != description_version) return std::nullopt;
     TopicDescription description;
-    description.topic = read_counted_text(in);
+    description.topic = read_sized_text(in);
     description.revision = {in.u64(), in.u64()};
     description.payload_bytes = in.u64();
     // Each element takes some bytes, so a false count ends with the input.

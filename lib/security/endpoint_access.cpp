@@ -101,9 +101,9 @@ std::optional<discovery::EndpointData> EndpointAccess::add_local(discovery::Endp
     const TopicGovernance& rule = *credentials.governance().rule_for(data.topic);
     Buffer scope;
     ByteWriter out(scope);
-    write_sized(out, octets_of(data.topic));
+    write_sized_text(out, data.topic);
     for (const std::string& partition : data.qos.partitions)
-        write_sized(out, octets_of(partition));
+        write_sized_text(out, partition);
     parts_.own.add(data.guid.entity, {rule.submessage, rule.payload}, scope);
     data.security_info = security_info_of(rule);
     // An unsecured Fast DDS endpoint refuses an empty mask, and accepts an absent one.

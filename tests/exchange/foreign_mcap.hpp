@@ -16,8 +16,8 @@ class ForeignMcap {
   public:
     ForeignMcap() : file_(exchange::mcap_magic.begin(), exchange::mcap_magic.end()) {
         exchange::append_record(file_, exchange::Opcode::header, [](ByteWriter& out) {
-            exchange::put_string(out, "ros2");
-            exchange::put_string(out, "test");
+            write_sized_text(out, "ros2");
+            write_sized_text(out, "test");
         });
     }
 
@@ -55,7 +55,7 @@ class ForeignMcap {
             out.zeros(8 + 8);
             out.i64(std::ssize(records) + lie);
             out.u32(has_crc ? exchange::crc32(records) : 0);
-            exchange::put_string(out, compression);
+            write_sized_text(out, compression);
             out.u64(data.size());
             out.bytes(data);
         });
@@ -103,7 +103,7 @@ inline Buffer transforms(const std::vector<std::string>& child_frames, double x)
         out.zeros(8);
         for (const std::string& frame : {std::string("base"), child}) {
             out.align(4);
-            exchange::put_string(out, frame + '\0');
+            write_sized_text(out, frame + '\0');
         }
         out.align(8);
         out.u64(std::bit_cast<std::uint64_t>(x));

@@ -104,7 +104,7 @@ inline Buffer string_message(std::string_view text) {
     Buffer bytes{0, 1, 0, 0};
     ByteWriter out(bytes);
     out.u32(static_cast<std::uint32_t>(text.size() + 1));
-    out.bytes(exchange::bytes_of(text));
+    out.bytes(bytes_of(text));
     out.u8(0);
     out.align(4);
     return bytes;

@@ -134,7 +134,7 @@ TEST_CASE("an entity id that serves another topic gets other keys") {
     const EntityId id{0x103};
     const EndpointProtection protection{{ProtectionKind::encrypt, true}, ProtectionKind::encrypt};
     const auto keys_for = [&](std::string_view topic, std::uint32_t reader) {
-        keys.add(id, protection, octets_of(topic));
+        keys.add(id, protection, bytes_of(topic));
         return keys.keys_for(id, {{}, {reader}}, vendor::eclipse);
     };
     const std::vector<KeyMaterial> first = keys_for("map", 4);

@@ -64,7 +64,7 @@ Buffer encode_signed_data(const discovery::ParticipantData& own) {
     const auto add_token = [&](std::uint16_t id, std::string_view name) {
         constexpr std::size_t lengths = 12;  // of the name and of two empty sequences
         begin(id, lengths + (name.size() + 4) / 4 * 4);
-        write_sized(out, joined({octets_of(name), Buffer(1)}));
+        write_sized(out, joined({bytes_of(name), Buffer(1)}));
         out.align(4);
         out.zeros(8);
     };
@@ -107,8 +107,8 @@ wire::Token own_credentials(std::string_view class_id,
         joined({own.certificate_pem(), Buffer(1)}),
         joined({own.signed_permissions(), Buffer(1)}),
         encode_signed_data(context.own),
-        joined({octets_of(own.signature_algorithm())}),
-        joined({octets_of(agreement)})};
+        joined({bytes_of(own.signature_algorithm())}),
+        joined({bytes_of(agreement)})};
     wire::Token token{std::string(class_id)};
     for (std::size_t i = 0; i < values.size(); ++i)
         token.properties.push_back({std::string(credential_names.at(i)), values.at(i)});
@@ -139,7 +139,7 @@ Agreement agreement_of(CertifiedPeer peer, ByteView secret, const wire::Token& t
     const ByteView second = transcript.value_of("challenge2");
     const auto derive = [hash = sha256(secret)](
                             ByteView one, std::string_view use, ByteView other) {
-        return joined({hmac_sha256(sha256(joined({one, octets_of(use), other})), hash)});
+        return joined({hmac_sha256(sha256(joined({one, bytes_of(use), other})), hash)});
     };
     return {std::move(peer),
             derive(first, "keyexchange salt", second),

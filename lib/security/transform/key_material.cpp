@@ -71,14 +71,14 @@ SessionKey SessionKey::common(const KeyMaterial& material) {
     return {material.transformation,
             material.id,
             material.key,
-            joined({octets_of("SessionKey"), material.salt, no_session})};
+            joined({bytes_of("SessionKey"), material.salt, no_session})};
 }
 
 SessionKey SessionKey::for_receiver(const KeyMaterial& material) {
     return {material.transformation,
             material.receiver_id,
             material.receiver_key,
-            joined({octets_of("SessionReceiverKey"), material.salt, no_session})};
+            joined({bytes_of("SessionReceiverKey"), material.salt, no_session})};
 }
 
 Gcm& SessionKey::cipher_for(const Nonce& nonce) {

@@ -10,7 +10,7 @@ constexpr std::uint32_t payload_key_bit = 0x40;
 
 // HMAC-SHA256 as a pseudorandom function, as in HKDF-Expand (RFC 5869).
 Buffer derive(ByteView secret, std::string_view use, ByteView context = {}) {
-    return joined({hmac_sha256(secret, joined({octets_of(use), Buffer(1), context}))});
+    return joined({hmac_sha256(secret, joined({bytes_of(use), Buffer(1), context}))});
 }
 
 KeyMaterial submessage_material(EntityId id, const OwnKeys::Endpoint& endpoint) {

@@ -1,6 +1,7 @@
 #include "service/topics/put_handler.hpp"
 
 #include "base/byte_reader.hpp"
+#include "base/byte_strings.hpp"
 #include "base/byte_writer.hpp"
 #include "model/put_writer.hpp"
 #include "service/core/endpoint_names.hpp"
@@ -29,11 +30,8 @@ store::Record untold_record(const PendingPut& put) {
         out.u64(range.first);
         out.u64(range.last);
     }
-    for (const GroupMeta& group : put.description.groups) {
-        const std::string name = writer_name(group.key);
-        out.u32(static_cast<std::uint32_t>(name.size()));
-        record.value.insert(record.value.end(), name.begin(), name.end());
-    }
+    for (const GroupMeta& group : put.description.groups)
+        write_sized_text(out, writer_name(group.key));
     return record;
 }
 
@@ -142,8 +140,7 @@ void PutHandler::restore(const store::Record& record) {
         arrivals.push_back({in.u64(), in.u64()});
     const auto& writers = context_.entities.all(Side::replay);
     while (in.ok() && in.remaining() > 0) {
-        const ByteView name = in.take(in.u32());
-        if (const auto id = writers.find({name.begin(), name.end()}); id != writers.end())
+        if (const auto id = writers.find(read_sized_text(in)); id != writers.end())
             replay_.progress().add_missing_for_all(id->second, arrivals);
     }
     context_.erase(record.kind, record.key);

@@ -160,7 +160,7 @@ Status BagScan::read_embedded_metadata(exchange::McapReader& reader) {
     const auto content = reader.content();
     if (!content) return tl::unexpected(content.error());
     ByteReader fields(*content);
-    if (exchange::take_string(fields) != "rosbag2") return {};
+    if (read_sized_text(fields) != "rosbag2") return {};
     auto embedded = parse_bag_metadata(value_in(exchange::take_map(fields), "serialized_metadata"));
     if (embedded) metadata_.topics.merge(embedded->topics);
     return {};

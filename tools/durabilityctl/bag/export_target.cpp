@@ -66,7 +66,7 @@ Status ExportTarget::fill_bag(const std::string& folder, const std::string& meta
     const auto yaml = exchange::NewFile::create(fmt::format("{}/{}", folder, metadata_file_name),
                                                 exchange::IfExists::refuse);
     if (!yaml) return tl::unexpected(yaml.error());
-    Status done = (*yaml)->write(exchange::bytes_of(metadata));
+    Status done = (*yaml)->write(bytes_of(metadata));
     if (done) done = (*yaml)->commit();
     return done ? file_->commit_as(fmt::format("{}/{}", folder, bag_file_name)) : done;
 }

@@ -1,6 +1,7 @@
 // Checked access to JSON from the server or from a file.
 #pragma once
 
+#include "base/byte_strings.hpp"
 #include "base/bytes.hpp"
 
 #include <nlohmann/json.hpp>
@@ -22,9 +23,5 @@ using Json = nlohmann::json;
 [[nodiscard]] const Json::array_t& list_of(const Json& object, const char* key);
 [[nodiscard]] std::string text_of(const Json& object, const char* key);
 [[nodiscard]] std::uint64_t number_of(const Json& object, const char* key);
-
-[[nodiscard]] inline ByteView bytes_of(std::string_view text) {
-    return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
-}
 
 }  // namespace durability::fleet
