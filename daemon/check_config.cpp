@@ -1,5 +1,6 @@
 #include "daemon/check_config.hpp"
 
+#include "security/authentication/own_validity.hpp"
 #include "security/crypto/validity.hpp"
 
 #include "base/exact_pattern.hpp"
@@ -175,8 +176,8 @@ std::optional<config::Problem> check_validity(const config::Loaded& loaded,
                               refusal->reason,
                               refusal->cure + "; until then the daemon runs, but stays silent");
     }
-    constexpr std::chrono::days notice{30};
-    if (credentials.own().not_after() - notice > now) return std::nullopt;
+    if (credentials.own().not_after() - security::OwnValidity::warning_period > now)
+        return std::nullopt;
     return loaded.problem(
         "security.keystore",
         fmt::format("the credentials in {} expire at {}",

@@ -12,6 +12,14 @@
 #include <algorithm>
 
 namespace durability::daemon {
+namespace {
+
+// Asio's default completion condition would move 64 KiB at a time.
+std::size_t in_large_steps(boost::system::error_code error, std::size_t /*done*/) {
+    return error ? 0 : control::largest_piece;
+}
+
+}  // namespace
 
 TransferSession::TransferSession(boost::asio::io_context& context,
                                  UniqueFd socket,
@@ -73,14 +81,10 @@ void TransferSession::write_next() {
     const Output& next = output_.front();
     const std::array<boost::asio::const_buffer, 2> parts{boost::asio::buffer(next.line),
                                                          boost::asio::buffer(next.bytes)};
-    // The default condition would write 64 KiB at a time.
-    const auto all = [](boost::system::error_code error, std::size_t /*done*/) {
-        return error ? 0 : control::largest_piece;
-    };
     boost::asio::async_write(
         socket_,
         parts,
-        all,
+        in_large_steps,
         [self = shared_from_this()](boost::system::error_code error, std::size_t) {
             if (error || self->output_.front().is_last) {
                 self->output_.clear();
@@ -97,12 +101,9 @@ void TransferSession::read_bytes(std::size_t count, std::function<void(Buffer)> 
     const std::size_t known = std::min(count, input_.size());
     std::copy_n(input_.begin(), known, bytes->begin());
     input_.erase(0, known);
-    const auto all = [](boost::system::error_code error, std::size_t /*done*/) {
-        return error ? 0 : control::largest_piece;
-    };
     boost::asio::async_read(socket_,
                             boost::asio::buffer(*bytes) + known,
-                            all,
+                            in_large_steps,
                             [self = shared_from_this(), bytes, done = std::move(done)](
                                 boost::system::error_code error, std::size_t) {
                                 if (self->is_finishing_) return;

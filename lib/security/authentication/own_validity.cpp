@@ -10,7 +10,6 @@ namespace durability::security {
 namespace {
 
 constexpr Duration validity_interval = std::chrono::seconds{2};
-constexpr Duration warning_period = std::chrono::days{30};
 constexpr Duration warning_interval = std::chrono::days{1};
 
 }  // namespace

@@ -10,6 +10,9 @@ namespace durability::security {
 
 class OwnValidity {
   public:
+    // So long before their end, the credentials are reported as expiring.
+    static constexpr Duration warning_period = std::chrono::days{30};
+
     enum class Check : std::uint8_t {
         not_due,
         done,

@@ -15,12 +15,12 @@
 namespace durability::service {
 namespace {
 
-constexpr std::uint8_t untold_mark = 'U';
+constexpr std::uint8_t undelivered_mark = 'U';
 
 // Says which samples the readers of a put's groups lack, until their progress records do
 // (store/LOG-FORMAT.md, section 10).
-store::Record untold_record(const PendingPut& put) {
-    store::Record record{store::RecordKind::readers, {untold_mark}, {}};
+store::Record undelivered_record(const PendingPut& put) {
+    store::Record record{store::RecordKind::readers, {undelivered_mark}, {}};
     ByteWriter(record.key).u64(put.id);
     Covered bounded;
     bounded.miss_only(put.arrivals);
@@ -71,7 +71,7 @@ store::CommitPut PutHandler::commit_command(PendingPut& put) {
              source_key(SourceRecord::publisher, put.description.writers[i].guid),
              encode(put.publishers[i])});
     }
-    command.records.push_back(untold_record(put));
+    command.records.push_back(undelivered_record(put));
     return command;
 }
 
@@ -100,7 +100,7 @@ void PutHandler::on_stored(const PendingPut& put, const store::PutResult& result
         publishers_.on_put(source, put.publishers[i], now.mono);
         if (!stored.contains(source)) publishers_.forget(source);
     }
-    if (phase_ != Phase::offline) restore(untold_record(put));
+    if (phase_ != Phase::offline) restore(undelivered_record(put));
     context_.events.report_always(
         context_.domain_event(EventKind::TopicReplaced,
                               {{"topic", put.description.topic},
@@ -132,7 +132,7 @@ void PutHandler::serve_group(const store::OpenedGroup& stored, Now now) {
 
 void PutHandler::restore(const store::Record& record) {
     if (record.kind != store::RecordKind::readers || record.key.empty() ||
-        record.key.front() != untold_mark)
+        record.key.front() != undelivered_mark)
         return;
     ByteReader in(record.value);
     std::vector<ArrivalRange> arrivals;

@@ -4,7 +4,7 @@ namespace durability::store {
 namespace {
 
 // A chore fails with the first of its groups whose sync has failed.
-Status carry_out(Chore& chore, const SyncWork& work) {
+Status carry_out(const Chore& chore, const SyncWork& work) {
     auto failed = chore.group ? work.failed.find(*chore.group) : work.failed.end();
     for (const GroupHandle handle : chore.further_groups) {
         if (failed == work.failed.end()) failed = work.failed.find(handle);
