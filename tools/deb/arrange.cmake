@@ -1,11 +1,9 @@
 # Runs on the staged trees before they are packed: what Debian wants elsewhere, compressed, and without debug symbols.
 set(root ${CPACK_TEMPORARY_INSTALL_DIRECTORY})
-if(EXISTS ${root}/daemon)
-    file(RENAME ${root}/daemon/usr/etc ${root}/daemon/etc)
-endif()
+file(RENAME ${root}/daemon/usr/etc ${root}/daemon/etc)
 file(GLOB texts ${root}/*/usr/share/man/man*/* ${root}/*/usr/share/doc/*/changelog*)
 list(LENGTH texts count)
-if(count LESS 3)
+if(count LESS 6)
     message(FATAL_ERROR "found only ${count} manual pages and changelogs below ${root}")
 endif()
 execute_process(COMMAND gzip -9n ${texts} COMMAND_ERROR_IS_FATAL ANY)
