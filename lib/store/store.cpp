@@ -150,6 +150,7 @@ struct Store::Impl : LoadedStore {
 
         committer.commit_written(out);
         drop_removed_groups(out);
+        puts.resume_deferred(out);
     }
 
     [[nodiscard]] std::optional<SyncWork> begin_sync(Out& out, bool interval_due) {
@@ -185,6 +186,7 @@ struct Store::Impl : LoadedStore {
 
         committer.commit_job(work, out);
         drop_removed_groups(out);
+        puts.resume_deferred(out);
     }
 
     Status close(Out& out) {

@@ -63,7 +63,8 @@ struct Upload {
         for (ByteView rest = bytes; !rest.empty() && outcome;) {
             const ByteView piece = rest.first(std::min(piece_size, rest.size()));
             rest = rest.subspan(piece.size());
-            world.tell(PutSamples{1, id, {piece.begin(), piece.end()}});
+            world.store->execute(PutSamples{1, id, {piece.begin(), piece.end()}}, world.out);
+            if (syncs) world.sync();
             outcome = last_result<PutAnswered>(world);
         }
         return *this;
@@ -80,6 +81,7 @@ struct Upload {
     StoreWorld& world;
     std::uint64_t id;
     std::uint32_t writers;
+    bool syncs{true};  // after each piece
     Result<PutResult> outcome{PutResult{}};
 };
 
@@ -278,6 +280,41 @@ TEST_CASE_METHOD(Fixture, "a value that is published during a put is not replace
         CHECK(last_result<PutAnswered>(world).value().has_changed);
     }
     expect(payloads(50, 1));
+}
+
+TEST_CASE_METHOD(Fixture, "a put waits for the removal of its purged topic, and makes it anew") {
+    const GroupHandle group = record(all, payloads(1, 3));
+    world.tell(WriterGone{group, writer_guid(1), wall_at(1'800'000'000)});
+    world.tell(PurgeSamples{1, group, {}, {}});
+    const bool is_removed_first = GENERATE(true, false);
+    if (is_removed_first) {
+        world.store->execute(RemoveGroup{all.key}, world.out);
+        all.storage = StorageKind::memory;
+    }
+    Upload upload(world, 7, {all});
+    upload.syncs = false;
+    upload.add(payloads(100, 2));
+    world.store->execute(RemoveGroup{all.key}, world.out);
+    CHECK(upload.commit().value_or(Kind::same) == Kind::stored);
+    CHECK(world.opened("t").meta.storage == all.storage);
+    expect(payloads(100, 2));
+}
+
+TEST_CASE_METHOD(Fixture, "a put waits until its topic is loaded") {
+    record(all, payloads(1, 3));
+    world.options.load_later = true;
+    REQUIRE(world.reopen());
+    const PutMode mode = GENERATE(PutMode::replace, PutMode::restore);
+    Upload upload(world, 7, {all}, mode);
+    upload.add(payloads(100, 2));
+    world.store->execute(CommitPut{1, 7}, world.out);
+    world.sync();
+    REQUIRE(world.store->work_due());
+    world.work();
+    const auto result = last_result<PutAnswered>(world);
+    REQUIRE(result);
+    CHECK(result->kind == (mode == PutMode::replace ? Kind::stored : Kind::kept_local));
+    CHECK(content_of(world) == (mode == PutMode::replace ? payloads(100, 2) : payloads(1, 3)));
 }
 
 TEST_CASE_METHOD(Fixture, "KEEP_LAST keeps the newest samples of a put") {

@@ -45,6 +45,10 @@ void GroupLifecycle::answer_waiting(Group& group, Out& out) {
         open_group(waiting, out);
 }
 
+bool GroupLifecycle::is_in_transition(const Group& group) const {
+    return group.is_loaded() ? group.is_leaving() && !group.is_degraded() : !recovery_.has_failed();
+}
+
 void GroupLifecycle::remove_group(const RemoveGroup& command, Out& out) {
     Group* const group = groups_.find(command.key);
     if (group == nullptr || group->is_leaving()) return;

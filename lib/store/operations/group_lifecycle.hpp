@@ -29,6 +29,8 @@ class GroupLifecycle : private GroupLifecycleParts {
     void open_group(const OpenGroup& command, Out& out);
     // Executes the OpenGroup commands that waited while the group was loading or leaving.
     void answer_waiting(Group& group, Out& out);
+    // The group is being loaded or removed, and that will end without an operator's help.
+    [[nodiscard]] bool is_in_transition(const Group& group) const;
     void remove_group(const RemoveGroup& command, Out& out);
     void set_group_type(const SetGroupType& command, Out& out);
     void update_keys(const Reconfigure& command, Out& out);

@@ -48,6 +48,10 @@ void PutTable::commit(CommitPut command, Out& out) {
     put.request = std::move(command);
     if (auto done = put.staged.close(); !done)
         return finish(put, tl::unexpected(done.error()), out);
+    proceed(put, out);
+}
+
+void PutTable::proceed(Put& put, Out& out) {
     if (!begin_comparing(put)) prepare(put, out);
 }
 
@@ -127,7 +131,18 @@ std::optional<Result<PutOutcome::Kind>> PutTable::judge(Put& put, TopicReplaceme
     return std::nullopt;
 }
 
+bool PutTable::must_defer(const Put& put) const {
+    const std::string& topic = put.staged.request().description.topic;
+    return std::ranges::any_of(groups_, [&](const auto& group) {
+        return group->meta.key.topic == topic && lifecycle_.is_in_transition(*group);
+    });
+}
+
 void PutTable::prepare(Put& put, Out& out) {
+    if (must_defer(put)) {
+        put.stage = Stage::deferred;
+        return;
+    }
     TopicReplacement change(*this, put.staged, put.request.live);
     if (const auto verdict = judge(put, change)) return finish(put, *verdict, out);
     put.stage = Stage::waiting;
@@ -172,6 +187,13 @@ Result<bool> PutTable::is_quiet(Put& put) const {
         has_work = has_work || groups_.has_work(*group);
     }
     return !has_work;
+}
+
+void PutTable::resume_deferred(Out& out) {
+    for (auto at = puts_.begin(); at != puts_.end();) {
+        Put& put = *(at++)->second;
+        if (put.stage == Stage::deferred && !must_defer(put)) proceed(put, out);
+    }
 }
 
 void PutTable::add_work(SyncWork& job, Out& out) {

@@ -33,6 +33,8 @@ class PutTable : private PutTableParts {
     // A put is being compared; do_slice() does about a megabyte of that.
     [[nodiscard]] bool work_due() const;
     void do_slice(Out& out);
+    // Continues the puts whose topics are no longer being loaded or removed.
+    void resume_deferred(Out& out);
     // Adds the sync of a finished segment, or the commit of a put. It must come before the groups'
     // own work, because a commit waits for a job without any.
     void add_work(SyncWork& job, Out& out);
@@ -40,6 +42,7 @@ class PutTable : private PutTableParts {
   private:
     enum class Stage : std::uint8_t {
         staging,
+        deferred,  // until a group of its topic is loaded or removed
         comparing,
         waiting,  // for a job
         committing
@@ -55,7 +58,9 @@ class PutTable : private PutTableParts {
         std::optional<TopicReplacement> replacement{};     // while committing
     };
 
+    void proceed(Put& put, Out& out);
     [[nodiscard]] bool begin_comparing(Put& put);
+    [[nodiscard]] bool must_defer(const Put& put) const;
     void prepare(Put& put, Out& out);
     // Nothing: the put goes on.
     [[nodiscard]] std::optional<Result<PutOutcome::Kind>> judge(Put& put, TopicReplacement& change);

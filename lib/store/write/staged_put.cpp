@@ -45,7 +45,8 @@ void StagedPut::add_group(const GroupMeta& given) {
     Group& group = staged_.emplace_back();
     group.meta = given;
     group.place = given.storage;
-    if (const Group* const known = groups_.find(given.key)) {
+    if (const Group* const known = groups_.find(given.key);
+        known != nullptr && !known->is_leaving()) {
         group.meta = known->meta;
         group.place = known->place;
         if (takes_effect(known->meta, given)) {
