@@ -102,6 +102,24 @@ bool has_handshake(const Buffer& datagram) {
     return found;
 }
 
+// The key exchange uses the key id 0.
+bool has_key_message(const Buffer& datagram) {
+    bool found = false;
+    for_each_frame(datagram, [&](const wire::Frame& frame) {
+        found = found || (frame.id == wire::submessage_id::secured_prefix &&
+                          ByteReader(frame.body.subspan(4)).u32() == 0);
+    });
+    return found;
+}
+
+// Makes a datagram for `receiver` look like one from it: the two prefixes change places.
+void reflect(Buffer& datagram, const GuidPrefix& receiver) {
+    const GuidPrefix sender = wire::decode_header(datagram)->prefix;
+    const auto destination = std::ranges::search(datagram, receiver.octets).begin();
+    if (destination != datagram.end()) std::ranges::copy(sender.octets, destination);
+    std::ranges::copy(receiver.octets, datagram.begin() + wire::header_size - sizeof(GuidPrefix));
+}
+
 Buffer clear_data(const GuidPrefix& sender, VendorId vendor, const wire::DataFields& fields) {
     wire::MessageBuilder builder({{}, vendor, sender}, 1'400);
     REQUIRE(builder.data(fields));
@@ -332,6 +350,34 @@ TEST_CASE("replayed messages keep no dead peer alive, and bring none back") {
         REQUIRE_FALSE(world.daemon().status().writers.at(0).alive);
     }
     CHECK(world.stored() == 3);
+}
+
+TEST_CASE("reflected key messages make the daemon miss no key, also those of an earlier run") {
+    SecuredWorld world;
+    world.start_daemon();
+    Application& talker = world.start(world.enclaves.below);
+    world.run(5s);
+    // The peer's next key is held back, and the daemon's message of the same number is recorded.
+    world.loses = [&](const Buffer& datagram) {
+        if (!has_key_message(datagram)) return false;
+        if (wire::decode_header(datagram)->prefix == talker.prefix()) return true;
+        reflect(world.tapped.emplace_back(datagram), talker.prefix());
+        return false;
+    };
+    ModelWriter& writer = world.create_writer(talker, {});
+    world.write(writer, 3);
+    world.run(1s);
+    const std::vector<Buffer> reflected = world.tapped;
+    REQUIRE_FALSE(reflected.empty());
+    for (int restarts = GENERATE(0, 1, 3); restarts > 0; --restarts) {
+        world.end_daemon(Ending::killed);
+        world.start_daemon();
+        world.run(1s);
+    }
+    world.inject(reflected);
+    REQUIRE(world.stored() == 0);
+    world.loses = nullptr;
+    CHECK(world.run_until_kept(writer, 10s));
 }
 
 TEST_CASE("a restart needs no handshake, repeats no sample and uses no nonce twice") {

@@ -84,7 +84,10 @@ Nonce OwnKeys::next_nonce() {
 
 bool OwnKeys::has_used(const Nonce& nonce) const {
     ByteReader in(nonce, std::endian::big);
-    return in.u32() == secret_.session && in.u64() - secret_.first_counter < nonces_used_;
+    const std::uint32_t session = in.u32();
+    if (session == secret_.session) return in.u64() - secret_.first_counter < nonces_used_;
+    // The counters of earlier runs are not stored. Session ids start at random and wrap around.
+    return session - secret_.first_session < secret_.session - secret_.first_session;
 }
 
 }  // namespace durability::security

@@ -69,6 +69,7 @@ class OwnKeys {
 
     // One counter serves all keys.
     [[nodiscard]] Nonce next_nonce();
+    // In this run, or in an earlier one with the same secret.
     [[nodiscard]] bool has_used(const Nonce& nonce) const;
 
   private:

@@ -17,10 +17,12 @@ std::optional<OwnSecret> new_secret(const Credentials& credentials) {
     const auto random = random_bytes(64);
     if (!random) return std::nullopt;
     ByteReader in(*random);
+    const std::uint32_t session = in.u32();
     OwnSecret secret{{in.octets<sizeof(GuidPrefix)>()},
                      credentials.fingerprint(),
                      joined({in.take(secret_size)}),
-                     in.u32(),
+                     session,
+                     session,
                      in.u64()};
     std::ranges::copy(credentials.own().guid_start(), secret.prefix.octets.begin());
     return secret;
@@ -33,6 +35,7 @@ Buffer encode_secret(const OwnSecret& secret) {
     out.bytes(secret.prefix.octets);
     write_sized(out, secret.fingerprint);
     write_sized(out, secret.key);
+    out.u32(secret.first_session);
     out.u32(secret.session);
     return record;
 }
@@ -44,6 +47,7 @@ std::optional<OwnSecret> next_secret(ByteView stored) {
     OwnSecret secret{{in.octets<sizeof(GuidPrefix)>()},
                      read_sized(in),
                      read_sized(in),
+                     in.u32(),
                      in.u32() + 1,
                      ByteReader(*random).u64()};
     if (!in.ok() || secret.key.size() != secret_size) return std::nullopt;

@@ -15,6 +15,7 @@ struct OwnSecret {
     GuidPrefix prefix;
     Buffer fingerprint;  // of the credentials that peers have seen
     Buffer key;
+    std::uint32_t first_session{0};  // of the run that made the secret
     // Each run must take the next one, and store it before it sends anything.
     std::uint32_t session{0};
     std::uint64_t first_counter{0};  // random in each run; not stored
