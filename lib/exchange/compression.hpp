@@ -19,8 +19,7 @@ class Compressor {
   public:
     Compressor();
 
-    // Makes one zstd frame of `first` and `second`, and gives it to `emit` piece by piece. Equal
-    // arguments give an equal frame.
+    // Makes one zstd frame of `first` and `second`, and gives it to `emit` piece by piece.
     Status compress(ByteView first, ByteView second, const std::function<Status(ByteView)>& emit);
 
   private:

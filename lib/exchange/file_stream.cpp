@@ -128,14 +128,21 @@ Result<std::unique_ptr<NewFile>> NewFile::create(const std::string& path, IfExis
     return file;
 }
 
-Status NewFile::write(ByteView bytes) {
-    size_ += bytes.size();
+Status NewFile::overwrite(std::uint64_t offset, ByteView bytes) {
     while (!bytes.empty()) {
-        const ssize_t written = ::write(file_.get(), bytes.data(), bytes.size());
+        const ssize_t written =
+            ::pwrite(file_.get(), bytes.data(), bytes.size(), static_cast<off_t>(offset));
         if (written < 0 && errno == EINTR) continue;
         if (written < 0) return file_error("write", path_);
         bytes = bytes.subspan(static_cast<std::size_t>(written));
+        offset += static_cast<std::uint64_t>(written);
     }
+    return {};
+}
+
+Status NewFile::write(ByteView bytes) {
+    if (auto written = overwrite(size_, bytes); !written) return written;
+    size_ += bytes.size();
     if (size_ - flushed_ >= writeback_step) {
         // Only a hint: commit() reports errors.
         ::sync_file_range(file_.get(), static_cast<off_t>(flushed_), 0, SYNC_FILE_RANGE_WRITE);

@@ -52,6 +52,7 @@ class NewFile final : public Sink {
     ~NewFile() override;
 
     Status write(ByteView bytes) override;
+    Status overwrite(std::uint64_t offset, ByteView bytes) override;
     // Mode 0600 in place of 0666 less the umask.
     Status restrict_to_owner();
     Status commit() { return commit_as(path_); }

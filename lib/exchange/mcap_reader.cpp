@@ -13,6 +13,7 @@ namespace {
 constexpr std::size_t file_read_ahead = 128U << 10U;
 constexpr std::string_view cut_short =
     "the file ends too early; if its recorder was killed, 'mcap recover' can complete it";
+constexpr std::string_view no_data_crc = "the data section has no CRC";
 
 // Records that are damage anywhere but directly in the data section.
 bool is_data_structure(Opcode opcode) {
@@ -75,6 +76,7 @@ void McapReader::rewind(std::uint64_t offset) {
     chunk_.abandon();
     file_.open(offset, source_.size());
     section_ = Section::data;
+    pass_ = Pass::repeated;
     unread_ = 0;
     total_size_ = 0;
 }
@@ -151,15 +153,19 @@ Status McapReader::read_in_data() {
             return bad_record("the chunk holds a record that belongs outside");
         return {};
     }
+    if (pass_ == Pass::repeated && (opcode == Opcode::data_end || opcode == Opcode::footer)) {
+        section_ = Section::end;
+        return {};
+    }
     switch (opcode) {
         case Opcode::chunk:
-            return read_chunk();
+            return pass_ == Pass::outline ? Status{} : read_chunk();
         case Opcode::attachment:
             return read_attachment();
         case Opcode::data_end:
             return read_data_end();
         case Opcode::footer:
-            return read_footer();
+            return pass_ == Pass::outline ? bad_record(no_data_crc) : read_footer();
         case Opcode::header:
             return bad_record("there is a second header");
         default:
@@ -285,6 +291,7 @@ Status McapReader::read_data_end() {
     ByteReader fields(*bytes);
     const std::uint32_t expected = fields.u32();
     if (!fields.ok()) return bad_record("the end of the data section is malformed");
+    if (expected == 0 && pass_ == Pass::outline) return bad_record(no_data_crc);
     if (expected != 0 && expected != crc_before_record_)
         return bad_record("the data section that ends here fails its CRC");
     section_ = Section::summary;
@@ -300,7 +307,7 @@ Status McapReader::read_statistics() {
     const std::uint64_t count = fields.u64();
     if (!fields.ok()) return bad_record("the statistics are malformed");
     // In a file without checksums, only this shows that a damaged opcode hides a chunk.
-    if (count == message_count_) return {};
+    if (count == message_count_ || pass_ == Pass::outline) return {};
     return bad_record(fmt::format(
         "the statistics count {}, but the file has {}", counted(count, "message"), message_count_));
 }

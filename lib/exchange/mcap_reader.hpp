@@ -47,6 +47,10 @@ class McapReader {
   public:
     explicit McapReader(Source& source, ReadLimits limits = {});
 
+    // Before the first next(): chunks are passed over until rewind(). Only the CRC of the data
+    // section then covers them, so a file without one counts as damaged.
+    void skip_chunks() { pass_ = Pass::outline; }
+
     // Nothing at the end of a sound file.
     Result<std::optional<Record>> next();
     // The content of the record that next() gave; at most once for each. Valid until the next call.
@@ -55,7 +59,8 @@ class McapReader {
     // For a file that was checked before, possibly by another reader: the content of a record that
     // next() gave. Ascending places cost one pass over their chunks.
     Result<ByteView> content_at(const Place& place);
-    // After the end of the file: makes next() give records again, from one outside chunks on.
+    // After the end of the file: makes next() give records again, from one outside chunks on, up
+    // to the end of the data section.
     void rewind(std::uint64_t offset);
 
     // Those that were read so far.
@@ -70,6 +75,11 @@ class McapReader {
         data,
         summary,
         end
+    };
+    enum class Pass : std::uint8_t {
+        whole,
+        outline,  // without the content of chunks
+        repeated  // after rewind()
     };
     [[nodiscard]] BufferedInput& input() { return chunk_.offset() ? chunk_.records() : file_; }
     [[nodiscard]] tl::unexpected<Error> bad_record(std::string_view what) const;
@@ -98,6 +108,7 @@ class McapReader {
     BufferedInput file_;
     ChunkInput chunk_;
     Section section_{Section::start};
+    Pass pass_{Pass::whole};
     Record record_;
     std::uint64_t unread_{0};             // of the content of `record_`
     std::uint32_t crc_before_record_{0};  // of the file's section

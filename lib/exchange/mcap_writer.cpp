@@ -9,9 +9,6 @@ namespace {
 
 // A chunk ends when it has this many bytes. A message of this size is compressed where it lies.
 constexpr std::size_t chunk_size = 2U << 20U;
-// A chunk's compressed size precedes its data. A chunk that needs more memory than this is
-// compressed twice: once for its size, and once into the file.
-constexpr std::size_t largest_buffered_chunk = 24U << 20U;
 constexpr std::size_t most_ids = std::numeric_limits<std::uint16_t>::max();
 // The fields of a chunk record in front of its data.
 constexpr std::size_t chunk_fields_size = 8 + 8 + 8 + 4 + 4 + zstd_name.size() + 8;
@@ -134,30 +131,32 @@ Status McapWriter::write(ByteView bytes) {
 Status McapWriter::write_chunk(ByteView tail) {
     if (chunk_.records.empty()) return {};
     const std::uint64_t uncompressed = chunk_.records.size() + tail.size();
-    std::uint64_t compressed = 0;
-    compressed_.clear();
-    // Growing by copies would need more memory than the limit.
-    compressed_.reserve(std::min<std::uint64_t>(largest_buffered_chunk, 2 * uncompressed));
-    auto done = compressor_.compress(chunk_.records, tail, [&](ByteView piece) {
-        compressed += piece.size();
-        if (compressed <= largest_buffered_chunk) ByteWriter(compressed_).bytes(piece);
-        return Status{};
-    });
-    if (!done) return done;
-
+    const std::uint32_t records_crc = crc32(tail, crc32(chunk_.records));
+    const auto front = [&](std::uint64_t compressed) {
+        Buffer fields;
+        ByteWriter out(fields);
+        put_prefix(out, Opcode::chunk, chunk_fields_size + compressed);
+        chunk_.times.put(out);
+        out.u64(uncompressed);
+        out.u32(records_crc);
+        write_sized_text(out, zstd_name);
+        out.u64(compressed);
+        return fields;
+    };
+    // The compressed size precedes the data, and is filled in afterwards.
     const std::uint64_t start = position();
-    ByteWriter out(pending_);
-    put_prefix(out, Opcode::chunk, chunk_fields_size + compressed);
-    chunk_.times.put(out);
-    out.u64(uncompressed);
-    out.u32(crc32(tail, crc32(chunk_.records)));
-    write_sized_text(out, zstd_name);
-    out.u64(compressed);
-    done = compressed <= largest_buffered_chunk
-               ? write(compressed_)
-               : compressor_.compress(
-                     chunk_.records, tail, [this](ByteView piece) { return write(piece); });
+    const std::uint32_t crc_before = crc32(pending_, crc_);
+    Status done = write(front(0));
+    const std::uint64_t data_start = position();
+    crc_ = 0;
+    if (done)
+        done = compressor_.compress(
+            chunk_.records, tail, [this](ByteView piece) { return write(piece); });
     if (!done) return done;
+    const std::uint64_t compressed = position() - data_start;
+    const Buffer fields = front(compressed);
+    if (auto written = sink_.overwrite(start, fields); !written) return written;
+    crc_ = crc32_combine(crc32(fields, crc_before), crc_, compressed);
 
     index_chunk(start, compressed, uncompressed);
     chunk_.records.clear();

@@ -1,4 +1,4 @@
-// Writes an indexed MCAP file front to back: zstd chunks with CRC-32, message indexes and a
+// Writes an indexed MCAP file: zstd chunks with CRC-32, message indexes and a
 // summary. It reads no clock, so equal calls give equal bytes. It does not copy large messages.
 #pragma once
 
@@ -69,7 +69,6 @@ class McapWriter {
     std::uint32_t crc_{0};  // of what was written
     OpenChunk chunk_;
     Compressor compressor_;
-    Buffer compressed_;
     Summary summary_;
 };
 

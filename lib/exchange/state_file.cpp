@@ -12,6 +12,7 @@ namespace durability::exchange {
 namespace {
 
 constexpr std::size_t record_crc_size = 4;
+constexpr std::string_view misplaced = "a state record is misplaced";
 
 // Skips the metadata and private records that other programs may have added.
 Result<std::optional<Record>> next_of_state(McapReader& reader) {
@@ -24,8 +25,8 @@ Result<std::optional<Record>> next_of_state(McapReader& reader) {
     }
 }
 
-// The body of `record`, which must be a private record of that kind.
-Result<ByteView> state_body(McapReader& reader, const Record& record, StateRecord kind) {
+// The kind and the body of `record`, which must be a private record.
+Result<ByteView> state_content(McapReader& reader, const Record& record) {
     const std::uint64_t offset = record.place.offset;
     if (record.opcode != state_opcode) return damaged(offset, "a message belongs to no sample");
     auto content = reader.content();
@@ -34,8 +35,15 @@ Result<ByteView> state_body(McapReader& reader, const Record& record, StateRecor
     const ByteView covered = content->first(content->size() - record_crc_size);
     if (crc32(covered) != ByteReader(content->last(record_crc_size)).u32())
         return damaged(offset, "a state record fails its CRC");
-    if (StateRecord{covered.front()} != kind) return damaged(offset, "a state record is misplaced");
-    return covered.subspan(1);
+    return covered;
+}
+
+// The body of `record`, which must be a private record of that kind.
+Result<ByteView> state_body(McapReader& reader, const Record& record, StateRecord kind) {
+    auto content = state_content(reader, record);
+    if (!content) return content;
+    if (StateRecord{content->front()} != kind) return damaged(record.place.offset, misplaced);
+    return content->subspan(1);
 }
 
 bool begins_with_tag(ByteView body) {
@@ -46,14 +54,16 @@ bool begins_with_tag(ByteView body) {
 // The samples of one topic. The reader stands behind the topic's description.
 class FileContent final : public ContentSource {
   public:
-    FileContent(McapReader& reader, const TopicDescription& topic)
-        : reader_(reader), topic_(topic), left_(topic.revision.samples) {}
+    // With `checks_end`, the record after the last sample is read too.
+    FileContent(McapReader& reader, const TopicDescription& topic, bool checks_end)
+        : reader_(reader), topic_(topic), left_(topic.revision.samples), checks_end_(checks_end) {}
 
     [[nodiscard]] const TopicDescription& description() const override { return topic_; }
 
     [[nodiscard]] Result<const ContentSample*> next() override {
         if (left_ == 0) {
             if (!entries_.empty()) return damaged(offset_, "a topic has too many samples");
+            if (auto ended = read_end(); !ended) return tl::unexpected(ended.error());
             return nullptr;
         }
         --left_;
@@ -70,6 +80,17 @@ class FileContent final : public ContentSource {
         const std::optional<Record>& found = *record;
         if (!found) return damaged(reader_.position(), "samples of a topic are missing");
         return *found;
+    }
+
+    // This also checks the CRC of the last chunk.
+    Status read_end() {
+        if (!std::exchange(checks_end_, false)) return {};
+        const auto record = next_of_state(reader_);
+        if (!record) return tl::unexpected(record.error());
+        const std::optional<Record>& found = *record;
+        if (!found) return {};
+        const auto body = state_body(reader_, *found, StateRecord::topic);
+        return body ? Status{} : tl::unexpected(body.error());
     }
 
     Status read_entries() {
@@ -117,12 +138,15 @@ class FileContent final : public ContentSource {
     McapReader& reader_;
     const TopicDescription& topic_;
     std::uint64_t left_;
+    bool checks_end_;
     std::uint64_t offset_{0};  // of the current record of samples
     ByteView entries_;         // its unread part: in the reader's buffer, or in `kept_`
     bool is_borrowed_{false};
     Buffer kept_;
     ContentSample sample_;
 };
+
+}  // namespace
 
 Status read_through(ContentSource& content) {
     while (true) {
@@ -131,8 +155,6 @@ Status read_through(ContentSource& content) {
         if (*sample == nullptr) return {};
     }
 }
-
-}  // namespace
 
 Result<bool> is_state_file(Source& source) {
     McapReader reader(source);
@@ -152,6 +174,16 @@ Result<std::unique_ptr<StateFile>> StateFile::open(Source& source, ReadLimits li
     if (read) read = file->read_topics();
     if (!read) return tl::unexpected(read.error());
     return file;
+}
+
+Result<std::unique_ptr<StateFile>> StateFile::open_quickly(Source& source, ReadLimits limits) {
+    std::unique_ptr<StateFile> file(new StateFile(source, limits));
+    file->is_content_checked_ = false;
+    file->reader_.skip_chunks();
+    // The channels come from the summary, because a topic is read without those before it.
+    if (file->read_start() && file->read_topics() && !file->reader_.channels().empty()) return file;
+    // This pass names the damaged chunk.
+    return open(source, limits);
 }
 
 Status StateFile::read_start() {
@@ -183,22 +215,26 @@ Status StateFile::read_topics() {
         if (!next) return tl::unexpected(next.error());
         const std::optional<Record>& record = *next;
         if (!record) return {};
-        const auto body = state_body(reader_, *record, StateRecord::topic);
-        if (!body) return tl::unexpected(body.error());
-        auto topic = decode_description(*body);
+        const auto content = state_content(reader_, *record);
+        if (!content) return tl::unexpected(content.error());
+        const StateRecord kind{content->front()};
+        if (kind == StateRecord::samples && !is_content_checked_ && !topics_.empty()) continue;
+        if (kind != StateRecord::topic) return damaged(record->place.offset, misplaced);
+        auto topic = decode_description(content->subspan(1));
         if (!topic) return damaged(record->place.offset, "a topic's description is malformed");
         if (!names.insert(topic->topic).second)
             return damaged(record->place.offset, "a topic occurs twice");
         samples_offsets_.push_back(reader_.position());
         topics_.push_back(std::move(*topic));
-        FileContent content(reader_, topics_.back());
-        if (auto read = read_through(content); !read) return read;
+        if (!is_content_checked_) continue;
+        FileContent samples(reader_, topics_.back(), /*checks_end=*/false);
+        if (auto read = read_through(samples); !read) return read;
     }
 }
 
 std::unique_ptr<ContentSource> StateFile::content(std::size_t index) {
     reader_.rewind(samples_offsets_.at(index));
-    return std::make_unique<FileContent>(reader_, topics_[index]);
+    return std::make_unique<FileContent>(reader_, topics_[index], !is_content_checked_);
 }
 
 }  // namespace durability::exchange

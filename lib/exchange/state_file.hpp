@@ -1,4 +1,4 @@
-// Reads what StateWriter wrote. The whole file is checked before any content is handed out.
+// Reads what StateWriter wrote. The file is checked for damage before any content is handed out.
 #pragma once
 
 #include "base/time.hpp"
@@ -14,6 +14,9 @@ namespace durability::exchange {
 // Looks only at the first record. Errors: those of McapReader.
 [[nodiscard]] Result<bool> is_state_file(Source& source);
 
+// Reads the content to its end, for the errors.
+[[nodiscard]] Status read_through(ContentSource& content);
+
 class StateFile {
   public:
     // Reads all of `source`, which must outlive the result. Errors: corrupt (with the offset; also
@@ -21,6 +24,13 @@ class StateFile {
     [[nodiscard]] static Result<std::unique_ptr<StateFile>> open(Source& source,
                                                                  ReadLimits limits = {});
 
+    // As open(), but a file that its CRC covers is not decompressed. That finds damage. A file
+    // that was written wrong fails only while its content() is read, before the end of that topic.
+    [[nodiscard]] static Result<std::unique_ptr<StateFile>> open_quickly(Source& source,
+                                                                         ReadLimits limits = {});
+
+    // Whether all content was decompressed and found sound.
+    [[nodiscard]] bool is_content_checked() const { return is_content_checked_; }
     [[nodiscard]] WallTime moment() const { return moment_; }
     // In the order of the file; no name occurs twice.
     [[nodiscard]] const std::vector<TopicDescription>& topics() const { return topics_; }
@@ -33,6 +43,7 @@ class StateFile {
     Status read_topics();
 
     McapReader reader_;
+    bool is_content_checked_{true};
     WallTime moment_{};
     std::vector<TopicDescription> topics_;
     std::vector<std::uint64_t> samples_offsets_;  // by topic: behind its description

@@ -25,6 +25,8 @@ class Sink {
     virtual ~Sink() = default;
 
     virtual Status write(ByteView bytes) = 0;
+    // Replaces bytes that were written.
+    virtual Status overwrite(std::uint64_t offset, ByteView bytes) = 0;
 };
 
 // The bytes must outlive the source.
@@ -46,6 +48,10 @@ class MemorySink final : public Sink {
   public:
     Status write(ByteView bytes) override {
         bytes_.insert(bytes_.end(), bytes.begin(), bytes.end());
+        return {};
+    }
+    Status overwrite(std::uint64_t offset, ByteView bytes) override {
+        std::ranges::copy(bytes, std::span(bytes_).subspan(offset, bytes.size()).begin());
         return {};
     }
     [[nodiscard]] Buffer take() { return std::exchange(bytes_, {}); }

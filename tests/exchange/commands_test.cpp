@@ -4,6 +4,7 @@
 #include "test_content.hpp"
 
 #include "control/transfer_client.hpp"
+#include "exchange/crc32.hpp"
 #include "exchange/file_stream.hpp"
 #include "exchange/state_file.hpp"
 #include "support/file_content.hpp"
@@ -165,6 +166,37 @@ TEST_CASE("a damaged file or a refused topic changes nothing") {
     CHECK(robot.payloads("rt/a") == Payloads{string_message("old")});
     succeeded(robot.tool({"import", file, "--topic", "a"}));
     CHECK(robot.payloads("rt/a") == Payloads{string_message("new")});
+}
+
+TEST_CASE("a bad chunk changes nothing, also if the CRC of the file is right or absent") {
+    Robot robot;
+    robot.start();
+    succeeded(robot.tool({"import", robot.file_with({latched("rt/a", "old")})}));
+    Content middle("rt/m");
+    middle.add(noise(20'000, 1));
+    Content largest("rt/z");
+    largest.add(noise(50'000, 2));
+    const Buffer sound = state_file_of({latched("rt/a", "new"), middle, largest});
+    // The end of the data section is the record in front of the summary.
+    const std::size_t crc_at = ByteReader(ByteView(sound).last(28)).u64() - 4;
+    for (const std::size_t changed : {10'000U, 50'000U}) {
+        for (const bool has_crc : {true, false}) {
+            CAPTURE(changed, has_crc);
+            Buffer bytes = sound;
+            ++bytes[changed];
+            Buffer crc;
+            ByteWriter(crc).u32(has_crc ? exchange::crc32(ByteView(bytes).first(crc_at - 9)) : 0);
+            std::ranges::copy(crc, &bytes[crc_at]);
+            exchange::MemorySource source(bytes);
+            CHECK(exchange::StateFile::open_quickly(source).has_value() == has_crc);
+            const std::string file = robot.folder.write("bad.mcap", text_of(bytes));
+            CHECK_THAT(failed(65, robot.tool({"import", file})),
+                       Contains("damaged at offset ") && Contains("the chunk fails its CRC"));
+            CHECK(robot.payloads("rt/a") == Payloads{string_message("old")});
+            CHECK(robot.payloads("rt/m").empty());
+            CHECK(robot.payloads("rt/z").empty());
+        }
+    }
 }
 
 TEST_CASE("a velocity command or an unlatched topic is imported only by its name") {

@@ -58,10 +58,16 @@ std::string at_offset(std::size_t offset) {
 TEST_CASE("CRC-32 has the check value of its standard, also in parts") {
     CHECK(crc32(bytes_of("123456789")) == 0xcbf43926);
     CHECK(crc32(bytes_of("6789"), crc32({}, crc32(bytes_of("12345")))) == 0xcbf43926);
+    const Buffer bytes = test::noise(100'000, 1);
+    for (const std::size_t cut : {0U, 1U, 50'000U, 99'999U, 100'000U}) {
+        const ByteView second = ByteView(bytes).subspan(cut);
+        CHECK(crc32_combine(crc32(ByteView(bytes).first(cut)), crc32(second), second.size()) ==
+              crc32(bytes));
+    }
 }
 
 TEST_CASE("messages of every size come back, in order and by place") {
-    // The fifth is compressed twice, because it does not fit the writer's buffer.
+    // The fifth leaves the compressor in several pieces.
     const std::vector<Buffer> messages{{},
                                        test::noise(1'000, 1),
                                        test::noise((2U << 20U) - 40, 2),

@@ -127,6 +127,9 @@ TEST_CASE("every changed byte of a state file is refused with an offset") {
         REQUIRE_FALSE(file);
         CHECK(file.error().code == Errc::corrupt);
         CHECK_THAT(file.error().text(), Contains("offset "));
+        const auto quick = StateFile::open_quickly(source);
+        REQUIRE_FALSE(quick);
+        CHECK(quick.error().text() == file.error().text());
     }
 }
 

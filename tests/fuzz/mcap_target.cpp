@@ -49,6 +49,15 @@ void read_as_state(exchange::Source& source) {
         require_round_trip(*(*file)->content(i));
 }
 
+void read_quickly(exchange::Source& source) {
+    const auto file = exchange::StateFile::open_quickly(source, fuzz_limits);
+    if (!file) return require_offset(file.error());
+    for (std::size_t i = 0; i < (*file)->topics().size(); ++i) {
+        if (auto read = exchange::read_through(*(*file)->content(i)); !read)
+            require_offset(read.error());
+    }
+}
+
 void read_as_bag(const std::shared_ptr<exchange::Source>& source) {
     ctl::BagScan scan({}, "");
     require(scan.add_file(source).has_value());
@@ -74,6 +83,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     }
     const auto source = std::make_shared<exchange::MemorySource>(ByteView(data, size));
     read_as_state(*source);
+    read_quickly(*source);
     if (is_within_limits(*source)) read_as_bag(source);
     return 0;
 }

@@ -141,6 +141,7 @@ class BagRecording final : public Recording {
         return topics;
     }
 
+    [[nodiscard]] bool is_content_checked() const override { return true; }
     [[nodiscard]] WallTime moment() const override { return state_.moment; }
 
     [[nodiscard]] Result<std::unique_ptr<ContentSource>> content(std::size_t index) override {

@@ -7,9 +7,11 @@
 #include "durabilityctl/views/transfer_progress.hpp"
 
 #include "base/text.hpp"
+#include "exchange/state_file.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 
 namespace durability::ctl {
@@ -57,8 +59,9 @@ Result<ImportPlan> ImportPlan::make(const Arguments& arguments, bool takes_secur
     progress.clear();
     if (!recording) return tl::unexpected(recording.error());
     plan.recording_ = std::move(*recording);
-    if (auto selected = plan.select(arguments, takes_secured); !selected)
-        return in_file(plan.path_, selected.error());
+    Status done = plan.select(arguments, takes_secured);
+    if (done) done = plan.check_content();
+    if (!done) return in_file(plan.path_, done.error());
     return plan;
 }
 
@@ -88,6 +91,28 @@ Status ImportPlan::select(const Arguments& arguments, bool takes_secured) {
     }
     if (topics_.empty()) return fail(Errc::not_found, "there is no latched topic to " + command_);
     return {};
+}
+
+// A put reads its topic to the end before anything changes. So the first topic needs no check of
+// its own, and the largest goes first.
+Status ImportPlan::check_content() {
+    if (recording_->is_content_checked()) return {};
+    const auto largest =
+        std::ranges::max_element(topics_, {}, &TopicDescription::payload_bytes) - topics_.begin();
+    std::rotate(topics_.begin(), topics_.begin() + largest, topics_.begin() + largest + 1);
+    std::rotate(indexes_.begin(), indexes_.begin() + largest, indexes_.begin() + largest + 1);
+    TransferProgress progress{{"check", shows_progress_}};
+    for (std::size_t i = 1; i < topics_.size(); ++i)
+        progress.total += topics_[i].payload_bytes;
+    Status done;
+    for (std::size_t i = 1; done && i < topics_.size(); ++i) {
+        const auto content = recording_->content(indexes_[i]);
+        if (!content) return tl::unexpected(content.error());
+        WatchedContent watched(**content, people_name(topics_[i].topic), progress);
+        done = exchange::read_through(watched);
+    }
+    progress.line.clear();
+    return done;
 }
 
 Status ImportPlan::check_rules(const control::DaemonAddress& daemon) const {

@@ -34,6 +34,7 @@ class ImportPlan {
   private:
     explicit ImportPlan(const Arguments& arguments);
     Status select(const Arguments& arguments, bool takes_secured);
+    Status check_content();
     [[nodiscard]] Status check_rules(const control::DaemonAddress& daemon) const;
 
     std::string command_;

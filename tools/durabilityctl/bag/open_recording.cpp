@@ -88,6 +88,7 @@ class StateRecording final : public Recording {
         return topics;
     }
     [[nodiscard]] WallTime moment() const override { return file_->moment(); }
+    [[nodiscard]] bool is_content_checked() const override { return file_->is_content_checked(); }
     [[nodiscard]] Result<std::unique_ptr<ContentSource>> content(std::size_t index) override {
         return file_->content(index);
     }
@@ -99,7 +100,7 @@ class StateRecording final : public Recording {
 
 Result<std::unique_ptr<Recording>> open_state(const std::shared_ptr<WatchedSource>& source,
                                               const std::string& at) {
-    auto file = exchange::StateFile::open(*source);
+    auto file = exchange::StateFile::open_quickly(*source);
     source->stop();
     if (!file) return tl::unexpected(file.error());
     const WallTime moment = std::max((*file)->moment(), WallTime{});

@@ -17,7 +17,7 @@ struct RecordedTopic {
     std::string obstacle{};     // why it cannot be taken; may be empty
 };
 
-// All its files were checked.
+// All its files were checked for damage.
 class Recording {
   public:
     virtual ~Recording() = default;
@@ -26,6 +26,8 @@ class Recording {
     [[nodiscard]] virtual std::vector<RecordedTopic> topics() const = 0;
     // The moment of the state.
     [[nodiscard]] virtual WallTime moment() const = 0;
+    // If not, content() can still fail on a file that was written wrong.
+    [[nodiscard]] virtual bool is_content_checked() const = 0;
     // Of topics()[index], which must have no obstacle. Valid until the next call.
     [[nodiscard]] virtual Result<std::unique_ptr<ContentSource>> content(std::size_t index) = 0;
 };
