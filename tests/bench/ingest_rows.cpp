@@ -158,10 +158,12 @@ Lines ingest_beside_reader(const Settings& settings) {
 }
 
 Lines ingest_secured(const Settings& settings) {
-    const std::vector<Goal> goals{{"commit", 0.9}};
+    const std::vector<Goal> small{{"commit", 0.9}};
+    const std::vector<Goal> large{
+        {"commit", 0.9}, {"100ms", 0.9}, {.sync = "commit", .target = 0.9, .in_memory = true}};
     return measure_ingests(settings,
-                           {{"S1", 100'000, 100, goals, false, false, true},
-                            {"S1", 5'000, 16 * 1'024, goals, false, false, true}});
+                           {{"S1", 100'000, 100, small, false, false, true},
+                            {"S1", 5'000, 16 * 1'024, large, false, false, true}});
 }
 
 Lines ingest_durable(const Settings& settings) {
