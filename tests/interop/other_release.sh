@@ -11,13 +11,14 @@ if [ "${1:-}" = --mounted ]; then
     build=$2 release=$3 root=$4
     shift 4
     peers=$build/peers-$release
+    # First, because the checkout may lie below /tmp.
+    mount --bind /tmp "$root/tmp"
     # The root is everybody's: these folders are all that it gets.
     mkdir -p "$peers" "$root$here" "$root$build/bin"
     mount -t proc proc "$root/proc"
     mount --rbind /dev "$root/dev"
     # Releases of Fast DDS that share their memory hang or crash each other.
     mount -t tmpfs shm "$root/dev/shm"
-    mount --bind /tmp "$root/tmp"
     mount --bind "$here/../peers" "$root$here"
     # There the programs have the names that they have in this build.
     mount --bind "$peers" "$root$build/bin"
