@@ -1,12 +1,12 @@
 #include "durabilityctl/bag/bag_scan.hpp"
 
-#include "durabilityctl/bag/child_frames.hpp"
 #include "durabilityctl/bag/recording.hpp"
 #include "durabilityctl/formats/moment.hpp"
 
 #include "base/text.hpp"
 #include "exchange/state_format.hpp"
 #include "model/ros_names.hpp"
+#include "wire/tf_message.hpp"
 
 #include <fmt/format.h>
 
@@ -63,7 +63,7 @@ void BagScan::Candidates::keep_newest(Order order, BagMessage message) {
 }
 
 void BagScan::Candidates::keep_by_frame(Order order, const BagMessage& message, ByteView payload) {
-    std::set<std::string> frames = child_frames(payload);
+    std::set<std::string> frames = wire::placed_frames(payload);
     // Of the messages without frames only the last is kept.
     if (frames.empty()) frames.emplace();
     for (const std::string& frame : frames) {

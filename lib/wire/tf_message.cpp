@@ -1,4 +1,4 @@
-#include "service/ros/static_transforms.hpp"
+#include "wire/tf_message.hpp"
 
 #include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace durability::service {
+namespace durability::wire {
 namespace {
 
 struct Transform {
@@ -24,13 +24,13 @@ struct TransformMessage {
 
 TransformMessage parse_transforms(ByteView payload) {
     constexpr std::size_t transform_size = 7 * 8;  // translation and rotation
-    const auto encapsulation = wire::decode_encapsulation(payload);
+    const auto encapsulation = decode_encapsulation(payload);
     if (!encapsulation) return {};
-    const ByteView body = payload.subspan(wire::encapsulation_size);
+    const ByteView body = payload.subspan(encapsulation_size);
     ByteReader in(body, encapsulation->order());
     TransformMessage message;
     message.order = encapsulation->order();
-    message.pose_alignment = encapsulation->kind < wire::encapsulation::cdr2_be ? 8 : 4;
+    message.pose_alignment = encapsulation->kind < encapsulation::cdr2_be ? 8 : 4;
     const std::uint32_t transforms = in.u32();
     if (transforms > max_transforms) return {};
     for (std::uint32_t i = 0; i < transforms && in.ok(); ++i) {
@@ -38,8 +38,8 @@ TransformMessage parse_transforms(ByteView payload) {
         in.align(4);
         const ByteView rest = body.last(in.remaining());
         in.skip(8);  // the time
-        wire::read_text(in);
-        transform.frame = wire::read_text(in);
+        read_text(in);
+        transform.frame = read_text(in);
         // tf2 ignores a leading slash.
         if (transform.frame.starts_with('/')) transform.frame.erase(0, 1);
         transform.names = rest.first(rest.size() - in.remaining());
@@ -73,4 +73,4 @@ Buffer without_frames(ByteView payload, const std::set<std::string>& frames) {
     return result;
 }
 
-}  // namespace durability::service
+}  // namespace durability::wire

@@ -1,0 +1,18 @@
+// The transforms in a serialized tf2_msgs/TFMessage.
+#pragma once
+
+#include "base/bytes.hpp"
+
+#include <set>
+#include <string>
+
+namespace durability::wire {
+
+inline constexpr std::size_t max_transforms = 10'000;  // of one message, and of one publisher
+
+// The child frames of the message; empty if the payload is no TFMessage, or has too many.
+[[nodiscard]] std::set<std::string> placed_frames(ByteView payload);
+// The same message without the transforms of these child frames.
+[[nodiscard]] Buffer without_frames(ByteView payload, const std::set<std::string>& frames);
+
+}  // namespace durability::wire
