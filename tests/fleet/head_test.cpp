@@ -26,7 +26,7 @@ TEST_CASE("a head with a wrong value is refused whole") {
          {R"("size":300000)", R"("size":99999999999)"},
          {R"("slot":"b")", R"("slot":">")"},
          {R"("count":5)", R"("count":18446744073709551615)"},
-         {R"("life":"0000000000000002")", R"("life":"*")"},
+         {R"("incarnation":"0000000000000002")", R"("incarnation":"*")"},
          {R"("topics")", R"("misspelt")"},
          {R"("former":[])", R"("former":)" + std::string(1'000, '[') + std::string(1'000, ']')},
          {R"("version":1)", R"("version":2)"}}));

@@ -25,7 +25,7 @@ notified $logs/link.notify setpriv --reuid "$(setting User)" --regid "$(setting 
     --groups "$(setting SupplementaryGroups)" $(setting ExecStart) >$logs/link 2>&1 &
 link=$!
 await 60 says link.notify '^READY=1' || fail "the unit's command line does not say READY=1"
-await 60 says link event=NewLife || fail "the link's user does not reach the daemon"
+await 60 says link event=NewIncarnation || fail "the link's user does not reach the daemon"
 await 60 says link event=LinkUp || fail "the link does not reach the server"
 durability-fleet status >$logs/status 2>&1 || fail "status fails"
 says status '^site ' || fail "status does not show the link"

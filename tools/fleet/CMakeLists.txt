@@ -22,7 +22,7 @@ endif()
 
 durability_fleet_library(durability_fleet_program FOLDERS nats local commands
     LIBS durability_fleet_protocol durability::control durability::exchange
-         PRIVATE ${DURABILITYD_NATS_LIBRARY} PkgConfig::LIBSYSTEMD)
+         PRIVATE ${DURABILITYD_NATS_LIBRARY} PkgConfig::LIBSYSTEMD Boost::program_options)
 target_include_directories(durability_fleet_program SYSTEM PRIVATE ${DURABILITYD_NATS_INCLUDE})
 add_executable(durability-fleet main.cpp)
 target_link_libraries(durability-fleet PRIVATE durability_warnings durability_fleet_program)

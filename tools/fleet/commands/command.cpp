@@ -4,6 +4,7 @@
 #include "config/default_file.hpp"
 #include "durability/version.hpp"
 
+#include <boost/program_options.hpp>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -14,6 +15,8 @@
 
 namespace durability::fleet {
 namespace {
+
+namespace po = boost::program_options;
 
 struct Command {
     std::string_view name;
@@ -117,37 +120,47 @@ std::string suggestion(std::string_view word,
     return near ? fmt::format("; did you mean {}{}?", dashes, *near) : "";
 }
 
+po::options_description described_options() {
+    po::options_description options;
+    for (const std::string_view name : options_with_value)
+        options.add_options()(std::string(name).c_str(), po::value<std::string>(), "");
+    for (const std::string_view name : flags)
+        options.add_options()(name == "help" ? "help,h" : std::string(name).c_str(), "");
+    return options;
+}
+
+tl::unexpected<Error> unknown_option(const std::string& word) {
+    std::vector<std::string_view> known(flags.begin(), flags.end());
+    known.insert(known.end(), options_with_value.begin(), options_with_value.end());
+    std::string name = word.substr(0, word.find('='));
+    name.erase(0, name.find_first_not_of('-'));
+    return usage_error(
+        fmt::format("unknown option {}{}", quote_if_needed(word), suggestion(name, known, "--")));
+}
+
 Result<Arguments> split_words(const std::vector<std::string>& words) {
+    // An abbreviation would change its meaning when an option is added.
+    constexpr int style =
+        po::command_line_style::default_style & ~po::command_line_style::allow_guessing;
+    const po::options_description options = described_options();
+    std::vector<po::option> parsed;
+    try {
+        parsed = po::command_line_parser(words).options(options).style(style).run().options;
+    } catch (const po::unknown_option& error) {
+        return unknown_option(error.get_option_name());
+    } catch (const po::error& error) {
+        return usage_error(printable(error.what()));
+    }
     Arguments arguments;
-    for (auto word = words.begin(); word != words.end(); ++word) {
-        if (*word == "--") {
-            arguments.operands.insert(arguments.operands.end(), word + 1, words.end());
-            break;
+    for (const po::option& option : parsed) {
+        const std::string value = option.value.empty() ? "" : option.value.front();
+        if (option.position_key >= 0) {
+            arguments.operands.push_back(value);
+        } else if (value.empty() && std::ranges::count(flags, option.string_key) == 0) {
+            return usage_error(fmt::format("--{} needs a value", option.string_key));
+        } else {
+            arguments.options[option.string_key] = value;
         }
-        if (!word->starts_with('-')) {
-            arguments.operands.push_back(*word);
-            continue;
-        }
-        const std::size_t equals = word->find('=');
-        std::string name = *word == "-h" ? "help" : word->substr(0, equals);
-        if (name.starts_with("--")) name.erase(0, 2);
-        std::string& value = arguments.options[name];
-        if (std::ranges::count(flags, name) > 0) {
-            if (equals == word->npos) continue;
-            return usage_error(fmt::format("--{} takes no value", name));
-        }
-        if (std::ranges::count(options_with_value, name) == 0) {
-            std::vector<std::string_view> known(flags.begin(), flags.end());
-            known.insert(known.end(), options_with_value.begin(), options_with_value.end());
-            return usage_error(fmt::format(
-                "unknown option {}{}", quote_if_needed(*word), suggestion(name, known, "--")));
-        }
-        if (equals != word->npos) {
-            value = word->substr(equals + 1);
-        } else if (word + 1 != words.end()) {
-            value = *++word;
-        }
-        if (value.empty()) return usage_error(fmt::format("--{} needs a value", name));
     }
     return arguments;
 }

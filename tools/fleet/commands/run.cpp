@@ -123,7 +123,7 @@ Status run_link(const Arguments& arguments, const Settings& settings) {
     if (auto locked = directory.lock(); !locked) return locked;
     const auto ledger = directory.load();
     if (!ledger && ledger.error().code != Errc::corrupt) return tl::unexpected(ledger.error());
-    // A new life restores before it sends, so nothing is lost with the ledger.
+    // A new incarnation restores before it sends, so nothing is lost with the ledger.
     if (!ledger)
         EventLines().report(
             {"LedgerDamaged", Severity::warning, {{"reason", ledger.error().text()}}});

@@ -27,7 +27,7 @@ Json entries_json(const std::vector<Entry>& entries) {
     for (const Entry& entry : entries) {
         Json& item = list.emplace_back();
         item["topic"] = entry.topic;
-        item["life"] = entry.life;
+        item["incarnation"] = entry.incarnation;
         item["slot"] = std::string(1, entry.slot);
         item["size"] = entry.size;
         item["sha256"] = entry.sha256;
@@ -44,13 +44,13 @@ bool read_entries(const Json& json, const char* key, std::vector<Entry>& entries
         const std::string slot = text_of(item, "slot");
         if (slot.size() != 1 || slot[0] < 'a' || slot[0] > 'z') return false;
         Entry entry{text_of(item, "topic"),
-                    text_of(item, "life"),
+                    text_of(item, "incarnation"),
                     slot[0],
                     number_of(item, "size"),
                     text_of(item, "sha256"),
                     number_of(item, "first_sequence"),
                     number_of(item, "last_sequence")};
-        if (!is_topic_name(entry.topic) || !is_hex(entry.life, id_digits) ||
+        if (!is_topic_name(entry.topic) || !is_hex(entry.incarnation, id_digits) ||
             !is_hex(entry.sha256, 64) || entry.size == 0 || entry.size > largest_state)
             return false;
         entries.push_back(std::move(entry));
@@ -70,7 +70,7 @@ bool has_each_place_once(const Head& head) {
     std::set<std::string> places;
     for (const auto* entries : {&head.topics, &head.former, &head.spent}) {
         for (const Entry& entry : *entries) {
-            if (!places.insert(entry.life + entry.slot + entry.topic).second) return false;
+            if (!places.insert(entry.incarnation + entry.slot + entry.topic).second) return false;
         }
     }
     return true;
@@ -99,7 +99,7 @@ Buffer encode_head(const Head& head) {
     Json json;
     json["version"] = head_version;
     json["lineage"] = head.lineage;
-    json["life"] = head.life;
+    json["incarnation"] = head.incarnation;
     json["count"] = head.count;
     json["token"] = head.token;
     json["topics"] = entries_json(head.topics);
@@ -128,12 +128,12 @@ Result<Head> parse_head(ByteView bytes) {
     }
     Head head;
     head.lineage = text_of(json, "lineage");
-    head.life = text_of(json, "life");
+    head.incarnation = text_of(json, "incarnation");
     head.count = number_of(json, "count");
     head.token = text_of(json, "token");
-    if (!is_hex(head.lineage, id_digits) || !is_hex(head.life, id_digits) ||
+    if (!is_hex(head.lineage, id_digits) || !is_hex(head.incarnation, id_digits) ||
         !is_hex(head.token, id_digits) || head.count == 0 || head.count > largest_number)
-        return fail(Errc::corrupt, "the head has no valid lineage, life, count or token");
+        return fail(Errc::corrupt, "the head has no valid lineage, incarnation, count or token");
     if (!read_entries(json, "topics", head.topics) || !read_entries(json, "former", head.former) ||
         !read_entries(json, "spent", head.spent) || head.topics.size() > most_topics ||
         !has_each_topic_once(head.topics) || !has_each_topic_once(head.former) ||
@@ -174,7 +174,7 @@ std::string head_subject(std::string_view member) {
 // Topic names may contain blanks, dots and wildcards, which subjects may not.
 std::string place_subject(std::string_view member, const Entry& entry) {
     const std::string topic = sha256_hex(bytes_of(entry.topic)).substr(0, 32);
-    return fmt::format("dur.{}.part.{}.{}.{}", member, topic, entry.life, entry.slot);
+    return fmt::format("dur.{}.part.{}.{}.{}", member, topic, entry.incarnation, entry.slot);
 }
 
 std::string part_subject(std::string_view member, const Entry& entry, std::size_t part) {

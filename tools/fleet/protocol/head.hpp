@@ -26,8 +26,8 @@ inline constexpr std::size_t largest_head = 1'000'000;
 
 // One state of one topic: an MCAP file, stored in parts.
 struct Entry {
-    std::string topic;  // the DDS name
-    std::string life;   // of the computer that wrote the parts
+    std::string topic;        // the DDS name
+    std::string incarnation;  // of the computer that wrote the parts
     char slot{'a'};
     std::uint64_t size{0};
     std::string sha256{};
@@ -39,7 +39,7 @@ struct Entry {
     [[nodiscard]] std::size_t parts() const { return (size + part_size - 1) / part_size; }
     [[nodiscard]] std::size_t size_of_part(std::size_t part) const;
     [[nodiscard]] bool has_place_of(const Entry& other) const {
-        return topic == other.topic && life == other.life && slot == other.slot;
+        return topic == other.topic && incarnation == other.incarnation && slot == other.slot;
     }
 };
 
@@ -60,7 +60,7 @@ struct Head {
     // Random. Heads of one lineage follow each other without a loss, so only within a lineage does
     // a topic's absence mean that it was deleted.
     std::string lineage;
-    std::string life;  // random; new for each computer, store and `adopt`
+    std::string incarnation;  // random; new for each computer, store and `adopt`
     std::uint64_t count{0};
     std::string token;  // random; new for each count
     std::vector<Entry> topics;
@@ -81,12 +81,12 @@ struct Head {
 [[nodiscard]] bool is_member_name(std::string_view name);
 // Whether a head can hold the name.
 [[nodiscard]] bool is_topic_name(std::string_view topic);
-// 16 hexadecimal digits: a life, a lineage or a token.
+// 16 hexadecimal digits: an incarnation, a lineage or a token.
 [[nodiscard]] std::string to_id(std::uint64_t random);
 [[nodiscard]] std::string sha256_hex(ByteView bytes);
 
 [[nodiscard]] std::string head_subject(std::string_view member);
-// dur.MEMBER.part.TOPIC.LIFE.SLOT; a part's subject adds its number.
+// dur.MEMBER.part.TOPIC.INCARNATION.SLOT; a part's subject adds its number.
 [[nodiscard]] std::string place_subject(std::string_view member, const Entry& entry);
 [[nodiscard]] std::string part_subject(std::string_view member,
                                        const Entry& entry,

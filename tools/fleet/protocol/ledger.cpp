@@ -18,7 +18,7 @@ std::string encode_ledger(const Ledger& ledger) {
     json["version"] = ledger_version;
     json["name"] = ledger.name;
     json["store"] = ledger.store;
-    json["life"] = ledger.life;
+    json["incarnation"] = ledger.incarnation;
     json["count"] = ledger.count;
     json["tokens"] = ledger.tokens;
     json["site_count"] = ledger.site_count;
@@ -41,8 +41,8 @@ std::string encode_ledger(const Ledger& ledger) {
 
 std::optional<Ledger> parse_ledger(std::string_view text) {
     const Json json = parse_json(bytes_of(text));
-    Ledger ledger{text_of(json, "name"), text_of(json, "store"), text_of(json, "life")};
-    if (number_of(json, "version") != ledger_version || ledger.life.size() != 16)
+    Ledger ledger{text_of(json, "name"), text_of(json, "store"), text_of(json, "incarnation")};
+    if (number_of(json, "version") != ledger_version || ledger.incarnation.size() != 16)
         return std::nullopt;
     ledger.count = number_of(json, "count");
     ledger.site_count = number_of(json, "site_count");

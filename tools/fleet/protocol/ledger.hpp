@@ -34,9 +34,10 @@ struct ReceivedTopic {
 struct Ledger {
     std::string name;
     std::string store;
-    std::string life;
+    std::string incarnation;
     std::uint64_t count{0};  // of the last head that the server took; 0: the name is not claimed
-    // Of the heads of this life that the stream may hold, oldest first. Saved before they are used.
+    // Of the heads of this incarnation that the stream may hold, oldest first. Saved before they
+    // are used.
     std::vector<std::string> tokens{};
     std::map<std::string, OwnTopic> own{};
     std::map<std::string, ReceivedTopic> received{};

@@ -8,9 +8,9 @@
 
 namespace durability::fleet {
 
-// Everything that belongs to one store under one life.
-struct Link::Life {
-    explicit Life(Context shared) : context(std::move(shared)) {}
+// Everything that belongs to one store under one incarnation.
+struct Link::Incarnation {
+    explicit Incarnation(Context shared) : context(std::move(shared)) {}
 
     Due step(MonoTime now);
     Status watch_store();
@@ -26,7 +26,7 @@ struct Link::Life {
     bool has_new_feed{true};
 };
 
-Due Link::Life::step(MonoTime now) {
+Due Link::Incarnation::step(MonoTime now) {
     if (std::exchange(has_new_feed, false)) {
         if (auto watched = watch_store(); !watched) return tl::unexpected(watched.error());
     }
@@ -49,7 +49,7 @@ Due Link::Life::step(MonoTime now) {
     return due;
 }
 
-Status Link::Life::watch_store() {
+Status Link::Incarnation::watch_store() {
     std::vector<std::string> ambiguous;
     for (const FeedTopic& local : context.store.topics()) {
         if (!context.policy.send.matches(local.topic) || context.policy.sends(local.topic))
@@ -65,7 +65,7 @@ Status Link::Life::watch_store() {
     return restorer.watch_store();
 }
 
-Report Link::Life::report() const {
+Report Link::Incarnation::report() const {
     Report report{context.policy.receive.patterns, {}, context.problems.texts()};
     for (const auto& [topic, received] : context.ledger.received) {
         const FeedTopic* local = context.store.find(topic);
@@ -86,21 +86,21 @@ Link::~Link() = default;
 
 Due Link::step(MonoTime now) {
     if (!follow_daemon(now)) return feed_due_;
-    return life_->step(now).map([this](MonoTime due) { return std::min(due, feed_due_); });
+    return incarnation_->step(now).map([this](MonoTime due) { return std::min(due, feed_due_); });
 }
 
 void Link::on_connected() {
-    if (!life_) return;
-    life_->ownership.forget_head();
-    life_->site.read_again();
+    if (!incarnation_) return;
+    incarnation_->ownership.forget_head();
+    incarnation_->site.read_again();
 }
 
 void Link::on_announcement(ByteView bytes) {
-    if (life_) life_->site.on_announcement(bytes);
+    if (incarnation_) incarnation_->site.on_announcement(bytes);
 }
 
 void Link::adopt() {
-    life_.reset();
+    incarnation_.reset();
     saved_.reset();
     feed_due_ = {};
 }
@@ -120,28 +120,30 @@ bool Link::follow_daemon(MonoTime now) {
     }
     if (!std::exchange(daemon_error_, {}).empty())
         host_.report({"DaemonAvailable", Severity::notice});
-    if (life_ && life_->context.ledger.store == feed->store) {
-        life_->context.store.update(*std::move(feed));
-        life_->has_new_feed = true;
+    if (incarnation_ && incarnation_->context.ledger.store == feed->store) {
+        incarnation_->context.store.update(*std::move(feed));
+        incarnation_->has_new_feed = true;
     } else {
-        begin_life(*std::move(feed));
+        begin_incarnation(*std::move(feed));
     }
     return true;
 }
 
-void Link::begin_life(Feed feed) {
+void Link::begin_incarnation(Feed feed) {
     Ledger ledger = std::exchange(saved_, std::nullopt).value_or(Ledger{});
     if (ledger.name != policy_.name || ledger.store != feed.store) {
         ledger = {policy_.name, feed.store, to_id(host_.random())};
-        host_.report({"NewLife", Severity::notice, {{"name", ledger.name}, {"life", ledger.life}}});
+        host_.report({"NewIncarnation",
+                      Severity::notice,
+                      {{"name", ledger.name}, {"incarnation", ledger.incarnation}}});
     }
-    life_ = std::make_unique<Life>(Context{policy_,
-                                           stream_,
-                                           host_,
-                                           std::move(ledger),
-                                           LocalStore(daemon_, std::move(feed)),
-                                           Problems(host_),
-                                           Pacer(policy_.max_rate)});
+    incarnation_ = std::make_unique<Incarnation>(Context{policy_,
+                                                         stream_,
+                                                         host_,
+                                                         std::move(ledger),
+                                                         LocalStore(daemon_, std::move(feed)),
+                                                         Problems(host_),
+                                                         Pacer(policy_.max_rate)});
 }
 
 }  // namespace durability::fleet

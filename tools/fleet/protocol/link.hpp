@@ -28,21 +28,21 @@ class Link {
     void on_connected();
     // A message on the subject of the site's head.
     void on_announcement(ByteView bytes);
-    // Begins a new life, which takes the name from whoever has it.
+    // Begins a new incarnation, which takes the name from whoever has it.
     void adopt();
 
   private:
-    struct Life;
+    struct Incarnation;
 
     bool follow_daemon(MonoTime now);
-    void begin_life(Feed feed);
+    void begin_incarnation(Feed feed);
 
     const Policy& policy_;
     Stream& stream_;
     Daemon& daemon_;
     Host& host_;
     std::optional<Ledger> saved_;
-    std::unique_ptr<Life> life_;
+    std::unique_ptr<Incarnation> incarnation_;
     MonoTime feed_due_{};
     std::string daemon_error_;  // of the last feed
 };

@@ -25,7 +25,7 @@ void move_entry(std::vector<Entry>& from, std::vector<Entry>& to, const std::str
 }  // namespace
 
 Authorship judge_head(const Head& head, const Ledger& ledger) {
-    if (head.life != ledger.life)
+    if (head.incarnation != ledger.incarnation)
         return ledger.count == 0 ? Authorship::predecessor : Authorship::rival;
     if (head.count < ledger.count) return Authorship::own_older;
     const bool is_known = std::ranges::find(ledger.tokens, head.token) != ledger.tokens.end();
@@ -160,7 +160,7 @@ Result<bool> Ownership::write(Head next, bool advances, MonoTime now) {
         next_token_ = ledger.tokens.back();
     }
     if (advances) {
-        next.life = ledger.life;
+        next.incarnation = ledger.incarnation;
         next.count = std::max(next.count, ledger.count) + 1;
         next.token = next_token_;
     }

@@ -16,8 +16,8 @@ inline constexpr Duration heartbeat = std::chrono::minutes{1};
 enum class Authorship : std::uint8_t {
     own,
     own_older,    // the stream has lost later heads
-    predecessor,  // another life's, and this life has not claimed the name yet
-    rival         // of another life, or of a copy of this one
+    predecessor,  // another incarnation's, and this incarnation has not claimed the name yet
+    rival         // of another incarnation, or of a copy of this one
 };
 [[nodiscard]] Authorship judge_head(const Head& head, const Ledger& ledger);
 

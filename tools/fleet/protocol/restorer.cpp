@@ -8,7 +8,7 @@ namespace durability::fleet {
 
 bool awaits_restore(const Entry& entry, const Ledger& ledger) {
     const auto own = ledger.own.find(entry.topic);
-    if (own == ledger.own.end()) return entry.life != ledger.life;
+    if (own == ledger.own.end()) return entry.incarnation != ledger.incarnation;
     return own->second.phase == OwnTopic::Phase::unrestored;
 }
 

@@ -115,7 +115,7 @@ Status Sender::begin(const std::string& topic, MonoTime now) {
         note_failure(topic, {Errc::unavailable, 0, "too many uploads were interrupted"}, now);
         return {};
     }
-    Entry entry{topic, context_.ledger.life, *slot, state->file.size(), sha256};
+    Entry entry{topic, context_.ledger.incarnation, *slot, state->file.size(), sha256};
     const auto claimed = ownership_.claim(entry, now);
     if (!claimed) return tl::unexpected(claimed.error());
     if (*claimed) {

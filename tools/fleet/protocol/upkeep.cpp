@@ -67,7 +67,7 @@ void Upkeep::distrust_spent(MonoTime now) {
 
 std::optional<char> Upkeep::free_slot(const std::string& topic, MonoTime now) const {
     const Head& head = ownership_.head();
-    for (Entry place{topic, context_.ledger.life}; place.slot <= 'z'; ++place.slot) {
+    for (Entry place{topic, context_.ledger.incarnation}; place.slot <= 'z'; ++place.slot) {
         const auto is_in = [&place](const std::vector<Entry>& entries) {
             return std::ranges::any_of(
                 entries, [&place](const Entry& entry) { return entry.has_place_of(place); });
