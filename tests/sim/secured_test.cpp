@@ -115,7 +115,8 @@ bool has_key_message(const Buffer& datagram) {
 // Makes a datagram for `receiver` look like one from it: the two prefixes change places.
 void reflect(Buffer& datagram, const GuidPrefix& receiver) {
     const GuidPrefix sender = wire::decode_header(datagram)->prefix;
-    const auto destination = std::ranges::search(datagram, receiver.octets).begin();
+    const auto destination = std::search(
+        datagram.begin(), datagram.end(), receiver.octets.begin(), receiver.octets.end());
     if (destination != datagram.end()) std::ranges::copy(sender.octets, destination);
     std::ranges::copy(receiver.octets, datagram.begin() + wire::header_size - sizeof(GuidPrefix));
 }
