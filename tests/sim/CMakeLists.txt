@@ -21,8 +21,8 @@ target_precompile_headers(durability_sim_world REUSE_FROM durability_test_proces
 
 file(GLOB scenarios CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)
 if(DURABILITYD_SANITIZE)
-    # Instrumented code is ten times slower; the schedules are the same, only fewer.
-    set(fewer_runs DURABILITYD_SIM_RUNS=60)
+    # Instrumented code is ten times slower; the schedules are the same, only fewer. `tools/test --all` plays more.
+    set(fewer_runs DURABILITYD_SIM_RUNS=20)
 endif()
 durabilityd_add_test(durability_sim_test LABELS sim SHARDS 4
     ENVIRONMENT ${fewer_runs}
