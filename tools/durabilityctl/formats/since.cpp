@@ -86,14 +86,14 @@ std::optional<std::int64_t> parse_since(std::string_view text, std::int64_t now_
         // Longer than there has been time: everything.
         return duration->count() >= now_ns ? 0 : now_ns - duration->count();
     }
-    const bool utc = text.ends_with('Z');
-    if (utc) text.remove_suffix(1);
+    const bool is_utc = text.ends_with('Z');
+    if (is_utc) text.remove_suffix(1);
     const std::time_t now = now_ns / second;
     std::tm parts{};
-    if ((utc ? ::gmtime_r(&now, &parts) : ::localtime_r(&now, &parts)) == nullptr)
+    if ((is_utc ? ::gmtime_r(&now, &parts) : ::localtime_r(&now, &parts)) == nullptr)
         return std::nullopt;
     if (!read_moment(text, parts)) return std::nullopt;
-    return in_nanoseconds(utc ? ::timegm(&parts) : std::mktime(&parts));
+    return in_nanoseconds(is_utc ? ::timegm(&parts) : std::mktime(&parts));
 }
 
 }  // namespace durability::ctl
