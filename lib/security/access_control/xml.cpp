@@ -70,7 +70,11 @@ class XmlTreeBuilder {
         XML_StopParser(parser_.get(), XML_FALSE);
     }
     [[nodiscard]] std::uint64_t line() const {
+#if XML_MAJOR_VERSION > 2 || XML_MINOR_VERSION >= 9
+        return skipped_lines_ + XML_GetCurrentLineNumber64(parser_.get());
+#else
         return skipped_lines_ + XML_GetCurrentLineNumber(parser_.get());
+#endif
     }
 
     std::unique_ptr<XML_ParserStruct, void (*)(XML_Parser)> parser_{XML_ParserCreate(nullptr),

@@ -16,7 +16,7 @@ namespace {
 // eight; a commit frame names its own offset, so that nothing else is taken for one. Without
 // `salt`, where the file header is lost, the frame may be another file's: then too it is no file to
 // remove.
-bool is_vouched_for(FileWindow& window, std::uint64_t bad, std::optional<std::uint32_t> salt) {
+bool is_vouched_for(FileWindow& window, std::uint64_t bad, const std::uint32_t* salt) {
     constexpr auto body = std::uint64_t{commit_frame_size} - frame_header_size;
     for (std::uint64_t at = window.next_place(bad); at + commit_frame_size <= window.size();
          at = window.next_place(at)) {
@@ -24,7 +24,7 @@ bool is_vouched_for(FileWindow& window, std::uint64_t bad, std::optional<std::ui
         if (frame == nullptr) return false;
         if (frame[0] != body || frame[4] != static_cast<std::uint8_t>(FrameKind::commit)) continue;
         FrameHeader header;
-        if (!decode_frame_header(frame, salt.value_or(salt_of(frame)), header) ||
+        if (!decode_frame_header(frame, salt != nullptr ? *salt : salt_of(frame), header) ||
             header.payload_length != body) {
             continue;
         }
@@ -70,7 +70,7 @@ class Walk {
             result_.reason = done.reason;
         }
         if (!ahead_.status()) return ahead_.status();
-        const auto salt = result_.header_read ? std::optional(result_.header.salt) : std::nullopt;
+        const auto* const salt = result_.header_read ? &result_.header.salt : nullptr;
         if (result_.verdict == TailVerdict::torn && is_vouched_for(window_, result_.good_end, salt))
             result_.verdict = TailVerdict::damaged;
         return window_.status();
