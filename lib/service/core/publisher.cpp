@@ -1,28 +1,13 @@
 #include "service/core/publisher.hpp"
 
 #include "base/byte_reader.hpp"
+#include "base/byte_strings.hpp"
 #include "base/byte_writer.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace durability::service {
-namespace {
-
-template <class Octets>
-void put_counted(ByteWriter& out, const Octets& octets) {
-    out.u32(static_cast<std::uint32_t>(octets.size()));
-    for (const auto octet : octets)
-        out.u8(static_cast<std::uint8_t>(octet));
-}
-
-template <class Octets>
-Octets get_counted(ByteReader& in) {
-    const ByteView octets = in.take(in.u32());
-    return {octets.begin(), octets.end()};
-}
-
-}  // namespace
 
 bool WriteOrder::is_newer_than(const WriteOrder& other) const {
     const bool by_clock =
@@ -51,12 +36,12 @@ Buffer encode(const Publisher& publisher) {
     out.u8(publisher.is_of_earlier_boot ? 1 : 0);
     out.u8(static_cast<std::uint8_t>(publisher.outdated_for));
     out.i64(publisher.held_since.time_since_epoch().count());
-    put_counted(out, discovery::encode(publisher.location));
-    put_counted(out, publisher.node);
-    put_counted(out, publisher.program);
+    write_sized(out, discovery::encode(publisher.location));
+    write_sized_text(out, publisher.node);
+    write_sized_text(out, publisher.program);
     out.u32(static_cast<std::uint32_t>(publisher.frames.size()));
     for (const auto& [frame, order] : publisher.frames) {
-        put_counted(out, frame);
+        write_sized_text(out, frame);
         out.u64(order.received);
         out.i32(order.written.seconds);
         out.u32(order.written.fraction);
@@ -73,11 +58,11 @@ std::optional<Publisher> decode_publisher(ByteView value) {
     publisher.is_of_earlier_boot = in.u8() != 0;
     publisher.outdated_for = static_cast<Publisher::Readers>(in.u8());
     publisher.held_since = MonoTime{Duration{in.i64()}};
-    auto location = discovery::decode_location(get_counted<Buffer>(in));
-    publisher.node = get_counted<std::string>(in);
-    publisher.program = get_counted<std::string>(in);
+    auto location = discovery::decode_location(read_sized(in));
+    publisher.node = read_sized_text(in);
+    publisher.program = read_sized_text(in);
     for (std::uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
-        WriteOrder& order = publisher.frames[get_counted<std::string>(in)];
+        WriteOrder& order = publisher.frames[read_sized_text(in)];
         order.received = in.u64();
         order.written.seconds = in.i32();
         order.written.fraction = in.u32();
