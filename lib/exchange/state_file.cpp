@@ -82,7 +82,7 @@ class FileContent final : public ContentSource {
         return *found;
     }
 
-    // This also checks the CRC of the last chunk.
+    // Reading past the last sample also checks the CRC of its chunk.
     Status read_end() {
         if (!std::exchange(checks_end_, false)) return {};
         const auto record = next_of_state(reader_);
@@ -182,7 +182,7 @@ Result<std::unique_ptr<StateFile>> StateFile::open_quickly(Source& source, ReadL
     file->reader_.skip_chunks();
     // The channels come from the summary, because a topic is read without those before it.
     if (file->read_start() && file->read_topics() && !file->reader_.channels().empty()) return file;
-    // This pass names the damaged chunk.
+    // Only the full check names the damaged chunk.
     return open(source, limits);
 }
 

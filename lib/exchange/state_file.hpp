@@ -24,8 +24,8 @@ class StateFile {
     [[nodiscard]] static Result<std::unique_ptr<StateFile>> open(Source& source,
                                                                  ReadLimits limits = {});
 
-    // As open(), but a file that its CRC covers is not decompressed. That finds damage. A file
-    // that was written wrong fails only while its content() is read, before the end of that topic.
+    // As open(), but finds damage by the file's CRC, if it has one, without decompressing.
+    // A malformed file with a right CRC fails only in content(), before the end of the bad topic.
     [[nodiscard]] static Result<std::unique_ptr<StateFile>> open_quickly(Source& source,
                                                                          ReadLimits limits = {});
 

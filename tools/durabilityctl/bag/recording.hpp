@@ -26,7 +26,7 @@ class Recording {
     [[nodiscard]] virtual std::vector<RecordedTopic> topics() const = 0;
     // The moment of the state.
     [[nodiscard]] virtual WallTime moment() const = 0;
-    // If not, content() can still fail on a file that was written wrong.
+    // Whether all samples were decoded. If not, content() can still fail on a malformed file.
     [[nodiscard]] virtual bool is_content_checked() const = 0;
     // Of topics()[index], which must have no obstacle. Valid until the next call.
     [[nodiscard]] virtual Result<std::unique_ptr<ContentSource>> content(std::size_t index) = 0;
