@@ -87,6 +87,7 @@ bool is_known(const Option& option, const Slot& slot) {
                 return static_cast<std::size_t>(*pointer) < option.choices.size();
             } else if constexpr (std::is_same_v<T, std::optional<ContractHistory>> ||
                                  std::is_same_v<T, std::optional<ContractScope>> ||
+                                 std::is_same_v<T, std::optional<ContractCleanup>> ||
                                  std::is_same_v<T, std::optional<ThreadPolicy>>) {
                 return !*pointer || static_cast<std::size_t>(**pointer) < option.choices.size();
             } else {

@@ -14,6 +14,7 @@ constexpr std::array<string_view, 4> serve_names{
     "transient_local", "transient", "persistent", "never"};
 constexpr std::array<string_view, 3> storage_names{"auto", "disk", "memory"};
 constexpr std::array<string_view, 3> keyed_names{"auto", "yes", "no"};
+constexpr std::array<string_view, 2> cleanup_names{"ended", "disposed"};
 constexpr std::array<string_view, 2> after_names{"any_end", "crash"};
 constexpr std::array<string_view, 2> shutdown_names{"stay", "goodbye"};
 constexpr std::array<string_view, 2> vendor_names{"own", "cyclonedds"};
@@ -107,6 +108,9 @@ const std::array rows{
            "How long samples are kept after the end of their writer or instance.",
            [](Target t) -> Slot { return &t.config->default_contract.cleanup_delay; },
            Reload::live},
+    Option{"default_contract.cleanup", Type::choice, {}, cleanup_names,
+           "What cleanup_delay removes.",
+           [](Target t) -> Slot { return &t.config->default_contract.cleanup; }, Reload::live},
     Option{"default_contract.scope", Type::choice, {}, scope_names,
            "Whether depth and limits count for the topic, for each writer, or for each ROS 2 "
            "node.",
@@ -140,6 +144,9 @@ const std::array rows{
     Option{"topics[].hold", Type::duration, {0, hour}, {},
            "How long the first late reader waits for a new sample before it gets an old one.",
            [](Target t) -> Slot { return &t.rule->hold; }, Reload::live},
+    Option{"topics[].autodispose", Type::flag, {}, {},
+           "Whether deleting a Cyclone DDS writer with autodispose disposes its instances.",
+           [](Target t) -> Slot { return &t.rule->autodispose; }, Reload::live},
     Option{"topics[].contract.history", Type::choice, {}, history_names,
            "As default_contract.history, for this rule.",
            [](Target t) -> Slot { return &t.rule->contract.history; }, Reload::live},
@@ -159,6 +166,9 @@ const std::array rows{
     Option{"topics[].contract.cleanup_delay", Type::duration, {}, {},
            "As default_contract.cleanup_delay, for this rule.",
            [](Target t) -> Slot { return &t.rule->contract.cleanup_delay; }, Reload::live},
+    Option{"topics[].contract.cleanup", Type::choice, {}, cleanup_names,
+           "As default_contract.cleanup, for this rule.",
+           [](Target t) -> Slot { return &t.rule->contract.cleanup; }, Reload::live},
     Option{"topics[].contract.scope", Type::choice, {}, scope_names,
            "As default_contract.scope, for this rule.",
            [](Target t) -> Slot { return &t.rule->contract.scope; }, Reload::live},

@@ -77,8 +77,10 @@ using Slot = std::variant<std::monostate,
                           ServeAfter*,
                           ContractHistory*,
                           ContractScope*,
+                          ContractCleanup*,
                           std::optional<ContractHistory>*,
                           std::optional<ContractScope>*,
+                          std::optional<ContractCleanup>*,
                           std::optional<ThreadPolicy>*>;
 
 // `rule` is given for rows under "topics[]" and `access` for those under "access[]"; the others

@@ -12,6 +12,8 @@ namespace pid = wire::pid;
 
 // Fast DDS: a reader that never acknowledges, a writer that does not wait for it.
 constexpr std::uint16_t eprosima_disable_positive_acks = 0x8005;
+// Cyclone DDS: WRITER_DATA_LIFECYCLE.
+constexpr std::uint16_t eclipse_writer_data_lifecycle = 0x8003;
 
 // One SEDP payload on its way into a value.
 class EndpointDecoder {
@@ -62,6 +64,7 @@ class EndpointDecoder {
             return tl::unexpected(std::move(problem_));
         }
         fill_in_defaults();
+        data_.autodispose = sender_ == vendor::eclipse && data_.is_writer() && autodispose_;
         return std::move(data_);
     }
 
@@ -127,6 +130,8 @@ class EndpointDecoder {
         if (parameter.id == eprosima_disable_positive_acks && sender_ == vendor::eprosima) {
             data_.disable_positive_acks = !parameter.value.empty() && parameter.value[0] == 1;
         }
+        if (parameter.id == eclipse_writer_data_lifecycle && !parameter.value.empty())
+            autodispose_ = parameter.value[0] != 0;
         return std::nullopt;
     }
 
@@ -134,6 +139,7 @@ class EndpointDecoder {
     VendorId sender_;
     EndpointData data_;
     Guid key_hash_;
+    bool autodispose_{true};
     SeenParameters seen_;
     UnusableEndpoint problem_;
 };
@@ -168,6 +174,10 @@ Buffer encode_endpoint(const EndpointData& data) {
         list.octets(pid::endpoint_security_info, data.security_info.encoded());
     const auto role = data.is_writer() ? wire::EndpointRole::writer : wire::EndpointRole::reader;
     wire::encode_qos(list, data.qos, role);
+    if (data.persistence_guid) list.guid(pid::vendor_persistence_guid, *data.persistence_guid);
+    if (data.disable_positive_acks) list.boolean(eprosima_disable_positive_acks, true);
+    if (data.vendor == vendor::eclipse && data.is_writer() && !data.autodispose)
+        list.boolean(eclipse_writer_data_lifecycle, false);
     list.finish();
     return out;
 }

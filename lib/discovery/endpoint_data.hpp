@@ -37,6 +37,8 @@ struct EndpointData {
     // Of an endpoint of ours: what is announced. Of a remote one, whose masks are not believed, it
     // only tells whether the announcement came on a secure SEDP topic.
     SecurityInfo security_info{};
+    // A Cyclone DDS writer whose deletion disposes its instances (0x8003; true when absent).
+    bool autodispose{false};
     friend bool operator==(const EndpointData&, const EndpointData&) = default;
 
     [[nodiscard]] bool is_writer() const { return guid.entity.is_writer(); }

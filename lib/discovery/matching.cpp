@@ -63,20 +63,24 @@ MismatchReason identity_mismatch(const EndpointData& writer, const EndpointData&
     return MismatchReason::none;
 }
 
-MismatchReason qos_mismatch(const EndpointQos& offered, const EndpointQos& requested) {
+// `is_fastdds`: PRESENTATION, LATENCY_BUDGET and DESTINATION_ORDER are not checked (fact
+// sheet 3.1).
+MismatchReason qos_mismatch(const EndpointQos& offered,
+                            const EndpointQos& requested,
+                            bool is_fastdds) {
     if (offered.reliability < requested.reliability) return MismatchReason::reliability;
     if (offered.durability < requested.durability) return MismatchReason::durability;
-    if (!presentation_fits(offered.presentation, requested.presentation)) {
+    if (!is_fastdds && !presentation_fits(offered.presentation, requested.presentation)) {
         return MismatchReason::presentation;
     }
     if (is_longer(offered.deadline, requested.deadline)) return MismatchReason::deadline;
-    if (is_longer(offered.latency_budget, requested.latency_budget)) {
+    if (!is_fastdds && is_longer(offered.latency_budget, requested.latency_budget)) {
         return MismatchReason::latency_budget;
     }
     if (offered.ownership != requested.ownership) return MismatchReason::ownership;
     if (!liveliness_fits(offered.liveliness, requested.liveliness))
         return MismatchReason::liveliness;
-    if (offered.destination_order < requested.destination_order) {
+    if (!is_fastdds && offered.destination_order < requested.destination_order) {
         return MismatchReason::destination_order;
     }
     return MismatchReason::none;
@@ -94,6 +98,16 @@ bool partition_names_match(std::string_view writer, std::string_view reader) {
     if (wild_writer) return glob_matches(writer, reader);
     if (wild_reader) return glob_matches(reader, writer);
     return writer == reader;
+}
+
+// Fast DDS tries each name as a pattern for the other, even if both are patterns.
+bool partitions_match_in_fastdds(std::span<const std::string> writer,
+                                 std::span<const std::string> reader) {
+    return std::ranges::any_of(writer, [&](const std::string& offered) {
+        return std::ranges::any_of(reader, [&](const std::string& requested) {
+            return glob_matches(offered, requested) || glob_matches(requested, offered);
+        });
+    });
 }
 
 // What `[` at `open` means for `character`: nothing if there is no closing bracket, else whether
@@ -184,10 +198,15 @@ MismatchReason match(const EndpointData& writer, const EndpointData& reader) {
     if (const auto reason = identity_mismatch(writer, reader); reason != MismatchReason::none) {
         return reason;
     }
-    if (const auto reason = qos_mismatch(writer.qos, reader.qos); reason != MismatchReason::none) {
+    const bool is_fastdds = writer.vendor == vendor::eprosima && reader.vendor == vendor::eprosima;
+    if (const auto reason = qos_mismatch(writer.qos, reader.qos, is_fastdds);
+        reason != MismatchReason::none) {
         return reason;
     }
-    if (!partitions_match(writer.qos.partitions, reader.qos.partitions)) {
+    const auto& offered = writer.qos.partitions;
+    const auto& requested = reader.qos.partitions;
+    if (!partitions_match(offered, requested) &&
+        !(is_fastdds && partitions_match_in_fastdds(offered, requested))) {
         return MismatchReason::partition;
     }
     if (!representation_fits(writer.qos, reader.qos)) return MismatchReason::representation;
@@ -249,6 +268,25 @@ bool glob_matches(std::string_view pattern, std::string_view text) {
     while (at < pattern.size() && pattern[at] == '*')
         ++at;
     return at == pattern.size();
+}
+
+std::string example_of(std::string_view pattern, bool has_sets) {
+    std::string name;
+    for (std::size_t at = 0; at < pattern.size();) {
+        if (pattern[at] == '*' || pattern[at] == '?') {
+            name += pattern[at++] == '*' ? "durabilityd" : "_";
+            continue;
+        }
+        std::optional<SetVerdict> set;
+        char member = '~';
+        for (; has_sets && pattern[at] == '[' && member > ' '; --member) {
+            set = match_set(pattern, at, member);
+            if (!set || (set->contains && !is_pattern({&member, 1}))) break;
+        }
+        name += set ? member : pattern[at];
+        at = set ? set->next : at + 1;
+    }
+    return name;
 }
 
 bool is_pattern(std::string_view name) {

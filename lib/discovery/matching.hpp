@@ -56,4 +56,8 @@ enum class MismatchReason : std::uint8_t {
 // Whether glob_matches() would treat any character of `name` specially.
 [[nodiscard]] bool is_pattern(std::string_view name);
 
+// A name that the pattern matches. Without `has_sets`, brackets are plain characters, as in
+// Cyclone DDS.
+[[nodiscard]] std::string example_of(std::string_view pattern, bool has_sets);
+
 }  // namespace durability::discovery

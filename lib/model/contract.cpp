@@ -12,6 +12,10 @@ std::string_view name(ContractHistory history) {
     return "?";
 }
 
+std::string_view name(ContractCleanup cleanup) {
+    return cleanup == ContractCleanup::ended ? "ended" : "disposed";
+}
+
 std::string_view name(ContractScope scope) {
     switch (scope) {
         case ContractScope::topic:

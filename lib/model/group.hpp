@@ -29,8 +29,9 @@ struct GroupKey {
     Buffer type_hash;
     // Its writers keep to this host (loopback alone), and so does what they wrote.
     bool stays_on_host{false};
-    // The encoded DEADLINE, LIVELINESS, LATENCY_BUDGET and DESTINATION_ORDER of writers that offer
-    // other ones than the topic's first writer; empty for the group of the first writer.
+    // The encoded DEADLINE, LIVELINESS, LATENCY_BUDGET, DESTINATION_ORDER, DisablePositiveACKs and
+    // ROS 2 type hash of writers that differ in these from the topic's first writer; empty for the
+    // group of the first writer.
     Buffer offer{};
     // What protected the samples when they were recorded.
     Protection protection{};
@@ -48,6 +49,8 @@ struct GroupMeta {
     // What qos.type_information names: serialized TypeObjects; all, those of the complete type
     // alone (Fast DDS 3 gives no others), or none.
     std::vector<Buffer> type_objects;
+    // The writers offer DisablePositiveACKs of Fast DDS, which a reader may require.
+    bool disable_positive_acks{false};
     friend bool operator==(const GroupMeta&, const GroupMeta&) = default;
 };
 
@@ -61,6 +64,12 @@ struct GroupMeta {
                                 given.contract_source == ContractSource::daemon_default;
     return is_by_rule || is_unannounced ||
            in_force.qos.durability_service == given.qos.durability_service;
+}
+
+// How long the samples of an ended writer stay; max(): without a limit.
+[[nodiscard]] inline std::chrono::nanoseconds delay_after_writer(const Contract& contract) {
+    return contract.cleanup == ContractCleanup::ended ? contract.cleanup_delay
+                                                      : std::chrono::nanoseconds::max();
 }
 
 // Small, dense, valid for one run of the process.

@@ -169,9 +169,14 @@ void meta_fields(auto& io, auto& meta) {
     io.list(meta.type_objects, [&](auto& object) { io.octets(object); });
     io.octets(meta.key.type_hash);
     if (io.has_more()) io.flag(meta.key.stays_on_host);
-    const bool is_protected = !meta.key.protection.is_off();
-    if (io.has_more(is_protected || !meta.key.offer.empty())) io.octets(meta.key.offer);
-    if (io.has_more(is_protected)) protection_fields(io, meta.key.protection);
+    const bool needs_format_5 =
+        meta.contract.cleanup != ContractCleanup::ended || meta.disable_positive_acks;
+    const bool has_protection = needs_format_5 || !meta.key.protection.is_off();
+    if (io.has_more(has_protection || !meta.key.offer.empty())) io.octets(meta.key.offer);
+    if (io.has_more(has_protection)) protection_fields(io, meta.key.protection);
+    if (!io.has_more(needs_format_5)) return;
+    io.enumeration(meta.contract.cleanup, ContractCleanup::disposed);
+    io.flag(meta.disable_positive_acks);
 }
 
 }  // namespace

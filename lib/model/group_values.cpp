@@ -78,7 +78,8 @@ std::vector<ShownValue> contract_values(const Contract& contract, const Contract
          {"cleanup_delay", format_duration(contract.cleanup_delay)},
          {"scope", std::string(name(contract.scope))},
          {"max_bytes", format_size(contract.max_bytes)},
-         {"max_age", format_duration(contract.max_age)}}};
+         {"max_age", format_duration(contract.max_age)},
+         {"cleanup", std::string(name(contract.cleanup))}}};
     std::vector<ShownValue> values;
     for (std::size_t i = 0; i < fields.size(); ++i) {
         values.push_back({fmt::format("contract.{}", fields[i].first),

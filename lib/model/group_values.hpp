@@ -21,9 +21,10 @@ enum class ContractField : std::uint8_t {
     cleanup_delay,
     scope,
     max_bytes,
-    max_age
+    max_age,
+    cleanup
 };
-inline constexpr std::size_t contract_field_count = 9;
+inline constexpr std::size_t contract_field_count = 10;
 
 struct Origin {
     ValueOrigin kind{ValueOrigin::stored};

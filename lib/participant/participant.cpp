@@ -243,9 +243,10 @@ Participant::IngestReader* Participant::reader_of(const Guid& writer) {
 
 // `receive(reader, writer, samples)` hands a sample, or a part of one, to a reader of either kind.
 template <class Receive>
-void Participant::deliver(const Guid& writer, Receive receive) {
+void Participant::deliver(const Guid& writer, SequenceNumber number, Receive receive) {
     const Source* source = source_of(writer);
-    if (source == nullptr || paused_ || source->paused) return;
+    if (source == nullptr) return early_data_.note(writer, number);
+    if (paused_ || source->paused) return;
     if (source->reader->reliable) {
         receive(*source->reader->reliable, writer, samples_);
     } else {
@@ -271,18 +272,22 @@ void Participant::on(const wire::Data& data,
         return;
     }
     if (is_taken_by_discovery(data, state, now)) return;
-    deliver({state.source, data.writer}, [&](auto& reader, const Guid& writer, auto& samples) {
-        reader.on_data(writer, data, state.timestamp, now, samples);
-    });
+    deliver({state.source, data.writer},
+            data.number,
+            [&](auto& reader, const Guid& writer, auto& samples) {
+                reader.on_data(writer, data, state.timestamp, now, samples);
+            });
 }
 
 void Participant::on(const wire::DataFrag& data_frag,
                      const wire::ReceiverState& state,
                      MonoTime now) {
     if (is_taken_by_discovery(data_frag, state, now)) return;
-    deliver({state.source, data_frag.writer}, [&](auto& reader, const Guid& writer, auto& samples) {
-        reader.on_data_frag(writer, data_frag, state.timestamp, now, samples);
-    });
+    deliver({state.source, data_frag.writer},
+            data_frag.number,
+            [&](auto& reader, const Guid& writer, auto& samples) {
+                reader.on_data_frag(writer, data_frag, state.timestamp, now, samples);
+            });
 }
 
 void Participant::on(const wire::Heartbeat& heartbeat,

@@ -16,6 +16,7 @@
 #include "discovery/spdp.hpp"
 #include "discovery/stranger_budget.hpp"
 #include "discovery/type_lookup.hpp"
+#include "participant/early_data.hpp"
 #include "participant/participant_event.hpp"
 #include "rtps/best_effort_reader.hpp"
 #include "rtps/outbox.hpp"
@@ -214,6 +215,7 @@ class Participant {
     // received once more. Of a best-effort writer nothing is.
     void receive_again(const Guid& writer, std::optional<SequenceNumber> after, MonoTime now);
     [[nodiscard]] std::optional<rtps::WriterStatus> writer_status(const Guid& writer) const;
+    [[nodiscard]] const EarlyData& early_data() const { return early_data_; }
 
     // --- replay
 
@@ -364,7 +366,7 @@ class Participant {
                                              const wire::ReceiverState& state,
                                              MonoTime now);
     template <class Receive>
-    void deliver(const Guid& writer, Receive receive);
+    void deliver(const Guid& writer, SequenceNumber number, Receive receive);
     void repeat_probes(MonoTime now);
     void ask(IngestReader& reader, const Guid& writer, MonoTime now);
     void touch(EntityId id, Replay& replay);
@@ -389,6 +391,7 @@ class Participant {
     std::shared_ptr<rtps::ReceiveMemory> memory_;  // of all of readers_
     std::unordered_map<EntityId, IngestReader> readers_;
     std::unordered_map<Guid, Source> writers_;
+    EarlyData early_data_;
     std::unordered_map<Guid, Echo> echoes_;             // by writer; none is the rule
     std::int32_t refused_count_{options_.first_count};  // of answers to writers that are refused
     std::unordered_map<EntityId, Replay> replays_;

@@ -418,6 +418,7 @@ void Participant::match_reader(EntityId replay_writer,
     share_keys(replay_writer, reader.guid);
     rtps::ReplayReaderTraits with_durability = traits;
     with_durability.is_volatile = reader.qos.durability == DurabilityKind::volatile_;
+    with_durability.only_nacks = reader.disable_positive_acks;
     with_durability.catches_up = reader.qos.durability == DurabilityKind::transient_local;
     replay(replay_writer)
         ->match(reader.guid,

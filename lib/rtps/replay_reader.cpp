@@ -555,8 +555,10 @@ void ReplayReader::send_heartbeat(const ReplayContext& context, MonoTime now, Ou
     since_heartbeat_ = 0;
     if (needs_empty_heartbeat(context)) send_empty_heartbeat(context, out);
     // With nothing outstanding the reader need not answer; it only learns that it is complete.
-    put_heartbeat(
-        announces_all(context) ? share_.high() : previous(next_send_), settled(), context, out);
+    SequenceNumber last = announces_all(context) ? share_.high() : previous(next_send_);
+    // The request for one number more acknowledges all those before it.
+    if (traits_.only_nacks && !settled()) last = next(last);
+    put_heartbeat(last, settled(), context, out);
     if (settled()) {
         heartbeat_due_ = MonoTime::max();
         return;

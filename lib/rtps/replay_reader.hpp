@@ -45,6 +45,8 @@ struct ReplayReaderTraits {
     // reaches that position; a reader that catches up starts with a position of its own.
     bool is_volatile{false};
     bool catches_up{false};
+    // The reader answers a HEARTBEAT only if it misses something (DisablePositiveACKs of Fast DDS).
+    bool only_nacks{false};
 };
 
 struct ReplayContext {

@@ -101,6 +101,13 @@ std::vector<ArrivalRange> ReplayWriter::unacknowledged(const Guid& reader) const
     return merge(std::move(result));
 }
 
+std::optional<Arrival> ReplayWriter::first_unacknowledged(const Guid& reader) const {
+    const auto [process, target] = find(reader);
+    const auto number =
+        target == nullptr ? std::nullopt : target->share().next_owned(target->acked());
+    return number ? process->numbers.find(*number) : std::nullopt;
+}
+
 ReplayWriter::Place ReplayWriter::find(const Guid& reader) const {
     const auto entry = index_.find(reader);
     return entry == index_.end() ? Place{} : entry->second;

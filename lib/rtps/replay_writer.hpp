@@ -103,6 +103,8 @@ class ReplayWriter {
     // Of what the reader is to have, what it has not acknowledged; ascending. What was left open
     // and is not closed is not in it.
     [[nodiscard]] std::vector<ArrivalRange> unacknowledged(const Guid& reader) const;
+    // The first of those, in logarithmic time.
+    [[nodiscard]] std::optional<Arrival> first_unacknowledged(const Guid& reader) const;
 
     // From the reader `reader` only; anything from an unknown one is ignored.
     void on_acknack(const Guid& reader, const wire::AckNack& acknack, MonoTime now, Outbox& out);

@@ -57,7 +57,8 @@ ContractOverride all_of(const Contract& contract) {
             .cleanup_delay = contract.cleanup_delay,
             .scope = contract.scope,
             .max_bytes = contract.max_bytes,
-            .max_age = contract.max_age};
+            .max_age = contract.max_age,
+            .cleanup = contract.cleanup};
 }
 
 // Rules that request the groups of a topic that have only crash cover, with the same storage and

@@ -146,6 +146,7 @@ struct ContractOverride {
     std::optional<ContractScope> scope;
     std::optional<std::uint64_t> max_bytes;
     std::optional<std::chrono::nanoseconds> max_age;
+    std::optional<ContractCleanup> cleanup{};
     friend bool operator==(const ContractOverride&, const ContractOverride&) = default;
     [[nodiscard]] bool empty() const { return *this == ContractOverride{}; }
 };
@@ -168,6 +169,8 @@ struct TopicRule {
     ServeAfter after{ServeAfter::any_end};
     [[deprecated]] std::optional<std::string> ros_topic{};
     [[deprecated]] std::optional<std::string> ros_type{};
+    // Whether deleting a writer that announces autodispose disposes its stored instances.
+    bool autodispose{true};
     friend bool operator==(const TopicRule&, const TopicRule&) = default;
 };
 

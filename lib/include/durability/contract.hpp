@@ -20,6 +20,11 @@ enum class ContractScope : std::uint8_t {
     writer,
     node  // as writer; a ROS 2 node that is started again replaces what it left
 };
+// What Contract::cleanup_delay removes.
+enum class ContractCleanup : std::uint8_t {
+    ended,    // all samples of an ended writer, and instances that are disposed or unregistered
+    disposed  // only disposed instances without a live writer, as in DDS 1.4
+};
 // Where a contract came from, strongest first.
 enum class ContractSource : std::uint8_t {
     rule,
@@ -45,11 +50,13 @@ struct Contract {
     // count over the same as the other limits do.
     std::uint64_t max_bytes{unlimited};
     std::chrono::nanoseconds max_age{std::chrono::nanoseconds::max()};  // max(): infinite
+    ContractCleanup cleanup{ContractCleanup::ended};
     friend bool operator==(const Contract&, const Contract&) = default;
 };
 
 [[nodiscard]] std::string_view name(ContractHistory history);
 [[nodiscard]] std::string_view name(ContractScope scope);
+[[nodiscard]] std::string_view name(ContractCleanup cleanup);
 [[nodiscard]] std::string_view name(ContractSource source);
 [[nodiscard]] std::string_view name(StorageKind storage);
 
