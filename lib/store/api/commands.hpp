@@ -59,6 +59,9 @@ class AppendBatch {
         // So many entries from this one on were joined; 0 for one that stands alone, and for those
         // behind the first.
         std::uint32_t joined{0};
+        // Of a sample that arrives late: how far its writer's clock may be from the daemon's. A
+        // value that was written later still outdates it. infinite_duration: arrival order counts.
+        Duration clock_error{infinite_duration};
     };
 
     AppendBatch() = default;
@@ -80,6 +83,8 @@ class AppendBatch {
     // The sample added last is from another daemon: it is not stored above a newer value of its
     // writer or of its KEEP_LAST history.
     void keep_if_newest() { entries_.back().must_be_newest = true; }
+    // Sets Entry::clock_error of the sample added last.
+    void trust_timestamp(Duration error) { entries_.back().clock_error = error; }
     // A number of that writer that needs no storing (a duplicate, a gap): only its mark moves, in
     // order. For a run of numbers give the last one.
     void mark(GroupHandle group, const Guid& transport_writer, SequenceNumber transport_number);
@@ -173,6 +178,9 @@ struct WriterGone {
     GroupHandle group{0};
     Guid source_writer;
     WallTime now{};
+    // Set: the writer was deleted with autodispose, and this was its last number. Its instances
+    // are disposed under the numbers that follow.
+    std::optional<SequenceNumber> disposes_after{};
 };
 using durability::WriterQos;
 // Somebody is there who sends samples of that writer: what is kept of it has no date any more.
@@ -183,6 +191,7 @@ struct ResumeWriter {
     Guid source_writer;
     // In force for the samples that follow. Empty: the stored QoS stays, or else the group's holds.
     std::optional<WriterQos> qos{};
+    bool wants_newest{false};  // the answer has WriterResumed::newest
 };
 // The writer counts from the beginning again under the same GUID (an incarnation of its own): what
 // it sends from now on is newer than everything stored and not a duplicate of it. Nothing that it
@@ -361,6 +370,20 @@ struct GroupKept {
 struct WriterResumed {
     std::uint64_t ticket{0};
     KnownWriter writer;
+    // No known sample of the writer was written later. Invalid: the group retains nothing.
+    Timestamp newest{};
+    bool is_exact{false};  // `newest` is the timestamp of the sample `writer.last_safe`
+};
+// Values that a writer had asked to keep were evicted for a limit, or rejected at one.
+struct SamplesDropped {
+    GroupHandle group{0};
+    std::string_view limit;  // a field of the contract, or an option under `limits`
+    std::uint64_t samples{0};
+    bool is_rejected{false};
+};
+// An operator has purged the whole group.
+struct GroupPurged {
+    GroupHandle group{0};
 };
 // Everything this transport writer delivered for the group up to and including `through` is safe
 // under the sync policy, was a duplicate, or was refused for good and reported.
@@ -377,6 +400,12 @@ struct Committed {
 // of the only instance that a topic without key has.
 [[nodiscard]] std::uint64_t number_of(const InstanceKey& key);
 inline constexpr std::uint64_t unkeyed_instance = 1;
+// Either of the two; 0 for a keyed sample whose key is not known.
+[[nodiscard]] inline std::uint64_t instance_number(bool keyed,
+                                                   const std::optional<InstanceKey>& key) {
+    if (!keyed) return unkeyed_instance;
+    return key ? number_of(*key) : 0;
+}
 struct ListedSample {
     Arrival arrival{0};
     SampleId id;
@@ -397,6 +426,8 @@ struct SamplesListed {
     std::vector<ListedSample> samples;
     bool more{false};         // max_entries was reached: go on from the last arrival + 1
     Arrival last_arrival{0};  // the greatest arrival number given out so far, retained or not
+    // The live writers that may hold samples which another writer's have replaced in the store.
+    std::vector<Guid> overwritten{};
 };
 struct ReadSample {
     Arrival arrival{0};
@@ -540,6 +571,8 @@ using Completion = std::variant<GroupOpened,
                                 Inventory,
                                 TopicsListed,
                                 ContentRead,
-                                PutAnswered>;
+                                PutAnswered,
+                                SamplesDropped,
+                                GroupPurged>;
 
 }  // namespace durability::store

@@ -22,6 +22,7 @@ void DeferredInput::add(std::span<const AppendBatch::Entry> entries) {
                   Payload::borrowed(entry.payload),
                   entry.comes_once);
         if (entry.must_be_newest) batch.keep_if_newest();
+        batch.trust_timestamp(entry.clock_error);
     }
     if (entries.size() > 1) batch.join(entries.size());
     bytes_ += batch.bytes() - before;

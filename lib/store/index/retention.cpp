@@ -89,9 +89,22 @@ void reduce_to(SampleIndex& index,
         evicted.push_back(index.pop_oldest_of(id));
 }
 
-bool is_above(const SampleIndex& index, const Bounds& bounds) {
-    return index.size() > bounds.total ||
-           (index.size() > 1 && index.payload_bytes() > bounds.bytes);
+bool has_too_many(const SampleIndex& index, const Bounds& bounds, std::uint64_t more_values = 0) {
+    return index.size() - index.operations() + more_values > bounds.total ||
+           index.operations() > bounds.total;
+}
+
+// Evicts the oldest sample for `limit`. A value of the instance `arriving` is about to be added.
+void displace_oldest(SampleIndex& index,
+                     std::string_view limit,
+                     SampleIndex::InstanceId arriving,
+                     Evicted& evicted,
+                     Displaced& displaced) {
+    const SampleIndex::Entry entry = evicted.emplace_back(index.pop_oldest());
+    if (index.is_operation(entry)) return;
+    const bool is_refilled = entry.instance == arriving && arriving != SampleIndex::none;
+    const std::uint64_t left = index.values_of(entry.instance) + (is_refilled ? 1 : 0);
+    displaced = {limit, displaced.values + 1, std::min(displaced.fewest_left, left)};
 }
 
 }  // namespace
@@ -125,38 +138,50 @@ void remove_instance(SampleIndex& index, SampleIndex::InstanceId id, Evicted& ev
         evicted.push_back(index.pop_oldest_of(id));
 }
 
-void retain(SampleIndex& index,
-            bool keyed,
-            const Contract& contract,
-            const SampleIndex::Entry& entry,
-            const InstanceKey* key,
-            Evicted& evicted,
-            bool is_elsewhere) {
+Displaced retain(SampleIndex& index,
+                 bool keyed,
+                 const Contract& contract,
+                 const SampleIndex::Entry& entry,
+                 const InstanceKey* key,
+                 Evicted& evicted,
+                 bool is_elsewhere) {
     const Bounds bounds(contract);
     const Owner owner(index, keyed, key);
     const bool keeps_all = contract.history == ContractHistory::keep_all;
+    Displaced displaced;
     if (key != nullptr && index.is_operation(entry)) {
         if (const auto older = index.take_operation(owner.id, entry)) evicted.push_back(*older);
         const bool no_room =
             owner.is_new() && index.instance_count() >= bounds.instances && !is_elsewhere;
         index.append(entry, key);
         if (no_room) evicted.push_back(index.pop_oldest_of(index.find_instance(*key)));
-        while (!keeps_all && is_above(index, bounds))
-            evicted.push_back(index.pop_oldest());
-        return;
+        while (!keeps_all && has_too_many(index, bounds))
+            displace_oldest(index, "max_samples", SampleIndex::none, evicted, displaced);
+        while (!keeps_all && index.size() > 1 && index.payload_bytes() > bounds.bytes)
+            displace_oldest(index, "max_bytes", SampleIndex::none, evicted, displaced);
+        return displaced;
     }
-    if (keeps_all) return index.append(entry, key);
+    if (keeps_all) {
+        index.append(entry, key);
+        return displaced;
+    }
 
     // The order matters: one arriving sample can exceed several limits, and each eviction changes
     // what the next limit sees.
     if (owner.is_new() && index.instance_count() >= bounds.instances) {
-        remove_instance(index, index.oldest_instance(), evicted);
+        const SampleIndex::InstanceId oldest = index.oldest_instance();
+        // A disposed or unregistered instance has no value that a writer still asks to keep.
+        if (!index.is_operation(index.at(index.instance(oldest).newest)))
+            displaced = {"max_instances", index.values_of(oldest), 0};
+        remove_instance(index, oldest, evicted);
     }
     if (owner.known && owner.count > 0) reduce_to(index, owner.id, bounds.depth - 1, evicted);
-    while (index.size() >= bounds.total ||
-           (index.size() > 0 && !has_room(index, bounds, entry.payload_size)))
-        evicted.push_back(index.pop_oldest());
+    while (has_too_many(index, bounds, 1))
+        displace_oldest(index, "max_samples", owner.id, evicted, displaced);
+    while (index.size() > 0 && !has_room(index, bounds, entry.payload_size))
+        displace_oldest(index, "max_bytes", owner.id, evicted, displaced);
     index.append(entry, key);
+    return displaced;
 }
 
 bool has_room_for(const SampleIndex& index,
@@ -180,11 +205,13 @@ Replaced replaced_by(SampleIndex& index, const Contract& contract, const Arrivin
     if (contract.history == ContractHistory::keep_all || entry.payload_size > bounds.bytes)
         return replaced;
     std::uint64_t left = index.size();
+    std::uint64_t operations = index.operations();
     std::uint64_t bytes = index.payload_bytes();
     const auto take = [&](const SampleIndex::Entry& one) {
         ++replaced.samples;
         replaced.octets += sample_frame_size(one.flags, one.payload_size);
         --left;
+        if (one.instance != SampleIndex::none && index.is_operation(one)) --operations;
         bytes -= one.payload_size;
     };
     const Owner owner(index, index.is_keyed(), sample.key);
@@ -203,7 +230,8 @@ Replaced replaced_by(SampleIndex& index, const Contract& contract, const Arrivin
         kept = at == SampleIndex::none ? std::numeric_limits<Arrival>::max() : index.at(at).arrival;
     }
     for (auto at = index.begin_position();
-         left >= bounds.total || (left > 0 && bytes > bounds.bytes - entry.payload_size);
+         left - operations >= bounds.total || operations > bounds.total ||
+         (left > 0 && bytes > bounds.bytes - entry.payload_size);
          ++at) {
         const SampleIndex::Entry& one = index.at(at);
         if (!one.dead && (one.instance != id || one.arrival >= kept)) take(one);
@@ -226,7 +254,7 @@ void trim(SampleIndex& index, const Contract& contract, Evicted& evicted) {
     });
     for (const SampleIndex::InstanceId id : too_many)
         reduce_to(index, id, bounds.depth, evicted);
-    while (index.size() > bounds.total || index.payload_bytes() > bounds.bytes)
+    while (has_too_many(index, bounds) || index.payload_bytes() > bounds.bytes)
         evicted.push_back(index.pop_oldest());
 }
 

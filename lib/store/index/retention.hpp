@@ -30,6 +30,14 @@ struct Arriving {
                                          const Contract& contract,
                                          std::span<const Arriving> samples);
 
+// The values that retain() evicted for a limit of the whole history, and not for the depth.
+struct Displaced {
+    std::string_view limit;  // the last one that evicted; empty: none did
+    std::uint64_t values{0};
+    // The fewest values that an affected instance has left.
+    std::uint64_t fewest_left{unlimited};
+};
+
 // Makes room for such a sample and appends it. What had to go is added to `evicted`, in that order.
 // Refuses nothing: ask rejection() before; what a log holds was admitted once.
 //
@@ -37,14 +45,15 @@ struct Arriving {
 // writer's last one of its kind, and goes with the last value that stood before it; no contract
 // refuses it. What it says about an instance that is not retained matters less than any that is: at
 // max_instances it is evicted itself. With `is_elsewhere` the instance is retained in another
-// history, and would live again without it.
-void retain(SampleIndex& index,
-            bool keyed,
-            const Contract& contract,
-            const SampleIndex::Entry& entry,
-            const InstanceKey* key,
-            Evicted& evicted,
-            bool is_elsewhere = false);
+// history, and would live again without it. Under KEEP_LAST, max_samples bounds values and
+// operations separately, so that disposing the instances of a full table evicts no value.
+Displaced retain(SampleIndex& index,
+                 bool keyed,
+                 const Contract& contract,
+                 const SampleIndex::Entry& entry,
+                 const InstanceKey* key,
+                 Evicted& evicted,
+                 bool is_elsewhere = false);
 
 // What retain() would take out for this value.
 struct Replaced {

@@ -135,7 +135,10 @@ void SampleIndex::add(const Entry& entry) {
         at(owner.newest).next = position;
     }
     owner.newest = position;
-    if (is_operation(entry)) return;
+    if (is_operation(entry)) {
+        ++operations_;
+        return;
+    }
     ++owner.values;
     owner.newest_value = position;
 }
@@ -175,6 +178,7 @@ void SampleIndex::kill(Position position) {
     Entry& entry = at(position);
     entry.dead = true;
     --live_;
+    if (entry.instance != none && is_operation(entry)) --operations_;
     payload_bytes_ -= entry.payload_size;
     while (first_ != end_ && at(first_).dead) {
         if (++first_ - base_ < chunk_entries) continue;
@@ -250,7 +254,7 @@ void SampleIndex::rebuild() {
         owner.count = owner.values = 0;
     }
     base_ = first_ = end_ = keyed_hint_ = 0;
-    live_ = instances_in_use_ = 0;
+    live_ = operations_ = instances_in_use_ = 0;
     payload_bytes_ = 0;
     // Chunk by chunk, so that both copies never exist at once.
     for (; !old.empty(); old.pop_front()) {

@@ -55,6 +55,8 @@ class SampleIndex {
 
     [[nodiscard]] bool is_keyed() const { return keyed_; }
     [[nodiscard]] std::size_t size() const { return live_; }
+    // Of these, the operations on known instances.
+    [[nodiscard]] std::size_t operations() const { return operations_; }
     // Octets of their payloads.
     [[nodiscard]] std::uint64_t payload_bytes() const { return payload_bytes_; }
     // Instances with at least one sample.
@@ -153,6 +155,7 @@ class SampleIndex {
     Position first_{0};  // the oldest live entry, or end_
     Position end_{0};
     std::size_t live_{0};
+    std::size_t operations_{0};
     std::uint64_t payload_bytes_{0};
     Position keyed_hint_{0};  // no entry before it has an instance
 

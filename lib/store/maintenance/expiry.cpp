@@ -108,12 +108,22 @@ bool Expiry::has_passed(WallTime since, Duration delay, bool this_run, const Swe
 void Expiry::purge_ended_instances(Group& group, History& history, const Sweep& command) {
     const Duration delay = group.meta.contract.cleanup_delay;
     SampleIndex& index = history.index;
-    const auto settled = [&](const History::Ending& ending) {
+    const bool needs_dispose = group.meta.contract.cleanup == ContractCleanup::disposed;
+    const auto settled = [&](History::Ending& ending) {
         const SampleIndex::InstanceId id = ending.instance;
         if (index.count_of(id) == 0) return true;
         const SampleIndex::Entry& newest = index.at(index.instance(id).newest);
         if (newest.arrival != ending.arrival) return true;  // it lives again, or ended once more
         if (delay == infinite_duration) return false;
+        if (needs_dispose) {
+            const auto all = samples_of_instance(group, index.instance(id).key);
+            if (!is_disposed(all)) return false;
+            // The delay starts when the last writer has left the instance.
+            if (holders_of(segments_, group, all).is_held) {
+                ending = {id, ending.arrival, command.now, true};
+                return false;
+            }
+        }
         if (!has_passed(ending.since, delay, ending.this_run, command)) return false;
         const std::vector<SampleIndex::Entry> samples = samples_of(index, id);
         if (is_disposed(samples)) {
@@ -129,7 +139,11 @@ void Expiry::purge_ended_instances(Group& group, History& history, const Sweep& 
         }
         return true;
     };
-    std::erase_if(history.endings, settled);
+    std::vector<History::Ending> open;
+    for (History::Ending& ending : history.endings) {
+        if (!settled(ending)) open.push_back(ending);
+    }
+    history.endings = std::move(open);
 }
 
 void Expiry::purge_lifespan(Group& group, WallTime now) {

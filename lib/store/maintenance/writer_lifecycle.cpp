@@ -1,5 +1,6 @@
 #include "store/maintenance/writer_lifecycle.hpp"
 
+#include "store/maintenance/autodispose.hpp"
 #include "store/read/describe.hpp"
 
 #include <fmt/format.h>
@@ -10,6 +11,32 @@ namespace {
 
 // A publisher that was out of reach is back within this time, or is new.
 constexpr Duration longest_absence = std::chrono::hours{24};
+
+constexpr std::string_view cleanup_effect =
+    "cleanup_delay removes all samples of an ended writer, also those of alive instances";
+constexpr std::string_view cleanup_cure = "to keep alive instances, set contract.cleanup: disposed";
+
+// Without its last sample, the writer's samples are no later than those that have replaced them.
+void find_newest(const SegmentTable& segments,
+                 const Group& group,
+                 WriterIndex writer,
+                 WriterResumed& answer) {
+    for (const auto& history : group.histories) {
+        history->index.for_each([&](const SampleIndex::Entry& entry) {
+            if (answer.is_exact || !entry.source_timestamp.valid()) return;
+            answer.is_exact =
+                entry.number == answer.writer.last_safe && segments[entry.log].writer == writer;
+            if (answer.is_exact || answer.newest < entry.source_timestamp)
+                answer.newest = entry.source_timestamp;
+        });
+    }
+}
+
+// Which writer replaced a sample before this run is not recorded.
+bool may_be_overwritten(const Group& group, const SourceWriter& writer) {
+    return group.by_guid.size() > 1 && group.meta.contract.scope == ContractScope::topic &&
+           writer.retained < static_cast<std::uint64_t>(writer.known.greatest().value);
+}
 
 }  // namespace
 
@@ -42,7 +69,10 @@ void WriterLifecycle::resume(const ResumeWriter& command, Out& out) {
     const auto index = find_index(group, guid);
     if (index && !segments_.is_leaving(group.writers[*index])) {
         if (group.writers[*index].retired) reinstate(group, *index, out);
-        answer.writer = describe(segments_, group.writers[*index]);
+        SourceWriter& writer = group.writers[*index];
+        answer.writer = describe(segments_, writer);
+        if (command.ticket != 0 && may_be_overwritten(group, writer)) writer.is_overwritten = true;
+        if (command.wants_newest) find_newest(segments_, group, *index, answer);
     }
     out.push_back(answer);
 }
@@ -56,6 +86,8 @@ void WriterLifecycle::gone(const WriterGone& command, Out& out) {
         retry_deferred(group, out);
     }
     // Samples of the writer may be among the deferred ones, and its end comes after them.
+    if (group.deferred.empty() && command.disposes_after)
+        append(disposes_of(segments_, group, command), out);
     if (!group.deferred.empty()) return group.deferred.add(command);
     group.ownership.drop_writers(is_it);
     group.live_writers.erase(command.source_writer);
@@ -168,6 +200,10 @@ void WriterLifecycle::retire(Group& group, const WriterGone& command, Out& out) 
                                       {"writer", to_string(command.source_writer)},
                                       {"retained", std::to_string(writer.retained)},
                                       {"delay", delay_text}});
+    if (writer.retained > 0 && delay != infinite_duration) {
+        event.fields.emplace_back("effect", cleanup_effect);
+        event.fields.emplace_back("cure", cleanup_cure);
+    }
     committer_.report_when_durable(group, std::move(event));
 }
 
@@ -239,7 +275,9 @@ void WriterLifecycle::finish_expiry(Group& group, const GroupWork::Expired& expi
                          EventKind::WriterExpired,
                          {{"topic", group.meta.key.topic},
                           {"writer", to_string(writer.guid)},
-                          {"samples", std::to_string(expired.samples)}});
+                          {"samples", std::to_string(expired.samples)},
+                          {"effect", std::string(cleanup_effect)},
+                          {"cure", std::string(cleanup_cure)}});
     }
     if (writer.logs.empty()) {
         out.push_back(WriterForgotten{group.handle, writer.guid});
@@ -252,7 +290,7 @@ void WriterLifecycle::finish_expiry(Group& group, const GroupWork::Expired& expi
 
 Duration WriterLifecycle::delay_of(Group& group, const SourceWriter& writer) {
     const Duration delay = group.meta.contract.cleanup_delay;
-    if (writer.retained > 0) return delay;
+    if (writer.retained > 0) return delay_after_writer(group.meta.contract);
     return is_replaced(group, writer) ? longest_absence : std::min(delay, longest_absence);
 }
 

@@ -140,6 +140,7 @@ void GroupLifecycle::purge(const PurgeSamples& command, Out& out) {
         });
     }
     if (command.dry_run) return answer(meant);
+    if (!command.source_writer && !command.instance) out.push_back(GroupPurged{group.handle});
     evictor_.evict_if(group, [&](const SampleIndex::Entry& entry) {
         return is_meant(entry) && !is_latched(entry);
     });

@@ -67,7 +67,8 @@ void identify_writer(const RecordFile::Table& records, ContentWriter& writer) {
         in.skip(in.u32());
         for (std::uint32_t frames = in.u32(); frames > 0 && in.ok(); --frames)
             in.skip(in.u32() + frame_order);
-        if (const VendorId vendor{in.u16()}; in.ok()) writer.vendor = vendor;
+        if (const VendorId vendor{in.u16()}; in.ok() && vendor != vendor::unknown)
+            writer.vendor = vendor;
     } else if (const Buffer* const format_2 = source_record(records, 'n', writer.guid)) {
         ByteReader in(*format_2);
         in.skip(sizeof(GuidPrefix));

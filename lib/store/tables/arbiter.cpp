@@ -61,11 +61,16 @@ bool Arbiter::outdates(const SampleIndex::Entry& stored, const Candidate& sample
     if (!holds_value(stored.flags) && !disposes(stored.flags)) return false;
     const SourceWriter& writer = group_.writers[sample.writer];
     const SourceWriter& other = group_.writers[logs_[stored.log]->writer];
-    if (sample.from_daemon) {
+    if (sample.from_daemon || !is_by_source(group_)) {
         // Values compete only within one KEEP_LAST history. A dispose acts on all histories.
         const bool competes = (other.history == writer.history && keeps_last(sample)) ||
                               disposes(stored.flags) || disposes(sample.entry->flags);
         if (!competes || &other == &writer) return false;
+    }
+    if (!sample.from_daemon && !is_by_source(group_)) {
+        // A timestamp in the future is from a clock that is ahead, or was set back since.
+        const WallTime later = to_wall_time(stored.source_timestamp);
+        return later <= sample.received && later - to_wall_time(written) > sample.clock_error;
     }
     if (stored.source_timestamp != written) return stored.source_timestamp > written;
     return is_by_source(group_) && other.guid < writer.guid;
@@ -73,7 +78,9 @@ bool Arbiter::outdates(const SampleIndex::Entry& stored, const Candidate& sample
 
 // The newest value of the instance in some history, or a dispose after it, was written later.
 bool Arbiter::is_outdated(const Candidate& sample) const {
-    if (!sample.from_daemon && !is_by_source(group_)) return false;
+    const bool may_be_late =
+        sample.clock_error != infinite_duration && keeps_last(sample) && !is_exclusive(group_);
+    if (!sample.from_daemon && !is_by_source(group_) && !may_be_late) return false;
     for (const auto& history : group_.histories) {
         const SampleIndex& index = history->index;
         const SampleIndex::Instance* const instance = retained_instance(index, sample.key);

@@ -1,6 +1,7 @@
 // Decides whether an always-present reader would accept a sample (rules H2 and H4 of
 // durabilityd-guarantees(7)): by OWNERSHIP, by DESTINATION_ORDER, and by age for a sample that took
-// a detour. A sample that loses is never written to a log, so recovery need not decide again.
+// a detour or arrives late. A sample that loses is never written to a log, so recovery need not
+// decide again.
 #pragma once
 
 #include "store/tables/store_tables.hpp"
@@ -31,7 +32,9 @@ class Arbiter {
                                         const SourceWriter& writer,
                                         const AppendBatch::Entry& entry) {
         return is_exclusive(group) || is_by_source(group) || entry.must_be_newest ||
-               writer.known.has_open_holes();
+               writer.known.has_open_holes() ||
+               (group.by_guid.size() > 1 && entry.clock_error != infinite_duration &&
+                group.meta.contract.history == ContractHistory::keep_last);
     }
     struct Candidate {
         WriterIndex writer{0};
@@ -39,6 +42,7 @@ class Arbiter {
         const InstanceKey* key{nullptr};  // null: not known, or the topic has no key
         WallTime received{};
         bool from_daemon{false};
+        Duration clock_error{infinite_duration};  // see AppendBatch::Entry
     };
     [[nodiscard]] Ruling rule(const Candidate& sample) const;
     // Updates the claims of ownership for a sample that was ruled on, or read from a log.

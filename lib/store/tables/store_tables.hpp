@@ -77,6 +77,7 @@ struct SourceWriter {
     SequenceNumber synced;           // everything known up to it was on disk together
     WriterPolicies policies;
     std::uint64_t rejected{0};  // samples, since the store was opened
+    bool is_overwritten{false};  // see SamplesListed::overwritten
 
     // Makes the sample's number known.
     void note_number(const SampleIndex::Entry& sample) {

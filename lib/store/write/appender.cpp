@@ -15,6 +15,22 @@ bool is_first_hand(const Group& group, const AppendBatch::Entry& entry) {
     return live != group.live_writers.end() && live->second.is_matched;
 }
 
+// Whether the eviction takes what the DURABILITY_SERVICE of the group's writers asks to keep. A
+// limit that they have announced themselves does not.
+bool breaks_request(const GroupMeta& meta, const Displaced& displaced) {
+    const DurabilityServiceQos asked = meta.qos.durability_service.value_or(DurabilityServiceQos{});
+    const auto is_announced = [&](std::int32_t limit, std::uint64_t in_force) {
+        return limit >= 0 && static_cast<std::uint64_t>(limit) <= in_force;
+    };
+    if ((displaced.limit == "max_instances" &&
+         is_announced(asked.limits.max_instances, meta.contract.max_instances)) ||
+        (displaced.limit == "max_samples" &&
+         is_announced(asked.limits.max_samples, meta.contract.max_samples)))
+        return false;
+    return asked.history.kind == HistoryKind::keep_all ||
+           displaced.fewest_left < static_cast<std::uint64_t>(std::max(1, asked.history.depth));
+}
+
 }  // namespace
 
 struct Appender::Incoming {
@@ -26,7 +42,12 @@ struct Appender::Incoming {
     Ruling ruling{Ruling::accept};
     [[nodiscard]] Arbiter::Candidate candidate(const Group& group) const {
         const SampleIndex& index = group.histories[group.writers[writer].history]->index;
-        return {writer, &indexed, usable(index, meta.key), entry->received, entry->must_be_newest};
+        return {writer,
+                &indexed,
+                usable(index, meta.key),
+                entry->received,
+                entry->must_be_newest,
+                entry->clock_error};
     }
     [[nodiscard]] Contract contract(const Group& group) const {
         return group.writers[writer].policies.contract(group.meta);
@@ -65,7 +86,10 @@ std::set<GroupHandle> Appender::append(const AppendBatch& batch, Out& out) {
                          {{"topic", groups_[handle]->meta.key.topic},
                           {"count", std::to_string(rejected.first)},
                           {"limit", std::string(rejected.second)}});
+        out.push_back(SamplesDropped{handle, rejected.second, rejected.first, true});
     }
+    for (const auto& [handle, dropped] : std::exchange(displaced_, {}))
+        out.push_back(dropped);
     return overfull;
 }
 
@@ -236,6 +260,7 @@ void Appender::discard(Group& group, const Incoming& sample) {
     if (sample.entry->must_be_newest) return;
     Arbiter(group, segments_.slots()).record(sample.candidate(group), sample.ruling);
     group.writers[sample.writer].note_number(sample.indexed);
+    group.writers[sample.writer].is_overwritten = true;
     // Else the sample would be asked for again after a restart, when the owner may be gone.
     due_marks_.emplace(group.handle, sample.writer);
 }
@@ -357,13 +382,13 @@ void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
     sample.indexed.offset8 = static_cast<std::uint32_t>(segment.file.end() / 8);
     if (is_exclusive(group))
         Arbiter(group, segments_.slots()).record(sample.candidate(group), sample.ruling);
-    retain(history.index,
-           group.meta.key.keyed,
-           sample.contract(group),
-           sample.indexed,
-           key,
-           evictor_.pending(),
-           ends_elsewhere(group, sample.indexed, key));
+    const Displaced displaced = retain(history.index,
+                                       group.meta.key.keyed,
+                                       sample.contract(group),
+                                       sample.indexed,
+                                       key,
+                                       evictor_.pending(),
+                                       ends_elsewhere(group, sample.indexed, key));
 
     const WallTime received = sample.entry->received;
     encode_sample(sample.meta, arrivals_.take(), received, sample.entry->payload, frames);
@@ -376,7 +401,19 @@ void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
     segments_.add_frames(segment, sample.size);
     segments_.add_retained(segment, 1, sample.entry->payload.size(), sample.size);
     ++group.appended;
-    if (!evictor_.pending().empty()) evictor_.account(group);
+    if (evictor_.pending().empty()) return;
+    note_evictions(group, sample, displaced);
+    evictor_.account(group);
+}
+
+void Appender::note_evictions(Group& group, const Incoming& sample, const Displaced& displaced) {
+    for (const SampleIndex::Entry& entry : evictor_.pending()) {
+        const WriterIndex author = segments_[entry.log].writer;
+        if (author != sample.writer) group.writers[author].is_overwritten = true;
+    }
+    if (displaced.values == 0 || !breaks_request(group.meta, displaced)) return;
+    SamplesDropped& dropped = displaced_[group.handle];
+    dropped = {group.handle, displaced.limit, dropped.samples + displaced.values};
 }
 
 void Appender::report_unresolved(Group& group, const SampleMeta& meta, Out& out) {

@@ -77,11 +77,14 @@ class Appender : private AppenderParts {
                                     std::string_view limit,
                                     Out& out);
     void write_sample(Group& group, LogId id, Incoming& sample);
+    // Notes what the sample has just evicted, before the Evictor accounts for it.
+    void note_evictions(Group& group, const Incoming& sample, const Displaced& displaced);
     void report_unresolved(Group& group, const SampleMeta& meta, Out& out);
 
     std::set<std::pair<GroupHandle, WriterIndex>> due_marks_;  // written at the end of the batch
     // How many samples of the batch each group has rejected, and the last limit.
     std::map<GroupHandle, std::pair<std::uint64_t, std::string_view>> rejected_;
+    std::map<GroupHandle, SamplesDropped> displaced_;  // by the batch
 };
 
 }  // namespace durability::store

@@ -33,7 +33,7 @@ StagedPut::StagedPut(const StagedPutParts& parts, BeginPut command)
         SourceWriter& writer = group.writers[index];
         if (given.qos) writer.policies.set(*given.qos, {});
         writer.retired = writer.expiry_this_run = true;
-        writer.delay = group.meta.contract.cleanup_delay;
+        writer.delay = delay_after_writer(group.meta.contract);
         const bool has_date = writer.delay < WallTime::max() - std::max(request_.now, WallTime{});
         writer.expires = has_date ? request_.now + writer.delay : WallTime::max();
         tails_.push_back({index, writer.policies.contract(group.meta)});
