@@ -67,6 +67,8 @@ constexpr Row rows[] = {
     {EventKind::TopicWithheld, "be279aa3506443efa075536be07b0e59"},
     {EventKind::TopicAdopted, "23d4c37c2b364138b8b36f3a25ce0a70"},
     {EventKind::TopicReplaced, "a2b2e6fcabfb4df5a25d4e05a8ad2bcf"},
+    {EventKind::TopicIncomplete, "d8579239ee694f579133fa45eab2575d"},
+    {EventKind::IgnoredByPeer, "8207327e300f4b5ab925263b52bfeb20"},
 };
 static_assert(std::size(rows) == event_kind_count);
 

@@ -355,7 +355,13 @@ void put_domains(const ServiceStatus& status, Page& page) {
     for (const DomainStatus& domain : status.domains) {
         put_states(page,
                    domain,
-                   {"waiting", "replaying", "stalled", "complete", "unserved"},
+                   {"waiting",
+                    "replaying",
+                    "stalled",
+                    "complete",
+                    "unconfirmed",
+                    "incomplete",
+                    "unserved"},
                    domain.readers,
                    [](const ReaderStatus& reader) { return reader.state; });
     }

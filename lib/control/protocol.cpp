@@ -55,6 +55,8 @@ Contract read_contract(const Json& json) {
     contract.cleanup_delay = get_delay(json, "cleanup_delay_ns");
     contract.max_bytes = get_limit(json, "max_bytes");
     contract.max_age = get_delay(json, "max_age_ns");
+    if (json.value("cleanup", "") == name(ContractCleanup::disposed))
+        contract.cleanup = ContractCleanup::disposed;
     contract.scope =
         get_enum(json,
                  "scope",

@@ -29,6 +29,7 @@ Json contract_json(const Contract& contract) {
     json["scope"] = name(contract.scope);
     json["max_bytes"] = limit(contract.max_bytes);
     json["max_age_ns"] = delay(contract.max_age);
+    json["cleanup"] = name(contract.cleanup);
     return json;
 }
 

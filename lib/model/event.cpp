@@ -67,6 +67,8 @@ constexpr Row rows[] = {
     {EventKind::TopicWithheld, "TopicWithheld", Severity::warning},
     {EventKind::TopicAdopted, "TopicAdopted", Severity::notice},
     {EventKind::TopicReplaced, "TopicReplaced", Severity::notice},
+    {EventKind::TopicIncomplete, "TopicIncomplete", Severity::warning},
+    {EventKind::IgnoredByPeer, "IgnoredByPeer", Severity::warning},
 };
 static_assert(std::size(rows) == event_kind_count);
 

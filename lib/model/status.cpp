@@ -14,6 +14,8 @@ std::string_view name(TopicState state) {
             return "damaged";
         case TopicState::stalled:
             return "stalled";
+        case TopicState::incomplete:
+            return "incomplete";
         case TopicState::stored:
             return "stored";
         case TopicState::opening:

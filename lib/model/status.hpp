@@ -59,6 +59,7 @@ enum class TopicState : std::uint8_t {
     degraded,  // its files do not take what is sent
     damaged,   // some of its files were damaged, and are set aside
     stalled,   // a matched writer or reader makes no progress
+    incomplete,  // samples that its writers asked to keep were lost, evicted or rejected
     stored,    // kept from before; the rules in force do not serve it
     opening,
     left,  // another daemon serves its late readers
@@ -66,7 +67,7 @@ enum class TopicState : std::uint8_t {
     ok,
     not_kept  // seen on the network only
 };
-inline constexpr std::size_t topic_state_count = 11;
+inline constexpr std::size_t topic_state_count = 12;
 [[nodiscard]] std::string_view name(TopicState state);
 
 // Whose a writer or a reader is, as people know it. Empty where nobody said so.
@@ -169,7 +170,8 @@ struct ReaderStatus {
     std::uint64_t sent{0};          // of these, sent at least once
     std::uint64_t acknowledged{0};  // of these, acknowledged
     std::vector<UnowedSamples> not_owed;
-    std::string state;   // "waiting", "replaying", "stalled", "complete" or "unserved"
+    // "waiting", "replaying", "stalled", "complete", "unconfirmed", "incomplete" or "unserved"
+    std::string state;
     std::string reason;  // what it waits for, or why it gets nothing
     std::string cure;    // what helps, where something does
     // Samples that the reader may have had already, and why the last of them were sent.

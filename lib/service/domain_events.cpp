@@ -1,6 +1,7 @@
 // The part of DomainService that routes datagrams, participant events, store completions and time.
 #include "service/domain_service.hpp"
 #include "service/ingest/ingest.hpp"
+#include "service/peers/deaf_peers.hpp"
 #include "service/peers/unusable_input.hpp"
 #include "service/replay/replay.hpp"
 #include "service/topics/stall_monitor.hpp"
@@ -90,6 +91,10 @@ void DomainService::complete(store::Completion completion, Now now) {
         ingest_->on_backlog(*backlog, now);
     } else if (auto* room = std::get_if<store::WriterRoom>(&completion)) {
         ingest_->on_room(*room, now);
+    } else if (const auto* dropped = std::get_if<store::SamplesDropped>(&completion)) {
+        ingest_->on_dropped(*dropped, now);
+    } else if (const auto* purged = std::get_if<store::GroupPurged>(&completion)) {
+        topics_->on_emptied(purged->group);
     } else if (auto* event = std::get_if<store::StoreEvent>(&completion)) {
         const EventKind kind = event->event.kind;
         ++store_events_;
@@ -230,6 +235,7 @@ void DomainService::turn(Now now) {
     context_.limits.note(limit_uses(view()));
     ingest_->report_full_buffers(now);
     if (announced()) stalls_->tick(now);
+    if (announced()) deaf_->tick(now);
     if constexpr (costly_invariants) topics_->check_invariants();
 }
 

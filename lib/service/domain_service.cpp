@@ -2,6 +2,7 @@
 
 #include "base/invariant.hpp"
 #include "service/ingest/ingest.hpp"
+#include "service/peers/deaf_peers.hpp"
 #include "service/replay/replay.hpp"
 #include "service/topics/put_handler.hpp"
 #include "service/topics/stall_monitor.hpp"
@@ -71,6 +72,7 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
         context_, options_, phase_, replay, *ingest_, *replay_, *types_);
     stalls_ = std::make_unique<StallMonitor>(
         context_, StallMonitor::Observed{ingest, replay, ingest_->gate(), replay_->deliveries()});
+    deaf_ = std::make_unique<DeafPeers>(context_, ingest);
 }
 
 DomainService::~DomainService() = default;
@@ -235,6 +237,7 @@ DomainView DomainService::view() const {
             *ingest_,
             *replay_,
             *stalls_,
+            *deaf_,
             context_.access};
 }
 

@@ -31,6 +31,7 @@
 
 namespace durability::service {
 
+class DeafPeers;
 class PutHandler;
 class StallMonitor;
 class TopicManager;
@@ -157,6 +158,7 @@ class DomainService {
     std::unique_ptr<Replay> replay_;
     std::unique_ptr<TopicManager> topics_;
     std::unique_ptr<StallMonitor> stalls_;
+    std::unique_ptr<DeafPeers> deaf_;
     std::optional<Locator> twin_;
     std::uint64_t store_events_{0};
     MonoTime announce_due_{MonoTime::max()};

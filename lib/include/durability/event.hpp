@@ -74,9 +74,11 @@ enum class EventKind : std::uint8_t {
     TopicWithheld,
     TopicAdopted,
     TopicReplaced,
+    TopicIncomplete,
+    IgnoredByPeer,
 };
 inline constexpr std::size_t event_kind_count =
-    static_cast<std::size_t>(EventKind::TopicReplaced) + 1;
+    static_cast<std::size_t>(EventKind::IgnoredByPeer) + 1;
 
 struct Event {
     EventKind kind{};

@@ -5,6 +5,7 @@
 #include "model/sample.hpp"
 #include "store/api/commands.hpp"
 
+#include <optional>
 #include <vector>
 
 namespace durability::service {
@@ -17,9 +18,14 @@ struct Covered {
     static constexpr std::size_t most_missing = 64;
     // This daemon has decided on it, and goes on with it whoever else is there.
     bool is_begun{false};
+    // Set while a sample that the daemon sent may have followed a newer one at the reader. Only
+    // samples that arrived after this one can be the newer.
+    std::optional<Arrival> unordered_after{};
 
     [[nodiscard]] bool is_there() const { return until == store::max_arrival; }
-    [[nodiscard]] bool is_everything() const { return is_there() && missing.empty(); }
+    [[nodiscard]] bool is_everything() const {
+        return is_there() && missing.empty() && !unordered_after;
+    }
     // The reader is there from now on: it misses what arrived since it was last there.
     void come(Arrival last);
     // When it was last heard, that had arrived.

@@ -10,10 +10,13 @@
 namespace durability::service {
 
 bool WriteOrder::is_newer_than(const WriteOrder& other) const {
+    if (!written.valid() || !other.written.valid() || written == other.written)
+        return other.received < received;
     const bool by_clock =
-        received == 0 || other.received == 0 || (has_local_clock && other.has_local_clock);
-    if (by_clock && written.valid() && other.written.valid() && written != other.written)
-        return other.written < written;
+        received == 0 || other.received == 0 || (has_local_clock && other.has_local_clock) ||
+        (has_synchronized_clock && other.has_synchronized_clock &&
+         std::chrono::abs(to_wall_time(written) - to_wall_time(other.written)) > clock_tolerance);
+    if (by_clock) return other.written < written;
     return other.received < received;
 }
 
@@ -25,7 +28,8 @@ bool WriteOrder::may_be_newer_than(const WriteOrder& other) const {
 std::optional<WriteOrder> Publisher::order_of(const std::string& frame) const {
     const auto found = frames.find(frame);
     if (found == frames.end()) return std::nullopt;
-    return WriteOrder{found->second.received, found->second.written, has_local_clock()};
+    return WriteOrder{
+        found->second.received, found->second.written, has_local_clock(), has_synchronized_clock()};
 }
 
 Buffer encode(const Publisher& publisher) {
@@ -46,7 +50,11 @@ Buffer encode(const Publisher& publisher) {
         out.i32(order.written.seconds);
         out.u32(order.written.fraction);
     }
-    if (publisher.vendor != vendor::unknown) out.u16(publisher.vendor.value);
+    const bool needs_format_5 = publisher.is_synchronized || publisher.autodisposed_at.value != 0;
+    if (needs_format_5 || publisher.vendor != vendor::unknown) out.u16(publisher.vendor.value);
+    if (!needs_format_5) return value;
+    out.u8(publisher.is_synchronized ? 1 : 0);
+    out.i64(publisher.autodisposed_at.value);
     return value;
 }
 
@@ -68,6 +76,10 @@ std::optional<Publisher> decode_publisher(ByteView value) {
         order.written.fraction = in.u32();
     }
     if (in.remaining() >= sizeof(VendorId)) publisher.vendor.value = in.u16();
+    if (in.remaining() > 0) {
+        publisher.is_synchronized = in.u8() != 0;
+        publisher.autodisposed_at.value = in.i64();
+    }
     if (!in.ok() || !location || publisher.origin > Publisher::Origin::put ||
         publisher.end > Publisher::End::crash || publisher.outdated_for > Publisher::Readers::all)
         return std::nullopt;

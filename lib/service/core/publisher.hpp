@@ -7,6 +7,7 @@
 #include "discovery/location.hpp"
 #include "model/guid.hpp"
 #include "model/rtps_time.hpp"
+#include "model/sequence_number.hpp"
 
 #include <cstdint>
 #include <map>
@@ -15,15 +16,20 @@
 
 namespace durability::service {
 
+// Another host's clock counts as synchronized if a sample arrives within this of its timestamp.
+inline constexpr Duration clock_tolerance = std::chrono::milliseconds{100};
+
 // When a value was written.
 struct WriteOrder {
     // Grows with the order of reception. 0: the value is a copy, and its reception says nothing.
     std::uint64_t received{0};
     Timestamp written{invalid_timestamp};
     bool has_local_clock{false};  // written on this host, since its last boot
+    bool has_synchronized_clock{false};
 
-    // By source timestamp if one clock gave both, or if one value is a copy. Otherwise by
-    // reception, because the clocks of two hosts or two boots disagree.
+    // By source timestamp if one clock gave both, if synchronized clocks put them further apart
+    // than clock_tolerance, or if one value is a copy. Otherwise by reception, because the clocks
+    // of two hosts or two boots may disagree.
     [[nodiscard]] bool is_newer_than(const WriteOrder& other) const;
     // The same, or newer by source timestamp.
     [[nodiscard]] bool may_be_newer_than(const WriteOrder& other) const;
@@ -63,10 +69,16 @@ struct Publisher {
     std::map<std::string, WriteOrder> frames{};  // the child frames, on a tf_static topic
     // Set for a put, and for a Fast DDS writer whose GUID does not tell, as under DDS Security.
     VendorId vendor{vendor::unknown};
+    bool is_synchronized{false};  // see clock_tolerance
+    // The last number of a writer that was deleted with autodispose; 0 after any other end.
+    SequenceNumber autodisposed_at{0};
 
     [[nodiscard]] bool is_live() const { return end == End::none; }
     [[nodiscard]] bool has_local_clock() const {
         return origin == Origin::discovered && location.is_local && !is_of_earlier_boot;
+    }
+    [[nodiscard]] bool has_synchronized_clock() const {
+        return has_local_clock() || (is_synchronized && !is_of_earlier_boot);
     }
     // Nothing: the publisher has not published the frame.
     [[nodiscard]] std::optional<WriteOrder> order_of(const std::string& frame) const;

@@ -5,8 +5,27 @@
 #include "model/ros_names.hpp"
 
 #include <algorithm>
+#include <limits>
 
 namespace durability::service {
+namespace {
+
+// The most samples of one instance that a reader can get. HISTORY is immutable, and some
+// subscribers size their own history by it, so it must also hold the samples of writers that are
+// still to come.
+std::int32_t replay_depth(const GroupMeta& meta) {
+    const Contract& contract = meta.contract;
+    // A TRANSIENT_LOCAL writer may bring a depth of its own.
+    const bool has_one_depth = contract.history == ContractHistory::keep_last &&
+                               contract.scope == ContractScope::topic &&
+                               meta.key.durability != DurabilityKind::transient_local;
+    std::uint64_t depth = has_one_depth ? contract.depth : contract.max_samples;
+    if (contract.scope != ContractScope::topic) depth = std::max(depth, Limits{}.retired_writers);
+    return static_cast<std::int32_t>(
+        std::clamp<std::uint64_t>(depth, 1, std::numeric_limits<std::int32_t>::max()));
+}
+
+}  // namespace
 
 bool ServedGroup::is_relayed(const Guid& source) const {
     return std::ranges::any_of(writers, [&](const auto& entry) {
@@ -60,6 +79,13 @@ void ServedGroups::set_open(ServedGroup& group, GroupHandle handle) {
     handles_[handle] = &group;
 }
 
+std::uint64_t ServedGroups::samples_taken(const std::string& topic) const {
+    std::uint64_t samples = 0;
+    for (const ServedGroup* group : of_topic(topic))
+        samples += group->samples_taken;
+    return samples;
+}
+
 const std::vector<ServedGroup*>& ServedGroups::of_topic(const std::string& topic) const {
     static const std::vector<ServedGroup*> none;
     const auto found = topics_.find(topic);
@@ -90,6 +116,12 @@ Buffer type_hash_in(const Buffer& said) {
     return end == said.end() ? Buffer{} : Buffer(begin, end + 1);
 }
 
+bool have_other_type_hash(const EndpointQos& one, const EndpointQos& other) {
+    const Buffer left = type_hash_in(one.user_data);
+    const Buffer right = type_hash_in(other.user_data);
+    return !left.empty() && !right.empty() && left != right;
+}
+
 Buffer own_user_data(const GroupMeta& meta) {
     const Buffer& said = meta.qos.user_data;
     return ros_topic_of_dds(meta.key.topic) ? type_hash_in(said) : said;
@@ -112,7 +144,8 @@ discovery::EndpointData replay_announcement(const GroupMeta& meta) {
     data.qos.reliability = ReliabilityKind::reliable;
     data.qos.ownership_strength = 0;
     data.qos.lifespan = infinite_qos_duration;
-    data.qos.history = History{HistoryKind::keep_all, 1};
+    data.qos.history = History{HistoryKind::keep_last, replay_depth(meta)};
+    data.disable_positive_acks = meta.disable_positive_acks;
     data.qos.resource_limits = ResourceLimits{};
     data.qos.durability_service.reset();
     // Only what others can ask us about.

@@ -36,7 +36,11 @@ struct SourceWriter {
     discovery::Location location;
     EntityId ingest_reader;  // unknown until the store has said where the writer goes on
     bool conflict_reported{false};
+    bool is_resumed{false};            // the store knew samples of it at the match
     bool has_written{false};           // in this run
+    std::uint64_t samples{0};          // handed to the store in this run
+    Timestamp first_written{};         // of the first of those
+    bool is_synchronized{false};       // see Publisher::is_synchronized
     bool is_keyless{false};            // it sent samples of which only the type says the instance
     SequenceNumber last_unregister{};  // the greatest number of such an operation
     RelayedSamples relayed;            // in this run
@@ -114,6 +118,8 @@ struct ServedGroup {
     // When its last publisher went; nothing while one is there, or when it went before this run.
     std::optional<MonoTime> unpublished_since;
     GroupType types;
+    std::uint64_t samples_taken{0};  // in this run
+    bool has_data{false};            // a writer has shown that it has samples, stored or not
     // A reader of the topic is being served that must hear of what living writers write meanwhile.
     bool is_minded{false};
     bool lacks_newest{false};   // that was larger than limits.sample_size
@@ -126,6 +132,10 @@ struct ServedGroup {
     };
     std::map<Guid, Oversized> oversized;
 
+    // The group has never had a sample, and gives way at limits.served_groups.
+    [[nodiscard]] bool is_idle() const {
+        return origin == Origin::writer && !has_data && authors.empty();
+    }
     // A writer of that source GUID is discovered and within its lease.
     [[nodiscard]] bool has_writer_of(const Guid& source) const;
     // It writes there, or did so when the daemon went.
@@ -150,6 +160,8 @@ class ServedGroups {
     void index_writer(const Guid& writer, ServedGroup& group) { writers_[writer] = &group; }
     void forget_writer(const Guid& writer) { writers_.erase(writer); }
     [[nodiscard]] const std::vector<ServedGroup*>& of_topic(const std::string& topic) const;
+    // The sum of ServedGroup::samples_taken over the topic.
+    [[nodiscard]] std::uint64_t samples_taken(const std::string& topic) const;
     [[nodiscard]] std::size_t size() const { return groups_.size(); }
     [[nodiscard]] const std::map<GroupKey, std::unique_ptr<ServedGroup>>& all() const {
         return groups_;
@@ -165,6 +177,8 @@ class ServedGroups {
 // ROS 2 looks for the hash of the type in USER_DATA. The other entries that its writers have there
 // promise what we do not do. Empty when there is none.
 [[nodiscard]] Buffer type_hash_in(const Buffer& user_data);
+// Whether both endpoints announce a ROS 2 type hash, and the two differ.
+[[nodiscard]] bool have_other_type_hash(const EndpointQos& one, const EndpointQos& other);
 // What an endpoint of ours says in USER_DATA for such a writer.
 [[nodiscard]] Buffer own_user_data(const GroupMeta& meta);
 // The group a writer belongs to (semantics.md, section 2), its type's description aside.

@@ -44,6 +44,14 @@ struct Timing {
     // For the endpoints of two participants that know each other to match and exchange a small
     // history, while both answer every probe. Loss; random_test.
     static constexpr Duration endpoint_discovery = Milliseconds{200};
+    // The same on one host: one round of probes, within late_reader_acknowledgement. Loss;
+    // oracle_test.
+    static constexpr Duration local_discovery = Milliseconds{60};
+    // A writer may take this many times as long as the daemon to discover a reader.
+    static constexpr int discovery_margin = 8;
+    // For a steady writer's next sample, which makes a resend of its last one needless.
+    // Duplicates; oracle_test.
+    static constexpr Duration next_sample = Milliseconds{50};
     // For a participant that has just started to announce its writers. An old value after a new
     // one; no_harm_test.
     static constexpr Duration newcomer_writers = Milliseconds{100};

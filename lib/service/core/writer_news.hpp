@@ -5,15 +5,17 @@
 #include "service/core/served_groups.hpp"
 
 #include <cstdint>
+#include <optional>
 
 namespace durability::service {
 
 // A sample that a live writer has just delivered.
 struct LiveSample {
     const ServedGroup* group{nullptr};
-    Guid source;
-    std::uint64_t instance{0};  // see instance_number()
+    SampleId id;
+    std::uint64_t instance{0};  // see store::instance_number()
     Timestamp source_timestamp{};
+    bool is_late{false};  // it was written long ago, so its timestamp orders it
 };
 
 // Another daemon has sent samples of the writer `source`, from the time `since` on.
@@ -30,7 +32,10 @@ struct EndedWriter {
     Guid writer;
     Guid source;
     MonoTime last_heard{};
-    bool has_exited{false};  // cleanly
+    bool has_exited{false};       // cleanly
+    SequenceNumber first_held{};  // the writer had dropped its samples below this
+    // Set: the store disposes the writer's instances, under the numbers after this.
+    std::optional<SequenceNumber> disposes_after{};
 };
 
 }  // namespace durability::service

@@ -4,6 +4,7 @@
 
 #include "base/byte_writer.hpp"
 #include "service/rules/crash_cover.hpp"
+#include "service/rules/observed_groups.hpp"
 
 #include <utility>
 
@@ -11,7 +12,7 @@ namespace durability::service {
 namespace {
 
 // See GroupKey::offer.
-Buffer offer_of(const EndpointQos& qos) {
+Buffer offer_of(const EndpointQos& qos, bool disable_positive_acks) {
     Buffer offer;
     ByteWriter out(offer);
     for (const QosDuration& time :
@@ -23,10 +24,16 @@ Buffer offer_of(const EndpointQos& qos) {
     }
     out.u8(static_cast<std::uint8_t>(qos.liveliness.kind));
     out.u8(static_cast<std::uint8_t>(qos.destination_order));
+    if (disable_positive_acks) out.u8(1);
+    out.bytes(type_hash_in(qos.user_data));
     return offer;
 }
 
 }  // namespace
+
+Buffer offer_of_group(const GroupMeta& meta) {
+    return offer_of(meta.qos, meta.disable_positive_acks);
+}
 
 Buffer type_hash_of(const EndpointQos& qos) {
     const auto information = types::decode_type_information(qos.type_information);
@@ -43,11 +50,11 @@ GroupKey Admission::key_for(const discovery::EndpointData& writer) const {
         const ServedGroup* group = context_.groups.find(key);
         return group != nullptr && group->knows(writer);
     };
-    const auto split_by = [&](Buffer GroupKey::*member, Buffer (*value_of)(const EndpointQos&)) {
+    const auto split_by = [&](Buffer GroupKey::*member, Buffer own, const auto& value_of) {
         GroupKey apart = key;
-        apart.*member = value_of(writer.qos);
+        apart.*member = std::move(own);
         const ServedGroup* first = context_.groups.find(key);
-        const Buffer known = first == nullptr ? Buffer{} : value_of(first->meta.qos);
+        const Buffer known = first == nullptr ? Buffer{} : value_of(first->meta);
         const bool is_apart = first == nullptr ? context_.groups.find(apart) != nullptr
                                                : !known.empty() && known != apart.*member;
         if (is_apart) key = std::move(apart);
@@ -55,20 +62,28 @@ GroupKey Admission::key_for(const discovery::EndpointData& writer) const {
     // A recorded writer stays in its group, or its samples would be stored twice.
     const discovery::RemoteParticipant* owner = spdp_.find(writer.guid.prefix);
     key.stays_on_host = owner != nullptr && owner->keeps_to_host && !is_member();
-    split_by(&GroupKey::type_hash, type_hash_of);
-    if (const ServedGroup* own = context_.groups.of_writer(writer.guid)) {
-        key.offer = own->meta.key.offer;
-    } else if (!is_member()) {
-        split_by(&GroupKey::offer, offer_of);
+    split_by(&GroupKey::type_hash, type_hash_of(writer.qos), [](const GroupMeta& meta) {
+        return type_hash_of(meta.qos);
+    });
+    for (const ServedGroup* group : context_.groups.of_topic(key.topic)) {
+        GroupKey with_offer = key;
+        with_offer.offer = group->meta.key.offer;
+        // A persistence GUID outlives a change of the type.
+        if (with_offer == group->meta.key && group->knows(writer) &&
+            !have_other_type_hash(group->meta.qos, writer.qos))
+            return with_offer;
     }
+    split_by(&GroupKey::offer, offer_of(writer.qos, writer.disable_positive_acks), offer_of_group);
     return key;
 }
 
 Admission::Candidate Admission::judge(const discovery::EndpointData& writer) const {
     const GroupKey key = group_key(writer);
     const TopicRule* rule = find_rule(context_.config.topics, key);
-    Candidate result{
-        writer, judge_qos(rule, key, writer.qos), rule, spdp_.location_of(writer.guid.prefix)};
+    Candidate result{writer,
+                     judge_beside(context_.groups, rule, key, writer.qos),
+                     rule,
+                     spdp_.location_of(writer.guid.prefix)};
     if (result.verdict == ServeVerdict::serve && result.location.is_confined &&
         !result.location.is_local)
         result.verdict = ServeVerdict::confined_elsewhere;
@@ -101,6 +116,15 @@ std::optional<Admission::Candidate> Admission::forget(const Guid& writer) {
     auto refused = refused_.extract(writer);
     if (!refused) return std::nullopt;
     return std::move(refused.mapped());
+}
+
+void Admission::invalidate(const std::set<Guid>& writers) {
+    for (const Guid& writer : writers) {
+        const auto found = refused_.find(writer);
+        if (found != refused_.end() && found->second.verdict == ServeVerdict::too_weak)
+            provisional_.insert(writer);
+    }
+    invalidate();
 }
 
 void Admission::invalidate_all() {

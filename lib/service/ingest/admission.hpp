@@ -16,6 +16,8 @@ namespace durability::service {
 
 // See GroupKey::type_hash. Empty: the writer does not describe its type.
 [[nodiscard]] Buffer type_hash_of(const EndpointQos& qos);
+// See GroupKey::offer.
+[[nodiscard]] Buffer offer_of_group(const GroupMeta& meta);
 
 class Admission {
   public:
@@ -36,6 +38,8 @@ class Admission {
     std::optional<Candidate> forget(const Guid& writer);
     // The writers that crash cover refused may be judged otherwise now.
     void invalidate() { is_stale_ = true; }
+    // So may those of these writers that are too weak, because their topic is kept now.
+    void invalidate(const std::set<Guid>& writers);
     // The same for all refused writers.
     void invalidate_all();
     // Returns the refused writers that are to be recorded now.

@@ -1,7 +1,10 @@
 #include "service/ingest/group_opener.hpp"
 
+#include "service/rules/observed_groups.hpp"
+
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace durability::service {
@@ -57,14 +60,31 @@ ServedGroup* GroupOpener::open_for(const discovery::EndpointData& writer,
                                    Now now) {
     if (ServedGroup* group = context_.groups.find(key)) return group;
     report_mismatch(key, writer.guid, now);
-    const TopicRule* rule = find_rule(context_.config.topics, key);
-    GroupMeta meta;
-    meta.qos = writer.qos;
-    resolve(rule, writer.qos.durability_service, context_.config.default_contract).apply_to(meta);
-    meta.storage = resolve_storage(rule, writer.qos.durability);
-    meta.key = key;
-    open(std::move(meta), ServedGroup::Origin::writer, now);
+    open(unopened(writer, key).meta, ServedGroup::Origin::writer, now);
     return context_.groups.find(key);
+}
+
+ServedGroup GroupOpener::unopened(const discovery::EndpointData& writer,
+                                  const GroupKey& key) const {
+    ServedGroup group;
+    group.rule = find_rule(context_.config.topics, key);
+    GroupMeta& meta = group.meta;
+    meta.key = key;
+    meta.qos = writer.qos;
+    meta.disable_positive_acks = writer.disable_positive_acks;
+    resolve(group.rule, writer.qos.durability_service, context_.config.default_contract)
+        .apply_to(meta);
+    meta.storage = resolve_storage(group.rule, writer.qos.durability);
+    // Observed samples must last as long as those that they outdate.
+    if (const ServedGroup* kept = kept_beside(context_.groups, key);
+        kept != nullptr && is_observed(group))
+        meta.storage = kept->meta.storage;
+    return group;
+}
+
+bool GroupOpener::has_idle_group() const {
+    return std::ranges::any_of(context_.groups.all(),
+                               [](const auto& entry) { return entry.second->is_idle(); });
 }
 
 void GroupOpener::change_contract(ServedGroup& group, const ResolvedContract& contract) {

@@ -20,6 +20,10 @@ class GroupOpener {
     [[nodiscard]] ServedGroup* open_for(const discovery::EndpointData& writer,
                                         const GroupKey& key,
                                         Now now);
+    // That group as it would be opened.
+    [[nodiscard]] ServedGroup unopened(const discovery::EndpointData& writer,
+                                       const GroupKey& key) const;
+    [[nodiscard]] bool has_idle_group() const;
     // Also moves the group to the storage that its metadata name.
     void change_contract(ServedGroup& group, const ResolvedContract& contract);
     // The group that is open from now on. Null: it was open before, or the store refused it.

@@ -16,6 +16,7 @@ Ingest::Ingest(Context& context,
       participant_(participant),
       publishers_(publishers),
       relayed_(context),
+      losses_(context),
       gate_([&context](const Guid& writer) {
           const ServedGroup* group = context.groups.of_writer(writer);
           return group != nullptr && group->types.holds_up_keyless_writers() &&
@@ -23,9 +24,12 @@ Ingest::Ingest(Context& context,
       }),
       admission_(context, participant.spdp(), graph),
       readers_(context, participant),
+      standby_(participant, readers_),
       opener_(context, readers_),
-      recorder_(context, participant, publishers, relayed_),
-      writers_(context, participant, {graph, publishers, relayed_, readers_, recorder_, gate_}) {}
+      recorder_(context, participant, publishers, relayed_, losses_),
+      writers_(context,
+               participant,
+               {graph, publishers, relayed_, readers_, recorder_, gate_, losses_, standby_}) {}
 
 // --- writers
 
@@ -39,6 +43,11 @@ void Ingest::on_writer_found(const discovery::EndpointData& writer, Now now) {
         group = opener_.open_for(writer, admission_.key_for(writer), now);
         if (group == nullptr) candidate.verdict = ServeVerdict::no_room;
     }
+    if (candidate.verdict == ServeVerdict::no_room && opener_.has_idle_group()) {
+        admission_.refuse(candidate);
+        return standby_.add(writer, opener_.unopened(writer, admission_.key_for(writer)), now.mono);
+    }
+    standby_.remove(writer.guid);
     if (group == nullptr) {
         admission_.refuse(candidate);
         if (candidate.verdict == ServeVerdict::access_denied)
@@ -61,6 +70,7 @@ void Ingest::on_writer_changed(const discovery::EndpointData& writer, Now now) {
         source.data = writer;
         return writers_.update_qos(*group, source, group->meta.contract);
     }
+    standby_.remove(writer.guid);
     writers_.remove(writer.guid, Publisher::End::unknown, now.mono, now);
     on_writer_found(writer, now);
 }
@@ -90,6 +100,7 @@ std::optional<EndedWriter> Ingest::on_writer_lost(const discovery::WriterLost& l
     auto end = has_exited ? Publisher::End::exit : Publisher::End::crash;
     if (has_expired && last_lost_.may_have_exited) end = Publisher::End::unknown;
     take_samples(now);
+    standby_.remove(lost.guid);
     const auto refused = admission_.forget(lost.guid);
     if (refused && refused->data.qos.durability != DurabilityKind::volatile_)
         publishers_.on_unrecorded_writer(refused->data.topic, refused->location);
@@ -153,7 +164,7 @@ ServedGroup* Ingest::on_group_opened(const store::GroupOpened& opened, Now now) 
         writers_.attach(*group, writer, now);
     }
     read_daemons(group->meta.key.topic, now);
-    admission_.invalidate();
+    admission_.invalidate(participant_.sedp().of_topic(group->meta.key.topic));
     return group;
 }
 
@@ -239,6 +250,13 @@ void Ingest::on_room(const store::WriterRoom& room, Now now) {
     }
     recorder_.rewind_set(group->writers.at(room.writer));
     participant_.pause_writer(room.writer, gate_.is_paused(room.group, room.writer));
+}
+
+void Ingest::on_dropped(const store::SamplesDropped& dropped, Now now) {
+    const ServedGroup* const group = context_.groups.find(dropped.group);
+    if (group == nullptr) return;
+    const auto cause = dropped.is_rejected ? Loss::Cause::rejected : Loss::Cause::evicted;
+    losses_.add(*group, {cause, dropped.samples, std::string(dropped.limit)}, 0, now);
 }
 
 void Ingest::report_full_buffers(Now now) {

@@ -20,7 +20,10 @@ class Ingest {
            PublisherTable& publishers);
 
     // Ignores records of other kinds.
-    void restore(const store::Record& record) { relayed_.restore(record); }
+    void restore(const store::Record& record) {
+        relayed_.restore(record);
+        losses_.restore(record);
+    }
 
     void on_writer_found(const discovery::EndpointData& writer, Now now);
     void on_writer_changed(const discovery::EndpointData& writer, Now now);
@@ -50,6 +53,7 @@ class Ingest {
     void send_delayed_acknowledgements(Now now);
     void on_backlog(const store::GroupBacklog& backlog, Now now);
     void on_room(const store::WriterRoom& room, Now now);
+    void on_dropped(const store::SamplesDropped& dropped, Now now);
     // Reports what limits.buffers has refused since the last call.
     void report_full_buffers(Now now);
     [[nodiscard]] MonoTime next_deadline() const;
@@ -59,6 +63,9 @@ class Ingest {
     [[nodiscard]] const Admission& admission() const { return admission_; }
     [[nodiscard]] AckGate& gate() { return gate_; }
     [[nodiscard]] const AckGate& gate() const { return gate_; }
+    [[nodiscard]] LossTable& losses() { return losses_; }
+    [[nodiscard]] const LossTable& losses() const { return losses_; }
+    [[nodiscard]] StandbyWriters& standby() { return standby_; }
     [[nodiscard]] GroupOpener& opener() { return opener_; }
     [[nodiscard]] ReaderTable& readers() { return readers_; }
     [[nodiscard]] Recorder& recorder() { return recorder_; }
@@ -73,9 +80,11 @@ class Ingest {
     participant::Participant& participant_;
     PublisherTable& publishers_;
     RelayedSources relayed_;
+    LossTable losses_;
     AckGate gate_;
     Admission admission_;
     ReaderTable readers_;
+    StandbyWriters standby_;
     GroupOpener opener_;
     Recorder recorder_;
     WriterTable writers_;

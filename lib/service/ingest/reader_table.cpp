@@ -9,6 +9,22 @@
 #include <algorithm>
 
 namespace durability::service {
+namespace {
+
+// Two patterns never match in Cyclone DDS, so the reader also names a partition that each matches.
+std::vector<std::string> partitions_to_read(const GroupKey& key) {
+    std::vector<std::string> names = key.partitions;
+    for (const std::string& pattern : key.partitions) {
+        for (const bool has_sets : {false, true}) {
+            std::string example = discovery::example_of(pattern, has_sets);
+            if (std::ranges::find(names, example) == names.end())
+                names.push_back(std::move(example));
+        }
+    }
+    return names;
+}
+
+}  // namespace
 
 // Groups share a reader, which requests the weakest durability that the rule serves. DURABILITY is
 // immutable, so after a rule has become wider, the weaker groups get a reader of their own.
@@ -23,6 +39,7 @@ ReaderTable::ReaderName ReaderTable::name_reader(const ServedGroup& group,
     }
     if (context_.entities.all(Side::ingest).contains(apart)) return {apart, offered};
     DurabilityKind requests = weakest_served(group.rule);
+    if (requests > offered) return {apart, offered};
     const auto has_own_reader = [&](DurabilityKind kind) {
         return context_.entities.all(Side::ingest).contains(reader_name_apart(shared, kind));
     };
@@ -56,7 +73,7 @@ EntityId ReaderTable::reader_for(const ServedGroup& group, ReliabilityKind relia
     data.qos.durability = requests;
     data.qos.reliability = reliability;
     data.qos.history = History{HistoryKind::keep_all, 1};
-    data.qos.partitions = key.partitions;
+    data.qos.partitions = partitions_to_read(key);
     data.qos.ownership = key.ownership;
     // A writer may hint at any delay: a reader that asks for none matches only those that do not.
     data.qos.latency_budget = infinite_qos_duration;
@@ -73,11 +90,13 @@ EntityId ReaderTable::reader_for(const ServedGroup& group, ReliabilityKind relia
 // A writer matches every reader that its participant knows of, and a tool that waits for one
 // subscriber would publish at once. So crash cover shows its reader only to recorded publishers.
 bool ReaderTable::is_announced_to(const std::string& topic, const GuidPrefix& peer) const {
-    return std::ranges::any_of(context_.groups.of_topic(topic), [&](const ServedGroup* group) {
-        const auto writer = group->writers.lower_bound({peer, {}});
-        return !is_crash_cover(*group) ||
-               (writer != group->writers.end() && writer->first.prefix == peer);
-    });
+    const std::vector<ServedGroup*>& groups = context_.groups.of_topic(topic);
+    // Without a group, the reader is that of a standby writer.
+    return groups.empty() || std::ranges::any_of(groups, [&](const ServedGroup* group) {
+               const auto writer = group->writers.lower_bound({peer, {}});
+               return !is_crash_cover(*group) ||
+                      (writer != group->writers.end() && writer->first.prefix == peer);
+           });
 }
 
 void ReaderTable::refresh_audiences() {

@@ -2,7 +2,7 @@
 
 #include "types/topic_keys.hpp"
 
-#include "service/core/newer_live.hpp"
+#include "service/ingest/lost_range.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -38,25 +38,7 @@ void Recorder::take(ServedGroup& group,
                     SourceWriter& source,
                     rtps::ReceivedSample& sample,
                     Now now) {
-    if (sample.irrelevant) {
-        if (sample.too_large) {
-            group.lacks_newest = true;
-            count_oversized(group, source.source, {sample.first, sample.number});
-            context_.report(make_event(EventKind::SampleRejected,
-                                       {{"topic", group.meta.key.topic},
-                                        {"writer", to_string(sample.writer)},
-                                        {"number", std::to_string(sample.number.value)},
-                                        {"limit", "limits.sample_size"}}),
-                            to_string(sample.writer),
-                            now);
-        } else if (sample.lost) {
-            report_lost(group, sample.writer, {sample.first, sample.number}, now);
-        }
-        // Before the mark: nothing of a set that is still to be stored may be acknowledged by it.
-        sets_.on_missing(source.sets);
-        batch_.mark(group.handle, sample.writer, sample.number);
-        return;
-    }
+    if (sample.irrelevant) return skip(group, source, sample, now);
     const SampleVerdict verdict =
         judge_sample(sample, source.source, group.meta.key, participant_.prefix());
     if (verdict.kind == SampleVerdict::Kind::malformed ||
@@ -83,7 +65,43 @@ void Recorder::take(ServedGroup& group,
     }
     SetMember member{sample.number, verdict.meta, now.wall, std::move(sample.payload)};
     if (is_held) return hold(source, group, std::move(member));
-    add(group, source, std::move(member));
+    add(group, source, std::move(member), now.mono);
+}
+
+void Recorder::skip(ServedGroup& group,
+                    SourceWriter& source,
+                    const rtps::ReceivedSample& range,
+                    Now now) {
+    const SequenceRange numbers{range.first, range.number};
+    const auto status = participant_.writer_status(range.writer);
+    const SequenceNumber last =
+        std::max(range.number, status ? status->announced_last : range.number);
+    std::optional<Loss> loss;
+    if (range.too_large) {
+        group.lacks_newest = true;
+        count_oversized(group, source.source, numbers);
+        context_.report(make_event(EventKind::SampleRejected,
+                                   {{"topic", group.meta.key.topic},
+                                    {"writer", to_string(range.writer)},
+                                    {"number", std::to_string(range.number.value)},
+                                    {"limit", "limits.sample_size"}}),
+                        to_string(range.writer),
+                        now);
+        loss = Loss{Loss::Cause::rejected,
+                    static_cast<std::uint64_t>(range.number.value - range.first.value + 1),
+                    "limits.sample_size"};
+    } else {
+        if (range.lost) report_lost(group, range.writer, numbers, now);
+        loss =
+            loss_of(group.meta,
+                    source,
+                    {numbers, !range.lost, last, participant_.early_data().first_of(range.writer)});
+    }
+    if (loss)
+        losses_.add(group, *loss, static_cast<std::uint64_t>(last.value - range.number.value), now);
+    // Before the mark: nothing of a set that is still to be stored may be acknowledged by it.
+    sets_.on_missing(source.sets);
+    batch_.mark(group.handle, range.writer, range.number);
 }
 
 void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now now) {
@@ -124,8 +142,37 @@ std::vector<CopiedSource> Recorder::take_copied() {
     return std::exchange(copied_, {});
 }
 
-void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample) {
+// A sample that arrives in time is ordered by its arrival, whatever its timestamp says. One from a
+// writer's backlog, as after a restart of the daemon or an outage, may be older than stored ones.
+Duration Recorder::clock_error(const ServedGroup& group,
+                               SourceWriter& source,
+                               const SetMember& sample,
+                               MonoTime now) {
+    const Timestamp written = sample.meta.source_timestamp;
+    if (!written.valid() || sample.meta.id.writer != source.source) return infinite_duration;
+    const Duration delay = sample.received - to_wall_time(written);
+    if (std::chrono::abs(delay) <= clock_tolerance) {
+        if (!std::exchange(source.is_synchronized, true))
+            publishers_.on_synchronized(source.source);
+        return infinite_duration;
+    }
+    // An application may set timestamps of its own, so a local writer must also have been seen to
+    // use the clock, unless the daemon is only just catching up with the topic.
+    const bool is_catching_up =
+        source.location.is_local && now < after(group.opened, Timing::periodic_repair);
+    if (delay < Duration{} || !(is_catching_up || publishers_.of(source.source).is_synchronized))
+        return infinite_duration;
+    return source.location.is_local ? Duration{} : clock_tolerance;
+}
+
+void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, MonoTime now) {
     ++samples_taken_;
+    ++group.samples_taken;
+    const bool is_first = std::exchange(source.samples, source.samples + 1) == 0;
+    if (is_first) source.first_written = sample.meta.source_timestamp;
+    if (sample.meta.payload_kind == PayloadKind::data)
+        losses_.on_value(group, source.data.guid, is_first);
+    const Duration error = clock_error(group, source, sample, now);
     group.lacks_newest = false;
     publishers_.on_sample(group, sample.meta, sample.payload.view());
     if (sample.meta.lifecycle == Lifecycle::unregister ||
@@ -138,7 +185,7 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample) {
         (keyless_.empty() || keyless_.back().first != &group)) {
         keyless_.emplace_back(&group, source.data.guid);
     }
-    if (group.is_minded) note_live(group, sample);
+    if (group.is_minded) note_live(group, sample, error != infinite_duration);
     batch_.add(group.handle,
                source.data.guid,
                sample.number,
@@ -146,18 +193,20 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample) {
                sample.received,
                std::move(sample.payload),
                source.data.qos.reliability == ReliabilityKind::best_effort);
+    batch_.trust_timestamp(error);
 }
 
 // An unregister replaces no value.
-void Recorder::note_live(ServedGroup& group, const SetMember& sample) {
+void Recorder::note_live(ServedGroup& group, const SetMember& sample, bool is_late) {
     if (sample.meta.lifecycle == Lifecycle::unregister) return;
     const auto& plan = group.types.key_plan;
     const auto key =
         plan ? types::find_key(*plan, sample.meta, sample.payload.view()) : sample.meta.key;
     live_.push_back({&group,
-                     sample.meta.id.writer,
-                     instance_number(group.meta.key.keyed, key),
-                     sample.meta.source_timestamp});
+                     sample.meta.id,
+                     store::instance_number(group.meta.key.keyed, key),
+                     sample.meta.source_timestamp,
+                     is_late});
 }
 
 void Recorder::submit() {
@@ -209,6 +258,7 @@ void Recorder::end_set(ServedGroup& group, SourceWriter& source, EndedSet ended,
                                     {"reason", std::string(ended.reason)}}),
                         to_string(writer),
                         now);
+        losses_.add(group, {Loss::Cause::incomplete_set, ended.samples, {}, writer}, 0, now);
         return;
     }
     // What others wrote first goes to other logs, and makes sets of its own.
@@ -221,7 +271,7 @@ void Recorder::end_set(ServedGroup& group, SourceWriter& source, EndedSet ended,
         const auto count = static_cast<std::size_t>(end - at);
         for (; at != end; ++at) {
             at->meta.coherent_set = first.number;
-            add(group, source, std::move(*at));
+            add(group, source, std::move(*at), now.mono);
         }
         batch_.join(count);
     }

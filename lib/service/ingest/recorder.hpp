@@ -5,6 +5,7 @@
 #include "service/core/coherent_sets.hpp"
 #include "service/core/context.hpp"
 #include "service/core/writer_news.hpp"
+#include "service/ingest/loss_table.hpp"
 #include "service/ingest/relayed_sources.hpp"
 #include "service/ingest/sample_verdict.hpp"
 #include "service/ros/publisher_table.hpp"
@@ -22,11 +23,13 @@ class Recorder {
     Recorder(Context& context,
              participant::Participant& participant,
              PublisherTable& publishers,
-             RelayedSources& relayed)
+             RelayedSources& relayed,
+             LossTable& losses)
         : context_(context),
           participant_(participant),
           publishers_(publishers),
-          relayed_(relayed) {}
+          relayed_(relayed),
+          losses_(losses) {}
 
     void take(ServedGroup& group, SourceWriter& source, rtps::ReceivedSample& sample, Now now);
     // Takes a sample from the replay writer of another daemon, under its original writer's name.
@@ -37,6 +40,10 @@ class Recorder {
     void rewind_set(SourceWriter& source);
     // See store::AppendBatch::begin_again().
     void begin_again(GroupHandle group, const Guid& writer) { batch_.begin_again(group, writer); }
+    // The store has the sample already, so it is only acknowledged.
+    void pass(GroupHandle group, const rtps::ReceivedSample& sample) {
+        batch_.mark(group, sample.writer, sample.number);
+    }
     void open_windows(Now now);
     // Appends the batch to the store's commands.
     void submit();
@@ -62,10 +69,16 @@ class Recorder {
         SequenceNumber received;
         MonoTime since{};
     };
-    void add(ServedGroup& group, SourceWriter& source, SetMember sample);
+    void skip(ServedGroup& group, SourceWriter& source, const rtps::ReceivedSample& range, Now now);
+    void add(ServedGroup& group, SourceWriter& source, SetMember sample, MonoTime now);
+    // See store::AppendBatch::Entry::clock_error.
+    [[nodiscard]] Duration clock_error(const ServedGroup& group,
+                                       SourceWriter& source,
+                                       const SetMember& sample,
+                                       MonoTime now);
     void hold(SourceWriter& source, ServedGroup& group, SetMember member);
     void end_set(ServedGroup& group, SourceWriter& source, EndedSet ended, Now now);
-    void note_live(ServedGroup& group, const SetMember& sample);
+    void note_live(ServedGroup& group, const SetMember& sample, bool is_late);
     void note_copy(ServedGroup& group, const Guid& source, const GuidPrefix& sender, Now now);
     void report_unusable(const SampleVerdict& verdict,
                          ServedGroup& group,
@@ -76,6 +89,7 @@ class Recorder {
     participant::Participant& participant_;
     PublisherTable& publishers_;
     RelayedSources& relayed_;
+    LossTable& losses_;
     store::AppendBatch batch_;
     CoherentSets sets_;
     std::map<Guid, Stall> wide_sets_;  // writers whose open set may exceed an ACKNACK's window

@@ -3,6 +3,7 @@
 #include "discovery/peer_facts.hpp"
 #include "service/core/writer_view.hpp"
 #include "service/rules/contract_resolver.hpp"
+#include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -69,8 +70,11 @@ void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
     parts_.recorder.submit();
     const std::uint64_t ticket = context_.next_ticket();
     resuming_.emplace(ticket, guid);
-    context_.commands.emplace_back(store::ResumeWriter{
-        ticket, group.handle, writer.source, qos_of(group, writer, group.meta.contract)});
+    context_.commands.emplace_back(store::ResumeWriter{ticket,
+                                                       group.handle,
+                                                       writer.source,
+                                                       qos_of(group, writer, group.meta.contract),
+                                                       writer.source != guid});
     // A best-effort writer repeats nothing, so it cannot wait.
     if (writer.data.qos.reliability == ReliabilityKind::best_effort) match(group, writer, {}, now);
 }
@@ -86,7 +90,11 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
     // Any backpressure before this answer concerned samples that are received again.
     parts_.gate.set_exhausted_limit(writer.data.guid, {});
     const bool is_relayed = parts_.relayed.contains(writer.source);
-    match(group, writer, is_relayed ? SequenceNumber{} : resumed.writer.last_safe, now);
+    writer.is_resumed = resumed.writer.last_safe.value > 0;
+    const bool is_checked = writer.is_resumed && writer.source != writer.data.guid;
+    if (is_checked) checks_.insert_or_assign(writer.data.guid, IncarnationCheck(resumed));
+    match(
+        group, writer, is_relayed || is_checked ? SequenceNumber{} : resumed.writer.last_safe, now);
     return &writer.data;
 }
 
@@ -118,25 +126,58 @@ bool WriterTable::take_samples(Now now) {
     bool is_graph_changed = false;
     ServedGroup* group = nullptr;
     SourceWriter* source = nullptr;
+    std::set<Guid> restarted;
     for (rtps::ReceivedSample& sample : participant_.samples()) {
         if (source == nullptr || source->data.guid != sample.writer) {
             group = context_.groups.of_writer(sample.writer);
             source = group == nullptr ? nullptr : &group->writers.at(sample.writer);
         }
         if (source != nullptr) {
+            group->has_data = true;
+            if (!checks_.empty() && !is_unknown(*group, *source, sample, restarted)) continue;
             if (!sample.irrelevant && !std::exchange(source->has_written, true))
                 parts_.publishers.on_first_write(*group, *source, describe(*source), now.mono);
             parts_.recorder.take(*group, *source, sample, now);
         } else if (const auto daemon = daemon_writers_.find(sample.writer);
                    daemon != daemon_writers_.end()) {
             parts_.recorder.take_copy(*context_.groups.find(daemon->second), sample, now);
-        } else {
+        } else if (!parts_.standby.on_sample(sample.writer)) {
             parts_.graph.take(sample, now);
             is_graph_changed = true;
         }
     }
     participant_.samples().clear();
+    for (const Guid& writer : restarted) {
+        group = context_.groups.of_writer(writer);
+        restart(*group, group->writers.at(writer), now);
+    }
     return is_graph_changed;
+}
+
+bool WriterTable::is_unknown(const ServedGroup& group,
+                             const SourceWriter& source,
+                             rtps::ReceivedSample& sample,
+                             std::set<Guid>& restarted) {
+    const auto found = checks_.find(sample.writer);
+    if (found == checks_.end()) return true;
+    if (restarted.contains(sample.writer)) return false;
+    const IncarnationCheck& check = found->second;
+    if (!check.knows(sample.number)) {
+        sample.first = std::max(sample.first, next(check.last()));
+        checks_.erase(found);
+        return true;
+    }
+    // A writer that has dropped an instance with its unregister announces a lower last number too.
+    const auto status = participant_.writer_status(sample.writer);
+    const bool is_behind = !sample.irrelevant && status && status->heartbeat_seen &&
+                           status->announced_last < check.last() &&
+                           source.last_unregister < check.last();
+    if (is_behind || check.is_new(sample)) {
+        restarted.insert(sample.writer);
+    } else {
+        parts_.recorder.pass(group.handle, sample);
+    }
+    return false;
 }
 
 void WriterTable::on_answered(const Guid& writer) {
@@ -175,6 +216,7 @@ void WriterTable::detach(ServedGroup& group,
     parts_.recorder.abandon_set(group, writer, reason, now);
     if (!parts_.gate.exhausted_limit(guid).empty()) parts_.recorder.begin_again(group.handle, guid);
     parts_.gate.remove_writer(guid);
+    checks_.erase(guid);
     std::erase_if(resuming_, [&](const auto& entry) { return entry.second == guid; });
     context_.groups.forget_writer(guid);
 }
@@ -190,13 +232,16 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
         return std::nullopt;
     }
     SourceWriter& source = group->writers.at(writer);
-    const EndedWriter ended{group, writer, source.source, last_heard, end == Publisher::End::exit};
-    // A writer that ends under backpressure takes its unreceived samples with it.
+    EndedWriter ended{group, writer, source.source, last_heard, end == Publisher::End::exit};
     const auto status = participant_.writer_status(writer);
-    if (!parts_.gate.exhausted_limit(writer).empty() && status &&
-        status->announced_last > status->received)
-        parts_.recorder.report_lost(
-            *group, writer, {next(status->received), status->announced_last}, now);
+    report_unreceived(*group, source, status, now);
+    if (status) {
+        ended.first_held =
+            WriterView(participant_).held_for_readers(source, {status->announced_first, {}}).first;
+        if (ended.has_exited && status->announced_last.value > 0 &&
+            applies_autodispose(*group, source.data))
+            ended.disposes_after = status->announced_last;
+    }
     if (WriterView(participant_).is_unheard(source) ||
         (!source.has_written && status && status->announced_last > status->received))
         parts_.publishers.on_unrecorded_writer(source.data.topic, source.location);
@@ -212,9 +257,40 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     parts_.recorder.submit();
     if (!group->has_writer_of(ended.source))
         parts_.publishers.on_end(*group, ended.source, end, last_heard);
+    if (ended.disposes_after)
+        parts_.publishers.on_autodisposed(ended.source, *ended.disposes_after);
     for (const Guid& one : sources)
-        retire(*group, one, now);
+        retire(*group, one, now, one == ended.source ? ended.disposes_after : std::nullopt);
     return ended;
+}
+
+void WriterTable::report_unreceived(const ServedGroup& group,
+                                    const SourceWriter& source,
+                                    const std::optional<rtps::WriterStatus>& status,
+                                    Now now) {
+    const discovery::EndpointData& data = source.data;
+    const bool forgets = discovery::forgets_acknowledged(data.vendor, data.qos.durability);
+    if (!status || (!status->heartbeat_seen && status->samples == 0)) {
+        // A writer that waits for a match is heard once it has one.
+        if (forgets && !source.is_resumed && data.qos.reliability == ReliabilityKind::reliable)
+            parts_.losses.add(group, {Loss::Cause::never_matched, 0, {}, data.guid}, 0, now);
+        return;
+    }
+    if (status->announced_last <= status->received || checks_.contains(data.guid)) return;
+    // A writer that ends under backpressure takes its unreceived samples with it.
+    if (!parts_.gate.exhausted_limit(data.guid).empty())
+        parts_.recorder.report_lost(
+            group, data.guid, {next(status->received), status->announced_last}, now);
+    const bool is_before_match =
+        forgets && !source.has_written && status->announced_first > status->announced_last;
+    parts_.losses.add(
+        group,
+        {is_before_match ? Loss::Cause::before_match : Loss::Cause::writer_ended,
+         static_cast<std::uint64_t>(status->announced_last.value - status->received.value),
+         {},
+         data.guid},
+        0,
+        now);
 }
 
 void WriterTable::withdraw(ServedGroup& group, Now now) {
@@ -251,19 +327,29 @@ void WriterTable::on_numbering_restarted(const Guid& writer, Now now) {
     if (group == nullptr || group->state != ServedGroup::State::open) return;
     SourceWriter& source = group->writers.at(writer);
     if (has_dropped_its_last(source)) return participant_.deny_restart(writer, now.mono);
-    parts_.recorder.abandon_set(*group, source, "the writer counts from the beginning again", now);
-    participant_.unmatch_writer(writer, true);
-    parts_.recorder.submit();
-    source.last_unregister = {};
-    source.ingest_reader = entity::unknown;
-    context_.commands.emplace_back(store::WriterRestarted{group->handle, source.source, writer});
-    attach(*group, source, now);
+    restart(*group, source, now);
 }
 
-void WriterTable::retire(const ServedGroup& group, const Guid& source, Now now) {
+void WriterTable::restart(ServedGroup& group, SourceWriter& source, Now now) {
+    const Guid& writer = source.data.guid;
+    parts_.recorder.abandon_set(group, source, "the writer counts from the beginning again", now);
+    participant_.unmatch_writer(writer, true);
+    parts_.recorder.submit();
+    checks_.erase(writer);
+    source.last_unregister = {};
+    source.ingest_reader = entity::unknown;
+    context_.commands.emplace_back(store::WriterRestarted{group.handle, source.source, writer});
+    attach(group, source, now);
+}
+
+void WriterTable::retire(const ServedGroup& group,
+                         const Guid& source,
+                         Now now,
+                         std::optional<SequenceNumber> disposes_after) {
     if (group.state != ServedGroup::State::open) return;
     if (group.has_writer_of(source) || group.is_relayed(source)) return;
-    context_.commands.emplace_back(store::WriterGone{group.handle, source, now.wall});
+    context_.commands.emplace_back(
+        store::WriterGone{group.handle, source, now.wall, disposes_after});
 }
 
 void WriterTable::retire_absent(ServedGroup& group, Now now) {

@@ -3,14 +3,17 @@
 #pragma once
 
 #include "service/ingest/ack_gate.hpp"
+#include "service/ingest/incarnation_check.hpp"
 #include "service/ingest/reader_table.hpp"
 #include "service/ingest/recorder.hpp"
+#include "service/ingest/standby_writers.hpp"
 #include "service/ros/publisher_table.hpp"
 #include "service/ros/ros_graph.hpp"
 
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <unordered_map>
 
 namespace durability::service {
@@ -24,6 +27,8 @@ class WriterTable {
         ReaderTable& readers;
         Recorder& recorder;
         AckGate& gate;
+        LossTable& losses;
+        StandbyWriters& standby;
     };
     WriterTable(Context& context, participant::Participant& participant, const Parts& parts)
         : context_(context), participant_(participant), parts_(parts) {}
@@ -56,7 +61,11 @@ class WriterTable {
     bool take_samples(Now now);
 
     // Starts the cleanup delay of the source, unless a writer or a router still sends its samples.
-    void retire(const ServedGroup& group, const Guid& source, Now now);
+    // `disposes_after`: see store::WriterGone.
+    void retire(const ServedGroup& group,
+                const Guid& source,
+                Now now,
+                std::optional<SequenceNumber> disposes_after = {});
     // Retires the writers that lived when the daemon stopped, and have not come back.
     void retire_absent(ServedGroup& group, Now now);
     void on_forgotten(const store::WriterForgotten& forgotten);
@@ -71,12 +80,24 @@ class WriterTable {
                                           const SourceWriter& writer,
                                           const Contract& contract) const;
     [[nodiscard]] bool has_dropped_its_last(const SourceWriter& source) const;
+    // Whether the sample is to be recorded, and not one that the store knows already. Adds the
+    // writer to `restarted` if it turns out to use its numbers again.
+    [[nodiscard]] bool is_unknown(const ServedGroup& group,
+                                  const SourceWriter& source,
+                                  rtps::ReceivedSample& sample,
+                                  std::set<Guid>& restarted);
+    void restart(ServedGroup& group, SourceWriter& source, Now now);
+    void report_unreceived(const ServedGroup& group,
+                           const SourceWriter& source,
+                           const std::optional<rtps::WriterStatus>& status,
+                           Now now);
 
     Context& context_;
     participant::Participant& participant_;
     Parts parts_;
     std::unordered_map<std::uint64_t, Guid> resuming_;  // by ticket
     std::map<Guid, GroupHandle> daemon_writers_;
+    std::map<Guid, IncarnationCheck> checks_;  // by writer
 };
 
 }  // namespace durability::service

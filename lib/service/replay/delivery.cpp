@@ -18,6 +18,12 @@ constexpr std::string_view served_before = "another reader of its process was se
 constexpr std::string_view cure_of_late_comer =
     "let the reader request TRANSIENT_LOCAL, or set compatibility.spdp_vendor: cyclonedds";
 
+constexpr std::string_view other_type =
+    "the stored messages have another ROS 2 type hash than the subscriber, which would misread "
+    "them";
+constexpr std::string_view cure_of_other_type =
+    "publish the topic again with the subscriber's version of the message type";
+
 // Whether the process can do without an empty first HEARTBEAT. A reader that does not request
 // history needs one; the other readers take it for the end of their history.
 bool all_ask(const std::map<Guid, LateReader>& readers) {
@@ -70,6 +76,20 @@ void Delivery::serve_nothing(LateReader& reader, std::string reason) {
     enter(reader, State::done, quote_if_needed(reader.reason));
 }
 
+void Delivery::refuse(LateReader& reader, std::string_view reason, std::string_view cure, Now now) {
+    const std::string guid = to_string(reader.data.guid);
+    context_.report(make_event(EventKind::ReaderCannotBeServed,
+                               {{"topic", reader.data.topic},
+                                {"reader", guid},
+                                {"requests", std::string(name(reader.data.qos.durability))},
+                                {"reason", std::string(reason)},
+                                {"cure", std::string(cure)}}),
+                    guid,
+                    now);
+    reader.cure = cure;
+    serve_nothing(reader, std::string(reason));
+}
+
 void Delivery::check_invariants() const {
     for (const auto& [guid, reader] : readers_) {
         invariant(reader.wants_history() ||
@@ -88,6 +108,9 @@ void Delivery::add_reader(LateReader added, Now now) {
     const Guid guid = added.data.guid;
     LateReader& reader = readers_.emplace(guid, std::move(added)).first->second;
     reader.appeared = now.mono;
+    reader.rule = ordering_rule(group_, reader);
+    if (reader.has_other_type && reader.data.qos.durability != DurabilityKind::volatile_)
+        return refuse(reader, other_type, cure_of_other_type, now);
     if (!reader.wants_history()) {
         reader.cure = "to get history, let the reader request TRANSIENT_LOCAL";
         return serve_nothing(reader, "requests VOLATILE");
@@ -96,6 +119,12 @@ void Delivery::add_reader(LateReader added, Now now) {
     if (known != nullptr) {
         reader.entry = known->is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
         if (may_be_matched(reader, *known)) reader.types_may_differ = false;
+        reader.has_replay = true;
+        if (known->unordered_after) {
+            reader.is_checked = false;
+            actions_.emplace_back(
+                action::Doubt{.reader = guid, .unknown_after = *known->unordered_after});
+        }
     }
     for (const auto& [id, writer] : group_.writers)
         open_gap(reader, writer, now.mono);
@@ -106,18 +135,8 @@ void Delivery::add_reader(LateReader added, Now now) {
     const bool skips_history = reader.shares_position() && !reader.asks_for_history();
     if (known == nullptr && skips_history && facts_.is_contacted(key_) &&
         context_.config.compatibility.spdp_vendor != SpdpVendor::cyclonedds &&
-        facts_.precedence(group_, reader, now.mono).owner == unknown_prefix) {
-        context_.report(make_event(EventKind::ReaderCannotBeServed,
-                                   {{"topic", reader.data.topic},
-                                    {"reader", to_string(guid)},
-                                    {"requests", std::string(name(reader.data.qos.durability))},
-                                    {"reason", std::string(served_before)},
-                                    {"cure", std::string(cure_of_late_comer)}}),
-                        to_string(guid),
-                        now);
-        reader.cure = cure_of_late_comer;
-        return serve_nothing(reader, std::string(served_before));
-    }
+        facts_.precedence(group_, reader, now.mono).owner == unknown_prefix)
+        return refuse(reader, served_before, cure_of_late_comer, now);
 
     if (skips_history) reader.siblings_until = after(now.mono, Timing::sibling_creation);
     for (const LateReader* sibling : readers_in(State::waiting))
@@ -165,12 +184,29 @@ bool Delivery::on_known_by(const Guid& reader, bool has_matched) {
     return was_waiting && !late.types_may_differ;
 }
 
-void Delivery::on_delivered(const Guid& reader) {
+void Delivery::on_delivered(const Guid& reader, bool is_checked) {
     LateReader& late = readers_.at(reader);
     if (late.state != State::sending) return;
+    late.is_checked = is_checked;
     progress_.set_missing(key_, reader, late.tail());
-    progress_.save(key_);
     if (!late.is_open()) enter(late, State::done, "the reader has acknowledged everything");
+    note_order(late);
+    progress_.save(key_);
+}
+
+void Delivery::on_checked(const Guid& reader,
+                          std::shared_ptr<const Doubts> doubts,
+                          bool is_checked) {
+    LateReader& late = readers_.at(reader);
+    late.is_checked = is_checked;
+    // A reader that gets nothing, or may never be served, would collect doubts without end.
+    if (doubts && late.reason.empty() && !late.types_may_differ)
+        late.doubts.push_back(std::move(doubts));
+}
+
+bool Delivery::note_order(const LateReader& reader) {
+    return reader.state == State::done && reader.is_checked && reader.doubts.empty() &&
+           progress_.on_ordered(key_, reader.data.guid);
 }
 
 void Delivery::on_reader_answered(const Guid& reader,
@@ -189,6 +225,9 @@ void Delivery::on_reader_answered(const Guid& reader,
                                 .since = *outage_since,
                                 .until = until,
                                 .reason = resend_after_outage});
+        if (!late.rule.drops_older() && !late.is_daemon() && depth_of(writer.data) &&
+            facts_.live_range(writer, late))
+            late.handover.resend(writer.source, *outage_since, resend_after_drop_in_outage);
     }
 }
 
@@ -232,7 +271,9 @@ void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
 
 void Delivery::begin_waiting(LateReader& reader, bool asks_writers, MonoTime now) {
     reader.waiting_since = now;
-    reader.claim = empty_claim(group_, reader);
+    reader.claim = {};
+    reader.claim.rule = reader.rule = ordering_rule(group_, reader);
+    reader.claim.is_crash_cover = is_crash_cover(group_);
     if (!asks_writers) return;
     for (const ServedGroup* group : facts_.rivals(group_, reader)) {
         if (group != &group_ && !newest_value_wins(group_)) continue;
@@ -260,18 +301,23 @@ void Delivery::ask(LateReader& reader, const SourceWriter& writer, MonoTime now)
 void Delivery::open_gap(LateReader& reader, const SourceWriter& writer, MonoTime now) {
     // Another daemon discovers a writer as soon as this one does.
     if (!reader.wants_history() || reader.is_daemon() || is_crash_cover(group_)) return;
-    auto gap = facts_.discovery_gap(writer, reader);
+    const auto gap = facts_.discovery_gap(writer, reader);
     if (!gap || gap->until <= now) return;
     const Guid& guid = writer.data.guid;
-    // Under KEEP_LAST a resent sample would follow a newer one.
-    if (group_.meta.contract.history == ContractHistory::keep_all &&
-        reader.entry == LateReader::Entry::late && reader.appeared > writer.appeared &&
-        !forgets_acknowledged(writer))
-        gap->evictable = next(facts_.evidence(guid, reader, now).received);
     reader.handover.open_gap(guid, *gap);
+    open_overlap(reader, writer);
     if (gap->until_if_prompt >= gap->until) return;
     for (const GuidPrefix& participant : {guid.prefix, reader.data.guid.prefix})
         actions_.emplace_back(action::Monitor{participant, gap->until_if_prompt});
+}
+
+void Delivery::open_overlap(LateReader& reader, const SourceWriter& writer) {
+    const auto window = facts_.overlap_window(writer, reader);
+    if (!window) return;
+    reader.overlap.open(writer.data.guid, *window);
+    for (const GuidPrefix& participant : {writer.data.guid.prefix, reader.data.guid.prefix})
+        actions_.emplace_back(
+            action::Monitor{participant, after(window->since, window->otherwise)});
 }
 
 void Delivery::on_writer_found(const ServedGroup& group, const SourceWriter& writer, MonoTime now) {
@@ -288,24 +334,29 @@ void Delivery::on_writer_found(const ServedGroup& group, const SourceWriter& wri
 void Delivery::on_writer_answered(const SourceWriter& writer, SequenceRange held, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
         reader.handover.on_answer(writer.data.guid, held, context_.timing(), now);
+        reader.overlap.on_answer(writer.data.guid, held, !reader.has_decided);
         reader.withheld.erase(writer.source);
     }
 }
 
-void Delivery::on_writer_ended(const EndedWriter& ended) {
+void Delivery::on_writer_ended(const EndedWriter& ended, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
         reader.handover.on_end(ended.writer, ended.last_heard, ended.has_exited, context_.timing());
-        if (ended.group == &group_ && reader.wants_history())
-            reader.handover.await_reader(ended.source);
+        reader.overlap.on_end(ended.writer, ended.first_held);
+        if (ended.group != &group_ || !reader.wants_history()) continue;
+        reader.handover.await_reader(ended.source);
+        // A reader disposes only the instances that it has from the deleted writer itself.
+        if (ended.disposes_after && group_.meta.key.keyed &&
+            (reader.has_replay || reader.state != State::done))
+            reader.overlap.add_tail(ended.source, *ended.disposes_after, now);
     }
 }
 
 void Delivery::on_live(const Guid& reader, const LiveSample& live, std::size_t superseded) {
     LateReader& late = readers_.at(reader);
-    if (late.claim.latest_arrival_wins) late.claim.newer.note(live.instance, live.source_timestamp);
     // A waiting reader's search finds the sample in the store.
-    if (late.claim.newest_wins && late.state != State::waiting)
-        late.claim.last_word.note_live(live.instance, live.source);
+    if (late.claim.rule.drops_older() && late.state != State::waiting)
+        late.claim.last_word.note(live.instance, value_of(live));
     late.note_superseded(superseded);
 }
 

@@ -30,7 +30,10 @@ class Delivery {
     // The reader's participant has acknowledged the writer's announcement, or with `has_matched`
     // the reader has sent an ACKNACK. False: that is no news.
     bool on_known_by(const Guid& reader, bool has_matched);
-    void on_delivered(const Guid& reader);
+    // `is_checked`: the reader's FollowUp is idle.
+    void on_delivered(const Guid& reader, bool is_checked);
+    // A check of the reader's FollowUp has ended, and has left these doubts, if any.
+    void on_checked(const Guid& reader, std::shared_ptr<const Doubts> doubts, bool is_checked);
     void on_reader_answered(const Guid& reader, std::optional<MonoTime> outage_since, MonoTime now);
     // Brings the reader's progress up to the time when it was last heard.
     void on_lease_expired(const Guid& reader, MonoTime last_heard);
@@ -40,7 +43,7 @@ class Delivery {
     void on_writer_found(const ServedGroup& group, const SourceWriter& writer, MonoTime now);
     void on_writer_answered(const SourceWriter& writer, SequenceRange held, MonoTime now);
     // The caller probes the readers, and on_reader_answered() follows.
-    void on_writer_ended(const EndedWriter& ended);
+    void on_writer_ended(const EndedWriter& ended, MonoTime now);
     // `superseded` of the samples in the reader's window were dropped for the live one.
     void on_live(const Guid& reader, const LiveSample& live, std::size_t superseded);
     // The reader may lack the samples that another daemon has sent.
@@ -72,16 +75,20 @@ class Delivery {
     using State = LateReader::State;
     void enter(LateReader& reader, State state, std::string_view reason);
     [[nodiscard]] std::vector<LateReader*> readers_in(State state);
-    [[nodiscard]] Handover::Evidence evidence_for(const LateReader& reader) const;
     void serve_nothing(LateReader& reader, std::string reason);
     void note_progress(const LateReader& reader);
+    void refuse(LateReader& reader, std::string_view reason, std::string_view cure, Now now);
+    // Clears Covered::unordered_after once nothing is in doubt. True: the record has changed.
+    bool note_order(const LateReader& reader);
 
     // delivery.cpp: what live writers do for a reader
     void begin_waiting(LateReader& reader, bool asks_writers, MonoTime now);
     void ask(LateReader& reader, const SourceWriter& writer, MonoTime now);
     void open_gap(LateReader& reader, const SourceWriter& writer, MonoTime now);
+    void open_overlap(LateReader& reader, const SourceWriter& writer);
 
     // delivery_step.cpp: from waiting to done
+    void step_writers(LateReader& reader, MonoTime now);
     [[nodiscard]] MonoTime monitor(LateReader& reader, MonoTime now);
     void reopen(LateReader& reader, MonoTime now);
     [[nodiscard]] bool is_left_to_other(LateReader& reader, MonoTime now);
@@ -89,6 +96,7 @@ class Delivery {
     [[nodiscard]] MonoTime start_ready(Now now);
     void start_deciding(LateReader& reader);
     void continue_search(Now now);
+    void end_deciding(LateReader& reader);
     void give_numbers();
 
     DeliveryKey key_;

@@ -27,12 +27,17 @@ class DeliveryFacts {
     // Nothing: the two discovered each other long ago.
     [[nodiscard]] virtual std::optional<Handover::Gap> discovery_gap(
         const SourceWriter& writer, const LateReader& reader) const = 0;
+    // Nothing: the writer drops no sample that the reader needs, or the daemon has not matched it.
+    [[nodiscard]] virtual std::optional<Overlap::Window> overlap_window(
+        const SourceWriter& writer, const LateReader& reader) const = 0;
     [[nodiscard]] virtual WriterEvidence evidence(const Guid& writer,
                                                   const LateReader& reader,
                                                   MonoTime since) const = 0;
     [[nodiscard]] virtual SourceStanding standing(const ServedGroup& group,
                                                   const Guid& source,
                                                   const LateReader& reader) const = 0;
+    // Whether a writer that matches the reader may have values that the daemon does not record.
+    [[nodiscard]] virtual bool has_unrecorded_writer(const LateReader& reader) const = 0;
     // The groups whose values compete with those of `group` at the reader, `group` included.
     [[nodiscard]] virtual std::vector<const ServedGroup*> rivals(
         const ServedGroup& group, const LateReader& reader) const = 0;
@@ -53,6 +58,13 @@ class DeliveryFacts {
                                                                    const Guid& reader) const = 0;
 };
 
+[[nodiscard]] inline Handover::Evidence evidence_for(const DeliveryFacts& facts,
+                                                     const LateReader& reader) {
+    return [&facts, &reader](const Guid& writer, MonoTime since) {
+        return facts.evidence(writer, reader, since);
+    };
+}
+
 // For ingest, which alone talks to writers.
 struct ProbeWriter {
     Guid writer;
@@ -70,6 +82,11 @@ struct StartHold {
 };
 struct TakeParticipant {  // from the daemon that has precedence
     GuidPrefix participant;
+};
+struct Doubt {  // see Doubts
+    Guid reader;
+    std::set<Guid> contenders{};
+    Arrival unknown_after{store::max_arrival};
 };
 // The rest are calls of the rtps::ReplayWriter.
 struct Prepare {
@@ -96,6 +113,7 @@ using DeliveryAction = std::variant<ProbeWriter,
                                     action::Monitor,
                                     action::StartHold,
                                     action::TakeParticipant,
+                                    action::Doubt,
                                     action::Prepare,
                                     action::Begin,
                                     action::Resume,

@@ -23,13 +23,20 @@ std::array<Waiting, 9> reasons_to_wait(const Circumstances& reader) {
              {Wait::store, reader.history_ends ? over : open}}};
 }
 
+bool is_held(const store::ListedSample& sample, const Claim& claim, SequenceRange history) {
+    const auto keyed = claim.held.find(sample.id.writer);
+    return keyed == claim.held.end()
+               ? history.contains(sample.id.number)
+               : keyed->second.holds(history, sample.instance, sample.id.number);
+}
+
 // The living writer that sends it; nullptr when none does.
 const Guid* living_sender(const store::ListedSample& sample, const Claim& claim) {
     const auto found = claim.living.find(sample.id.writer);
     if (found == claim.living.end()) return nullptr;
     const LivingShare& share = found->second;
     const bool is_dropped = sample.is_left && share.drops_unregistered;
-    if (share.history.contains(sample.id.number) && !is_dropped) return &found->first;
+    if (!is_dropped && is_held(sample, claim, share.history)) return &found->first;
     const auto relayed = std::ranges::find_if(
         share.relayed, [&](const auto& part) { return part.numbers.contains(sample.id.number); });
     return relayed == share.relayed.end() ? nullptr : &relayed->by;
@@ -40,15 +47,101 @@ bool is_behind(const std::map<Guid, Arrival>& marks, const store::ListedSample& 
     return mark != marks.end() && sample.arrival > mark->second;
 }
 
-bool is_known_missing(const store::ListedSample& sample, const Claim& claim) {
-    const auto range =
-        std::ranges::lower_bound(claim.missing, sample.arrival, {}, &ArrivalRange::last);
-    return (range != claim.missing.end() && range->first <= sample.arrival) ||
-           is_behind(claim.released, sample);
+bool is_in(const std::vector<ArrivalRange>& ranges, Arrival arrival) {
+    const auto range = std::ranges::lower_bound(ranges, arrival, {}, &ArrivalRange::last);
+    return range != ranges.end() && range->first <= arrival;
 }
 
-WriteOrder order_of(const store::ListedSample& sample, const SourceStanding& source) {
-    return {source.is_copy ? 0 : sample.arrival, sample.source_timestamp, source.has_local_clock};
+bool is_known_missing(const store::ListedSample& sample, const Claim& claim) {
+    return is_in(claim.missing, sample.arrival) || is_behind(claim.released, sample);
+}
+
+bool was_dropped(const store::ListedSample& sample, const Claim& claim) {
+    const auto found = claim.dropped.find(sample.id.writer);
+    if (found == claim.dropped.end()) return false;
+    const Dropped& dropped = found->second;
+    const SequenceNumber number = sample.id.number;
+    return number <= dropped.after.last && !is_held(sample, claim, dropped.after) &&
+           (number > dropped.known_through || is_held(sample, claim, dropped.before));
+}
+
+bool is_understood(const store::ListedSample& sample, const Claim& claim) {
+    return sample.lifecycle == Lifecycle::data || claim.is_crash_cover ||
+           claim.living.at(sample.id.writer).operations_understood;
+}
+
+// An unregister replaces no value.
+bool is_value(const store::ListedSample& sample, const SourceStanding& source) {
+    return !source.is_foreign && !sample.is_expired && sample.lifecycle != Lifecycle::unregister;
+}
+
+// Whether the sample outdates older ones wherever they are in the order of the replay.
+bool may_come_first(const store::ListedSample& sample,
+                    const SourceStanding& source,
+                    const Claim& claim) {
+    if (!is_known_missing(sample, claim) || source.is_withheld) return true;
+    if (living_sender(sample, claim) != nullptr) return is_understood(sample, claim);
+    return sample.arrival > source.heard_after;
+}
+
+bool replaces_kept(const store::ListedSample& sample, const Claim& claim) {
+    const OrderedValue value = claim.value_of(sample);
+    return sample.lifecycle != Lifecycle::unregister &&
+           claim.last_word.has(sample.instance, [&](const OrderedValue& kept) {
+               return !kept.is_observed && claim.rule.outdates(value, kept);
+           });
+}
+
+// Whether the history of `contender` may hold an older value of the instance.
+bool contends(const Guid& contender,
+              std::uint64_t instance,
+              const OrderedValue& newest,
+              const Claim& claim) {
+    if (contender == newest.id.writer || claim.rule.is_per_writer) return false;
+    // The store does not say what it has evicted of an ended writer.
+    if (claim.rule.drops_older() &&
+        (claim.overwritten.contains(contender) || !claim.standing(contender).is_live))
+        return true;
+    return claim.last_word.has(instance, [&](const OrderedValue& value) {
+        return value.id.writer == contender && claim.rule.needs_repeat(newest, value);
+    });
+}
+
+bool concerns(const Doubts& doubts, const store::ListedSample& sample, const Claim& claim) {
+    if (doubts.is_behind_fence(sample.id)) return false;
+    const OrderedValue value = claim.value_of(sample);
+    if (sample.arrival > doubts.unknown_after || doubts.overtaken.contains(sample.id.writer))
+        return claim.rule.kind != OrderingRule::Kind::log ||
+               claim.last_word.has(sample.instance, [&](const OrderedValue& other) {
+                   return value.is_dispose || other.is_dispose;
+               });
+    const auto last = doubts.sent.find(claim.rule.series_of(sample.instance, sample.id.writer));
+    if (last != doubts.sent.end() && claim.rule.needs_repeat(value, last->second)) return true;
+    return std::ranges::any_of(doubts.contenders, [&](const Guid& contender) {
+        return contends(contender, sample.instance, value, claim);
+    });
+}
+
+void note_owed(const store::ListedSample& sample, Claim& claim, Decision& decision) {
+    append(decision.owed, sample.arrival);
+    decision.has_history = true;
+    if (claim.is_resent(sample)) ++decision.resent;
+    // One writer's samples are stored in the order in which it wrote them.
+    if (!claim.rule.drops_older() || claim.sources.size() < 2 ||
+        sample.lifecycle == Lifecycle::unregister)
+        return;
+    OrderedValue value = claim.value_of(sample);
+    value.replayed_as = sample.arrival;
+    claim.last_word.note(sample.instance, value);
+}
+
+void note_living(const store::ListedSample& sample, const Claim& claim, Decision& decision) {
+    decision.first_live = std::min(decision.first_live, sample.arrival);
+    const Guid& sender = *living_sender(sample, claim);
+    const auto share = claim.living.find(sender);
+    if (share != claim.living.end() && share->second.is_sent) return;
+    append(decision.promised[sender], sample.arrival);
+    decision.promised_octets += sample.payload_size;
 }
 
 }  // namespace
@@ -98,18 +191,14 @@ Verdict judge(const store::ListedSample& sample, const Claim& claim) {
     if (sample.is_expired) return Verdict::expired;
     const SourceStanding source = claim.standing(sample.id.writer);
     if (source.is_foreign) return Verdict::foreign;
-    if (living_sender(sample, claim) != nullptr) {
-        const bool understood = sample.lifecycle == Lifecycle::data || claim.is_crash_cover ||
-                                claim.living.at(sample.id.writer).operations_understood;
-        return understood ? Verdict::living_writer : Verdict::deferred;
-    }
+    if (living_sender(sample, claim) != nullptr)
+        return is_understood(sample, claim) ? Verdict::living_writer : Verdict::deferred;
     if (source.is_withheld) return Verdict::withheld;
     if (sample.is_held) return Verdict::held;
-    if (claim.is_outdated(sample)) return Verdict::superseded;
-    if (sample.source_timestamp.valid() &&
-        claim.newer.replaces(sample.instance, sample.source_timestamp)) {
+    if (source.is_observed && !replaces_kept(sample, claim)) return Verdict::observed;
+    if (claim.is_outdated(sample) || (source.has_successor && !source.is_live))
         return Verdict::superseded;
-    }
+    if (claim.has_unrecorded_writer) return Verdict::unrecorded;
     return Verdict::owed;
 }
 
@@ -133,6 +222,10 @@ std::string_view name(Verdict verdict) {
             return "the reader could not have discovered its writer";
         case Verdict::withheld:
             return "withheld by crash cover";
+        case Verdict::unrecorded:
+            return "a writer that is not recorded may have a newer value";
+        case Verdict::observed:
+            return "its writer offers less durability than the rules keep";
     }
     return "?";
 }
@@ -146,66 +239,80 @@ bool Claim::is_missing(const store::ListedSample& sample) const {
     return is_known_missing(sample, *this) || is_resent(sample);
 }
 
+OrderedValue Claim::value_of(const store::ListedSample& sample) const {
+    const SourceStanding source = standing(sample.id.writer);
+    return {.id = sample.id,
+            .order = {source.is_copy ? 0 : sample.arrival,
+                      sample.source_timestamp,
+                      source.has_local_clock,
+                      source.has_synchronized_clock},
+            .is_live = source.is_live,
+            .is_dispose = sample.lifecycle != Lifecycle::data,
+            .is_observed = source.is_observed};
+}
+
 bool Claim::is_resent(const store::ListedSample& sample) const {
-    const auto dropped = evicted.find(sample.id.writer);
-    const bool is_doubted =
-        is_behind(doubted, sample) ||
-        (dropped != evicted.end() && dropped->second.contains(sample.id.number));
-    return is_doubted && !is_known_missing(sample, *this);
+    return (is_behind(doubted, sample) || was_dropped(sample, *this)) &&
+           !is_known_missing(sample, *this);
 }
 
 bool Claim::is_outdated(const store::ListedSample& sample) const {
-    if (!newest_wins) return false;
+    return rule.drops_older() &&
+           last_word.outdates(rule, sample.instance, value_of(sample), sample.arrival);
+}
+
+bool Claim::is_follow_up(const store::ListedSample& sample) const {
+    if (doubts.empty() || sample.instance == 0) return false;
     const SourceStanding source = standing(sample.id.writer);
-    return !source.is_live &&
-           last_word.outdates(
-               sample.instance, sample.id.writer, sample.arrival, order_of(sample, source));
+    return is_value(sample, source) && !has_unrecorded_writer &&
+           (source.is_heard ||
+            !(source.is_withheld || (source.is_observed && !replaces_kept(sample, *this)))) &&
+           !last_word.outdates(rule, sample.instance, value_of(sample), store::max_arrival) &&
+           std::ranges::any_of(doubts,
+                               [&](const auto& one) { return concerns(*one, sample, *this); });
 }
 
 bool Claim::depends_on_later() const {
-    if ((newest_wins || latest_arrival_wins) && (sources.size() > 1 || has_rival_groups))
-        return true;
-    return latest_arrival_wins &&
-           (!evicted.empty() ||
-            std::ranges::any_of(living, [](const auto& entry) { return !entry.second.empty(); }));
+    if (!doubts.empty() || !held.empty()) return true;
+    return rule.drops_older() && (sources.size() > 1 || has_rival_groups || has_other_input);
+}
+
+bool Decision::is_follow_up(Arrival arrival) const {
+    return is_in(follow_ups, arrival);
 }
 
 void note_newer(std::span<const store::ListedSample> retained, Claim& claim, bool is_own) {
-    using Writer = LastWord::Value::Writer;
+    const bool notes_all = !claim.rule.drops_older();
     for (const store::ListedSample& sample : retained) {
+        if (const auto held = claim.held.find(sample.id.writer); is_own && held != claim.held.end())
+            held->second.note(sample.instance, sample.id.number);
+        if (notes_all && claim.doubts.empty()) continue;
         const SourceStanding source = claim.standing(sample.id.writer);
-        if (source.is_foreign || sample.is_expired || sample.lifecycle == Lifecycle::unregister)
-            continue;
-        const bool is_replayed =
-            is_own && claim.is_missing(sample) && living_sender(sample, claim) == nullptr;
-        if (claim.latest_arrival_wins && !is_replayed && sample.source_timestamp.valid())
-            claim.newer.note(sample.instance, sample.source_timestamp);
-        if (!claim.newest_wins) continue;
-        LastWord::Value value{order_of(sample, source)};
-        if (source.is_live) value.writer = claim.is_crash_cover ? Writer::overriding : Writer::live;
-        if (is_replayed && !source.is_withheld) value.replayed_as = sample.arrival;
-        // A writer that has moved to another group outdates its own samples in this one.
-        Guid rival = sample.id.writer;
-        if (!is_own) rival.entity.value = ~rival.entity.value;
-        claim.last_word.note(sample.instance, rival, value);
+        if (is_value(sample, source) &&
+            (notes_all || !is_own || may_come_first(sample, source, claim)))
+            claim.last_word.note(sample.instance, claim.value_of(sample));
     }
 }
 
-void decide(std::span<const store::ListedSample> retained, const Claim& claim, Decision& decision) {
+void decide(std::span<const store::ListedSample> retained, Claim& claim, Decision& decision) {
     for (const store::ListedSample& sample : retained) {
-        const Verdict verdict = judge(sample, claim);
-        ++decision.counts[static_cast<std::size_t>(verdict)];
-        if (verdict == Verdict::owed) append(decision.owed, sample.arrival);
-        if (verdict == Verdict::owed && claim.is_resent(sample)) ++decision.resent;
+        Verdict verdict = judge(sample, claim);
+        if (verdict == Verdict::owed) {
+            note_owed(sample, claim, decision);
+        } else if (verdict != Verdict::deferred && claim.is_follow_up(sample)) {
+            verdict = Verdict::owed;
+            append(decision.owed, sample.arrival);
+            append(decision.follow_ups, sample.arrival);
+            ++decision.resent;
+        } else if (decision.has_history && !claim.rule.drops_older()) {
+            decision.unordered_after = std::min(decision.unordered_after, sample.arrival - 1);
+        }
+        if (verdict == Verdict::owed || !claim.is_supplement)
+            ++decision.counts[static_cast<std::size_t>(verdict)];
         if (verdict == Verdict::withheld && !claim.living.contains(sample.id.writer))
             decision.withheld.try_emplace(sample.id.writer, sample.arrival - 1);
         if (verdict == Verdict::deferred) append(decision.deferred, sample.arrival);
-        if (verdict != Verdict::living_writer) continue;
-        const Guid& sender = *living_sender(sample, claim);
-        const auto share = claim.living.find(sender);
-        if (share != claim.living.end() && share->second.is_sent) continue;
-        append(decision.promised[sender], sample.arrival);
-        decision.promised_octets += sample.payload_size;
+        if (verdict == Verdict::living_writer) note_living(sample, claim, decision);
     }
 }
 

@@ -5,13 +5,17 @@
 
 #include "base/time.hpp"
 #include "model/sample.hpp"
-#include "service/core/newer_live.hpp"
+#include "service/replay/follow_up.hpp"
+#include "service/replay/held_samples.hpp"
 #include "service/replay/last_word.hpp"
+#include "service/replay/overlap.hpp"
 #include "store/api/commands.hpp"
 
 #include <array>
 #include <cstdint>
 #include <map>
+#include <memory>
+#include <set>
 #include <span>
 #include <string_view>
 #include <unordered_map>
@@ -68,14 +72,16 @@ enum class Verdict : std::uint8_t {
     covered,        // the reader has had it, or was there when it was written
     expired,        // LIFESPAN is over
     living_writer,  // its living writer sends it
-    superseded,     // a living writer gives the reader a newer sample of the instance
+    superseded,     // the reader may have a newer sample of the instance
     deferred,       // its living writer sends it in a form the reader does not understand: ours to
                     // send, once that writer has sent what comes before it
-    held,      // unregistered by one writer, while another one that is there holds the instance
-    foreign,   // the reader could not have discovered the writer
-    withheld,  // crash cover does not stand in for the writer
+    held,        // unregistered by one writer, while another one that is there holds the instance
+    foreign,     // the reader could not have discovered the writer
+    withheld,    // crash cover does not stand in for the writer
+    unrecorded,  // a writer that is not recorded may give the reader a newer one
+    observed,    // of an observed group, and it outdates no kept value
 };
-inline constexpr std::size_t verdict_count = 9;
+inline constexpr std::size_t verdict_count = 11;
 [[nodiscard]] std::string_view name(Verdict verdict);
 
 // What a source writer that lives and matches the reader does for it.
@@ -105,6 +111,12 @@ struct SourceStanding {
     bool is_foreign{false};       // see Verdict
     bool is_withheld{false};      // likewise
     bool has_local_clock{false};  // see WriteOrder
+    bool has_synchronized_clock{false};
+    bool is_observed{false};    // see rules/observed_groups.hpp
+    bool has_successor{false};  // see PublisherTable::has_successor()
+    bool is_heard{false};       // it was there at the same time as the reader
+    // The reader may have the samples that arrived after this one from the writer itself.
+    Arrival heard_after{store::max_arrival};
 };
 
 // What the verdicts on one reader's history rest on.
@@ -114,33 +126,43 @@ struct Claim {
     // Writers that ended before the reader need have met them: of these it may miss what arrived
     // later than that.
     std::map<Guid, Arrival> doubted;
-    // Numbers that a live writer dropped from its history before the reader need have matched it.
-    std::map<Guid, SequenceRange> evicted;
+    // What live writers dropped from their histories before the reader need have matched them.
+    std::map<Guid, Dropped> dropped;
+    // The newest values that these concern are sent again.
+    std::vector<std::shared_ptr<const Doubts>> doubts;
     // Writers whose samples behind that arrival were withheld, and are served now.
     std::map<Guid, Arrival> released;
     std::map<Guid, SourceStanding> sources;  // of the whole topic
     // Living source writers that match the reader. A writer that is not in here is gone, or does
     // not match: the daemon speaks for it.
     std::unordered_map<Guid, LivingShare> living;
-    // A sample that arrives later replaces an earlier one whatever their timestamps say: KEEP_LAST
-    // 1 and ordered by reception (fact sheet 5.4). Such a reader must not get an older sample of an
-    // instance of which a living writer gives it a newer one, even under KEEP_ALL.
-    bool latest_arrival_wins{false};
-    NewerLive newer;  // what living writers give it, where that matters
-    bool has_rival_groups{false};
-    bool is_crash_cover{false};
-    bool newest_wins{false};  // rule H2 holds for whole samples of the topic
+    std::map<Guid, HeldSamples> held;  // of keyed writers that keep less than a log does
+    std::set<Guid> overwritten;        // see store::SamplesListed
+    OrderingRule rule;
     LastWord last_word;
+    bool is_crash_cover{false};
+    bool has_rival_groups{false};
+    bool has_unrecorded_writer{false};
+    // The reader may have samples from their writers, or from an earlier decision.
+    bool has_other_input{false};
+    // Only `dropped` and `doubts` add to an earlier decision, whose counts stay.
+    bool is_supplement{false};
+    Arrival heard_after{0};         // see SourceStanding, for the sources that are heard
+    std::uint64_t samples_seen{0};  // see Doubts
 
     [[nodiscard]] SourceStanding standing(const Guid& source) const;
+    [[nodiscard]] OrderedValue value_of(const store::ListedSample& sample) const;
     [[nodiscard]] bool is_missing(const store::ListedSample& sample) const;
-    // Whether the sample is missing only by `doubted` or `evicted`: the reader may have it.
+    // Whether the sample is missing only by `doubted` or `dropped`: the reader may have it.
     [[nodiscard]] bool is_resent(const store::ListedSample& sample) const;
     [[nodiscard]] bool is_outdated(const store::ListedSample& sample) const;  // by `last_word`
+    // Whether the sample is the newest of its instance, and one of `doubts` concerns it.
+    [[nodiscard]] bool is_follow_up(const store::ListedSample& sample) const;
     // A verdict can depend on samples that arrived later. The history is looked through then, with
     // note_newer(), before any of it is decided on; both page by page.
     [[nodiscard]] bool depends_on_later() const;
 };
+// Without regard to `doubts`.
 [[nodiscard]] Verdict judge(const store::ListedSample& sample, const Claim& claim);
 
 struct Decision {
@@ -149,14 +171,24 @@ struct Decision {
     // has.
     std::map<Guid, std::vector<ArrivalRange>> promised;
     std::vector<ArrivalRange> deferred;
+    std::vector<ArrivalRange> follow_ups;  // of `owed`, what is sent only for Claim::doubts
     std::array<std::uint64_t, verdict_count> counts{};  // by Verdict, for `explain`
     std::uint64_t resent{0};           // of `owed`, samples that the reader may have
     std::uint64_t promised_octets{0};  // payloads of `promised`
     // The arrival before the first withheld sample of each writer that does not serve the reader.
     std::map<Guid, Arrival> withheld;
+    Arrival first_live{store::max_arrival};  // of the samples that living writers send
+    // Only later arrivals can be newer than an owed sample and reach the reader before it.
+    Arrival unordered_after{store::max_arrival};
+    bool has_history{false};  // more than follow-ups is owed
+
+    [[nodiscard]] std::uint64_t count(Verdict verdict) const {
+        return counts.at(static_cast<std::size_t>(verdict));
+    }
+    [[nodiscard]] bool is_follow_up(Arrival arrival) const;
 };
 // Adds the verdicts on these to what was decided on earlier pages. Ascending arrivals.
-void decide(std::span<const store::ListedSample> retained, const Claim& claim, Decision& decision);
+void decide(std::span<const store::ListedSample> retained, Claim& claim, Decision& decision);
 // `is_own`: false for the samples of another group of the topic.
 void note_newer(std::span<const store::ListedSample> retained, Claim& claim, bool is_own = true);
 

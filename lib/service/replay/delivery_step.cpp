@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace durability::service {
@@ -42,26 +43,37 @@ MonoTime Delivery::step(Now now) {
     const Timing timing = context_.timing();
     MonoTime due = MonoTime::max();
     for (auto& [guid, reader] : readers_) {
-        const bool is_small =
-            reader.state > State::deciding && reader.decision.promised_octets <= small_history;
-        for (const Guid& writer :
-             reader.handover.step(evidence_for(reader), is_small, timing, now.mono))
-            actions_.emplace_back(ProbeWriter{writer});
+        step_writers(reader, now.mono);
         due = std::min(due, monitor(reader, now.mono));
         if (reader.state == State::done && reader.wants_history()) reopen(reader, now.mono);
+        if (note_order(reader)) progress_.save(key_);
     }
     if (ticket_ == 0) due = std::min(due, start_ready(now));
     if (ticket_ == 0 && std::ranges::none_of(readers_in(State::monitoring), blocks_siblings))
         give_numbers();
     for (const auto& [guid, reader] : readers_)
-        due = std::min(due, reader.handover.next_deadline(timing));
+        due =
+            std::min({due, reader.handover.next_deadline(timing), reader.overlap.next_deadline()});
     return due;
 }
 
-Handover::Evidence Delivery::evidence_for(const LateReader& reader) const {
-    return [this, &reader](const Guid& writer, MonoTime since) {
-        return facts_.evidence(writer, reader, since);
-    };
+void Delivery::step_writers(LateReader& reader, MonoTime now) {
+    const Handover::Evidence evidence = evidence_for(facts_, reader);
+    const bool is_small =
+        reader.state > State::deciding && reader.decision.promised_octets <= small_history;
+    for (const Guid& writer : reader.handover.step(evidence, is_small, context_.timing(), now))
+        actions_.emplace_back(ProbeWriter{writer});
+    for (const Guid& writer : reader.overlap.step(evidence, now))
+        actions_.emplace_back(ProbeWriter{writer});
+    if (!reader.has_decided) return;
+    std::set<Guid> contenders = reader.handover.take_contenders();
+    std::erase_if(contenders,
+                  [this](const Guid& source) { return !group_.authors.contains(source); });
+    if (contenders.empty() || !reader.needs_follow_up()) return;
+    std::size_t authors = 0;
+    for (const ServedGroup* group : facts_.rivals(group_, reader))
+        authors += group->authors.size();
+    if (authors > 1) actions_.emplace_back(action::Doubt{reader.data.guid, std::move(contenders)});
 }
 
 // Ends the open part of the reader's history once its live writers have delivered or ended.
@@ -115,14 +127,18 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
     const bool is_released = std::ranges::any_of(reader.withheld, [&](const auto& entry) {
         return !facts_.standing(group_, entry.first, reader).is_withheld;
     });
-    if (!was_away && !is_released && reader.handover.resends().empty()) return;
+    const bool is_supplement = !was_away && !is_released && reader.handover.resends().empty();
+    if (is_supplement && !reader.reason.empty()) std::ignore = reader.overlap.take_dropped();
+    if (is_supplement && !reader.overlap.has_dropped() && reader.doubts.empty()) return;
     progress_.on_present(key_, guid, 0);
     progress_.add_missing(key_, guid, missed);
     std::string_view reason = reader.handover.resends().reason;
+    if (is_supplement) reason = reader.doubts.empty() ? resend_after_drop : resend_after_reordering;
     if (is_released) reason = "withheld samples are served now";
     if (was_away) reason = "the other daemon has restarted";
     enter(reader, State::waiting, reason);
-    begin_waiting(reader, was_away || newest_value_wins(group_), now);
+    begin_waiting(reader, !is_supplement && (was_away || newest_value_wins(group_)), now);
+    reader.claim.is_supplement = is_supplement;
 }
 
 // True: the reader is another daemon's for good. While that daemon may still fail, the reader
@@ -150,6 +166,7 @@ bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
     progress_.save(key_);
     reader.left_until = MonoTime::min();
     reader.handover.take_resends();
+    reader.doubts.clear();
     serve_nothing(reader, std::exchange(reader.reason, {}));
     return true;
 }
@@ -172,6 +189,7 @@ Circumstances Delivery::circumstances(const LateReader& reader) const {
         result.announcement_until = after(reader.appeared, Timing::server_relay);
     result.history_ends = known != nullptr && known->is_there();
     result.other_service_until = reader.left_until;
+    if (reader.claim.is_supplement && reader.handover.resends().empty()) return result;
     result.publisher_until = facts_.hold_until(group_, reader);
     result.company_until = reader.siblings_until;
     result.returning_until = facts_.returning_until(group_);
@@ -232,19 +250,34 @@ MonoTime Delivery::start_ready(Now now) {
 }
 
 void Delivery::start_deciding(LateReader& reader) {
-    reader.handover.settle_answers(evidence_for(reader));
+    reader.handover.settle_answers(evidence_for(facts_, reader));
     progress_.on_begun(key_, reader.data.guid);
     Claim& claim = reader.claim;
-    if (claim.is_crash_cover != is_crash_cover(group_)) claim = empty_claim(group_, reader);
+    claim.rule = reader.rule = ordering_rule(group_, reader);
+    claim.is_crash_cover = is_crash_cover(group_);
     claim.missing = progress_.find(key_, reader.data.guid)->missing;
-    claim.released.merge(std::exchange(reader.withheld, {}));
-    Handover::Resends resends = reader.handover.take_resends();
+    claim.samples_seen = context_.groups.samples_taken(group_.meta.key.topic);
+    claim.heard_after = reader.entry == LateReader::Entry::returned
+                            ? 0
+                            : progress_.arrival_at(reader.present_since);
+    claim.is_supplement = claim.is_supplement && reader.handover.resends().empty();
+    if (!claim.is_supplement) claim.released.merge(std::exchange(reader.withheld, {}));
+    std::ranges::move(std::exchange(reader.doubts, {}), std::back_inserter(claim.doubts));
+    Arrival first_dropped = reader.first_live;
+    for (const auto& [source, dropped] : reader.overlap.take_dropped()) {
+        claim.dropped.try_emplace(source, dropped).first->second.after = dropped.after;
+        reader.resend_reason = resend_after_drop;
+    }
+    for (const auto& [source, dropped] : claim.dropped)
+        first_dropped =
+            std::min(first_dropped, progress_.arrival_at(dropped.since - Timing::unreachable));
+    const Handover::Resends resends = reader.handover.take_resends();
     if (!resends.empty()) reader.resend_reason = resends.reason;
-    claim.evicted.merge(resends.evicted);
     for (const auto& [source, since] : resends.since)
         claim.doubted.try_emplace(source, std::max(progress_.arrival_at(since), reader.matched_at));
-    search_->add(reader, facts_);
-    reader.decision = {};
+    search_->add(reader, facts_, first_dropped);
+    const Decision earlier = std::exchange(reader.decision, {});
+    if (claim.is_supplement) reader.decision.counts = earlier.counts;
     std::string reason;
     for (const auto& [source, share] : claim.living) {
         reason += fmt::format("{}writer {} sends from {} on",
@@ -264,15 +297,27 @@ void Delivery::continue_search(Now now) {
     }
     search_.reset();
     ticket_ = 0;
-    for (LateReader* reader : readers_in(State::deciding)) {
-        reader->withheld.merge(reader->decision.withheld);
-        count_resent(group_, *reader, reader->decision.resent);
-        // A HEARTBEAT would end the reader's history, so none is sent while it may be empty.
-        const bool may_get_nothing = reader->decision.owed.empty() && reader->is_open();
-        enter(*reader,
-              may_get_nothing ? State::monitoring : State::decided,
-              summary_of(reader->decision));
-    }
+    for (LateReader* reader : readers_in(State::deciding))
+        end_deciding(*reader);
+}
+
+void Delivery::end_deciding(LateReader& reader) {
+    Decision& decision = reader.decision;
+    reader.has_decided = true;
+    reader.withheld.merge(decision.withheld);
+    reader.first_live = std::min(reader.first_live, decision.first_live);
+    reader.claim.doubts.clear();
+    reader.claim.held.clear();
+    count_resent(group_, reader, decision.resent);
+    if (!decision.follow_ups.empty()) reader.resend_reason = resend_after_reordering;
+    if (!reader.rule.drops_older() && !reader.claim.is_supplement)
+        decision.unordered_after = std::min(decision.unordered_after, reader.matched_at);
+    State next = State::decided;
+    // A HEARTBEAT would end the reader's history, so none is sent while it may be empty.
+    if (decision.owed.empty() && reader.is_open()) next = State::monitoring;
+    if (decision.owed.empty() && reader.claim.is_supplement && !reader.is_open())
+        next = State::done;
+    enter(reader, next, summary_of(decision));
 }
 
 // The records go first, because the next run of the daemon must know what was sent.
@@ -287,6 +332,9 @@ void Delivery::give_numbers() {
                           !discovery::peer_facts(reader->data.vendor).ignores_coherent_sets;
         std::vector<ArrivalRange> missing = share.owed;
         missing.insert(missing.end(), share.open.begin(), share.open.end());
+        reader->has_replay = reader->has_replay || !missing.empty();
+        if (!missing.empty() && reader->needs_follow_up())
+            progress_.on_unordered(key_, share.reader, reader->decision.unordered_after);
         progress_.set_missing(key_, share.reader, std::move(missing));
         enter(*reader, State::recording, "no sibling reader is to be waited for");
     }

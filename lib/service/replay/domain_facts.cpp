@@ -4,6 +4,7 @@
 #include "discovery/peer_facts.hpp"
 #include "service/replay/history_search.hpp"
 #include "service/rules/crash_cover.hpp"
+#include "service/rules/observed_groups.hpp"
 
 #include <algorithm>
 
@@ -16,12 +17,30 @@ bool DomainFacts::matches(const ServedGroup& group, const discovery::EndpointDat
         !from_.replay.spdp().location_of(reader.guid.prefix).is_local)
         return false;
     if (is_crash_cover(group) && service_of(from_.replay, reader.guid.prefix)) return false;
-    return discovery::match(group.replay, reader) == discovery::MismatchReason::none ||
-           discovery::may_match(group.replay, reader);
+    if (discovery::match(group.replay, reader) == discovery::MismatchReason::none ||
+        discovery::may_match(group.replay, reader))
+        return true;
+    return matches_only_fastdds(group, reader) &&
+           (std::ranges::any_of(group.authors,
+                                [this](const Guid& source) { return sends_key_hashes(source); }) ||
+            std::ranges::any_of(group.writers, [](const auto& entry) {
+                return entry.second.data.vendor == vendor::eprosima;
+            }));
+}
+
+bool DomainFacts::matches_only_fastdds(const ServedGroup& group,
+                                       const discovery::EndpointData& reader) {
+    if (reader.vendor != vendor::eprosima ||
+        discovery::match(group.replay, reader) == discovery::MismatchReason::none)
+        return false;
+    discovery::EndpointData source = group.replay;
+    source.vendor = vendor::eprosima;
+    return discovery::match(source, reader) == discovery::MismatchReason::none;
 }
 
 LateReader DomainFacts::describe(const ServedGroup& group,
-                                 const discovery::EndpointData& reader) const {
+                                 const discovery::EndpointData& reader,
+                                 MonoTime now) const {
     const GuidPrefix& prefix = reader.guid.prefix;
     const discovery::Spdp& spdp = from_.replay.spdp();
     LateReader late;
@@ -34,6 +53,15 @@ LateReader DomainFacts::describe(const ServedGroup& group,
     late.types_may_differ = reader.qos.reliability == ReliabilityKind::reliable &&
                             discovery::may_match(group.replay, reader);
     late.knows_us = from_.replay.is_known_by(reader.guid, group.replay.guid.entity);
+    late.has_other_type = have_other_type_hash(group.replay.qos, reader.qos);
+    late.present_since = now - Timing::local_discovery;
+    if (const discovery::RemoteParticipant* owner = spdp.find(prefix)) {
+        late.ignores_vendor_policies =
+            reader.disable_positive_acks && discovery::is_fastdds_3(owner->data);
+        // Whoever answers the daemon's first announcements may have been there for long.
+        const bool was_there = now < after(started_, Timing::endpoint_discovery);
+        late.present_since = was_there ? started_ : std::max(late.present_since, owner->found);
+    }
     return late;
 }
 
@@ -71,6 +99,11 @@ std::vector<ArrivalRange> DomainFacts::unacknowledged(const DeliveryKey& key,
     return from_.replay.replay_writer(key.writer)->unacknowledged(reader);
 }
 
+std::optional<Arrival> DomainFacts::first_unacknowledged(const DeliveryKey& key,
+                                                         const Guid& reader) const {
+    return from_.replay.replay_writer(key.writer)->first_unacknowledged(reader);
+}
+
 // --- live writers
 
 std::optional<Handover::LiveRange> DomainFacts::live_range(const SourceWriter& writer,
@@ -94,6 +127,12 @@ std::optional<Handover::Gap> DomainFacts::discovery_gap(const SourceWriter& writ
     Handover::Gap gap{.source = writer.source,
                       .since = std::max(writer.appeared, reader.appeared),
                       .reason = resend_after_short_life};
+    // A writer that forgets acknowledged samples has no old ones to send.
+    const auto range = live_range(writer, reader);
+    gap.contends = range && range->serves_history &&
+                   (reader.entry == Entry::returned ||
+                    (reader.entry == Entry::late && writer.appeared <= reader.appeared)) &&
+                   !discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability);
     if (reader.entry == Entry::returned) {
         gap.until = after(gap.since, Timing::rediscovery);
         return gap;
@@ -113,11 +152,30 @@ std::optional<Handover::Gap> DomainFacts::discovery_gap(const SourceWriter& writ
     return gap;
 }
 
-SequenceRange DomainFacts::held_for_readers(const SourceWriter& writer, SequenceRange held) const {
+std::optional<Overlap::Window> DomainFacts::overlap_window(const SourceWriter& writer,
+                                                           const LateReader& reader) const {
+    const auto range = live_range(writer, reader);
+    const auto gap = discovery_gap(writer, reader);
     const auto status = from_.writers.status(writer.data.guid);
-    if (status && discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability))
-        held.first = std::max(held.first, next(status->committed));
-    return held;
+    // A reader that stayed through a restart of the daemon has long matched the known writers.
+    if (!range || !gap || !status ||
+        (reader.entry == LateReader::Entry::stayed && !gap->resends_at_end))
+        return std::nullopt;
+    const bool drops_needed = !reader.rule.drops_older() && depth_of(writer.data);
+    if (range->serves_history && !drops_needed &&
+        !discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability))
+        return std::nullopt;
+    const bool is_between_hosts = !writer.location.is_local || !reader.location.is_local;
+    Overlap::Window window{
+        .source = writer.source,
+        .since = gap->since,
+        .if_prompt = is_between_hosts ? Timing::endpoint_discovery : Timing::local_discovery,
+        .otherwise = gap->until - gap->since,
+        .is_between_hosts = is_between_hosts,
+        .serves_history = range->serves_history,
+        .drops_inside = drops_needed && writer.data.guid.entity.is_keyed(),
+        .known_through = status->committed};
+    return window;
 }
 
 // A participant answers a new one at once, but a new Fast DDS participant may not be listening yet.
@@ -147,6 +205,12 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
                       match_at_once(writer.prefix, participant, since);
     if (const auto* owner = from_.writers.participants().find(writer.prefix))
         known.heard = owner->heard;
+    for (const GuidPrefix& one : {participant, writer.prefix}) {
+        known.missed = std::max(known.missed, from_.reachability.missed(one));
+        if (const discovery::RemoteParticipant* remote = from_.replay.spdp().find(one))
+            known.discovered_by =
+                std::max(known.discovered_by, from_.reachability.discovered_by(one, remote->found));
+    }
     const ServedGroup* group = context_.groups.of_writer(writer);
     const auto status = from_.writers.status(writer);
     if (group == nullptr || !status) return known;
@@ -159,7 +223,7 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
     SequenceNumber first =
         std::max(keeps_all ? SequenceNumber{} : status->received, SequenceNumber{1});
     if (status->heartbeat_seen) first = status->announced_first;
-    known.held = held_for_readers(source, {first, status->received});
+    known.held = from_.writers.held_for_readers(source, {first, status->received});
     return known;
 }
 
@@ -204,11 +268,16 @@ bool DomainFacts::is_foreign(const ServedGroup& group,
     return !discovery::could_discover(publisher.location, reader.location);
 }
 
-// Such a writer, a command-line tool for one, may have a value that the daemon cannot see.
 bool DomainFacts::has_unrecorded_writer(const LateReader& reader) const {
-    const auto is_unrecorded = [this](const Guid& writer) {
+    return has_unseen_writer(reader, false);
+}
+
+// Such a writer, a command-line tool for one, may have a value that the daemon cannot see.
+bool DomainFacts::has_unseen_writer(const LateReader& reader, bool counts_unheard) const {
+    const auto is_unrecorded = [&](const Guid& writer) {
         const ServedGroup* group = context_.groups.of_writer(writer);
-        return group == nullptr || from_.writers.is_unheard(group->writers.at(writer));
+        return group == nullptr ||
+               (counts_unheard && from_.writers.is_unheard(group->writers.at(writer)));
     };
     const discovery::Sedp& endpoints = from_.writers.endpoints();
     return std::ranges::any_of(endpoints.of_topic(reader.data.topic), [&](const Guid& guid) {
@@ -231,13 +300,22 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
     result.is_live = publisher.is_live() && (group.has_writer_of(source) || is_crash_cover(group));
     result.is_copy = publisher.origin == Publisher::Origin::copied;
     result.has_local_clock = publisher.has_local_clock();
-    result.is_foreign = is_foreign(group, publisher, reader);
+    result.has_synchronized_clock = publisher.has_synchronized_clock();
+    result.is_observed = is_observed(group);
+    result.is_heard = publisher.origin == Publisher::Origin::discovered &&
+                      (publisher.is_live() || reader.entry == LateReader::Entry::returned ||
+                       from_.publishers.life_of(source).ended > reader.present_since);
+    if (const auto* owner = from_.writers.participants().find(source.prefix);
+        owner != nullptr && result.is_live)
+        result.has_successor = from_.publishers.has_successor(group, source, owner->heard);
+    result.is_foreign = is_foreign(group, publisher, reader) ||
+                        (!sends_key_hashes(source) && matches_only_fastdds(group, reader.data));
     result.is_withheld = is_crash_cover(group) &&
                          (!why_withheld(publisher, reader.location).empty() ||
                           from_.reachability.was_cut_off(reader.location.host,
                                                          from_.publishers.life_of(source).appeared,
                                                          from_.publishers.life_of(source).ended) ||
-                          has_unrecorded_writer(reader));
+                          has_unseen_writer(reader, true));
     return result;
 }
 
@@ -259,29 +337,47 @@ std::vector<const ServedGroup*> DomainFacts::rivals(const ServedGroup& group,
     return found;
 }
 
-std::set<std::string> DomainFacts::outdated_frames(const ServedGroup& group,
-                                                   const Guid& source,
-                                                   const std::set<std::string>& frames,
-                                                   const LateReader& reader) const {
-    const Publisher& own = from_.publishers.of(source);
-    const auto outdates = [&](const Publisher& other, const std::string& frame) {
-        const auto theirs = other.order_of(frame);
-        if (!theirs) return false;
-        const WriteOrder ours = own.order_of(frame).value_or(WriteOrder{});
-        if (!other.is_live()) return theirs->is_newer_than(ours);
-        return is_crash_cover(group) || !ours.written.valid() || theirs->may_be_newer_than(ours);
+std::map<std::string, Guid> DomainFacts::newer_frames(const ServedGroup& group,
+                                                      const Guid& source,
+                                                      const std::set<std::string>& frames,
+                                                      const LateReader& reader) const {
+    OrderingRule rule = reader.rule;
+    rule.is_per_writer = false;
+    const auto frame_of = [this](const Guid& author, const std::string& frame) {
+        const Publisher& publisher = from_.publishers.of(author);
+        return OrderedValue{.id = {author, {}},
+                            .order = publisher.order_of(frame).value_or(WriteOrder{}),
+                            .is_live = publisher.is_live()};
     };
-    std::set<std::string> outdated;
+    std::map<std::string, Guid> newer;
     for (const ServedGroup* rival : rivals(group, reader)) {
         for (const Guid& author : rival->authors) {
             const Publisher& other = from_.publishers.of(author);
             if (author == source || is_foreign(*rival, other, reader)) continue;
-            std::ranges::copy_if(frames,
-                                 std::inserter(outdated, outdated.end()),
-                                 [&](const std::string& frame) { return outdates(other, frame); });
+            for (const std::string& frame : frames) {
+                if (!other.frames.contains(frame)) continue;
+                const Guid& newest = newer.contains(frame) ? newer.at(frame) : source;
+                const OrderedValue known = frame_of(newest, frame);
+                // Store format 2 has no order for frames, so a live publisher's wins.
+                const bool is_unordered =
+                    other.is_live() && !known.is_live && !known.order.written.valid();
+                if (is_unordered || rule.outdates(frame_of(author, frame), known))
+                    newer[frame] = author;
+            }
         }
     }
-    return outdated;
+    return newer;
+}
+
+std::set<std::string> DomainFacts::frames_of(const Guid& source) const {
+    std::set<std::string> frames;
+    for (const auto& [frame, order] : from_.publishers.of(source).frames)
+        frames.insert(frame);
+    return frames;
+}
+
+bool DomainFacts::is_autodisposed(const SampleId& id) const {
+    return id.number == from_.publishers.of(id.writer).autodisposed_at;
 }
 
 bool DomainFacts::sends_key_hashes(const Guid& source) const {

@@ -36,18 +36,19 @@ class DomainFacts final : public DeliveryFacts {
                                const discovery::EndpointData& reader) const;
     // A new reader of the group, with what discovery knows of it.
     [[nodiscard]] LateReader describe(const ServedGroup& group,
-                                      const discovery::EndpointData& reader) const;
-    // Of the history that the writer announces, the part that it keeps for a late reader.
-    [[nodiscard]] SequenceRange held_for_readers(const SourceWriter& writer,
-                                                 SequenceRange held) const;
+                                      const discovery::EndpointData& reader,
+                                      MonoTime now) const;
+    [[nodiscard]] const WriterView& writers() const { return from_.writers; }
     // The sources whose samples the rule's `hold` concerns, and that the reader would get.
     [[nodiscard]] std::vector<Guid> held_sources(const ServedGroup& group,
                                                  const LateReader& reader) const;
-    // Of the source's `frames` on a tf_static topic, those that must not reach the reader.
-    [[nodiscard]] std::set<std::string> outdated_frames(const ServedGroup& group,
-                                                        const Guid& source,
-                                                        const std::set<std::string>& frames,
-                                                        const LateReader& reader) const;
+    // Of the source's `frames` on a tf_static topic, those that must not reach the reader, each
+    // with a source of a newer value.
+    [[nodiscard]] std::map<std::string, Guid> newer_frames(const ServedGroup& group,
+                                                           const Guid& source,
+                                                           const std::set<std::string>& frames,
+                                                           const LateReader& reader) const;
+    [[nodiscard]] std::set<std::string> frames_of(const Guid& source) const;
     [[nodiscard]] bool share_frames(const Guid& source, const Guid& other) const;
     // Whether the ingest participant knows the peer, and the replay participant has not heard it.
     [[nodiscard]] bool is_being_discovered(const GuidPrefix& peer) const;
@@ -58,6 +59,9 @@ class DomainFacts final : public DeliveryFacts {
         const SourceWriter& writer, const LateReader& reader) const override;
     [[nodiscard]] std::optional<Handover::Gap> discovery_gap(
         const SourceWriter& writer, const LateReader& reader) const override;
+    [[nodiscard]] std::optional<Overlap::Window> overlap_window(
+        const SourceWriter& writer, const LateReader& reader) const override;
+    [[nodiscard]] bool has_unrecorded_writer(const LateReader& reader) const override;
     [[nodiscard]] WriterEvidence evidence(const Guid& writer,
                                           const LateReader& reader,
                                           MonoTime since) const override;
@@ -82,6 +86,10 @@ class DomainFacts final : public DeliveryFacts {
     [[nodiscard]] std::vector<ArrivalRange> unacknowledged(const DeliveryKey& key,
                                                            const Guid& reader) const override;
 
+    [[nodiscard]] std::optional<Arrival> first_unacknowledged(const DeliveryKey& key,
+                                                              const Guid& reader) const;
+    // Whether deleting its writer has disposed the instance of this last sample.
+    [[nodiscard]] bool is_autodisposed(const SampleId& id) const;
     // Whether the writer sends a key hash with every sample, as Fast DDS does.
     [[nodiscard]] bool sends_key_hashes(const Guid& source) const;
 
@@ -89,7 +97,11 @@ class DomainFacts final : public DeliveryFacts {
     [[nodiscard]] static bool is_foreign(const ServedGroup& group,
                                          const Publisher& publisher,
                                          const LateReader& reader);
-    [[nodiscard]] bool has_unrecorded_writer(const LateReader& reader) const;
+    // `counts_unheard`: also a recorded writer that has not said yet whether it has samples.
+    [[nodiscard]] bool has_unseen_writer(const LateReader& reader, bool counts_unheard) const;
+    // Whether the reader matches only the group's Fast DDS writers, which check fewer policies.
+    [[nodiscard]] static bool matches_only_fastdds(const ServedGroup& group,
+                                                   const discovery::EndpointData& reader);
     [[nodiscard]] bool match_at_once(const GuidPrefix& writer,
                                      const GuidPrefix& reader,
                                      MonoTime time) const;

@@ -15,7 +15,7 @@ void Handover::open_gap(const Guid& writer, const Gap& gap) {
     Gap& open = entry->second;
     if (!is_new && gap.until <= open.until) return;
     const Gap earlier = std::exchange(open, gap);
-    open.evictable = earlier.evictable;
+    open.contends = open.contends || (earlier.contends && earlier.check != Check::timeout);
     if (earlier.until > gap.since) open.since = std::min(earlier.since, gap.since);
     open.check = is_new && gap.until_if_prompt < gap.until ? Check::prompt : Check::probe;
 }
@@ -25,7 +25,6 @@ void Handover::on_answer(const Guid& writer,
                          const Timing& timing,
                          MonoTime now) {
     using State = LiveRange::State;
-    const auto gap = gaps_.find(writer);
     if (const auto found = ranges_.find(writer); found != ranges_.end()) {
         LiveRange& range = found->second;
         if (range.state == State::asked) {
@@ -33,15 +32,12 @@ void Handover::on_answer(const Guid& writer,
             range.state = range.is_trusted ? State::delivered : State::sending;
             // A writer that could not answer for a while could not send either.
             if (now > after(range.since, Timing::unreachable)) range.since = now;
-            if (gap != gaps_.end() && gap->second.evictable)
-                gap->second.evictable = std::min(*gap->second.evictable, held.first);
         } else if (range.state == State::sending && now >= due(range, Check::probe, timing)) {
             range.state = State::delivered;
         }
     }
-    if (gap == gaps_.end() || gap->second.check != Check::timeout) return;
-    resend_evicted(gap->second, held);
-    gaps_.erase(gap);
+    const auto gap = gaps_.find(writer);
+    if (gap != gaps_.end() && gap->second.check == Check::timeout) gaps_.erase(gap);
 }
 
 void Handover::on_end(const Guid& writer,
@@ -59,6 +55,7 @@ void Handover::on_end(const Guid& writer,
     const auto open = gaps_.extract(writer);
     if (!open) return;
     const Gap& gap = open.mapped();
+    if (gap.contends && gap.check != Check::timeout) contenders_.insert(gap.source);
     const MonoTime until = has_exited ? std::min(gap.until, gap.until_if_exit) : gap.until;
     if (gap.resends_at_end && last_heard < until) resend(gap.source, gap.since, gap.reason);
 }
@@ -73,12 +70,6 @@ void Handover::resend(const Guid& source, MonoTime since, std::string_view reaso
     MonoTime& known = resends_.since.try_emplace(source, since).first->second;
     known = std::min(known, since);
     resends_.reason = reason;
-}
-
-void Handover::resend_evicted(const Gap& gap, SequenceRange held) {
-    if (!gap.evictable || held.first <= *gap.evictable) return;
-    resends_.evicted[gap.source] = {*gap.evictable, previous(held.first)};
-    resends_.reason = "the writer dropped samples while it was discovering the reader";
 }
 
 void Handover::settle_answers(const Evidence& evidence) {
@@ -145,6 +136,7 @@ void Handover::step_gaps(const Evidence& evidence, MonoTime now, std::vector<Gui
         } else {
             probes.push_back(writer);
             open.until = std::min(open.until, now);
+            if (open.contends) contenders_.insert(open.source);
             open.check = Check::timeout;
         }
     }

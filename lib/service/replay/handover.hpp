@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -25,6 +26,10 @@ struct WriterEvidence {
     // Writer and reader know each other's participant, and both have answered every probe.
     bool is_prompt{false};
     bool is_reader_unreachable{false};
+    // When either last left a probe unanswered.
+    MonoTime missed{MonoTime::min()};
+    // When the two have met at the latest, judging by how long the daemon took to meet each.
+    MonoTime discovered_by{MonoTime::min()};
 };
 
 class Handover {
@@ -63,15 +68,15 @@ class Handover {
         MonoTime until_if_exit{MonoTime::max()};
         bool resends_at_end{true};
         std::string_view reason{};  // for a resend
-        // Samples from this number on are resent if the writer drops them during the gap.
-        std::optional<SequenceNumber> evictable{};
+        // The reader is late, so the writer's history may reach it after other writers' newer
+        // values.
+        bool contends{false};
         Check check{Check::prompt};
     };
     struct Resends {
-        std::map<Guid, MonoTime> since;         // by source: everything that arrived since then
-        std::map<Guid, SequenceRange> evicted;  // by source
-        std::string_view reason;                // of the latest
-        [[nodiscard]] bool empty() const { return since.empty() && evicted.empty(); }
+        std::map<Guid, MonoTime> since;  // by source: everything that arrived since then
+        std::string_view reason;         // of the latest
+        [[nodiscard]] bool empty() const { return since.empty(); }
     };
     // The evidence about a writer since a time.
     using Evidence = std::function<WriterEvidence(const Guid& writer, MonoTime since)>;
@@ -102,21 +107,25 @@ class Handover {
     void clear_ranges() { ranges_.clear(); }
     [[nodiscard]] const Resends& resends() const { return resends_; }
     Resends take_resends() { return std::exchange(resends_, {}); }
+    // The sources of the gaps with `contends` that have ended.
+    [[nodiscard]] std::set<Guid> take_contenders() { return std::exchange(contenders_, {}); }
 
   private:
     [[nodiscard]] static MonoTime due(const LiveRange& range, Check check, const Timing& timing);
     [[nodiscard]] static MonoTime due(const Gap& gap);
     void step_gaps(const Evidence& evidence, MonoTime now, std::vector<Guid>& probes);
-    void resend_evicted(const Gap& gap, SequenceRange held);
 
     std::map<Guid, LiveRange> ranges_;  // by writer
     std::map<Guid, Gap> gaps_;          // by writer
     std::vector<Guid> unverified_;      // sources
     Resends resends_;
+    std::set<Guid> contenders_;
 };
 
 inline constexpr std::string_view resend_after_outage =
     "the reader was unreachable, and the writer has ended";
+inline constexpr std::string_view resend_after_drop_in_outage =
+    "the reader was unreachable, and the writer keeps only its last samples";
 inline constexpr std::string_view resend_after_short_life =
     "the writer ended before it need have served the reader";
 

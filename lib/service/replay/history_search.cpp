@@ -3,6 +3,7 @@
 #include "discovery/peer_facts.hpp"
 #include "service/ros/static_transforms.hpp"
 #include "service/rules/crash_cover.hpp"
+#include "service/rules/observed_groups.hpp"
 
 #include <algorithm>
 
@@ -12,6 +13,25 @@ namespace {
 // Small enough for the allocator to reuse the same memory for every page.
 constexpr std::size_t entries_per_page = 2'000;
 
+ArrivalRange span_of(ArrivalRange one, ArrivalRange other) {
+    return {std::min(one.first, other.first), std::max(one.last, other.last)};
+}
+
+// The arrivals that the claim may concern.
+ArrivalRange range_of(const Claim& claim, Arrival first_dropped) {
+    ArrivalRange range{store::max_arrival, 0};
+    for (const ArrivalRange& missing : claim.missing)
+        range = span_of(range, missing);
+    for (const auto* marks : {&claim.doubted, &claim.released}) {
+        for (const auto& [source, last] : *marks)
+            range = span_of(range, {last + 1, store::max_arrival});
+    }
+    if (!claim.dropped.empty()) range = span_of(range, {first_dropped, store::max_arrival});
+    for (const auto& doubts : claim.doubts)
+        range = span_of(range, {doubts->from, store::max_arrival});
+    return range;
+}
+
 }  // namespace
 
 bool newest_value_wins(const ServedGroup& group) {
@@ -20,47 +40,91 @@ bool newest_value_wins(const ServedGroup& group) {
                                      contract.scope != ContractScope::writer);
 }
 
-Claim empty_claim(const ServedGroup& group, const LateReader& reader) {
+bool goes_by_frames(const ServedGroup& group) {
+    return is_static_transforms(group.meta.key.topic) && newest_value_wins(group);
+}
+
+OrderingRule ordering_rule(const ServedGroup& group, const LateReader& reader) {
+    using Kind = OrderingRule::Kind;
+    const Contract& contract = group.meta.contract;
     const bool has_frames = is_static_transforms(group.meta.key.topic);
-    Claim claim;
-    claim.is_crash_cover = is_crash_cover(group);
-    claim.newest_wins = !has_frames && newest_value_wins(group);
-    claim.latest_arrival_wins = !has_frames && reader.keeps_latest_arrival() &&
-                                group.meta.contract.scope != ContractScope::writer;
-    return claim;
+    OrderingRule rule;
+    rule.live_overrides = is_crash_cover(group);
+    rule.is_per_writer =
+        has_frames || (contract.scope == ContractScope::writer && !rule.live_overrides);
+    rule.by_source_timestamp =
+        reader.data.qos.destination_order == DestinationOrderKind::by_source_timestamp;
+    rule.is_for_daemon = reader.is_daemon();
+    // A reader that announces no history, as those of Fast DDS, has the default of KEEP_LAST.
+    if (reader.data.qos.history.kind == HistoryKind::keep_last) rule.kind = Kind::log_to_newest;
+    if (contract.history == ContractHistory::keep_last || rule.live_overrides ||
+        is_observed(group) || (reader.keeps_latest_arrival() && !rule.is_per_writer))
+        rule.kind = Kind::newest_only;
+    return rule;
+}
+
+// For late readers a Cyclone DDS writer keeps the history of its DURABILITY_SERVICE.
+std::optional<WriterDepth> depth_of(const discovery::EndpointData& writer) {
+    const bool is_cyclone = writer.vendor == vendor::eclipse;
+    const History history =
+        is_cyclone && writer.qos.durability == DurabilityKind::transient_local
+            ? writer.qos.durability_service.value_or(DurabilityServiceQos{}).history
+            : writer.qos.history;
+    if (history.kind == HistoryKind::keep_all) return std::nullopt;
+    return WriterDepth{static_cast<std::size_t>(std::max(history.depth, 1)), is_cyclone};
 }
 
 bool is_ahead(const Handover::LiveRange& range, const WriterEvidence& evidence) {
     return evidence.held && !range.held.empty() && evidence.received < range.held.last;
 }
 
-void HistorySearch::include(ArrivalRange range) {
-    undecided_ = {std::min(undecided_.first, range.first), std::max(undecided_.last, range.last)};
-}
-
-void HistorySearch::add(LateReader& reader, const DeliveryFacts& facts) {
+void HistorySearch::add(LateReader& reader, const DeliveryFacts& facts, Arrival first_dropped) {
     Claim& claim = reader.claim;
     const std::vector<const ServedGroup*> rivals = facts.rivals(*group_, reader);
-    for (const ServedGroup* group : rivals) {
-        for (const Guid& source : group->authors)
-            claim.sources[source] = facts.standing(*group, source, reader);
-        // The newest value was too large to be stored, and its writer sends it.
-        if (group->lacks_newest && !group->writers.empty())
-            claim.last_word.note_live(store::unkeyed_instance, {});
-    }
     claim.has_rival_groups = rivals.size() > 1;
-    add_live_ranges(reader, facts);
+    claim.has_other_input = reader.has_decided || reader.was_served_before();
+    claim.has_unrecorded_writer = newest_value_wins(*group_) && !goes_by_frames(*group_) &&
+                                  !claim.is_crash_cover && !reader.is_daemon() &&
+                                  facts.has_unrecorded_writer(reader);
+    // A source that has moved between groups is judged by this one.
     for (const ServedGroup* group : rivals) {
-        if (claim.depends_on_later() && group->state == ServedGroup::State::open)
+        if (group != group_) add_sources(*group, reader, facts);
+    }
+    add_sources(*group_, reader, facts);
+    add_live_ranges(reader, facts);
+    const ArrivalRange range = range_of(claim, first_dropped);
+    undecided_ = span_of(undecided_, range);
+    if (!claim.depends_on_later()) return;
+    for (const ServedGroup* group : rivals) {
+        if (group->state == ServedGroup::State::open)
             rivals_[group->handle].push_back(reader.data.guid);
     }
-    for (const ArrivalRange& range : claim.missing)
-        include(range);
-    for (const auto* marks : {&claim.doubted, &claim.released}) {
-        for (const auto& [source, last] : *marks)
-            include({last + 1, store::max_arrival});
+    // Only another writer's sample can be newer although it arrived earlier.
+    const bool needs_all =
+        !claim.is_supplement || (claim.rule.drops_older() && claim.sources.size() > 1);
+    next_of_rival_ = first_of_rivals_ = std::min(first_of_rivals_, needs_all ? 0 : range.first);
+}
+
+void HistorySearch::add_sources(const ServedGroup& group,
+                                LateReader& reader,
+                                const DeliveryFacts& facts) const {
+    Claim& claim = reader.claim;
+    for (const Guid& source : group.authors) {
+        SourceStanding& standing = claim.sources[source] = facts.standing(group, source, reader);
+        if (!standing.is_heard) continue;
+        standing.heard_after = claim.heard_after;
+        claim.has_other_input = true;
     }
-    if (!claim.evicted.empty()) include({1, store::max_arrival});
+    for (const auto& [guid, writer] : group.writers) {
+        // The newest value was too large to be stored, and its writer sends it.
+        if (const auto oversized = group.oversized.find(writer.source);
+            group.lacks_newest && oversized != group.oversized.end())
+            claim.last_word.note(store::unkeyed_instance,
+                                 latest_value({writer.source, oversized->second.last}));
+        const std::optional<WriterDepth> depth = depth_of(writer.data);
+        if (&group == group_ && depth && group.meta.key.keyed && !claim.rule.drops_older())
+            claim.held.insert_or_assign(writer.source, HeldSamples(*depth));
+    }
 }
 
 void HistorySearch::add_live_ranges(LateReader& reader, const DeliveryFacts& facts) const {
@@ -70,12 +134,18 @@ void HistorySearch::add_live_ranges(LateReader& reader, const DeliveryFacts& fac
     for (const auto& [writer, range] : reader.handover.ranges()) {
         if (!claim.is_crash_cover && reader.handover.state_of(range.source) == State::orphaned)
             claim.sources[range.source].is_live = false;
-        if (range.state == State::orphaned) continue;
+        if (range.state == State::orphaned) {
+            // It may have sent its history before it ended.
+            if (!range.held.empty() && range.serves_history)
+                claim.sources[range.source].heard_after = 0;
+            continue;
+        }
         LivingShare& share = claim.living[range.source];
         if (!range.serves_history) continue;
         const WriterEvidence known = facts.evidence(writer, reader, range.since);
         if (is_ahead(range, known))
-            claim.last_word.note_live(store::unkeyed_instance, range.source);
+            claim.last_word.note(store::unkeyed_instance,
+                                 latest_value({range.source, range.held.last}));
         // What the writer has written since its answer is in its history too.
         share.history = {range.held.first, std::max(range.held.last, known.received)};
         if (claim.is_crash_cover) share.history = {SequenceNumber{1}, max_sequence_number};
@@ -102,16 +172,22 @@ void HistorySearch::on_page(const store::SamplesListed& page,
     const bool is_last = !page.more || page.samples.empty();
     const Arrival next = is_last ? 0 : page.samples.back().arrival + 1;
     if (rivals_.empty()) {
-        for (LateReader* reader : readers)
-            decide(page.samples, reader->claim, reader->decision);
+        for (LateReader* reader : readers) {
+            Decision& decision = reader->decision;
+            decision.unordered_after = std::min(decision.unordered_after, page.last_arrival);
+            decide(page.samples, reader->claim, decision);
+        }
         undecided_ = is_last ? ArrivalRange{1, 0} : ArrivalRange{next, undecided_.last};
         return;
     }
     for (LateReader* reader : readers) {
-        if (std::ranges::count(rivals_.begin()->second, reader->data.guid) != 0)
-            note_newer(page.samples, reader->claim, page.group == group_->handle);
+        if (std::ranges::count(rivals_.begin()->second, reader->data.guid) == 0) continue;
+        reader->decision.unordered_after =
+            std::min(reader->decision.unordered_after, page.last_arrival);
+        reader->claim.overwritten.insert(page.overwritten.begin(), page.overwritten.end());
+        note_newer(page.samples, reader->claim, page.group == group_->handle);
     }
-    next_of_rival_ = next;
+    next_of_rival_ = is_last ? first_of_rivals_ : next;
     if (is_last) rivals_.erase(rivals_.begin());
 }
 

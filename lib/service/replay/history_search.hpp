@@ -12,8 +12,11 @@ namespace durability::service {
 
 // Whether rule H2 holds for the group: for whole samples, or on tf_static for frames.
 [[nodiscard]] bool newest_value_wins(const ServedGroup& group);
-// A claim with the ordering rules that hold for the reader, and nothing missing yet.
-[[nodiscard]] Claim empty_claim(const ServedGroup& group, const LateReader& reader);
+[[nodiscard]] bool goes_by_frames(const ServedGroup& group);
+// How the group's whole samples are ordered for the reader.
+[[nodiscard]] OrderingRule ordering_rule(const ServedGroup& group, const LateReader& reader);
+// What the writer keeps of each instance for a late reader. Nothing: every sample.
+[[nodiscard]] std::optional<WriterDepth> depth_of(const discovery::EndpointData& writer);
 // Whether the writer has announced samples that the daemon has not received.
 [[nodiscard]] bool is_ahead(const Handover::LiveRange& range, const WriterEvidence& evidence);
 
@@ -21,19 +24,23 @@ class HistorySearch {
   public:
     explicit HistorySearch(const ServedGroup& group) : group_(&group) {}
 
-    // Completes the reader's claim with what is known of the topic's writers.
-    void add(LateReader& reader, const DeliveryFacts& facts);
+    // Completes the reader's claim with what is known of the topic's writers. No sample that was
+    // dropped for the reader arrived before `first_dropped`.
+    void add(LateReader& reader, const DeliveryFacts& facts, Arrival first_dropped);
     // The next page to list, without ticket and time. Nothing: the decisions are complete.
     [[nodiscard]] std::optional<store::ListSamples> next_page() const;
     void on_page(const store::SamplesListed& page, std::span<LateReader* const> readers);
 
   private:
-    void include(ArrivalRange range);
+    void add_sources(const ServedGroup& group,
+                     LateReader& reader,
+                     const DeliveryFacts& facts) const;
     void add_live_ranges(LateReader& reader, const DeliveryFacts& facts) const;
 
     const ServedGroup* group_;
     // The groups that are still to be searched for newer values, and for which readers.
     std::map<GroupHandle, std::vector<Guid>> rivals_;
+    Arrival first_of_rivals_{store::max_arrival};
     Arrival next_of_rival_{0};
     ArrivalRange undecided_{store::max_arrival, 0};
 };

@@ -1,32 +1,68 @@
 #include "service/replay/last_word.hpp"
 
-#include "service/core/newer_live.hpp"
+#include <limits>
 
 namespace durability::service {
 
-void LastWord::note(std::uint64_t instance, const Guid& writer, const Value& value) {
-    if (instance == 0 || values_.size() >= NewerLive::most_instances) return;
-    Value& known = values_[{instance, writer}];
-    if (known.writer != Value::Writer::overriding) known = value;
+OrderedValue latest_value(const SampleId& id, Timestamp written) {
+    return {
+        .id = id, .order = {std::numeric_limits<std::uint64_t>::max(), written}, .is_live = true};
 }
 
-void LastWord::note_live(std::uint64_t instance, const Guid& writer) {
-    note(instance, writer, {{}, Value::Writer::overriding});
+OrderedValue value_of(const LiveSample& live) {
+    OrderedValue value = latest_value(live.id, live.source_timestamp);
+    if (live.is_late) value.order.received = 0;
+    return value;
 }
 
-bool LastWord::outdates(std::uint64_t instance,
-                        const Guid& writer,
-                        Arrival arrival,
-                        const WriteOrder& order) const {
-    for (auto at = values_.lower_bound({instance, Guid{}});
-         at != values_.end() && at->first.first == instance;
+bool OrderingRule::outdates(const OrderedValue& one, const OrderedValue& other) const {
+    if (one.id.writer == other.id.writer) return !is_for_daemon && one.id.number > other.id.number;
+    if (is_per_writer || (is_for_daemon && other.is_live)) return false;
+    const bool overrides = live_overrides && one.is_live != other.is_live;
+    const Timestamp written = one.order.written;
+    const Timestamp other_written = other.order.written;
+    if (by_source_timestamp && !overrides && written.valid() && other_written.valid() &&
+        written != other_written)
+        return other_written < written;
+    if (one.is_live == other.is_live) return one.order.is_newer_than(other.order);
+    // Where clocks and reception disagree, the live writer wins: the reader gets its value anyway.
+    const OrderedValue& live = one.is_live ? one : other;
+    const OrderedValue& ended = one.is_live ? other : one;
+    return one.is_live == (overrides || live.order.may_be_newer_than(ended.order));
+}
+
+bool OrderingRule::needs_repeat(const OrderedValue& newest, const OrderedValue& last) const {
+    return (kind != Kind::log || newest.is_dispose != last.is_dispose) && outdates(newest, last);
+}
+
+std::uint64_t OrderingRule::series_of(std::uint64_t instance, const Guid& writer) const {
+    if (instance == 0 || !is_per_writer) return instance;
+    return (instance ^ std::hash<Guid>{}(writer)) | 1ULL << 63U;
+}
+
+void LastWord::note(std::uint64_t instance, const OrderedValue& value) {
+    if (instance == 0) return;
+    OrderedValue& known =
+        values_.try_emplace({instance, value.id.writer, value.replayed_as != 0}, value)
+            .first->second;
+    if (value.id.number >= known.id.number) known = value;
+}
+
+bool LastWord::outdates(const OrderingRule& rule,
+                        std::uint64_t instance,
+                        const OrderedValue& sample,
+                        Arrival arrival) const {
+    return !values_.empty() && has(instance, [&](const OrderedValue& value) {
+        return value.replayed_as < arrival && rule.outdates(value, sample);
+    });
+}
+
+bool LastWord::has(std::uint64_t instance,
+                   const std::function<bool(const OrderedValue&)>& test) const {
+    for (auto at = values_.lower_bound({instance, Guid{}, false});
+         at != values_.end() && std::get<0>(at->first) == instance;
          ++at) {
-        const Value& value = at->second;
-        if (at->first.second == writer) continue;
-        if (value.writer == Value::Writer::overriding) return true;
-        if (value.writer == Value::Writer::live && value.order.may_be_newer_than(order))
-            return true;
-        if (value.replayed_as < arrival && value.order.is_newer_than(order)) return true;
+        if (test(at->second)) return true;
     }
     return false;
 }

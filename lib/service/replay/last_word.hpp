@@ -1,43 +1,71 @@
-// A newer value has the last word: rule H2 of durabilityd-guarantees(7). Collects the newest value
-// of each instance and writer that one reader can get, and says which stored samples must not
-// follow these. Pure.
+// The newest value has the last word: rule H2 of durabilityd-guarantees(7). OrderingRule says which
+// of two values is the newer, for whole samples and for the frames of tf_static. LastWord collects
+// the values that one reader may have. Pure.
 #pragma once
 
 #include "model/sample.hpp"
 #include "service/core/publisher.hpp"
+#include "service/core/writer_news.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <map>
-#include <utility>
+#include <tuple>
 
 namespace durability::service {
 
+// A sample, or one frame of it, as far as its order matters.
+struct OrderedValue {
+    SampleId id{};
+    WriteOrder order{};
+    bool is_live{false};  // its writer
+    bool is_dispose{false};
+    bool is_observed{false};  // see rules/observed_groups.hpp
+    // The value's arrival, when the same replay writer sends it in arrival order. Else 0.
+    Arrival replayed_as{0};
+};
+
+// A value that a live writer has written after every stored one.
+[[nodiscard]] OrderedValue latest_value(const SampleId& id, Timestamp written = invalid_timestamp);
+[[nodiscard]] OrderedValue value_of(const LiveSample& live);
+
+struct OrderingRule {
+    enum class Kind : std::uint8_t {
+        log,            // the reader gets every sample, and each instance ends in the right state
+        log_to_newest,  // and with its newest value
+        newest_only,    // no sample is sent to a reader that may have a newer one
+    };
+    Kind kind{Kind::log};
+    bool is_per_writer{false};        // the values of different writers are independent
+    bool live_overrides{false};       // crash cover: a live writer's value wins, however old it is
+    bool by_source_timestamp{false};  // the reader's DESTINATION_ORDER
+    // Another daemon orders copies itself, and needs the whole history of each writer.
+    bool is_for_daemon{false};
+
+    [[nodiscard]] bool drops_older() const { return kind == Kind::newest_only; }
+    // Both values are of one instance.
+    [[nodiscard]] bool outdates(const OrderedValue& one, const OrderedValue& other) const;
+    // Whether the reader ends in a wrong state if it gets `last` after `newest`.
+    [[nodiscard]] bool needs_repeat(const OrderedValue& newest, const OrderedValue& last) const;
+    // Equal for the values that can outdate each other. 0: the instance is not known.
+    [[nodiscard]] std::uint64_t series_of(std::uint64_t instance, const Guid& writer) const;
+};
+
 class LastWord {
   public:
-    struct Value {
-        enum class Writer : std::uint8_t {
-            ended,
-            live,
-            overriding  // live under crash cover: its value counts however old it is
-        };
-        WriteOrder order;
-        Writer writer{Writer::ended};
-        // The value's arrival, when the same replay writer sends it in arrival order. Else 0.
-        Arrival replayed_as{0};
-    };
-
-    // Instance 0, which is not known, is ignored.
-    void note(std::uint64_t instance, const Guid& writer, const Value& value);
-    // Notes a value that a live writer has just published.
-    void note_live(std::uint64_t instance, const Guid& writer);
-    // Whether another writer's value outdates the sample of the ended `writer`.
-    [[nodiscard]] bool outdates(std::uint64_t instance,
-                                const Guid& writer,
-                                Arrival arrival,
-                                const WriteOrder& order) const;
+    // Keeps the newest value of each instance and writer. Instance 0, which is unknown, is ignored.
+    void note(std::uint64_t instance, const OrderedValue& value);
+    // Whether the reader may have a newer value when it gets the sample with that arrival.
+    [[nodiscard]] bool outdates(const OrderingRule& rule,
+                                std::uint64_t instance,
+                                const OrderedValue& sample,
+                                Arrival arrival) const;
+    [[nodiscard]] bool has(std::uint64_t instance,
+                           const std::function<bool(const OrderedValue&)>& test) const;
 
   private:
-    std::map<std::pair<std::uint64_t, Guid>, Value> values_;
+    // By instance, writer, and whether the value is replayed.
+    std::map<std::tuple<std::uint64_t, Guid, bool>, OrderedValue> values_;
 };
 
 }  // namespace durability::service

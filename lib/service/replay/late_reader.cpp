@@ -22,6 +22,10 @@ bool LateReader::keeps_latest_arrival() const {
            !discovery::peer_facts(data.vendor).orders_by_source_timestamp;
 }
 
+bool LateReader::needs_follow_up() const {
+    return !is_daemon() && (rule.kind != OrderingRule::Kind::log || data.guid.entity.is_keyed());
+}
+
 std::vector<ArrivalRange> LateReader::tail() const {
     std::vector<ArrivalRange> open = orphaned;
     open.insert(open.end(), decision.deferred.begin(), decision.deferred.end());
@@ -44,11 +48,12 @@ std::string_view name(LateReader::State state) {
 
 bool may_follow(LateReader::State before, LateReader::State after) {
     using State = LateReader::State;
-    constexpr std::array<std::pair<State, State>, 11> steps{{
+    constexpr std::array<std::pair<State, State>, 12> steps{{
         {State::waiting, State::deciding},
         {State::waiting, State::done},  // it gets nothing
         {State::deciding, State::monitoring},
         {State::deciding, State::decided},
+        {State::deciding, State::done},       // a supplement has found nothing to send
         {State::monitoring, State::waiting},  // a writer was lost that had promised it something
         {State::monitoring, State::decided},
         {State::decided, State::recording},

@@ -39,7 +39,12 @@ struct LateReader {
     std::optional<MonoTime> away_since;       // that daemon has restarted
     Entry entry{Entry::late};
     MonoTime appeared{};
-    Arrival matched_at{0};  // the last arrival in the store when the reader was matched
+    Arrival matched_at{0};       // the last arrival in the store when the reader was matched
+    MonoTime present_since{};    // from when it may have received the samples of live writers
+    bool has_other_type{false};  // its ROS 2 type hash differs from that of the samples
+    bool ignores_vendor_policies{
+        false};  // it requests one that it accepts from its own vendor only
+    OrderingRule rule;
 
     State state{State::waiting};
     std::string reason;  // why the reader gets nothing, where that is so
@@ -56,17 +61,23 @@ struct LateReader {
     MonoTime left_until{MonoTime::min()};
 
     Handover handover;
+    Overlap overlap;
     Claim claim;
     Decision decision;
     std::vector<ArrivalRange> orphaned;  // of decision.promised, what ended writers left
     std::map<Guid, Arrival> withheld;    // see Decision::withheld; over all decisions
-    std::uint64_t resent{0};             // samples
+    std::vector<std::shared_ptr<const Doubts>> doubts;  // for the next decision
+    bool is_checked{true};  // no FollowUp is outstanding for what it was sent
+    bool has_decided{false};
+    bool has_replay{false};                  // the daemon may have sent it samples
+    Arrival first_live{store::max_arrival};  // see Decision; over all decisions
+    std::uint64_t resent{0};                 // samples
     std::string_view resend_reason;
     MonoTime progress_due{MonoTime::max()};
 
     [[nodiscard]] bool is_daemon() const { return daemon_run.has_value(); }
     [[nodiscard]] bool wants_history() const {
-        return data.qos.durability != DurabilityKind::volatile_;
+        return data.qos.durability != DurabilityKind::volatile_ && !has_other_type;
     }
     [[nodiscard]] bool was_served_before() const {
         return entry == Entry::stayed || entry == Entry::returned;
@@ -77,6 +88,8 @@ struct LateReader {
     [[nodiscard]] bool asks_for_history() const;
     // Whether a sample that arrives later replaces an earlier one, whatever their timestamps.
     [[nodiscard]] bool keeps_latest_arrival() const;
+    // Whether the order in which it gets the values of an instance can leave it in a wrong state.
+    [[nodiscard]] bool needs_follow_up() const;
     [[nodiscard]] bool is_open() const {
         return !decision.promised.empty() || !decision.deferred.empty() || !orphaned.empty();
     }

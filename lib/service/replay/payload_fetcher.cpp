@@ -1,6 +1,7 @@
 #include "service/replay/payload_fetcher.hpp"
 
 #include "discovery/peer_facts.hpp"
+#include "service/replay/history_search.hpp"
 #include "service/replay/replay_sample.hpp"
 #include "service/ros/static_transforms.hpp"
 #include "service/rules/crash_cover.hpp"
@@ -11,24 +12,27 @@
 namespace durability::service {
 namespace {
 
+bool is_log(const ServedGroup& group) {
+    return group.meta.contract.history == ContractHistory::keep_all && !is_crash_cover(group);
+}
+
 // A GAP for one reader of a Cyclone DDS process takes the sample from its siblings too. So a
-// sample is dropped for a reader's depth only if no sibling keeps more.
-bool drops_for_depth(const Delivery& delivery, const LateReader& reader) {
-    return reader.claim.latest_arrival_wins &&
+// sample is dropped only if no sibling needs it.
+bool may_drop(const Delivery& delivery, const LateReader& reader) {
+    return reader.claim.rule.drops_older() &&
            std::ranges::none_of(delivery.readers(), [](const auto& entry) {
                const LateReader& sibling = entry.second;
                return sibling.shares_position() && sibling.state != LateReader::State::done &&
-                      !sibling.claim.latest_arrival_wins;
+                      !sibling.claim.rule.drops_older();
            });
 }
 
-bool goes_by_frames(const ServedGroup& group) {
-    return is_static_transforms(group.meta.key.topic) && newest_value_wins(group);
-}
-
-// In a window, the transforms of one publisher count as one instance.
-std::uint64_t instance_of(const Guid& source) {
-    return std::hash<Guid>{}(source) | 2U;
+// Whether the reader will soon have numbers for its share, which may hold any arrival.
+bool is_about_to_send(const LateReader& reader) {
+    using State = LateReader::State;
+    if (reader.state == State::waiting) return !reader.types_may_differ && reader.reason.empty();
+    return reader.state == State::deciding || reader.state == State::decided ||
+           reader.state == State::recording;
 }
 
 }  // namespace
@@ -36,17 +40,24 @@ std::uint64_t instance_of(const Guid& source) {
 void PayloadFetcher::request(MonoTime now) {
     const std::uint64_t sent = participant_.user_octets_sent();
     rate_.spend(sent - std::exchange(octets_spent_, sent), now);
+    for (Wanted& parked : std::exchange(parked_, {}))
+        sort(std::move(parked));
     while (const std::uint64_t credit = rate_.credit(now)) {
-        auto wanted = participant_.next_payload_request();
-        if (!wanted) return;
-        const Delivery* delivery = deliveries_.find(wanted->replay_writer, wanted->reader);
+        while (ready_.empty()) {
+            auto next = participant_.next_payload_request();
+            if (!next) return;
+            sort(std::move(*next));
+        }
+        Wanted wanted = std::move(ready_.front());
+        ready_.pop_front();
+        const Delivery* delivery = deliveries_.find(wanted.replay_writer, wanted.reader);
         if (delivery == nullptr) continue;
         store::ReadSamples command;
-        command.max_octets = std::min<std::uint64_t>(wanted->max_octets, credit);
+        command.max_octets = std::min<std::uint64_t>(wanted.max_octets, credit);
         command.ticket = context_.next_ticket();
         command.group = delivery->group().handle;
-        command.arrivals = std::move(wanted->arrivals);
-        requests_[command.ticket] = {wanted->replay_writer, wanted->reader, command.max_octets};
+        command.arrivals = std::move(wanted.arrivals);
+        requests_[command.ticket] = {wanted.replay_writer, wanted.reader, command.max_octets};
         rate_.spend(command.max_octets, now);
         context_.commands.emplace_back(std::move(command));
     }
@@ -54,10 +65,37 @@ void PayloadFetcher::request(MonoTime now) {
     participant_.hold_large_samples(after(rate_.ready_at(), std::chrono::milliseconds{1}));
 }
 
+Arrival PayloadFetcher::last_in_order(const Delivery& delivery, const Guid& reader) const {
+    Arrival last = store::max_arrival;
+    for (const DeliveryTable::Match& match : deliveries_.of_reader(reader)) {
+        const Delivery& other = *deliveries_.find(match.key);
+        if (&other == &delivery || !(is_log(other.group()) || is_log(delivery.group()))) continue;
+        if (is_about_to_send(other.readers().at(reader))) return 0;
+        last = std::min(last, facts_.first_unacknowledged(match.key, reader).value_or(last));
+    }
+    return last;
+}
+
+void PayloadFetcher::sort(Wanted wanted) {
+    const Delivery* delivery = deliveries_.find(wanted.replay_writer, wanted.reader);
+    if (delivery == nullptr) return;
+    const Arrival last = last_in_order(*delivery, wanted.reader);
+    const auto end =
+        std::ranges::find_if(wanted.arrivals, [last](Arrival one) { return one > last; });
+    if (end == wanted.arrivals.begin()) return parked_.push_back(std::move(wanted));
+    wanted.arrivals.erase(end, wanted.arrivals.end());
+    ready_.push_back(std::move(wanted));
+}
+
 void PayloadFetcher::cancel(EntityId writer, const Guid& reader) {
     for (auto& [ticket, request] : requests_) {
         if (request.writer == writer && request.reader == reader) request.reader = {};
     }
+    const auto is_cancelled = [&](const Wanted& one) {
+        return one.replay_writer == writer && one.reader == reader;
+    };
+    std::erase_if(ready_, is_cancelled);
+    std::erase_if(parked_, is_cancelled);
 }
 
 void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
@@ -73,13 +111,22 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     std::vector<rtps::ReplaySample> samples;
     samples.reserve(read.samples.size());
     std::size_t superseded = 0;
-    for (const store::ReadSample& sample : read.samples) {
+    const ServedGroup& group = delivery->group();
+    FollowUp* const follow_up =
+        reader.needs_follow_up() ? &follow_ups_.for_sending(reader) : nullptr;
+    // Fast DDS drops the data of a sample that also disposes.
+    const bool may_dispose =
+        !group.meta.key.keyed && reader.data.vendor != vendor::eprosima && !reader.is_daemon();
+    for (store::ReadSample& sample : read.samples) {
+        if (may_dispose && sample.meta.lifecycle == Lifecycle::data &&
+            facts_.is_autodisposed(sample.meta.id))
+            sample.meta.lifecycle = Lifecycle::dispose;
         const HashForm form{sample.meta.key && facts_.sends_key_hashes(sample.meta.id.writer),
                             to_fastdds_3};
-        rtps::ReplaySample& replay = samples.emplace_back(
-            to_replay(sample, read.bytes, delivery->group(), reader.data.vendor, form));
+        rtps::ReplaySample& replay =
+            samples.emplace_back(to_replay(sample, read.bytes, group, reader.data.vendor, form));
         if (!replay.available) continue;
-        replay.available = screen(*delivery, reader, sample, replay);
+        replay.available = screen(*delivery, reader, sample, replay, follow_up);
         if (replay.available) {
             ++delivery->group().replayed;
         } else {
@@ -93,56 +140,83 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
 bool PayloadFetcher::screen(const Delivery& delivery,
                             const LateReader& reader,
                             const store::ReadSample& sample,
-                            rtps::ReplaySample& replay) const {
+                            rtps::ReplaySample& replay,
+                            FollowUp* follow_up) const {
     const ServedGroup& group = delivery.group();
-    const Guid& source = sample.meta.id.writer;
-    if (is_crash_cover(group) && facts_.standing(group, source, reader).is_withheld) return false;
-    if (goes_by_frames(group)) {
-        replay.instance = instance_of(source);
-        const std::set<std::string> frames = placed_frames(sample.payload);
-        const std::set<std::string> outdated =
-            facts_.outdated_frames(group, source, frames, reader);
-        if (outdated.empty()) return true;
-        auto rest =
-            std::make_shared<std::vector<Buffer>>(1, without_frames(sample.payload, outdated));
-        replay.payload = rest->front();
-        replay.bytes = std::move(rest);
-        return outdated.size() < frames.size();
-    }
-    // A member of a coherent set has instance 0, which nothing outdates: a set is sent whole.
     const Claim& claim = reader.claim;
+    const Guid& source = sample.meta.id.writer;
+    if (is_crash_cover(group) && !reader.decision.is_follow_up(sample.arrival) &&
+        facts_.standing(group, source, reader).is_withheld)
+        return false;
+    // A member of a coherent set has instance 0, which nothing outdates: a set is sent whole.
     store::ListedSample listed;
     listed.arrival = sample.arrival;
     listed.id = sample.meta.id;
     listed.source_timestamp = sample.meta.source_timestamp;
+    listed.lifecycle = sample.meta.lifecycle;
     listed.instance = replay.instance;
-    if (claim.is_outdated(listed)) return false;
-    if (drops_for_depth(delivery, reader))
-        return !claim.newer.replaces(listed.instance, listed.source_timestamp);
-    if (!claim.newest_wins || claim.standing(source).is_live) replay.instance = 0;
+    const bool is_outdated = claim.is_outdated(listed);
+    const bool drops = may_drop(delivery, reader);
+    if (is_outdated && drops) return false;
+    if (goes_by_frames(group) && !screen_frames(group, reader, sample, replay, follow_up))
+        return false;
+    replay.instance = drops ? claim.rule.series_of(listed.instance, source) : 0;
+    if (follow_up == nullptr || listed.instance == 0 || listed.lifecycle == Lifecycle::unregister)
+        return true;
+    OrderedValue value = claim.value_of(listed);
+    value.replayed_as = sample.arrival;
+    follow_up->on_sent(claim.rule, listed.instance, value, reader.decision.unordered_after);
+    if (is_outdated) follow_up->pending().is_likely = true;
     return true;
 }
 
+bool PayloadFetcher::screen_frames(const ServedGroup& group,
+                                   const LateReader& reader,
+                                   const store::ReadSample& sample,
+                                   rtps::ReplaySample& replay,
+                                   FollowUp* follow_up) const {
+    const Guid& source = sample.meta.id.writer;
+    const std::set<std::string> frames = placed_frames(sample.payload);
+    const std::map<std::string, Guid> newer = facts_.newer_frames(group, source, frames, reader);
+    std::set<std::string> outdated;
+    for (const std::string& frame : frames) {
+        if (newer.contains(frame)) {
+            outdated.insert(frame);
+        } else if (follow_up != nullptr) {
+            follow_up->pending().frames[frame] = source;
+        }
+    }
+    if (outdated.empty()) return true;
+    auto rest = std::make_shared<std::vector<Buffer>>(1, without_frames(sample.payload, outdated));
+    replay.payload = rest->front();
+    replay.bytes = std::move(rest);
+    return outdated.size() < frames.size();
+}
+
 void PayloadFetcher::on_live(const LiveSample& live, MonoTime now) {
+    const OrderedValue value = value_of(live);
     for (Delivery* delivery : deliveries_.active_of(live.group->meta.key.topic)) {
         const ServedGroup& group = delivery->group();
         for (const auto& [guid, reader] : delivery->readers()) {
+            const OrderingRule& rule = reader.claim.rule;
             const bool is_concerned =
-                reader.state != LateReader::State::done &&
-                (reader.claim.latest_arrival_wins || newest_value_wins(group)) &&
+                reader.state != LateReader::State::done && rule.drops_older() &&
                 facts_.is_rival(group, *live.group, reader) &&
-                !facts_.standing(*live.group, live.source, reader).is_foreign;
+                !facts_.standing(*live.group, live.id.writer, reader).is_foreign;
             if (!is_concerned) continue;
             if (reader.state == LateReader::State::waiting) deliveries_.wake(*delivery);
             if (goes_by_frames(group)) recall_frames(*delivery, guid, live, now);
-            if (live.instance == 0) continue;
-            const auto is_older = [&live, any = reader.claim.newest_wins](Timestamp stored) {
-                return any || NewerLive::replaces(live.source_timestamp, stored);
+            if (live.instance == 0 || rule.is_for_daemon) continue;
+            // A series holds one writer's values under `is_per_writer`, and anyone's otherwise.
+            const auto is_older = [&](Timestamp stored) {
+                return rule.is_per_writer || rule.outdates(value, {.order = {1, stored}});
             };
-            delivery->on_live(guid,
-                              live,
-                              participant_.replay(delivery->key().writer)
-                                  ->supersede(guid, live.instance, is_older, now));
+            delivery->on_live(
+                guid,
+                live,
+                participant_.replay(delivery->key().writer)
+                    ->supersede(
+                        guid, rule.series_of(live.instance, live.id.writer), is_older, now));
         }
     }
 }
@@ -153,10 +227,13 @@ void PayloadFetcher::recall_frames(Delivery& delivery,
                                    const LiveSample& live,
                                    MonoTime now) {
     for (const Guid& source : delivery.group().authors) {
-        const bool overlaps = source != live.source && facts_.share_frames(source, live.source);
+        const bool overlaps =
+            source != live.id.writer && facts_.share_frames(source, live.id.writer);
+        const std::uint64_t series =
+            delivery.readers().at(reader).rule.series_of(store::unkeyed_instance, source);
         const auto all = [](Timestamp) { return true; };
-        if (overlaps && participant_.replay(delivery.key().writer)
-                                ->supersede(reader, instance_of(source), all, now) > 0)
+        if (overlaps &&
+            participant_.replay(delivery.key().writer)->supersede(reader, series, all, now) > 0)
             delivery.resend(reader, source);
     }
 }

@@ -1,13 +1,15 @@
 // Reads the payloads for the readers' open windows from the store, within replay.max_rate. Until a
-// sample is acknowledged, a newer value can still take it out of the window. No I/O.
+// sample is acknowledged, a newer value can still take it out of the window. The samples of a log
+// are read in arrival order across the groups of its topic. No I/O.
 #pragma once
 
-#include "service/replay/delivery_table.hpp"
-#include "service/replay/domain_facts.hpp"
+#include "service/replay/follow_up_table.hpp"
 #include "service/replay/rate_limit.hpp"
 
 #include <cstdint>
+#include <deque>
 #include <unordered_map>
+#include <vector>
 
 namespace durability::service {
 
@@ -18,11 +20,13 @@ class PayloadFetcher {
                    participant::Participant& participant,
                    DeliveryTable& deliveries,
                    const DomainFacts& facts,
+                   FollowUpTable& follow_ups,
                    RateLimit& rate)
         : context_(context),
           participant_(participant),
           deliveries_(deliveries),
           facts_(facts),
+          follow_ups_(follow_ups),
           rate_(rate) {}
 
     void request(MonoTime now);
@@ -32,20 +36,32 @@ class PayloadFetcher {
     // On a tf_static topic, PublisherTable must have the sample's frames already.
     void on_live(const LiveSample& live, MonoTime now);
     [[nodiscard]] MonoTime next_deadline() const {
-        return participant_.may_want_payloads() ? rate_.ready_at() : MonoTime::max();
+        return participant_.may_want_payloads() || !ready_.empty() ? rate_.ready_at()
+                                                                   : MonoTime::max();
     }
 
   private:
+    using Wanted = participant::Participant::PayloadRequest;
     struct Request {
         EntityId writer;
         Guid reader;
         std::uint64_t max_octets{0};  // spent in advance
     };
+    // The last arrival that the reader may be sent now, before other groups have had their turn.
+    [[nodiscard]] Arrival last_in_order(const Delivery& delivery, const Guid& reader) const;
+    // Puts the request into `ready_`, cut to what may be sent now, or else into `parked_`.
+    void sort(Wanted wanted);
     // Removes what has become outdated from `replay`. False: nothing of the sample is left.
     [[nodiscard]] bool screen(const Delivery& delivery,
                               const LateReader& reader,
                               const store::ReadSample& sample,
-                              rtps::ReplaySample& replay) const;
+                              rtps::ReplaySample& replay,
+                              FollowUp* follow_up) const;
+    [[nodiscard]] bool screen_frames(const ServedGroup& group,
+                                     const LateReader& reader,
+                                     const store::ReadSample& sample,
+                                     rtps::ReplaySample& replay,
+                                     FollowUp* follow_up) const;
     void recall_frames(Delivery& delivery,
                        const Guid& reader,
                        const LiveSample& live,
@@ -55,7 +71,10 @@ class PayloadFetcher {
     participant::Participant& participant_;
     DeliveryTable& deliveries_;
     const DomainFacts& facts_;
+    FollowUpTable& follow_ups_;
     RateLimit& rate_;
+    std::deque<Wanted> ready_;
+    std::vector<Wanted> parked_;
     std::unordered_map<std::uint64_t, Request> requests_;  // by ticket
     std::uint64_t octets_spent_{0};                        // of those that were sent
 };

@@ -64,6 +64,17 @@ void Reachability::on_found(const GuidPrefix& participant, const std::string& ho
         absence->second.second = std::min(absence->second.second, now);
 }
 
+void Reachability::on_met(const GuidPrefix& participant, MonoTime now) {
+    MonoTime& met = peers_[participant].met;
+    met = std::min(met, now);
+}
+
+MonoTime Reachability::discovered_by(const GuidPrefix& participant, MonoTime found) const {
+    const MonoTime limit = after(found, Timing::rediscovery / Timing::discovery_margin);
+    const MonoTime met = std::clamp(find(participant).met, found, limit);
+    return after(found, (met - found) * Timing::discovery_margin);
+}
+
 bool Reachability::was_cut_off(const std::string& host, MonoTime from, MonoTime to) const {
     const auto absence = absences_.find(host);
     return absence != absences_.end() && absence->second.first < from &&

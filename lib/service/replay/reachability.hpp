@@ -22,6 +22,8 @@ class Reachability {
     void monitor(const GuidPrefix& participant, MonoTime until, MonoTime now);
     // `host` is empty for this host.
     void on_found(const GuidPrefix& participant, const std::string& host, MonoTime now);
+    // The participant has finished its discovery of the daemon, with any handshake.
+    void on_met(const GuidPrefix& participant, MonoTime now);
     // `last_heard` is set when the participant's lease has expired.
     void on_lost(const GuidPrefix& participant, std::optional<MonoTime> last_heard);
 
@@ -42,6 +44,13 @@ class Reachability {
     [[nodiscard]] bool is_unreachable(const GuidPrefix& participant) const;
     // Whether the participant has answered since then, and has missed no probe.
     [[nodiscard]] bool is_prompt(const GuidPrefix& participant, MonoTime since) const;
+    // When it last left a probe unanswered.
+    [[nodiscard]] MonoTime missed(const GuidPrefix& participant) const {
+        return find(participant).missed;
+    }
+    // When another application has met the participant at the latest, if that takes
+    // Timing::discovery_margin times as long as it took the daemon, which found it at `found`.
+    [[nodiscard]] MonoTime discovered_by(const GuidPrefix& participant, MonoTime found) const;
 
     // Whether the host was silent from `from` to `to`, and long enough for its leases to expire.
     [[nodiscard]] bool was_cut_off(const std::string& host, MonoTime from, MonoTime to) const;
@@ -55,6 +64,7 @@ class Reachability {
         MonoTime heard_before{};  // the first unanswered probe
         MonoTime answered{MonoTime::min()};
         MonoTime missed{MonoTime::min()};
+        MonoTime met{MonoTime::max()};
     };
     [[nodiscard]] Peer find(const GuidPrefix& participant) const;
 

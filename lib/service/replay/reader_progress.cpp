@@ -82,6 +82,18 @@ void ReaderProgress::on_begun(const DeliveryKey& key, const Guid& reader) {
     processes_[key].readers[reader].is_begun = true;
 }
 
+void ReaderProgress::on_unordered(const DeliveryKey& key, const Guid& reader, Arrival after) {
+    std::optional<Arrival>& known = processes_[key].readers[reader].unordered_after;
+    known = std::min(known.value_or(after), after);
+}
+
+bool ReaderProgress::on_ordered(const DeliveryKey& key, const Guid& reader) {
+    const Covered* covered = find(key, reader);
+    if (covered == nullptr || !covered->unordered_after) return false;
+    processes_.at(key).readers.at(reader).unordered_after.reset();
+    return true;
+}
+
 void ReaderProgress::set_missing(const DeliveryKey& key,
                                  const Guid& reader,
                                  std::vector<ArrivalRange> ranges) {

@@ -54,6 +54,9 @@ class ReaderProgress {
     void on_present(const DeliveryKey& key, const Guid& reader, Arrival last);
     // This daemon decides on the reader's history, whichever other daemon appears.
     void on_begun(const DeliveryKey& key, const Guid& reader);
+    // Set and clear Covered::unordered_after. on_ordered() returns whether it was set.
+    void on_unordered(const DeliveryKey& key, const Guid& reader, Arrival after);
+    bool on_ordered(const DeliveryKey& key, const Guid& reader);
     void set_missing(const DeliveryKey& key, const Guid& reader, std::vector<ArrivalRange> ranges);
     void add_missing(const DeliveryKey& key, const Guid& reader, ArrivalRange range);
     // No reader of the replay writer has these samples, whenever it was present.

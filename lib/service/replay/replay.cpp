@@ -19,9 +19,16 @@ Replay::Replay(Context& context,
       progress_(context),
       writers_(context, participant, progress_),
       deliveries_(context, progress_, facts_),
-      fetcher_(context, participant, deliveries_, facts_, rate) {}
+      follow_ups_(context, deliveries_, facts_),
+      fetcher_(context, participant, deliveries_, facts_, follow_ups_, rate) {}
 
 // --- actions
+
+std::vector<ProbeWriter> Replay::take_probes() {
+    for (const Guid& writer : follow_ups_.take_probes())
+        probes_.push_back({writer});
+    return std::exchange(probes_, {});
+}
 
 void Replay::settle(Delivery& delivery, Now now) {
     deliveries_.wake(delivery);
@@ -48,6 +55,8 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
         on_publishers_changed(delivery.group().meta.key.topic);
     } else if (const auto* take = std::get_if<action::TakeParticipant>(&action)) {
         peers_.take(take->participant);
+    } else if (const auto* doubt = std::get_if<action::Doubt>(&action)) {
+        follow_ups_.add(*doubt);
     } else if (auto* prepare = std::get_if<action::Prepare>(&action)) {
         const bool is_any_owed = std::ranges::any_of(
             prepare->shares, [](const auto& share) { return !share.owed.empty(); });
@@ -72,8 +81,13 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
 void Replay::on_writer_found(const Guid& writer, Now now) {
     const ServedGroup* const group = context_.groups.of_writer(writer);
     if (group == nullptr) return;
+    const SourceWriter& source = group->writers.at(writer);
+    follow_ups_.on_writer_found(source, now.mono);
+    // Fast DDS matches its own endpoints more leniently than the standard does.
+    if (source.data.vendor == vendor::eprosima && source.ingest_reader == EntityId{})
+        match_all(source.data.topic, nullptr, now);
     for (Delivery* delivery : deliveries_.of_topic(group->meta.key.topic)) {
-        delivery->on_writer_found(*group, group->writers.at(writer), now.mono);
+        delivery->on_writer_found(*group, source, now.mono);
         settle(*delivery, now);
     }
 }
@@ -82,7 +96,8 @@ void Replay::on_writer_answered(const Guid& writer, SequenceRange held, Now now)
     const ServedGroup* const group = context_.groups.of_writer(writer);
     if (group == nullptr) return;
     const SourceWriter& source = group->writers.at(writer);
-    held = facts_.held_for_readers(source, held);
+    held = facts_.writers().held_for_readers(source, held);
+    follow_ups_.on_writer_answered(source, held.last);
     for (Delivery* delivery : deliveries_.of_topic(group->meta.key.topic)) {
         delivery->on_writer_answered(source, held, now.mono);
         deliveries_.wake(*delivery);
@@ -91,8 +106,9 @@ void Replay::on_writer_answered(const Guid& writer, SequenceRange held, Now now)
 
 void Replay::on_writer_ended(const EndedWriter& ended, Now now) {
     probe_readers(*ended.group, now);
+    follow_ups_.on_writer_ended(ended);
     for (Delivery* delivery : deliveries_.of_topic(ended.group->meta.key.topic)) {
-        delivery->on_writer_ended(ended);
+        delivery->on_writer_ended(ended, now.mono);
         deliveries_.wake(*delivery);
     }
 }
@@ -131,6 +147,7 @@ void Replay::offer_copies() {
 void Replay::on_committed(const store::Committed& committed, Now now) {
     progress_.note_arrivals(committed.last_arrival, now.mono);
     for (const store::Committed::Mark& mark : committed.marks) {
+        follow_ups_.on_committed(mark.transport_writer);
         if (written_.insert_or_assign(mark.group, true).second)
             next_probe_.set(mark.group, now.mono);
     }
@@ -199,6 +216,7 @@ void Replay::tick(Now now) {
     if (deliveries_.take_freed()) retry_refused(now);
     offer_copies();
     tick_probes(now);
+    follow_ups_.tick(now);
     for (const DeliveryKey& key : deliveries_.take_due(now.mono)) {
         Delivery& delivery = *deliveries_.find(key);
         deliveries_.schedule(delivery, delivery.step(now));
@@ -211,6 +229,7 @@ void Replay::tick(Now now) {
 
 MonoTime Replay::next_deadline() const {
     return std::min({deliveries_.next_deadline(),
+                     follow_ups_.next_deadline(),
                      fetcher_.next_deadline(),
                      writers_.next_deadline(),
                      reachability_.next_deadline(),

@@ -57,10 +57,11 @@ class Replay {
     void tick(Now now);
     [[nodiscard]] MonoTime next_deadline() const;
     // To be passed to ingest after any call.
-    [[nodiscard]] std::vector<ProbeWriter> take_probes() { return std::exchange(probes_, {}); }
+    [[nodiscard]] std::vector<ProbeWriter> take_probes();
     void save_progress();
 
     [[nodiscard]] const DeliveryTable& deliveries() const { return deliveries_; }
+    [[nodiscard]] const FollowUpTable& follow_ups() const { return follow_ups_; }
     [[nodiscard]] DomainFacts& facts() { return facts_; }
     [[nodiscard]] ReaderProgress& progress() { return progress_; }
     [[nodiscard]] const ReaderProgress& progress() const { return progress_; }
@@ -82,10 +83,11 @@ class Replay {
     // Brings the reader's matches in line with the groups of its topic. `opened`: the group that
     // has just come, if any.
     void match(const discovery::EndpointData& reader, const ServedGroup* opened, Now now);
-    void match_all(const ServedGroup& group, Now now);
+    void match_all(const std::string& topic, const ServedGroup* opened, Now now);
     void unmatch(const DeliveryTable::Match& match);
     void on_reader_lost(const discovery::ReaderLost& lost);
-    void on_acknowledgement(const participant::ParticipantEvent& event);
+    void on_acknowledgement(const participant::ParticipantEvent& event, Now now);
+    void note_meeting(const participant::ParticipantEvent& event, MonoTime now);
     void on_participant_lost(const discovery::ParticipantLost& lost, Now now);
 
     Context& context_;
@@ -97,6 +99,7 @@ class Replay {
     ReaderProgress progress_;
     ReplayWriters writers_;
     DeliveryTable deliveries_;
+    FollowUpTable follow_ups_;
     PayloadFetcher fetcher_;
     std::unordered_map<std::uint64_t, DeliveryKey> tickets_;
     std::vector<ProbeWriter> probes_;

@@ -10,13 +10,13 @@ namespace durability::service {
 void Replay::open(ServedGroup& group, Now now) {
     writers_.open(group);
     group.opened = now.mono;
-    match_all(group, now);
+    match_all(group.meta.key.topic, &group, now);
 }
 
 // A reader whose type has another name and the same description matches only now.
 void Replay::announce(ServedGroup& group, Now now) {
     writers_.announce(group);
-    match_all(group, now);
+    match_all(group.meta.key.topic, &group, now);
 }
 
 void Replay::withdraw(ServedGroup& group, Now now) {
@@ -34,6 +34,7 @@ void Replay::withdraw(ServedGroup& group, Now now) {
     for (const DeliveryTable::Match& one : matches) {
         fetcher_.cancel(one.key.writer, one.reader);
         deliveries_.remove(one);
+        follow_ups_.on_unmatched(one.reader);
     }
     writers_.withdraw(group.replay.guid.entity, std::move(unfinished), now.mono);
 }
@@ -60,10 +61,10 @@ void Replay::move_to_process(const GuidPrefix& participant, const GuidPrefix& pr
     if (!ids.empty()) writers_.forget_process(participant, false);
 }
 
-void Replay::match_all(const ServedGroup& group, Now now) {
-    for (const Guid& guid : participant_.sedp().of_topic(group.meta.key.topic)) {
+void Replay::match_all(const std::string& topic, const ServedGroup* opened, Now now) {
+    for (const Guid& guid : participant_.sedp().of_topic(topic)) {
         if (const discovery::EndpointData* reader = participant_.sedp().find_reader(guid))
-            match(*reader, &group, now);
+            match(*reader, opened, now);
     }
 }
 
@@ -85,19 +86,20 @@ void Replay::match(const discovery::EndpointData& reader, const ServedGroup* ope
         } else if (delivery == nullptr) {
             added.push_back(group);
         } else {
-            delivery->update_reader(facts_.describe(*group, reader), now.mono);
+            delivery->update_reader(facts_.describe(*group, reader, now.mono), now.mono);
             deliveries_.wake(*delivery);
         }
     }
     if (!deliveries_.admits(reader, added.size(), now)) return;
     for (ServedGroup* group : added) {
         const DeliveryKey key{group->replay.guid.entity, process_of(reader.guid.prefix)};
-        LateReader late = facts_.describe(*group, reader);
+        LateReader late = facts_.describe(*group, reader, now.mono);
         if (group == opened && group->origin == ServedGroup::Origin::writer)
             late.entry = LateReader::Entry::before_writers;
         rtps::ReplayReaderTraits traits;
         traits.reliable = reader.qos.reliability == ReliabilityKind::reliable;
         traits.shares_position = late.shares_position();
+        traits.only_nacks = reader.disable_positive_acks;
         participant_.match_reader(key.writer, reader, traits);
         deliveries_.add(key, *group, std::move(late), now);
         settle(*deliveries_.find(key), now);
@@ -108,6 +110,7 @@ void Replay::unmatch(const DeliveryTable::Match& match) {
     participant_.replay(match.key.writer)->unmatch(match.reader);
     fetcher_.cancel(match.key.writer, match.reader);
     deliveries_.remove(match);
+    follow_ups_.on_unmatched(match.reader);
 }
 
 void Replay::on_reader_lost(const discovery::ReaderLost& lost) {
@@ -149,7 +152,19 @@ void Replay::on_participant_lost(const discovery::ParticipantLost& lost, Now now
     writers_.tick(now.mono);
 }
 
+void Replay::note_meeting(const participant::ParticipantEvent& event, MonoTime now) {
+    if (const auto* reader = std::get_if<discovery::ReaderFound>(&event)) {
+        reachability_.on_met(reader->data.guid.prefix, now);
+    } else if (const auto* writer = std::get_if<discovery::WriterFound>(&event)) {
+        reachability_.on_met(writer->data.guid.prefix, now);
+    } else if (const auto* reaches = std::get_if<discovery::ParticipantReachesUs>(&event)) {
+        const discovery::RemoteParticipant* remote = participant_.spdp().find(reaches->prefix);
+        if (remote != nullptr && remote->knows_us) reachability_.on_met(reaches->prefix, now);
+    }
+}
+
 void Replay::on_event(const participant::ParticipantEvent& event, Now now) {
+    note_meeting(event, now.mono);
     if (const auto* found = std::get_if<discovery::ReaderFound>(&event)) {
         match(found->data, nullptr, now);
     } else if (const auto* changed = std::get_if<discovery::ReaderChanged>(&event)) {
@@ -171,11 +186,11 @@ void Replay::on_event(const participant::ParticipantEvent& event, Now now) {
                 match(*reader, nullptr, now);
         }
     } else {
-        on_acknowledgement(event);
+        on_acknowledgement(event, now);
     }
 }
 
-void Replay::on_acknowledgement(const participant::ParticipantEvent& event) {
+void Replay::on_acknowledgement(const participant::ParticipantEvent& event, Now now) {
     if (const auto* known = std::get_if<discovery::LocalAcknowledged>(&event)) {
         Delivery* const delivery = deliveries_.find({known->local, process_of(known->peer)});
         if (delivery == nullptr) return;
@@ -190,7 +205,8 @@ void Replay::on_acknowledgement(const participant::ParticipantEvent& event) {
     } else if (const auto* delivered = std::get_if<participant::HistoryDelivered>(&event)) {
         Delivery* const delivery = deliveries_.find(delivered->replay_writer, delivered->reader);
         if (delivery == nullptr) return;
-        delivery->on_delivered(delivered->reader);
+        delivery->on_delivered(delivered->reader,
+                               follow_ups_.on_acknowledged(delivered->reader, now));
         deliveries_.wake(*delivery);
     }
 }

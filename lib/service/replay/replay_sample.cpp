@@ -3,7 +3,6 @@
 #include "types/topic_keys.hpp"
 
 #include "discovery/peer_facts.hpp"
-#include "service/core/newer_live.hpp"
 #include "wire/inline_qos.hpp"
 
 #include <utility>
@@ -104,7 +103,7 @@ rtps::ReplaySample to_replay(const store::ReadSample& sample,
     replay.bytes = bytes;
     replay.source_timestamp = sample.meta.source_timestamp;
     if (!sample.meta.coherent_set)
-        replay.instance = instance_number(group.meta.key.keyed, sample.meta.key);
+        replay.instance = store::instance_number(group.meta.key.keyed, sample.meta.key);
     if (sample.meta.coherent_set)
         replay.coherent_set = SampleId{sample.meta.id.writer, *sample.meta.coherent_set};
     if (sample.meta.lifecycle != Lifecycle::data &&

@@ -8,12 +8,14 @@
 #include "model/ros_names.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/peers/access_gate.hpp"
+#include "service/peers/deaf_peers.hpp"
 #include "service/peers/discovery_servers.hpp"
 #include "service/peers/secured_peers.hpp"
 #include "service/peers/unusable_input.hpp"
 #include "service/replay/replay.hpp"
 #include "service/report/report.hpp"
 #include "service/rules/contract_resolver.hpp"
+#include "service/rules/crash_cover.hpp"
 #include "service/topics/stall_monitor.hpp"
 
 #include <fmt/format.h>
@@ -131,6 +133,12 @@ void explain_writers(const DomainSnapshot& domain, TopicExplanation& result) {
             groups, [&, id = guid](const ServedGroup* one) { return one->writers.contains(id); });
         if (group != groups.end()) {
             writer.group = static_cast<std::size_t>(group - groups.begin());
+            if (applies_autodispose(**group, data)) {
+                writer.reason =
+                    "WRITER_DATA_LIFECYCLE has autodispose_unregistered_instances on, so deleting "
+                    "the writer disposes its instances";
+                writer.cure = cure_of_autodispose;
+            }
             if (const Stall* const stall = domain.stalls.of_writer(guid)) {
                 writer.reason = stall->reason;
                 writer.cure = stall->cure;
@@ -228,6 +236,11 @@ std::vector<std::string> kept_out(const DomainSnapshot& domain) {
 // What keeps endpoints from being known at all.
 void remark_hidden(const DomainSnapshot& domain, TopicExplanation& result) {
     result.remarks = hidden_processes(domain);
+    for (const auto& [key, loss] : domain.ingest.losses().all()) {
+        if (key.topic != result.topic || !result.groups.empty()) continue;
+        const ServeReason reason = explain(loss);
+        result.remarks.push_back(fmt::format("{}; {}", reason.text, reason.cure));
+    }
     if (!domain.ingest_side.spdp().participants().empty())
         std::ranges::move(kept_out(domain), std::back_inserter(result.remarks));
     std::ranges::move(domain.servers.remarks(result.topic), std::back_inserter(result.remarks));
@@ -301,6 +314,7 @@ TopicExplanation explain_topic(const DomainSnapshot& domain, const std::string& 
 
 std::vector<std::string> hidden_processes(const DomainSnapshot& domain) {
     std::vector<std::string> remarks = domain.secured.remarks(domain.now);
+    std::ranges::move(domain.deaf.remarks(), std::back_inserter(remarks));
     const discovery::Spdp& spdp = domain.ingest_side.spdp();
     for (const auto& one : spdp.hidden(domain.now.mono)) {
         if (one.other_tag) continue;

@@ -16,6 +16,7 @@
 namespace durability::service {
 
 class AccessGate;
+class DeafPeers;
 class Ingest;
 class PeerServices;
 class DiscoveryServers;
@@ -44,6 +45,7 @@ struct DomainView {
     const Ingest& ingest;
     const Replay& replay;
     const StallMonitor& stalls;
+    const DeafPeers& deaf;
     const TopicAccess& access;
 };
 
@@ -68,6 +70,9 @@ struct LeftOut {
     // Of a stored one, where it came from a rule.
     std::optional<Contract> contract{};
 };
+
+inline constexpr std::string_view cure_of_autodispose =
+    "to keep them alive, turn that policy off, or give the topic a rule with autodispose: false";
 
 // --- status.cpp
 [[nodiscard]] DomainStatus domain_status(const DomainSnapshot& domain);

@@ -5,6 +5,7 @@
 #include "service/replay/replay.hpp"
 #include "service/report/report.hpp"
 #include "service/rules/crash_cover.hpp"
+#include "service/rules/observed_groups.hpp"
 #include "service/topics/stall_monitor.hpp"
 
 #include <fmt/format.h>
@@ -20,6 +21,35 @@ std::string_view state_of(const LateReader& reader) {
     if (reader.state == LateReader::State::sending) return "replaying";
     if (reader.state != LateReader::State::done) return "waiting";
     return reader.reason.empty() ? "complete" : "unserved";
+}
+
+// Why the daemon cannot vouch that a reader which is done has its history. Empty: it can.
+std::string_view why_unconfirmed(const LateReader& reader, const FollowUpTable& follow_ups) {
+    const Decision& decision = reader.decision;
+    if (decision.count(Verdict::unrecorded) > 0) return name(Verdict::unrecorded);
+    if (decision.count(Verdict::living_writer) > 0)
+        return "a live writer sends a part of the history itself, which the daemon cannot see";
+    if (decision.count(Verdict::owed) > 0 &&
+        reader.data.qos.reliability != ReliabilityKind::reliable)
+        return "a best-effort reader acknowledges nothing";
+    if (reader.overlap.is_open() || !reader.doubts.empty() || !follow_ups.is_idle(reader.data.guid))
+        return "the daemon is still checking what the reader may have missed of live writers";
+    return {};
+}
+
+// The reader is done, and nothing keeps it from being served.
+void judge_completeness(const DomainView& domain,
+                        const ServedGroup& group,
+                        const LateReader& late,
+                        ReaderStatus& reader) {
+    if (const Loss* const loss = domain.ingest.losses().find(group.meta.key)) {
+        reader.state = "incomplete";
+        reader.reason = explain(*loss).text;
+    } else if (const std::string_view doubt = why_unconfirmed(late, domain.replay.follow_ups());
+               !doubt.empty()) {
+        reader.state = "unconfirmed";
+        reader.reason = doubt;
+    }
 }
 
 std::string_view cure_of(Wait wait) {
@@ -77,12 +107,32 @@ void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus
     if (topic.state != TopicState::ok) return;
     if (const Stall* const stall = domain.stalls.of_group(group))
         return put_state(topic, TopicState::stalled, stall->reason, stall->cure);
+    if (const Loss* const loss = domain.ingest.losses().find(group.meta.key)) {
+        ServeReason reason = explain(*loss);
+        return put_state(
+            topic, TopicState::incomplete, std::move(reason.text), std::move(reason.cure));
+    }
     if (group.state != ServedGroup::State::open)
         return put_state(topic, TopicState::opening, "the store has not opened it yet");
     if (const std::string owner = domain.services.owner_of(topic.topic);
         !owner.empty() && !topic.crash_cover)
         return put_state(topic, TopicState::left, "late readers are served by " + owner);
+    if (is_observed(group))
+        topic.reason =
+            "its writers offer less durability than the rules keep; a sample is served only in "
+            "place of a kept value that it outdates";
     if (topic.publishers > 0 || topic.retained_samples == 0 || !group.returning.empty()) return;
+    const auto has_disposed = [&](const Guid& source) {
+        return domain.publishers.of(source).autodisposed_at.value != 0;
+    };
+    if (is_observed(group)) return put_state(topic, TopicState::gone, topic.reason);
+    if (!topic.crash_cover && std::ranges::any_of(group.authors, has_disposed)) {
+        return put_state(topic,
+                         TopicState::gone,
+                         "a writer was deleted with autodispose_unregistered_instances on "
+                         "(WRITER_DATA_LIFECYCLE), which has disposed its instances",
+                         std::string(cure_of_autodispose));
+    }
     const std::string_view reason =
         topic.crash_cover ? domain.publishers.why_all_withheld(group) : "";
     topic.withheld = !reason.empty();
@@ -175,6 +225,18 @@ std::vector<TopicStatus> not_kept(const DomainView& domain) {
         const ServeReason reason = why_not_recorded(domain, data, verdict, rule);
         put_state(topic, TopicState::not_kept, reason.text, reason.cure);
     }
+    // The sweep has removed these groups, because none of their samples was stored.
+    for (const auto& [key, loss] : domain.ingest.losses().all()) {
+        if (topics.size() >= most || topics.contains(key.topic) ||
+            !domain.groups.of_topic(key.topic).empty() || domain.dormant.contains(key))
+            continue;
+        TopicStatus& topic = topics[key.topic];
+        topic.topic = key.topic;
+        topic.type = key.type;
+        topic.durability = key.durability;
+        ServeReason reason = explain(loss);
+        put_state(topic, TopicState::not_kept, std::move(reason.text), std::move(reason.cure));
+    }
     std::vector<TopicStatus> result;
     if (topics.empty()) return result;
     for (const auto& [guid, reader] : domain.replay_side.sedp().readers()) {
@@ -220,6 +282,15 @@ ReaderStatus reader_status(const DomainSnapshot& domain,
     reader.state = state_of(late);
     reader.reason = late.reason.empty() ? std::string(name(wait)) : late.reason;
     reader.cure = wait == Wait::nothing ? late.cure : std::string(cure_of(wait));
+    if (reader.state == "complete") judge_completeness(domain, delivery.group(), late, reader);
+    if (delivery.group().meta.disable_positive_acks && late.ignores_vendor_policies) {
+        reader.state = "unserved";
+        reader.reason =
+            "the reader requires DisablePositiveACKs, which Fast DDS 3 accepts from no other "
+            "vendor";
+        reader.cure = "turn that policy off for the reader";
+        return reader;
+    }
     if (const Stall* const stall = domain.stalls.of_reader(reader.guid, delivery.key().writer)) {
         reader.state = "stalled";
         reader.reason = stall->reason;

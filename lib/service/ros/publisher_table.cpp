@@ -8,6 +8,14 @@
 #include <utility>
 
 namespace durability::service {
+namespace {
+
+bool keeps_one_value(const ServedGroup& group) {
+    return group.meta.contract.history == ContractHistory::keep_last && !group.meta.key.keyed &&
+           !is_static_transforms(group.meta.key.topic);
+}
+
+}  // namespace
 
 template <class Change>
 void PublisherTable::update(const Guid& source, const Change& change) {
@@ -160,6 +168,27 @@ void PublisherTable::on_end(const ServedGroup& group,
     update(source, [&](Publisher& publisher) { publisher.end = end; });
 }
 
+void PublisherTable::on_synchronized(const Guid& source) {
+    if (lives_.contains(source))
+        update(source, [](Publisher& publisher) { publisher.is_synchronized = true; });
+}
+
+void PublisherTable::on_autodisposed(const Guid& source, SequenceNumber last) {
+    if (lives_.contains(source))
+        update(source, [&](Publisher& publisher) { publisher.autodisposed_at = last; });
+}
+
+bool PublisherTable::has_successor(const ServedGroup& group,
+                                   const Guid& source,
+                                   MonoTime last_heard) const {
+    if (group.meta.contract.scope != ContractScope::node || !keeps_one_value(group)) return false;
+    PublisherLife life = life_of(source);
+    life.ended = last_heard;
+    return std::ranges::any_of(lives_on(group.meta.key), [&](const PublisherLife* other) {
+        return other->appeared > last_heard && is_successor(life, *other, true);
+    });
+}
+
 void PublisherTable::on_unrecorded_writer(const std::string& topic,
                                           const discovery::Location& location) {
     if (location.is_confined && !location.is_local) return;
@@ -209,8 +238,7 @@ PublisherTable::Changes PublisherTable::settle() {
 void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
     const GroupKey& key = group.meta.key;
     const std::vector<const PublisherLife*> lives = lives_on(key);
-    const bool has_one_value = group.meta.contract.history == ContractHistory::keep_last &&
-                               !key.keyed && !is_static_transforms(key.topic);
+    const bool has_one_value = keeps_one_value(group);
     // Two publishers that have not changed were compared before.
     std::set<const PublisherLife*> changed;
     for (const Guid& source : changed_sources_)

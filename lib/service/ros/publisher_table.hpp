@@ -44,6 +44,10 @@ class PublisherTable {
                 const Guid& source,
                 Publisher::End end,
                 MonoTime last_heard);
+    // A sample of the source has arrived within clock_tolerance of its timestamp.
+    void on_synchronized(const Guid& source);
+    // The source was deleted with autodispose; `last` is its last number.
+    void on_autodisposed(const Guid& source, SequenceNumber last);
     // A writer at `location`, whose samples were not recorded, has left the topic.
     void on_unrecorded_writer(const std::string& topic, const discovery::Location& location);
     void start_hold(const Guid& source, MonoTime now);
@@ -63,6 +67,11 @@ class PublisherTable {
     // Why crash cover serves nothing of a group without live publishers. Empty: it serves
     // something.
     [[nodiscard]] std::string_view why_all_withheld(const ServedGroup& group) const;
+    // Whether the source's node has started again and published since `last_heard`, although the
+    // source's lease may last.
+    [[nodiscard]] bool has_successor(const ServedGroup& group,
+                                     const Guid& source,
+                                     MonoTime last_heard) const;
     // A default Publisher for an unknown source.
     [[nodiscard]] const Publisher& of(const Guid& source) const {
         return life_of(source).publisher;

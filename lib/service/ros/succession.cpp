@@ -18,6 +18,23 @@ bool serves_same_readers(const Publisher& earlier, const Publisher& later) {
     return !earlier.location.is_confined || later.location.is_local;
 }
 
+// A container or a DHCP client may have another address at each run. Of one value the later is the
+// newer in any case, so it replaces the earlier wherever the same readers get both.
+bool may_have_moved(const Publisher& earlier, const Publisher& later) {
+    const discovery::Location& before = earlier.location;
+    const discovery::Location& now = later.location;
+    return !before.is_local && !now.is_local && before.networks == now.networks &&
+           before.scope == now.scope && before.is_unicast_peer == now.is_unicast_peer;
+}
+
+bool has_same_name(const Publisher& earlier, const Publisher& later) {
+    if (!earlier.node.empty()) return without_process(earlier.node) == without_process(later.node);
+    return earlier.origin != Publisher::Origin::put && !earlier.program.empty() &&
+           earlier.program == later.program;
+}
+
+}  // namespace
+
 bool is_successor(const PublisherLife& earlier, const PublisherLife& later, bool has_one_value) {
     const Publisher& old = earlier.publisher;
     if (&earlier == &later || !later.first_write || later.first_write <= earlier.first_write ||
@@ -28,18 +45,18 @@ bool is_successor(const PublisherLife& earlier, const PublisherLife& later, bool
     if (old.node.empty() && !has_one_value) return false;
     if (old.node.empty() && (old.program.empty() || old.origin == Publisher::Origin::put))
         return true;
-    return has_same_identity(old, later.publisher) && later.appeared >= earlier.ended;
+    const bool is_same_node = has_same_identity(old, later.publisher) ||
+                              (has_one_value && has_same_name(old, later.publisher) &&
+                               may_have_moved(old, later.publisher));
+    return is_same_node && later.appeared >= earlier.ended;
 }
-
-}  // namespace
 
 bool has_same_identity(const Publisher& earlier, const Publisher& later) {
     const bool is_same_host = earlier.location.is_local == later.location.is_local &&
                               earlier.location.host == later.location.host;
     const bool is_put = earlier.origin == Publisher::Origin::put;
     if (!is_same_host && !is_put && earlier.origin != Publisher::Origin::old_store) return false;
-    if (!earlier.node.empty()) return without_process(earlier.node) == without_process(later.node);
-    return !is_put && !earlier.program.empty() && earlier.program == later.program;
+    return has_same_name(earlier, later);
 }
 
 bool is_succeeded(const PublisherLife& earlier,

@@ -26,4 +26,9 @@ struct PublisherLife {
                                 std::span<const PublisherLife* const> others,
                                 bool has_one_value);
 
+// Whether `later` has replaced `earlier` as the same node, if `earlier` has ended.
+[[nodiscard]] bool is_successor(const PublisherLife& earlier,
+                                const PublisherLife& later,
+                                bool has_one_value);
+
 }  // namespace durability::service

@@ -22,6 +22,7 @@ bool says(ContractField field, const DurabilityServiceQos& announced) {
         case ContractField::scope:
         case ContractField::max_bytes:
         case ContractField::max_age:
+        case ContractField::cleanup:
             return false;
     }
     return false;

@@ -90,6 +90,7 @@ void for_each_field(Visit visit) {
     visit(scope, &Contract::scope, &Rule::scope);
     visit(max_bytes, &Contract::max_bytes, &Rule::max_bytes);
     visit(max_age, &Contract::max_age, &Rule::max_age);
+    visit(cleanup, &Contract::cleanup, &Rule::cleanup);
 }
 
 struct ResolvedContract {

@@ -4,11 +4,16 @@ namespace durability::service {
 
 bool is_crash_cover(const TopicRule* rule, DurabilityKind offered) {
     return rule != nullptr && rule->after == ServeAfter::crash &&
-           offered == DurabilityKind::transient_local;
+           offered == DurabilityKind::transient_local && offered >= weakest_served(rule);
 }
 
 bool is_crash_cover(const ServedGroup& group) {
     return is_crash_cover(group.rule, group.meta.key.durability);
+}
+
+bool applies_autodispose(const ServedGroup& group, const discovery::EndpointData& writer) {
+    return writer.autodispose && (group.rule == nullptr || group.rule->autodispose) &&
+           !is_crash_cover(group);
 }
 
 ServeVerdict judge_qos(const TopicRule* rule, const GroupKey& key, const EndpointQos& qos) {

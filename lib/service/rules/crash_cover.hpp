@@ -27,4 +27,8 @@ namespace durability::service {
     return why_withheld(publisher, publisher.location);
 }
 
+// Whether deleting the writer disposes its stored instances. Crash cover withholds them instead.
+[[nodiscard]] bool applies_autodispose(const ServedGroup& group,
+                                       const discovery::EndpointData& writer);
+
 }  // namespace durability::service

@@ -117,6 +117,7 @@ void PutHandler::serve_group(const store::OpenedGroup& stored, Now now) {
     ServedGroup* const group = context_.groups.find(stored.meta.key);
     if (group == nullptr) return topics_.on_group_kept({stored.meta}, now);
     if (group->state != ServedGroup::State::open) return;
+    topics_.on_emptied(group->handle);
     std::vector<Guid> sources;
     for (const store::KnownWriter& writer : stored.writers) {
         if (is_put_writer(writer.source_writer) &&

@@ -79,10 +79,16 @@ GroupKey receiving_key(const Context& context, const GroupMeta& given) {
         const Buffer theirs = type_hash_of(given.qos);
         if (!ours.empty() && !theirs.empty() && ours != theirs) key.type_hash = theirs;
     }
+    if (const ServedGroup* const known = context.groups.find(key);
+        known != nullptr && have_other_type_hash(known->meta.qos, given.qos))
+        key.offer = offer_of_group(given);
     return key;
 }
 
-Result<GroupMeta> receiving_group(const Context& context, const GroupMeta& given) {
+// `is_beside_kept`: the rules keep another group of the content, so a weaker one is observed.
+Result<GroupMeta> receiving_group(const Context& context,
+                                  const GroupMeta& given,
+                                  bool is_beside_kept) {
     GroupMeta meta = given;
     meta.key = receiving_key(context, given);
     if (!can_be_announced(meta, context.config.limits))
@@ -91,11 +97,14 @@ Result<GroupMeta> receiving_group(const Context& context, const GroupMeta& given
     if (meta.qos.partitions != std::vector<std::string>{""} || !meta.key.partitions.empty())
         meta.qos.partitions = meta.key.partitions;
     const TopicRule* const rule = find_rule(context.config.topics, meta.key);
-    if (auto kept = check_rule(rule, meta.key); !kept) return tl::unexpected(kept.error());
+    const bool is_observed = is_beside_kept && judge(rule, meta.key.topic, meta.key.durability) ==
+                                                   ServeVerdict::too_weak;
+    if (auto kept = check_rule(rule, meta.key); !kept && !is_observed)
+        return tl::unexpected(kept.error());
     if (const auto denied = context.access.denial(meta.key))
         return fail(Errc::permission, fmt::format("{}; {}", denied->reason, denied->cure));
     resolve(rule, meta.qos.durability_service, context.config.default_contract).apply_to(meta);
-    if (meta.contract.cleanup_delay <= Duration::zero()) {
+    if (delay_after_writer(meta.contract) <= Duration::zero()) {
         return fail(Errc::configuration,
                     "contract.cleanup_delay is 0, so the content would be removed at once; raise "
                     "it in a rule for the topic");
@@ -124,9 +133,14 @@ Result<store::BeginPut> plan_put(const Context& context,
                         .is_readable = is_in_representation};
     std::vector<GroupMeta>& groups = put.description.groups;
     std::vector<std::uint32_t> places;  // groups that differ only in protection may become one
-    std::size_t served = context.groups.size();
+    // Idle groups give way.
+    auto served = static_cast<std::size_t>(std::ranges::count_if(
+        context.groups.all(), [](const auto& entry) { return !entry.second->is_idle(); }));
+    const bool is_any_kept = std::ranges::any_of(content.groups, [&](const GroupMeta& given) {
+        return check_rule(find_rule(context.config.topics, given.key), given.key).has_value();
+    });
     for (const GroupMeta& given : content.groups) {
-        auto meta = receiving_group(context, given);
+        auto meta = receiving_group(context, given, is_any_kept);
         if (!meta) return tl::unexpected(meta.error());
         const auto same = std::ranges::find(groups, meta->key, &GroupMeta::key);
         places.push_back(static_cast<std::uint32_t>(same - groups.begin()));

@@ -2,6 +2,7 @@
 #include "service/core/endpoint_names.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/replay/replay.hpp"
+#include "service/rules/observed_groups.hpp"
 #include "service/topics/topic_manager.hpp"
 
 #include <algorithm>
@@ -17,10 +18,18 @@ void TopicManager::on_announced(Now now) {
 }
 
 MonoTime TopicManager::next_deadline() const {
-    return std::min(absent_due_, owners_due_);
+    return std::min({absent_due_, owners_due_, retraction_due_});
 }
 
 void TopicManager::tick(Now now) {
+    admit_standby_writers(now);
+    // Finding unowned endpoints visits every group, so it is done once for many changes.
+    if (ingest_.standby().take_removed())
+        retraction_due_ = std::min(retraction_due_, after(now.mono, Timing::progress));
+    if (now.mono >= retraction_due_) {
+        retraction_due_ = MonoTime::max();
+        retract_unowned(now);
+    }
     if (is_announced(phase_) && now.mono >= owners_due_) retire_absent_owners(now);
     if (now.mono < absent_due_) return;
     absent_due_ = MonoTime::max();
@@ -55,6 +64,8 @@ void TopicManager::retract_unowned(Now now) {
         for (const auto& [key, meta] : dormant_)
             std::ranges::move(endpoint_names(side, key), std::inserter(given_up, given_up.end()));
         if (side == Side::ingest) {
+            for (const auto& [writer, key] : ingest_.standby().all())
+                std::ranges::move(endpoint_names(side, key), std::inserter(owned, owned.end()));
             owned.insert(std::string(RosGraph::reader_name));
             owned.insert(std::string(RosGraph::writer_name));
         }
@@ -79,7 +90,9 @@ bool TopicManager::writers_may_return() const {
 }
 
 void TopicManager::retract_if_refused(const discovery::EndpointData& writer) {
-    if (!writers_may_return() || !ingest_.admission().refused().contains(writer.guid)) return;
+    if (!writers_may_return() || !ingest_.admission().refused().contains(writer.guid) ||
+        ingest_.standby().all().contains(writer.guid))
+        return;
     std::unordered_set<std::string> owned;
     for (const ServedGroup* group : context_.groups.of_topic(writer.topic))
         std::ranges::move(endpoint_names(Side::ingest, group->meta.key),
@@ -99,17 +112,75 @@ void TopicManager::remove_unneeded(const store::EmptyGroups& empty, Now now) {
     for (const GroupKey& key : empty.keys) {
         ServedGroup* const group = context_.groups.find(key);
         if (group != nullptr && is_needed(*group)) continue;
-        if (group != nullptr) withdraw(*group, ServeVerdict::serve, now);
-        dormant_.erase(key);
-        withheld_.erase(key);
-        if (auto erase = context_.access.forget_adoption(key))
-            context_.commands.emplace_back(*std::move(erase));
-        context_.commands.emplace_back(store::RemoveGroup{key});
+        remove_empty(key, ServeVerdict::serve, now);
         is_any_gone = true;
     }
     if (!is_any_gone) return;
+    std::vector<ServedGroup*> alone;
+    for (const auto& [key, group] : context_.groups.all()) {
+        if (is_observed(*group) && kept_beside(context_.groups, key) == nullptr)
+            alone.push_back(group.get());
+    }
+    for (ServedGroup* group : alone)
+        withdraw(*group, ServeVerdict::too_weak, now);
     retract_unowned(now);
-    if (was_full) serve_all(now);
+    if (was_full || !alone.empty()) serve_all(now);
+}
+
+void TopicManager::remove_empty(const GroupKey& key, ServeVerdict verdict, Now now) {
+    if (ServedGroup* const group = context_.groups.find(key)) withdraw(*group, verdict, now);
+    dormant_.erase(key);
+    withheld_.erase(key);
+    ingest_.losses().on_group_removed(key);
+    if (auto erase = context_.access.forget_adoption(key))
+        context_.commands.emplace_back(*std::move(erase));
+    context_.commands.emplace_back(store::RemoveGroup{key});
+}
+
+bool TopicManager::displace_idle_group(Now now) {
+    const ServedGroup* oldest = nullptr;
+    const auto rank = [](const ServedGroup& group) {
+        return std::pair(!group.writers.empty(), group.opened);
+    };
+    for (const auto& [key, group] : context_.groups.all()) {
+        if (group->is_idle() && group->state == ServedGroup::State::open &&
+            (oldest == nullptr || rank(*group) < rank(*oldest)))
+            oldest = group.get();
+    }
+    if (oldest == nullptr) return false;
+    for (const auto& [guid, writer] : oldest->writers)
+        displaced_.push_back(guid);
+    const std::string name = writer_name(oldest->meta.key);
+    const EntityId replay_writer = oldest->replay.guid.entity;
+    remove_empty(GroupKey(oldest->meta.key), ServeVerdict::no_room, now);
+    replay_.writers().retract(name, replay_writer, now.mono);
+    retraction_due_ = std::min(retraction_due_, after(now.mono, Timing::progress));
+    return true;
+}
+
+void TopicManager::admit_standby_writers(Now now) {
+    const auto& refused = ingest_.admission().refused();
+    const auto admit = [&](const Guid& guid) {
+        const discovery::EndpointData writer = refused.at(guid).data;
+        ingest_.on_writer_found(writer, now);
+        on_writers_admitted({writer}, now);
+    };
+    for (const Guid& guid : std::set<Guid>(ingest_.standby().with_data())) {
+        const bool has_place = context_.groups.find(ingest_.standby().all().at(guid)) != nullptr ||
+                               !ingest_.opener().is_full();
+        // An idle group that is still being opened gives way in a later turn.
+        if (!has_place && !displace_idle_group(now) && ingest_.opener().has_idle_group()) break;
+        admit(guid);
+        if (ServedGroup* group = context_.groups.of_writer(guid)) group->has_data = true;
+    }
+    for (const Guid& guid : std::exchange(displaced_, {})) {
+        if (refused.contains(guid)) admit(guid);
+    }
+}
+
+void TopicManager::on_emptied(GroupHandle handle) {
+    if (const ServedGroup* group = context_.groups.find(handle))
+        ingest_.losses().clear(group->meta.key);
 }
 
 void TopicManager::on_group_kept(const store::GroupKept& kept, Now now) {

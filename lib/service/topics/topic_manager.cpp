@@ -7,6 +7,7 @@
 #include "service/replay/replay.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/key_finders.hpp"
+#include "service/rules/observed_groups.hpp"
 
 #include <algorithm>
 #include <set>
@@ -61,21 +62,35 @@ void TopicManager::start(std::vector<store::OpenedGroup> stored, bool has_record
     open_exact_rules(now);
 }
 
+// Observed groups come last, because each needs a kept group beside it. They keep their contract.
 void TopicManager::open_dormant(Now now) {
     if (phase_ == Phase::offline) return;
-    for (auto at = dormant_.begin(); at != dormant_.end();) {
-        const auto one = at++;
-        if (withhold(one->first, now)) continue;
-        const TopicRule* rule = find_rule(context_.config.topics, one->first);
-        if (judge_qos(rule, one->first, one->second.qos) != ServeVerdict::serve) continue;
+    std::vector<GroupKey> keys;
+    for (const auto& [key, meta] : dormant_)
+        keys.push_back(key);
+    std::ranges::stable_partition(keys, [this](const GroupKey& key) { return !is_too_weak(key); });
+    for (const GroupKey& key : keys) {
+        if (withhold(key, now)) continue;
+        const TopicRule* rule = find_rule(context_.config.topics, key);
+        GroupMeta meta = dormant_.at(key);
+        if (judge_beside(context_.groups, rule, key, meta.qos) != ServeVerdict::serve) continue;
         // A changed rule wins over the stored contract (semantics.md, section 3).
-        GroupMeta meta = one->second;
-        resolve(rule, meta.qos.durability_service, context_.config.default_contract).apply_to(meta);
-        meta.storage = storage_of_stored(rule, meta);
+        if (!is_too_weak(key)) {
+            const ResolvedContract wanted =
+                resolve(rule, meta.qos.durability_service, context_.config.default_contract);
+            if (wanted.contract != meta.contract) ingest_.losses().on_contract_changed(key);
+            wanted.apply_to(meta);
+            meta.storage = storage_of_stored(rule, meta);
+        }
+        if (ingest_.opener().is_full()) displace_idle_group(now);
         ingest_.opener().open(std::move(meta), ServedGroup::Origin::store, now);
         // At limits.served_groups the group stays dormant.
-        if (context_.groups.find(one->first) != nullptr) dormant_.erase(one);
+        if (context_.groups.find(key) != nullptr) dormant_.erase(key);
     }
+}
+
+bool TopicManager::is_too_weak(const GroupKey& key) const {
+    return key.durability < weakest_served(find_rule(context_.config.topics, key));
 }
 
 bool TopicManager::withhold(const GroupKey& key, Now now) {
@@ -180,10 +195,12 @@ std::vector<TopicEffect> TopicManager::reload(const Config& before, Now now) {
     std::vector<ServedGroup*> cover_changed;
     bool is_any_withdrawn = false;
     std::vector<discovery::EndpointData> not_served;
-    for (const GroupKey& key : known) {
+    std::vector<GroupKey> keys(known.begin(), known.end());
+    std::ranges::stable_partition(keys, [this](const GroupKey& key) { return !is_too_weak(key); });
+    for (const GroupKey& key : keys) {
         ServedGroup* const group = context_.groups.find(key);
         const TopicRule* rule = find_rule(context_.config.topics, key);
-        const ServeVerdict verdict = judge_qos(rule, key, group->meta.qos);
+        const ServeVerdict verdict = judge_beside(context_.groups, rule, key, group->meta.qos);
         if (verdict != ServeVerdict::serve) {
             is_any_withdrawn = true;
             for (const auto& [guid, writer] : group->writers)
@@ -227,6 +244,12 @@ void TopicManager::reconfigure_store(const Config& before) {
 std::vector<TopicEffect::Kind> TopicManager::apply_rule(ServedGroup& group, const TopicRule* rule) {
     using Kind = TopicEffect::Kind;
     std::vector<Kind> changes;
+    if (is_too_weak(group.meta.key)) {
+        if (!is_observed(group)) changes.push_back(Kind::not_served);
+        group.rule = rule;
+        return changes;
+    }
+    if (is_observed(group)) changes.push_back(Kind::served);
     StorageKind storage = resolve_storage(rule, group.meta.key.durability);
     // An unchanged storage setting does not move a group that the start left in place.
     if (storage == resolve_storage(group.rule, group.meta.key.durability))
@@ -239,7 +262,10 @@ std::vector<TopicEffect::Kind> TopicManager::apply_rule(ServedGroup& group, cons
     // A pending request to the store may carry another contract.
     const bool is_same = group.ticket == 0 && wanted.contract == group.meta.contract &&
                          wanted.source == group.meta.contract_source;
-    if (wanted.contract != group.meta.contract) changes.push_back(Kind::contract);
+    if (wanted.contract != group.meta.contract) {
+        changes.push_back(Kind::contract);
+        ingest_.losses().on_contract_changed(group.meta.key);
+    }
     if (!is_same || moves) ingest_.opener().change_contract(group, wanted);
     for (const auto& [guid, writer] : group.writers)
         ingest_.writers().update_qos(group, writer, wanted.contract);

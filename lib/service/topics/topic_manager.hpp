@@ -53,6 +53,8 @@ class TopicManager {
     void tick(Now now);
     [[nodiscard]] MonoTime next_deadline() const;
     void remove_unneeded(const store::EmptyGroups& empty, Now now);
+    // The group was purged or replaced, so it lacks nothing.
+    void on_emptied(GroupHandle handle);
     // The store has a group that is not served: it has refused a removal, or a put has made it.
     void on_group_kept(const store::GroupKept& kept, Now now);
     // Disposes the endpoints, also of an earlier run, that belong to no group.
@@ -66,6 +68,13 @@ class TopicManager {
 
   private:
     void open_dormant(Now now);
+    // Whether the rules in force ask for more durability than the group's writers offer.
+    [[nodiscard]] bool is_too_weak(const GroupKey& key) const;
+    // Stops serving a group that has no samples, and removes it from the store.
+    void remove_empty(const GroupKey& key, ServeVerdict verdict, Now now);
+    // Frees a place under limits.served_groups. False: every open group has had a sample.
+    bool displace_idle_group(Now now);
+    void admit_standby_writers(Now now);
     // Returns whether DDS Security keeps the stored group from being served.
     [[nodiscard]] bool withhold(const GroupKey& key, Now now);
     void open_exact_rules(Now now);
@@ -90,8 +99,10 @@ class TopicManager {
     std::map<GroupKey, GroupMeta> dormant_;  // stored, but not served
     std::set<GroupKey> withheld_;            // of these, those that withhold() has reported
     std::map<std::string, std::vector<TypeGiven>> given_types_;  // by topic
-    MonoTime absent_due_{MonoTime::max()};  // stored writers that are not back count as ended
-    MonoTime owners_due_{MonoTime::max()};  // the same under EXCLUSIVE ownership
+    std::vector<Guid> displaced_;  // writers that are to stand by, once their place is taken
+    MonoTime absent_due_{MonoTime::max()};      // stored writers that are not back count as ended
+    MonoTime owners_due_{MonoTime::max()};      // the same under EXCLUSIVE ownership
+    MonoTime retraction_due_{MonoTime::max()};  // of the endpoints of displaced groups and writers
 };
 
 }  // namespace durability::service

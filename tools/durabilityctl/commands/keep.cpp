@@ -89,9 +89,9 @@ void put_back(const fs::path& file, const std::optional<std::string>& text) {
     }
 }
 
-// A stalled writer or reader does not keep a topic from moving to its storage.
+// Neither a stalled endpoint nor an earlier loss keeps a topic from moving to its storage.
 bool is_store_trouble(TopicState state) {
-    return is_trouble(state) && state != TopicState::stalled;
+    return is_trouble(state) && state != TopicState::stalled && state != TopicState::incomplete;
 }
 
 // After 5 s in one sync the store calls the topic degraded, but the sync may still succeed.

@@ -26,7 +26,10 @@ std::string contract_text(const Contract& contract) {
     if (contract.scope != ContractScope::topic)
         text += fmt::format(" per {}", name(contract.scope));
     if (contract.cleanup_delay != std::chrono::nanoseconds::max()) {
-        text += fmt::format(", {} after its writer", format_duration(contract.cleanup_delay));
+        text +=
+            fmt::format(", {} after {}",
+                        format_duration(contract.cleanup_delay),
+                        contract.cleanup == ContractCleanup::ended ? "its writer" : "a dispose");
     }
     return text;
 }

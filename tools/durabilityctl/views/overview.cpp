@@ -185,7 +185,7 @@ std::string advice_for(const TopicStatus& topic) {
 bool is_trouble(TopicState state) {
     return state == TopicState::failed || state == TopicState::full ||
            state == TopicState::degraded || state == TopicState::damaged ||
-           state == TopicState::stalled;
+           state == TopicState::stalled || state == TopicState::incomplete;
 }
 
 std::string people_name(const std::string& topic) {

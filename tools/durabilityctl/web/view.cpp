@@ -127,7 +127,8 @@ Json late_reader_json(const Guid& guid, const Visit& visit) {
     const ReaderStatus& reader = visit.reader;
     Json json = visit_json(guid, visit);
     const std::string reason = printable(reader.reason, 400);
-    const bool is_done = reader.state == "complete" || reader.state == "unserved";
+    const bool is_done =
+        reader.state == "complete" || reader.state == "unconfirmed" || reader.state == "unserved";
     std::string text = fmt::format("got {} of {}", reader.sent, counted(reader.owed, "message"));
     if (reader.owed == 0) text = reason.empty() ? "missed nothing" : reason;
     for (const UnowedSamples& unowed : reader.not_owed)

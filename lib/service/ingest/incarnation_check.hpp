@@ -1,0 +1,37 @@
+// A writer with a persistence GUID continues its old sequence numbers only if it still has its
+// database. Without that, it uses them again for new samples. Their source timestamps tell the two
+// cases apart, so the writer's history is received once more and compared. Pure.
+#pragma once
+
+#include "model/rtps_time.hpp"
+#include "rtps/received_sample.hpp"
+#include "store/api/commands.hpp"
+
+namespace durability::service {
+
+class IncarnationCheck {
+  public:
+    explicit IncarnationCheck(const store::WriterResumed& stored)
+        : last_(stored.writer.last_safe), newest_(stored.newest), is_exact_(stored.is_exact) {}
+
+    // Whether the store knows the number. The check is over with the first that it does not.
+    [[nodiscard]] bool knows(SequenceNumber number) const { return number <= last_; }
+    [[nodiscard]] SequenceNumber last() const { return last_; }
+    // Whether a sample under a known number is a new one. With nothing stored to compare it with,
+    // it counts as new, because a duplicate ranks below a loss.
+    [[nodiscard]] bool is_new(const rtps::ReceivedSample& sample) const {
+        if (sample.irrelevant || !sample.source_timestamp.valid()) return false;
+        if (!newest_.valid()) return true;
+        const Duration later = to_wall_time(sample.source_timestamp) - to_wall_time(newest_);
+        return later > rounding || (is_exact_ && sample.number == last_ && later < -rounding);
+    }
+
+  private:
+    // The database keeps nanoseconds, and the wire fractions of a second.
+    static constexpr Duration rounding = std::chrono::microseconds{1};
+    SequenceNumber last_;
+    Timestamp newest_;
+    bool is_exact_;
+};
+
+}  // namespace durability::service

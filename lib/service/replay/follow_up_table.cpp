@@ -1,0 +1,192 @@
+#include "service/replay/follow_up_table.hpp"
+
+#include "service/replay/history_search.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <ranges>
+
+namespace durability::service {
+namespace {
+
+// Whether a writer that the daemon found at `found` may have written before the reader was served.
+bool may_precede(const SourceWriter& writer, MonoTime found, const Now& served) {
+    if (found < served.mono) return false;
+    const bool has_local_clock = writer.is_synchronized && writer.location.is_local;
+    const Duration tolerance = has_local_clock ? Duration{} : clock_tolerance;
+    if (writer.first_written.valid() &&
+        to_wall_time(writer.first_written) < served.wall + tolerance)
+        return true;
+    return !writer.is_synchronized && found < after(served.mono, Timing::periodic_repair);
+}
+
+}  // namespace
+
+FollowUp& FollowUpTable::for_sending(const LateReader& reader) {
+    FollowUp& follow_up = readers_[reader.data.guid];
+    Doubts& doubts = follow_up.pending();
+    if (!doubts.samples_seen) doubts.samples_seen = reader.claim.samples_seen;
+    const Claim& claim = reader.claim;
+    doubts.is_likely = doubts.is_likely || (!claim.rule.drops_older() &&
+                                            (claim.has_other_input || claim.has_rival_groups));
+    return follow_up;
+}
+
+void FollowUpTable::add(const action::Doubt& doubt) {
+    Doubts& doubts = readers_[doubt.reader].pending();
+    doubts.contenders.insert(doubt.contenders.begin(), doubt.contenders.end());
+    doubts.unknown_after = std::min(doubts.unknown_after, doubt.unknown_after);
+    doubts.from = 0;
+    doubts.is_likely = true;
+    due_.set(doubt.reader, MonoTime::min());
+}
+
+bool FollowUpTable::on_acknowledged(const Guid& reader, Now now) {
+    const auto found = readers_.find(reader);
+    if (found == readers_.end()) return true;
+    step(reader, found->second, now);
+    return found->second.is_idle();
+}
+
+void FollowUpTable::on_unmatched(const Guid& reader) {
+    const bool stays = !deliveries_.of_reader(reader).empty() && readers_.contains(reader);
+    due_.set(reader, stays ? MonoTime::min() : MonoTime::max());
+    if (!stays) readers_.erase(reader);
+}
+
+bool FollowUpTable::is_idle(const Guid& reader) const {
+    const auto found = readers_.find(reader);
+    return found == readers_.end() || found->second.is_idle();
+}
+
+// --- writers
+
+template <class Visit>
+void FollowUpTable::for_topic(const std::string& topic, const Visit& visit) {
+    if (readers_.empty()) return;
+    for (const Delivery* delivery : deliveries_.of_topic(topic)) {
+        for (const auto& [guid, reader] : delivery->readers()) {
+            if (const auto found = readers_.find(guid); found != readers_.end())
+                visit(reader, found->second);
+        }
+    }
+}
+
+void FollowUpTable::on_writer_found(const SourceWriter& writer, MonoTime now) {
+    if (writer.samples == 0) unchecked_.try_emplace(writer.data.guid, now);
+}
+
+void FollowUpTable::on_writer_answered(const SourceWriter& writer, SequenceNumber last) {
+    for_topic(writer.data.topic, [&](const LateReader&, FollowUp& follow_up) {
+        follow_up.on_answer(writer.data.guid, last);
+    });
+}
+
+void FollowUpTable::on_writer_ended(const EndedWriter& ended) {
+    unchecked_.erase(ended.writer);
+    for_topic(ended.group->meta.key.topic,
+              [&](const LateReader&, FollowUp& follow_up) { follow_up.on_end(ended.writer); });
+}
+
+void FollowUpTable::on_committed(const Guid& writer) {
+    const auto unchecked = unchecked_.find(writer);
+    if (unchecked == unchecked_.end()) return;
+    const ServedGroup* const group = context_.groups.of_writer(writer);
+    const SourceWriter* const source = group == nullptr ? nullptr : &group->writers.at(writer);
+    if (source != nullptr && source->samples == 0) return;
+    const MonoTime found = unchecked_.extract(unchecked).mapped();
+    if (source == nullptr) return;
+    for_topic(source->data.topic, [&](const LateReader& reader, FollowUp& follow_up) {
+        const auto& served = follow_up.served();
+        const bool is_unordered =
+            follow_up.take_silent(writer) || (served && may_precede(*source, found, *served));
+        if (!is_unordered || !facts_.live_range(*source, reader)) return;
+        follow_up.pending().overtaken.insert(source->source);
+        add({.reader = reader.data.guid, .contenders = {source->source}});
+    });
+}
+
+// --- checks
+
+bool FollowUpTable::has_unacknowledged(const Guid& reader) const {
+    return std::ranges::any_of(deliveries_.of_reader(reader), [&](const auto& match) {
+        return facts_.first_unacknowledged(match.key, reader).has_value();
+    });
+}
+
+void FollowUpTable::tick(Now now) {
+    for (const Guid& reader : due_.take(now.mono))
+        step(reader, readers_.at(reader), now);
+}
+
+void FollowUpTable::step(const Guid& reader, FollowUp& follow_up, Now now) {
+    const Delivery& delivery = *deliveries_.find(deliveries_.of_reader(reader).at(0).key);
+    const LateReader& late = delivery.readers().at(reader);
+    const Handover::Evidence evidence = evidence_for(facts_, late);
+    while (!follow_up.is_idle()) {
+        if (!follow_up.is_checking()) {
+            if (has_unacknowledged(reader)) return;
+            begin_check(delivery, late, follow_up, now);
+        }
+        const auto due = follow_up.waits_until(evidence, context_.timing().writer_answer, now.mono);
+        if (due) return due_.set(reader, *due);
+        end_check(delivery, late, follow_up);
+    }
+}
+
+void FollowUpTable::begin_check(const Delivery& delivery,
+                                const LateReader& reader,
+                                FollowUp& follow_up,
+                                Now now) {
+    FollowUp::Fences fences;
+    for (const ServedGroup* group : context_.groups.of_topic(delivery.group().meta.key.topic)) {
+        for (const auto& [guid, writer] : group->writers) {
+            if (!facts_.live_range(writer, reader)) continue;
+            fences[guid] = {writer.source};
+            probes_.push_back(guid);
+        }
+    }
+    follow_up.begin_check(std::move(fences), now);
+}
+
+void FollowUpTable::end_check(const Delivery& delivery,
+                              const LateReader& reader,
+                              FollowUp& follow_up) {
+    const ServedGroup& group = delivery.group();
+    const Handover::Evidence evidence = evidence_for(facts_, reader);
+    const bool is_overtaken =
+        !group.meta.key.keyed && !reader.rule.is_per_writer && follow_up.has_later_sample(evidence);
+    const auto doubts = std::make_shared<Doubts>(follow_up.end_check(evidence));
+    for (const Guid& writer : follow_up.silent())
+        unchecked_.try_emplace(writer, MonoTime::min());
+    if (goes_by_frames(group)) resolve_frames(group, reader, *doubts);
+    const bool is_needed =
+        !is_overtaken &&
+        (doubts->is_likely ||
+         doubts->samples_seen != context_.groups.samples_taken(group.meta.key.topic));
+    const Guid guid = reader.data.guid;
+    for (const DeliveryTable::Match& match : deliveries_.of_reader(guid)) {
+        Delivery& one = *deliveries_.find(match.key);
+        one.on_checked(guid, is_needed ? doubts : nullptr, follow_up.is_idle());
+        deliveries_.wake(one);
+    }
+}
+
+void FollowUpTable::resolve_frames(const ServedGroup& group,
+                                   const LateReader& reader,
+                                   Doubts& doubts) const {
+    std::map<Guid, std::set<std::string>> by_source;
+    for (const auto& [frame, source] : doubts.frames)
+        by_source[source].insert(frame);
+    for (const Guid& source : doubts.contenders)
+        by_source[source].merge(facts_.frames_of(source));
+    for (const auto& [source, frames] : by_source) {
+        for (const auto& [frame, newer] : facts_.newer_frames(group, source, frames, reader)) {
+            doubts.overtaken.insert(newer);
+            doubts.from = 0;
+            doubts.is_likely = true;
+        }
+    }
+}
+
+}  // namespace durability::service

@@ -1,0 +1,41 @@
+// Which samples a keyed KEEP_LAST writer still holds. Its HEARTBEAT names only the first and the
+// last, and between those it has dropped the older samples of busy instances. Pure.
+#pragma once
+
+#include "model/sequence_number.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+namespace durability::service {
+
+// What is known of a writer's depth for each instance.
+struct WriterDepth {
+    std::size_t at_least{1};
+    bool is_exact{false};  // Fast DDS announces no history
+};
+
+class HeldSamples {
+  public:
+    explicit HeldSamples(WriterDepth depth) : depth_(depth) {}
+
+    // For each stored sample of the writer. A number below an earlier one is ignored.
+    void note(std::uint64_t instance, SequenceNumber number);
+    // Whether the writer was certain to hold the sample when it announced that range.
+    [[nodiscard]] bool holds(SequenceRange announced,
+                             std::uint64_t instance,
+                             SequenceNumber number) const;
+
+  private:
+    [[nodiscard]] std::size_t count(std::uint64_t instance, SequenceRange range) const;
+    [[nodiscard]] std::size_t depth_in(SequenceRange announced) const;
+
+    WriterDepth depth_;
+    std::vector<std::pair<SequenceNumber, std::uint64_t>> instances_;         // ascending
+    std::unordered_map<std::uint64_t, std::vector<SequenceNumber>> numbers_;  // by instance
+};
+
+}  // namespace durability::service
