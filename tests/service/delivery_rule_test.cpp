@@ -14,6 +14,7 @@ namespace delivery_rule_test {
 using namespace durability;
 using namespace durability::service;
 using namespace std::chrono_literals;
+using Kind = OrderingRule::Kind;
 
 namespace {
 
@@ -90,10 +91,16 @@ struct Reader : Claim {
         sources[writer(which)] = source;
         return *this;
     }
-    // KEEP_LAST 1, ordered by reception; a living writer gave it a value of that second.
+    // Under KEEP_LAST; a living writer's backlog gave it a value of that second.
     Reader had_newer(std::int32_t second, std::uint64_t instance = store::unkeyed_instance) && {
-        latest_arrival_wins = true;
-        newer.note(instance, Timestamp{second, 0});
+        rule.kind = Kind::newest_only;
+        last_word.note(instance,
+                       service::value_of(LiveSample{
+                           nullptr, {writer(9), {}}, instance, Timestamp{second, 0}, true}));
+        return *this;
+    }
+    Reader beside_unrecorded_writer() && {
+        has_unrecorded_writer = true;
         return *this;
     }
     // The writer ended before the two need have met, at that arrival.
@@ -267,6 +274,18 @@ TEST_CASE("each stored sample is owed to a late reader, or there is one reason w
          Stored(5, 1, 5).timeless(),
          new_reader().had_newer(200),
          Verdict::owed},
+        {"a writer that is not recorded may have a newer one",
+         {5, 1, 5},
+         new_reader().beside_unrecorded_writer(),
+         Verdict::unrecorded},
+        {"its node has started again",
+         {5, 1, 5},
+         new_reader().with(1, {.has_successor = true}),
+         Verdict::superseded},
+        {"observed, and no kept value is older",
+         {5, 1, 5},
+         new_reader().with(1, {.is_observed = true}),
+         Verdict::observed},
     };
     std::array<int, verdict_count> seen{};
     for (const Row& row : rows) {
@@ -279,7 +298,7 @@ TEST_CASE("each stored sample is owed to a late reader, or there is one reason w
 }
 
 TEST_CASE("what is owed comes in order of arrival, and is decided on page by page") {
-    const Reader reader = new_reader().writer_sends(1, 2, 3);
+    Reader reader = new_reader().writer_sends(1, 2, 3);
     Decision decision;
     decide(std::vector<store::ListedSample>{Stored(1, 1, 1), Stored(2, 1, 2)}, reader, decision);
     decide(
@@ -304,23 +323,71 @@ TEST_CASE("what a living writer has sent is promised no more") {
 }
 
 TEST_CASE("a history is looked through first where later samples count") {
-    const auto depends = [](Reader reader, bool latest_arrival_wins) {
-        reader.latest_arrival_wins = latest_arrival_wins;
-        return reader.depends_on_later();
-    };
-    CHECK(depends(new_reader().writer_sends(2, 1, 9), true));
-    CHECK_FALSE(depends(new_reader().writer_sends(2, 1, 9), false));
-    CHECK_FALSE(depends(new_reader().writer_sends(2, 1, 0), true));
-    CHECK_FALSE(depends(new_reader(), true));
+    Reader reader = new_reader().with(1, {});
+    reader.rule.kind = Kind::newest_only;
+    CHECK_FALSE(reader.depends_on_later());
+    reader.has_other_input = true;
+    CHECK(reader.depends_on_later());
+    reader.rule.kind = Kind::log_to_newest;
+    CHECK_FALSE(reader.depends_on_later());
+}
 
-    // Of several that the living writer gives, the newest counts; what the daemon gives does not.
-    Reader reader = new_reader().writer_sends(2, 1, 2);
-    reader.latest_arrival_wins = true;
-    const std::vector<store::ListedSample> given{Stored(4, 2, 1).at(150), Stored(6, 2, 2).at(120)};
-    note_newer(given, reader);
-    note_newer(std::vector<store::ListedSample>{Stored(7, 2, 3).at(900)}, reader);
-    CHECK(judge(Stored(5, 1, 5).at(140), reader) == Verdict::superseded);
-    CHECK(judge(Stored(5, 1, 5).at(160), reader) == Verdict::owed);
+TEST_CASE("a live writer's newest sample outdates its older ones, but not in a log") {
+    const Kind kind = GENERATE(Kind::newest_only, Kind::log_to_newest);
+    Reader reader = new_reader().with(1, {.is_live = true}).writer_sends(1, 3, 3);
+    reader.rule.kind = kind;
+    const std::vector<store::ListedSample> stored{
+        Stored(1, 1, 1), Stored(2, 1, 2), Stored(3, 1, 3)};
+    Decision decision;
+    note_newer(stored, reader);
+    decide(stored, reader, decision);
+    CHECK(decision.count(Verdict::owed) == (kind == Kind::newest_only ? 0 : 2));
+}
+
+TEST_CASE("the newest value is sent again if an older one may have followed it") {
+    struct Row {
+        const char* what;
+        Kind kind;
+        std::int64_t fence;
+        Stored newest;
+        bool is_sent;
+    };
+    const std::vector<Row> rows{
+        {"written before the acknowledgement", Kind::newest_only, 2, {12, 2, 2}, true},
+        {"written after it", Kind::newest_only, 1, {12, 2, 2}, false},
+        {"a KEEP_LAST reader of a log", Kind::log_to_newest, 2, {12, 2, 2}, true},
+        {"a KEEP_ALL reader has every value", Kind::log, 2, {12, 2, 2}, false},
+        {"but its instance must end disposed", Kind::log, 2, Stored(12, 2, 2).disposes(), true},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.what);
+        Reader reader = Reader({}).with(1, {}).with(2, {.is_live = true, .is_heard = true});
+        reader.rule.kind = row.kind;
+        const std::vector<store::ListedSample> stored{
+            Stored(5, 1, 5), Stored(11, 2, 1), row.newest};
+        reader.doubts.push_back(std::make_shared<Doubts>(
+            Doubts{.sent = {{store::unkeyed_instance, reader.value_of(stored.front())}},
+                   .fences = {{writer(2), SequenceNumber{row.fence}}}}));
+        Decision decision;
+        note_newer(stored, reader);
+        decide(stored, reader, decision);
+        CHECK(decision.owed ==
+              (row.is_sent ? std::vector<ArrivalRange>{{12, 12}} : std::vector<ArrivalRange>{}));
+        CHECK(decision.resent == decision.owed.size());
+    }
+}
+
+TEST_CASE("a log has no hole where a keyed writer has dropped samples inside its range") {
+    Reader reader = new_reader().with(1, {.is_live = true}).writer_sends(1, 1, 4);
+    reader.held.emplace(writer(1), HeldSamples({}));
+    const std::vector<store::ListedSample> stored{Stored(1, 1, 1).of_instance(7),
+                                                  Stored(2, 1, 2).of_instance(8),
+                                                  Stored(3, 1, 3).of_instance(8),
+                                                  Stored(4, 1, 4).of_instance(8)};
+    Decision decision;
+    note_newer(stored, reader);
+    decide(stored, reader, decision);
+    CHECK(decision.owed == std::vector<ArrivalRange>{{2, 3}});
 }
 
 TEST_CASE("a newer value has the last word") {
@@ -331,7 +398,7 @@ TEST_CASE("a newer value has the last word") {
         bool is_crash_cover;
         Verdict verdict;
     };
-    const SourceStanding live{.is_live = true};
+    const SourceStanding live{.is_live = true, .heard_after = 0};
     const Row rows[] = {
         {"a live writer's newer value", Stored(6, 2, 1).at(200), live, false, Verdict::superseded},
         {"with a clock that is behind", Stored(6, 2, 1).at(1), live, false, Verdict::superseded},
@@ -353,14 +420,18 @@ TEST_CASE("a newer value has the last word") {
          {.is_copy = true},
          false,
          Verdict::superseded},
-        {"the same writer's", {11, 1, 6}, {}, false, Verdict::owed},
+        {"the same writer's, which the reader has", {11, 1, 6}, {}, false, Verdict::superseded},
+        {"the same writer's, replayed behind", {6, 1, 6}, {}, false, Verdict::owed},
     };
     for (const Row& row : rows) {
         CAPTURE(row.what);
         Reader reader = new_reader().with(1, {}).with(2, row.writer);
-        reader.newest_wins = true;
+        reader.rule = {.kind = Kind::newest_only, .live_overrides = row.is_crash_cover};
         reader.is_crash_cover = row.is_crash_cover;
-        note_newer(std::vector<store::ListedSample>{row.other}, reader);
+        const std::vector<store::ListedSample> other{row.other};
+        Decision decision;
+        note_newer(other, reader);
+        decide(other, reader, decision);
         CHECK(name(judge(Stored(5, 1, 5), reader)) == name(row.verdict));
     }
 }
@@ -379,8 +450,7 @@ TEST_CASE("what a living router sends in the name of a writer is the router's sh
     CHECK(decision.promised == promised);
 
     // A newer value from the router makes older ones late.
-    reader.latest_arrival_wins = true;
-    CHECK(reader.depends_on_later());
+    reader.rule.kind = Kind::newest_only;
     note_newer(retained, reader);
     Decision ordered;
     decide(retained, reader, ordered);

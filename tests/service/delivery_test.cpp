@@ -27,6 +27,11 @@ struct Facts : DeliveryFacts {
                                                const LateReader&) const override {
         return {};
     }
+    std::optional<Overlap::Window> overlap_window(const SourceWriter&,
+                                                  const LateReader&) const override {
+        return {};
+    }
+    bool has_unrecorded_writer(const LateReader&) const override { return false; }
     WriterEvidence evidence(const Guid&, const LateReader&, MonoTime) const override { return {}; }
     SourceStanding standing(const ServedGroup&, const Guid&, const LateReader&) const override {
         return source;
@@ -87,7 +92,7 @@ struct Bench : test::ServiceContext {
                 sent.push_back(range);
             delivery.on_saved(prepare->ticket, now.mono);
         } else if (std::holds_alternative<action::Begin>(asked)) {
-            delivery.on_delivered(reader_id);
+            delivery.on_delivered(reader_id, true);
         } else if (std::holds_alternative<action::StartHold>(asked)) {
             facts.hold = now.mono + 3s;
         }
@@ -95,7 +100,7 @@ struct Bench : test::ServiceContext {
     // The writer publishes and ends while the reader is unreachable.
     void miss_a_sample() {
         stored.push_back({2, {source_id, SequenceNumber{2}}});
-        delivery.on_writer_ended({&group, source_id, source_id, now.mono});
+        delivery.on_writer_ended({&group, source_id, source_id, now.mono}, now.mono);
         delivery.on_reader_answered(reader_id, now.mono, now.mono);
         now.mono += 5s;
         run();

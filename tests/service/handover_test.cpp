@@ -104,15 +104,15 @@ TEST_CASE("a clean exit causes a resend only if the daemon's acknowledgement may
     CHECK(handover.resends().empty() == (lives == 1s));
 }
 
-TEST_CASE("samples that a writer drops within the discovery gap are resent") {
+TEST_CASE("a writer contends once, when its gap is over or it has ended") {
+    const Duration lives = GENERATE(500ms, 1'500ms);
     Pair pair;
     pair.handover.open_gap(
-        writer,
-        {.source = writer, .since = start, .until = start + 1s, .evictable = SequenceNumber{2}});
-    pair.run_for(1s);
-    const SequenceRange evicted = pair.handover.take_resends().evicted.at(writer);
-    CHECK(evicted.first.value == 2);
-    CHECK(evicted.last.value == 4);
+        writer, {.source = writer, .since = start, .until = start + 1s, .contends = true});
+    pair.run_for(lives);
+    CHECK(pair.handover.take_contenders().contains(writer) == (lives > 1s));
+    pair.crash();
+    CHECK(pair.handover.take_contenders().contains(writer) == (lives < 1s));
 }
 
 TEST_CASE("an ended writer's samples are resent only after an outage of the reader") {

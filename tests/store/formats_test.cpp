@@ -75,11 +75,13 @@ Lines listing(const std::string& name) {
 
 }  // namespace
 
-TEST_CASE("stores of formats 1 and 2 open whole, and stay whole when their writers return") {
+TEST_CASE("stores of the releases open whole, and stay whole when their writers return") {
     const std::string name = GENERATE("released/b994c7c/store-sigterm",
                                       "released/b994c7c/store-sigkill",
                                       "released/abe10f1/store-sigterm",
-                                      "released/abe10f1/store-sigkill");
+                                      "released/abe10f1/store-sigkill",
+                                      "released/04dbdaa/store-sigterm",
+                                      "released/04dbdaa/store-sigkill");
     CAPTURE(name);
     Unpacked old(name);
     CHECK(old.samples_on_disk() == listing(name));

@@ -48,7 +48,7 @@ class RetentionModel {
         while (item.instance && values_of(item.instance) >= smallest())
             remove_oldest_of(item.instance);
         remove_leading_operations(item.instance);
-        while (items.size() >= contract_.max_samples)
+        while (has_too_many(1))
             items.pop_front();
         while (bytes() + item.bytes > contract_.max_bytes)
             items.pop_front();
@@ -74,7 +74,7 @@ class RetentionModel {
                 break;
             }
         }
-        while (items.size() > contract_.max_samples)
+        while (has_too_many(0))
             items.pop_front();
         while (bytes() > contract_.max_bytes)
             items.pop_front();
@@ -97,6 +97,13 @@ class RetentionModel {
     std::list<Item> items;
 
   private:
+    // max_samples bounds the values and the operations separately.
+    [[nodiscard]] bool has_too_many(std::uint64_t more_values) const {
+        const auto operations = static_cast<std::uint64_t>(
+            std::ranges::count_if(items, [](const Item& item) { return item.operation != 0; }));
+        return std::max(items.size() - operations + more_values, operations) >
+               contract_.max_samples;
+    }
     [[nodiscard]] std::uint64_t count_of(std::optional<std::uint32_t> instance) const {
         return static_cast<std::uint64_t>(
             std::count_if(items.begin(), items.end(), [&](const Item& other) {
@@ -124,8 +131,7 @@ class RetentionModel {
         if (no_room) return true;
         items.push_back(item);
         if (contract_.history == ContractHistory::keep_all) return true;
-        while (items.size() > contract_.max_samples ||
-               (items.size() > 1 && bytes() > contract_.max_bytes))
+        while (has_too_many(0) || (items.size() > 1 && bytes() > contract_.max_bytes))
             items.pop_front();
         return true;
     }
