@@ -2,11 +2,15 @@
 #include "store_world.hpp"
 
 #include "base/sha256.hpp"
+#include "service/core/identity.hpp"
+#include "service/ingest/loss_table.hpp"
+#include "service/ros/publisher_table.hpp"
 #include "store/fs/posix_file_system.hpp"
 #include "store/store_reader.hpp"
 #include "support/places.hpp"
 #include "support/process.hpp"
 #include "support/scratch_folder.hpp"
+#include "support/service_context.hpp"
 
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
@@ -116,6 +120,35 @@ TEST_CASE("a store of format 4 opens with its protection, and completes its put"
     const auto reader =
         StoreReader::open(stored.files, world.options.disk_directory, "", {}, world.out);
     CHECK(reader.value()->content("t")->description().writers.at(0).node == "/map_server");
+    CHECK(world.count(EventKind::CorruptLog) + world.count(EventKind::ForeignFile) == 0);
+}
+
+TEST_CASE("a store of format 5 opens with its disposes, its loss and its reader's open order") {
+    Unpacked stored("store/formats/format-5");
+    StoreWorld& world = stored.world;
+    const OpenedGroup table = world.opened("table");
+    CHECK(table.meta.contract.cleanup == ContractCleanup::disposed);
+    CHECK(world.opened("quiet").meta.disable_positive_acks);
+    const std::vector<Kept> kept = world.kept(table.handle);
+    REQUIRE(numbers_of(kept) == std::vector<std::int64_t>{2, 3, 4, 5});
+    CHECK(kept.back().lifecycle == Lifecycle::dispose);
+
+    ServiceContext daemon;
+    service::LossTable losses(daemon.context);
+    service::PublisherTable publishers(daemon.context, false);
+    for (const Record& record : world.store->records(RecordKind::identity)) {
+        losses.restore(record);
+        publishers.restore(record);
+    }
+    CHECK(losses.all().at(table.meta.key).limit == "max_instances");
+    CHECK(publishers.of(kept.back().writer).autodisposed_at.value == 3);
+    CHECK(publishers.of(kept.back().writer).is_synchronized);
+    CHECK(std::ranges::any_of(world.store->records(RecordKind::readers), [](const Record& record) {
+        const auto process = service::decode_covered(record.key, record.value);
+        return process && std::ranges::any_of(process->readers, [](const auto& reader) {
+                   return reader.second.unordered_after.has_value();
+               });
+    }));
     CHECK(world.count(EventKind::CorruptLog) + world.count(EventKind::ForeignFile) == 0);
 }
 
