@@ -32,6 +32,14 @@ std::string option_of(const std::string& limit) {
     return limit.starts_with("limits.") ? limit : "contract." + limit;
 }
 
+// 0 for a limit that is not part of a contract.
+std::uint64_t limit_in(const Contract& contract, std::string_view limit) {
+    if (limit == "max_samples") return contract.max_samples;
+    if (limit == "max_instances") return contract.max_instances;
+    if (limit == "max_samples_per_instance") return contract.max_samples_per_instance;
+    return limit == "max_bytes" ? contract.max_bytes : 0;
+}
+
 std::string cure_of_limit(const std::string& limit) {
     if (limit.starts_with("limits.")) return fmt::format("raise {}, and write them again", limit);
     // The defaults of the two are equal, so the other would be reached next.
@@ -140,16 +148,21 @@ void LossTable::count_value(const ServedGroup& group, const Guid& writer, bool i
     const auto found = losses_.find(group.meta.key);
     if (found == losses_.end()) return;
     Loss& loss = found->second;
-    // The writer is back to deliver the rest, or its successor has started without a loss.
-    const bool is_cured = is_first && !loss.is_by_limit() &&
-                          (loss.writer == writer ? loss.cause == Loss::Cause::writer_ended ||
-                                                       loss.cause == Loss::Cause::never_matched
-                                                 : !group.writers.contains(loss.writer));
+    // The writer is back to deliver the rest, or its successor writes the state anew. The hole in
+    // a log stays.
+    const bool is_back = loss.writer == writer && (loss.cause == Loss::Cause::writer_ended ||
+                                                   loss.cause == Loss::Cause::never_matched);
+    const bool is_succeeded = !group.writers.contains(loss.writer) &&
+                              group.meta.contract.history == ContractHistory::keep_last;
+    const bool is_cured = is_first && !loss.is_by_limit() && (is_back || is_succeeded);
     if (is_cured || (loss.replaced_after > 0 && --loss.replaced_after == 0)) clear(group.meta.key);
 }
 
-void LossTable::on_contract_changed(const GroupKey& key) {
-    if (const Loss* const loss = find(key); loss != nullptr && loss->is_by_limit()) clear(key);
+void LossTable::on_contract_changed(const GroupMeta& before, const Contract& contract) {
+    const Loss* const loss = find(before.key);
+    if (loss != nullptr && loss->is_by_limit() &&
+        limit_in(contract, loss->limit) > limit_in(before.contract, loss->limit))
+        clear(before.key);
 }
 
 void LossTable::clear(const GroupKey& key) {

@@ -47,8 +47,8 @@ class LossTable {
     void on_value(const ServedGroup& group, const Guid& writer, bool is_first) {
         if (!losses_.empty()) count_value(group, writer, is_first);
     }
-    // The operator has changed the contract, which is the cure for a loss at its limits.
-    void on_contract_changed(const GroupKey& key);
+    // The operator has changed the group's contract. A higher limit is the cure for a loss at it.
+    void on_contract_changed(const GroupMeta& before, const Contract& contract);
     // The group was purged or replaced.
     void clear(const GroupKey& key);
     // The empty group is removed. Its loss is still reported, until the daemon stops.

@@ -78,7 +78,7 @@ void TopicManager::open_dormant(Now now) {
         if (!is_too_weak(key)) {
             const ResolvedContract wanted =
                 resolve(rule, meta.qos.durability_service, context_.config.default_contract);
-            if (wanted.contract != meta.contract) ingest_.losses().on_contract_changed(key);
+            ingest_.losses().on_contract_changed(meta, wanted.contract);
             wanted.apply_to(meta);
             meta.storage = storage_of_stored(rule, meta);
         }
@@ -264,7 +264,7 @@ std::vector<TopicEffect::Kind> TopicManager::apply_rule(ServedGroup& group, cons
                          wanted.source == group.meta.contract_source;
     if (wanted.contract != group.meta.contract) {
         changes.push_back(Kind::contract);
-        ingest_.losses().on_contract_changed(group.meta.key);
+        ingest_.losses().on_contract_changed(group.meta, wanted.contract);
     }
     if (!is_same || moves) ingest_.opener().change_contract(group, wanted);
     for (const auto& [guid, writer] : group.writers)
