@@ -219,8 +219,8 @@ const std::array rows{
            "Remote readers. Further ones are ignored.",
            [](Target t) -> Slot { return &t.config->limits.remote_readers; }},
     Option{"limits.served_groups", Type::number, {1, 100'000}, {},
-           "Topics that are kept, counted for each type, partition and QoS. Further ones wait "
-           "until a topic is empty and has no writer.",
+           "Topics that are kept, counted for each type, partition and QoS. A topic that has "
+           "never had a sample gives way to one with data. Further ones wait.",
            [](Target t) -> Slot { return &t.config->limits.served_groups; }, Reload::live},
     Option{"limits.matches", Type::number, {1, 10 * million}, {},
            "Pairs of a kept topic and a reader. Further readers get no history.",

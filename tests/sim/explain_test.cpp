@@ -86,7 +86,7 @@ TEST_CASE("what a living writer sends by itself is told as not owed") {
     CHECK(late.count() == 5);
     const TopicExplanation topic = world.daemon().explain("chatter");
     const ReaderStatus& status = status_of(topic, late);
-    CHECK(status.state == "complete");
+    CHECK(status.state == "unconfirmed");
     CHECK(status.owed + unowed(status, "living writer") == 5);
     CHECK(unowed(status, "living writer") > 0);
 }

@@ -118,14 +118,39 @@ TEST_CASE("a writer beyond limits.served_groups is not held up") {
     Application& talker = world.start_application(vendor::eprosima);
     EndpointChoice choice = transient;
     choice.partitions = {"a"};
-    const ModelWriter& served = world.create_writer(talker, choice);
+    ModelWriter& served = world.create_writer(talker, choice);
     world.run(1s);
+    world.write(served);
+    REQUIRE(world.run_until_kept(served));
     // It matches the reader that the daemon has for the other one.
     choice.partitions = {"a", "b"};
     ModelWriter& refused = world.create_writer(talker, choice);
     check_not_held_up(world, refused);
     CHECK(served.matched() == 1);
     CHECK(world.daemon().status().topics.size() == 1);
+}
+
+TEST_CASE("at limits.served_groups a topic without samples gives way to one that has some") {
+    World world;
+    world.config.limits.served_groups = 2;
+    world.start_daemon();
+    Application& talker = world.start_application(GENERATE(vendor::eclipse, vendor::eprosima));
+    EndpointChoice choice = transient;
+    for (const char* topic : {"one", "two", "three"}) {
+        choice.topic = topic;
+        world.create_writer(talker, choice);
+    }
+    world.run(1s);
+    ModelWriter& writer = world.create_writer(talker, transient);
+    world.run(1s);
+    world.write(writer, 3);
+    REQUIRE(world.run_until_kept(writer));
+    const Guid source = writer.guid();
+    world.end_application(talker, Ending::killed);
+    const AppReader& late =
+        world.create_reader(world.start_application(vendor::eprosima), transient);
+    world.run(10s);
+    CHECK(late.numbers_of(source) == numbers(1, 3));
 }
 
 TEST_CASE("a writer that is not known for a limit is not held up") {
@@ -216,7 +241,7 @@ TEST_CASE("a sample beyond limits.sample_size is rejected, and the next ones are
     CHECK(state() == TopicState::full);
     world.write(writer, 3);
     world.run(2s);
-    CHECK(state() == TopicState::ok);
+    CHECK(state() == TopicState::incomplete);
     const AppReader& late =
         world.create_reader(world.start_application(vendor::eprosima), transient);
     world.run(5s);

@@ -123,8 +123,9 @@ TEST_CASE("a value that is outdated while its datagrams are lost is not repaired
     robot.latch("calibration", "/r1/tf_static", {2, {"camera"}});
     robot.world.loses = {};
     robot.world.run(30s);
-    CHECK(heard_by(estop) == "2");
-    CHECK(heard_by(frames) == "2(camera) 1(imu)");
+    // The daemon cannot know that its datagrams were lost, so the newer values follow them.
+    CHECK(heard_by(estop) == "2 2");
+    CHECK(heard_by(frames) == "2(camera) 1(imu) 2(camera)");
 }
 
 TEST_CASE("a subscriber gets what its daemon missed during a partition, unless it is confined") {

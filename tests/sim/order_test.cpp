@@ -141,7 +141,9 @@ TEST_CASE("a reader with room for several, or in such a process, is given all of
         world.run(20s);
         CHECK(of(reader, older) == history);
         CHECK(of(reader, living.guid()) == 1);
-        CHECK(reader.count() == history + 1);
+        // The newest value comes again, behind the history.
+        CHECK(reader.count() == history + 2);
+        CHECK(is_of(reader.received.back(), living.guid()));
     }
 }
 

@@ -40,7 +40,10 @@ void Ingest::on_writer_found(const discovery::EndpointData& writer, Now now) {
     ServedGroup* group = nullptr;
     if (candidate.verdict == ServeVerdict::serve) {
         ++changes_;
-        group = opener_.open_for(writer, admission_.key_for(writer), now);
+        const GroupKey key = admission_.key_for(writer);
+        // The limit was reported when the writer went on standby.
+        const bool is_refused = standby_.all().contains(writer.guid) && opener_.is_full();
+        group = is_refused ? context_.groups.find(key) : opener_.open_for(writer, key, now);
         if (group == nullptr) candidate.verdict = ServeVerdict::no_room;
     }
     if (candidate.verdict == ServeVerdict::no_room && opener_.has_idle_group()) {

@@ -27,13 +27,14 @@ std::string_view likely_causes(const discovery::ParticipantData& data) {
 
 }  // namespace
 
-// The client of a discovery server tells its endpoints to the server. A participant that waits for
-// admission has reports of its own.
+// The client of a discovery server tells its endpoints to the server. A secured participant that is
+// not admitted has reports of its own.
 bool DeafPeers::is_deaf(const discovery::RemoteParticipant& remote) const {
     const GuidPrefix& prefix = remote.data.guid.prefix;
     return remote.confirmed && !remote.is_client() &&
            remote.data.server_role == discovery::ServerRole::none &&
            remote.admission != discovery::Admission::pending &&
+           (!remote.data.is_secured || remote.admission != discovery::Admission::unauthenticated) &&
            (!has_endpoint_discovery(remote.data) || !ingest_.sedp().is_heard(prefix));
 }
 

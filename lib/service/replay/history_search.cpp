@@ -83,9 +83,8 @@ void HistorySearch::add(LateReader& reader, const DeliveryFacts& facts, Arrival 
     const std::vector<const ServedGroup*> rivals = facts.rivals(*group_, reader);
     claim.has_rival_groups = rivals.size() > 1;
     claim.has_other_input = reader.has_decided || reader.was_served_before();
-    claim.has_unrecorded_writer = newest_value_wins(*group_) && !goes_by_frames(*group_) &&
-                                  !claim.is_crash_cover && !reader.is_daemon() &&
-                                  facts.has_unrecorded_writer(reader);
+    claim.has_unrecorded_writer = newest_value_wins(*group_) && !claim.is_crash_cover &&
+                                  !reader.is_daemon() && facts.has_unrecorded_writer(reader);
     // A source that has moved between groups is judged by this one.
     for (const ServedGroup* group : rivals) {
         if (group != group_) add_sources(*group, reader, facts);
