@@ -132,9 +132,16 @@ TEST_CASE("endpoints in a public capture of RTI Connext are read") {
 
 TEST_CASE("a writer with every policy survives the way there and back") {
     const EndpointData data = full_writer();
-    const auto decoded = decode(encode_endpoint(data));
+    const auto decoded = decode(encode_endpoint(data), vendor::own);
     REQUIRE(decoded.has_value());
     CHECK(*decoded == data);
+}
+
+TEST_CASE("a Cyclone DDS writer has autodispose unless it announces otherwise") {
+    CHECK(decode(list(writer_guid)).value().autodispose);
+    CHECK_FALSE(decode(list(writer_guid, "03800400 00000000")).value().autodispose);
+    CHECK_FALSE(decode(list(reader_guid)).value().autodispose);
+    CHECK_FALSE(decode(list(writer_guid), vendor::eprosima).value().autodispose);
 }
 
 TEST_CASE("a reader with every policy survives the way there and back") {

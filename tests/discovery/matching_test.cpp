@@ -422,6 +422,25 @@ TEST_CASE("a partition pattern never matches a pattern") {
     CHECK(partitions({"cell[1]"}, {"cell[1]"}));
 }
 
+TEST_CASE("the example of a pattern is a name that matches it") {
+    for (const char* pattern : {"*", "p*", "?", "a?b*c", "cell[1-3]*", "[!a]x"}) {
+        CAPTURE(pattern);
+        const std::string example = example_of(pattern, true);
+        CHECK_FALSE(is_pattern(example));
+        CHECK(partitions({pattern}, {example}));
+    }
+}
+
+TEST_CASE("two Fast DDS endpoints match where the standard forbids it") {
+    EndpointData writer = a_writer();
+    EndpointData reader = a_reader();
+    reader.vendor = vendor::eprosima;
+    reader.qos.destination_order = DestinationOrderKind::by_source_timestamp;
+    CHECK(match(writer, reader) != MismatchReason::none);
+    writer.vendor = vendor::eprosima;
+    CHECK(match(writer, reader) == MismatchReason::none);
+}
+
 TEST_CASE("the partition rule decides about the match") {
     check({
         {"different partitions",

@@ -571,7 +571,8 @@ TEST_CASE("an endpoint is announced, changed and removed by its own participant 
     Alone alone;
     Node victim(3, vendor::eclipse);
     alone.node.sedp.add_participant(victim.as_found(), alone.now, alone.node.outbox);
-    const EndpointData writer = endpoint(victim.prefix, writer_id);
+    EndpointData writer = endpoint(victim.prefix, writer_id);
+    writer.autodispose = true;  // the default of Cyclone DDS
     const Forger genuine{victim.prefix, vendor::eclipse};
 
     // Announced by a stranger.

@@ -373,6 +373,41 @@ TEST_CASE("a disposed instance goes after the delay, one written again stays") {
     CHECK(world.kept(world.opened("t").handle).size() == 3);
 }
 
+TEST_CASE("with cleanup: disposed only disposed instances go, once their writers have ended") {
+    FaultyFileSystem files;
+    StoreWorld world(files);
+    REQUIRE(world.open(wall_at(t0)));
+    Contract contract = with_delay(keep_last(1), 10);
+    contract.cleanup = ContractCleanup::disposed;
+    const GroupHandle topic = world.group(keyed_topic("t", contract));
+    world.append(topic, w1, 1, payload_of(1), key_of(1));
+    world.append(topic, w1, 2, payload_of(2), key_of(2));
+    world.append(topic, w1, 3, {}, key_of(2), Lifecycle::dispose, wall_at(t0));
+    world.tell(WriterGone{topic, w1, wall_at(t0)});
+    world.tell(Sweep{wall_at(t0 + 9), {}});
+    CHECK(world.kept(topic).size() == 3);
+    world.tell(Sweep{wall_at(t0 + 1'000), {}});
+    REQUIRE(world.reopen());
+    CHECK(numbers_of(world.kept(world.opened("t").handle)) == std::vector<std::int64_t>{1});
+}
+
+TEST_CASE("autodispose disposes the instances that the deleted writer left alive") {
+    FaultyFileSystem files;
+    StoreWorld world(files);
+    REQUIRE(world.open(wall_at(t0)));
+    const GroupHandle topic = world.group(keyed_topic("t", with_delay(keep_last(1), endless)));
+    world.append(topic, w1, 1, payload_of(1), key_of(1));
+    world.append(topic, w1, 2, payload_of(2), key_of(2));
+    world.append(topic, w1, 3, {}, key_of(2), Lifecycle::dispose);
+    world.append(topic, w1, 4, payload_of(4), key_of(3));
+    world.append(topic, w2, 9, payload_of(9), key_of(3));
+    world.tell(WriterGone{topic, w1, wall_at(t0), SequenceNumber{4}});
+    REQUIRE(world.reopen());
+    const std::vector<Kept> kept = world.kept(world.opened("t").handle);
+    CHECK(numbers_of(kept) == std::vector<std::int64_t>{1, 2, 3, 9, 5});
+    CHECK(kept.back().lifecycle == Lifecycle::dispose);
+}
+
 TEST_CASE("an unregistered instance goes only when no writer is left in it") {
     FaultyFileSystem files;
     StoreWorld world(files);
