@@ -17,17 +17,19 @@ constexpr std::string_view cleanup_effect =
 constexpr std::string_view cleanup_cure = "to keep alive instances, set contract.cleanup: disposed";
 
 // Without its last sample, the writer's samples are no later than those that have replaced them.
+// A writer that has restarted its numbering may have several samples under its last number.
 void find_newest(const SegmentTable& segments,
                  const Group& group,
                  WriterIndex writer,
                  WriterResumed& answer) {
     for (const auto& history : group.histories) {
         history->index.for_each([&](const SampleIndex::Entry& entry) {
-            if (answer.is_exact || !entry.source_timestamp.valid()) return;
-            answer.is_exact =
+            if (!entry.source_timestamp.valid()) return;
+            const bool is_last =
                 entry.number == answer.writer.last_safe && segments[entry.log].writer == writer;
-            if (answer.is_exact || answer.newest < entry.source_timestamp)
+            if (is_last || (!answer.is_exact && answer.newest < entry.source_timestamp))
                 answer.newest = entry.source_timestamp;
+            answer.is_exact = answer.is_exact || is_last;
         });
     }
 }
