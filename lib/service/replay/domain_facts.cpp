@@ -161,6 +161,13 @@ std::optional<Overlap::Window> DomainFacts::overlap_window(const SourceWriter& w
     if (!range || !gap || !status ||
         (reader.entry == LateReader::Entry::stayed && !gap->resends_at_end))
         return std::nullopt;
+    // So has one that stayed while the topic was not served, unless the writer was away.
+    const discovery::RemoteParticipant* owner =
+        from_.writers.participants().find(writer.data.guid.prefix);
+    if (reader.entry == LateReader::Entry::stayed && writer.is_resumed &&
+        writer.source == writer.data.guid && owner != nullptr &&
+        after(owner->found, Timing::unreachable) < gap->since)
+        return std::nullopt;
     const bool drops_needed = !reader.rule.drops_older() && depth_of(writer.data);
     if (range->serves_history && !drops_needed &&
         !discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability))

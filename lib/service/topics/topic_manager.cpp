@@ -68,7 +68,8 @@ void TopicManager::open_dormant(Now now) {
     std::vector<GroupKey> keys;
     for (const auto& [key, meta] : dormant_)
         keys.push_back(key);
-    std::ranges::stable_partition(keys, [this](const GroupKey& key) { return !is_too_weak(key); });
+    std::stable_partition(
+        keys.begin(), keys.end(), [this](const GroupKey& key) { return !is_too_weak(key); });
     for (const GroupKey& key : keys) {
         if (withhold(key, now)) continue;
         const TopicRule* rule = find_rule(context_.config.topics, key);
@@ -196,7 +197,8 @@ std::vector<TopicEffect> TopicManager::reload(const Config& before, Now now) {
     bool is_any_withdrawn = false;
     std::vector<discovery::EndpointData> not_served;
     std::vector<GroupKey> keys(known.begin(), known.end());
-    std::ranges::stable_partition(keys, [this](const GroupKey& key) { return !is_too_weak(key); });
+    std::stable_partition(
+        keys.begin(), keys.end(), [this](const GroupKey& key) { return !is_too_weak(key); });
     for (const GroupKey& key : keys) {
         ServedGroup* const group = context_.groups.find(key);
         const TopicRule* rule = find_rule(context_.config.topics, key);

@@ -105,6 +105,17 @@ bool Expiry::has_passed(WallTime since, Duration delay, bool this_run, const Swe
            (last_sweep_ && command.mono - first_sweep_ >= delay);
 }
 
+bool Expiry::is_left_disposed(const Group& group,
+                              const InstanceKey& key,
+                              History::Ending& ending,
+                              WallTime now) const {
+    const auto samples = samples_of_instance(group, key);
+    if (!is_disposed(samples)) return false;
+    if (!holders_of(segments_, group, samples).is_held) return true;
+    ending = {ending.instance, ending.arrival, now, true};
+    return false;
+}
+
 void Expiry::purge_ended_instances(Group& group, History& history, const Sweep& command) {
     const Duration delay = group.meta.contract.cleanup_delay;
     SampleIndex& index = history.index;
@@ -115,15 +126,8 @@ void Expiry::purge_ended_instances(Group& group, History& history, const Sweep& 
         const SampleIndex::Entry& newest = index.at(index.instance(id).newest);
         if (newest.arrival != ending.arrival) return true;  // it lives again, or ended once more
         if (delay == infinite_duration) return false;
-        if (needs_dispose) {
-            const auto all = samples_of_instance(group, index.instance(id).key);
-            if (!is_disposed(all)) return false;
-            // The delay starts when the last writer has left the instance.
-            if (holders_of(segments_, group, all).is_held) {
-                ending = {id, ending.arrival, command.now, true};
-                return false;
-            }
-        }
+        if (needs_dispose && !is_left_disposed(group, index.instance(id).key, ending, command.now))
+            return false;
         if (!has_passed(ending.since, delay, ending.this_run, command)) return false;
         const std::vector<SampleIndex::Entry> samples = samples_of(index, id);
         if (is_disposed(samples)) {

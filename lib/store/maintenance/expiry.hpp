@@ -37,6 +37,11 @@ class Expiry : private ExpiryParts {
                                   Duration delay,
                                   bool this_run,
                                   const Sweep& command) const;
+    // Whether the instance is disposed and has no writer. While it has one, its delay starts anew.
+    [[nodiscard]] bool is_left_disposed(const Group& group,
+                                        const InstanceKey& key,
+                                        History::Ending& ending,
+                                        WallTime now) const;
     // These three leave what they evict in Evictor::pending().
     void purge_ended_instances(Group& group, History& history, const Sweep& command);
     void purge_lifespan(Group& group, WallTime now);
