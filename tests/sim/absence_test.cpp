@@ -268,6 +268,10 @@ TEST_CASE("a resend does not reach a VOLATILE reader in the process of a durable
     world.run(30s);
     CHECK(other.count() == 0);
     CHECK(durable.count() == (vendor == vendor::eclipse ? 0U : 3U));
+    for (const ReaderStatus& reader : world.daemon().status().readers) {
+        if (reader.guid == durable.data.guid)
+            CHECK(reader.state == (vendor == vendor::eclipse ? "unconfirmed" : "complete"));
+    }
 }
 
 // It is the first publisher of its topic, and subscribers have waited for it.

@@ -24,7 +24,9 @@ std::string_view state_of(const LateReader& reader) {
 }
 
 // Why the daemon cannot vouch that a reader which is done has its history. Empty: it can.
-std::string_view why_unconfirmed(const LateReader& reader, const FollowUpTable& follow_ups) {
+std::string_view why_unconfirmed(const Replay& replay,
+                                 const Delivery& delivery,
+                                 const LateReader& reader) {
     const Decision& decision = reader.decision;
     if (decision.count(Verdict::unrecorded) > 0) return name(Verdict::unrecorded);
     if (decision.count(Verdict::living_writer) > 0)
@@ -32,20 +34,28 @@ std::string_view why_unconfirmed(const LateReader& reader, const FollowUpTable& 
     if (decision.count(Verdict::owed) > 0 &&
         reader.data.qos.reliability != ReliabilityKind::reliable)
         return "a best-effort reader acknowledges nothing";
-    if (reader.overlap.is_open() || !reader.doubts.empty() || !follow_ups.is_idle(reader.data.guid))
+    const auto is_volatile = [](const auto& entry) { return !entry.second.wants_history(); };
+    if (reader.resent > 0 && reader.shares_position() &&
+        std::ranges::any_of(delivery.readers(), is_volatile))
+        return "a VOLATILE reader in the same Cyclone DDS process keeps resends from this one";
+    if (reader.data.qos.ownership == OwnershipKind::exclusive &&
+        replay.deliveries().of_reader(reader.data.guid).size() > 1)
+        return "the writers differ in QoS, and EXCLUSIVE ownership is applied only within a group";
+    if (reader.overlap.is_open() || !reader.doubts.empty() ||
+        !replay.follow_ups().is_idle(reader.data.guid))
         return "the daemon is still checking what the reader may have missed of live writers";
     return {};
 }
 
 // The reader is done, and nothing keeps it from being served.
 void judge_completeness(const DomainView& domain,
-                        const ServedGroup& group,
+                        const Delivery& delivery,
                         const LateReader& late,
                         ReaderStatus& reader) {
-    if (const Loss* const loss = domain.ingest.losses().find(group.meta.key)) {
+    if (const Loss* const loss = domain.ingest.losses().find(delivery.group().meta.key)) {
         reader.state = "incomplete";
         reader.reason = explain(*loss).text;
-    } else if (const std::string_view doubt = why_unconfirmed(late, domain.replay.follow_ups());
+    } else if (const std::string_view doubt = why_unconfirmed(domain.replay, delivery, late);
                !doubt.empty()) {
         reader.state = "unconfirmed";
         reader.reason = doubt;
@@ -282,7 +292,7 @@ ReaderStatus reader_status(const DomainSnapshot& domain,
     reader.state = state_of(late);
     reader.reason = late.reason.empty() ? std::string(name(wait)) : late.reason;
     reader.cure = wait == Wait::nothing ? late.cure : std::string(cure_of(wait));
-    if (reader.state == "complete") judge_completeness(domain, delivery.group(), late, reader);
+    if (reader.state == "complete") judge_completeness(domain, delivery, late, reader);
     if (delivery.group().meta.disable_positive_acks && late.ignores_vendor_policies) {
         reader.state = "unserved";
         reader.reason =
