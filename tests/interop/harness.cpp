@@ -206,7 +206,8 @@ std::unique_ptr<Process> World::peer(Vendor vendor,
     const auto transient = [](const std::string& word) {
         return word.find("transient") != std::string::npos && word != "transient_local";
     };
-    if (vendor == Vendor::fastdds && std::any_of(options.begin(), options.end(), transient)) {
+    if (vendor == Vendor::fastdds && std::ranges::any_of(options, transient) &&
+        std::ranges::count(options, "--persistence-file") == 0) {
         // Fast DDS syncs it for each sample.
         words.insert(words.end(),
                      {"--persistence-file",

@@ -86,7 +86,7 @@ class World {
     [[nodiscard]] test::Process& daemon() const { return *daemon_; }
 
     // A peer on this world's domain. `options` follow the subcommand; a Fast DDS peer that needs
-    // persistence settings gets them.
+    // a persistence file gets a new one, unless `options` name one.
     std::unique_ptr<test::Process> publisher(Vendor vendor, const Words& options) const;
     std::unique_ptr<test::Process> subscriber(Vendor vendor, const Words& options) const;
 

@@ -329,6 +329,34 @@ std::unique_ptr<Writer> CycloneParticipant::create_writer(Watcher& watcher) {
     return type_.make_writer(writer);
 }
 
+// Waits for a writer of the topic, and adds up the depths of those that are known then. This is how
+// foxglove_bridge chooses its depth; to it, a KEEP_ALL writer counts as 1.
+std::int32_t announced_depth(dds_entity_t participant, const Options& options) {
+    const dds_entity_t writers =
+        need(dds_create_reader(participant, DDS_BUILTIN_TOPIC_DCPSPUBLICATION, nullptr, nullptr),
+             "read publications");
+    const dds_time_t deadline = dds_time() + duration(options.timeout);
+    std::int32_t sum = 0;
+    while (sum == 0 && dds_time() < deadline) {
+        dds_sleepfor(DDS_MSECS(10));
+        dds_sample_info_t info;
+        for (void* loan = nullptr; dds_take(writers, &loan, &info, 1, 1) > 0; loan = nullptr) {
+            const auto& writer = *static_cast<const dds_builtintopic_endpoint_t*>(loan);
+            if (info.valid_data && options.topic == writer.topic_name) {
+                dds_history_kind_t kind = DDS_HISTORY_KEEP_LAST;
+                std::int32_t depth = 1;
+                dds_qget_history(writer.qos, &kind, &depth);
+                sum += kind == DDS_HISTORY_KEEP_LAST ? depth : 1;
+            }
+            dds_return_loan(writers, &loan, 1);
+        }
+    }
+    dds_delete(writers);
+    if (sum == 0) fail(exit_short, "no writer is announced");
+    emit(fmt::format("DEPTH {}", sum));
+    return sum;
+}
+
 std::unique_ptr<Reader> CycloneParticipant::create_reader(Durability durability, Watcher& watcher) {
     const Qos group;
     fill_group(options_, group.get());
@@ -336,6 +364,8 @@ std::unique_ptr<Reader> CycloneParticipant::create_reader(Durability durability,
         need(dds_create_subscriber(participant_, group.get(), nullptr), "create subscriber");
     const Qos qos;
     fill_common(options_, durability, qos.get());
+    if (options_.announced_depth)
+        dds_qset_history(qos.get(), DDS_HISTORY_KEEP_LAST, announced_depth(participant_, options_));
     const Listener listener(watcher);
     listen_to_reader(listener.get());
     const dds_entity_t reader =

@@ -139,6 +139,7 @@ void fill_common(const Options& options, Durability durability, Qos& qos) {
     if (durability == Durability::transient && !options.persistence_file.empty()) {
         fill_persistence(options, qos.properties().properties());
     }
+    if (options.discovery == Discovery::static_endpoints) qos.endpoint().user_defined_id = 1;
     if (options.representation == Representation::xcdr2) {
         fail(exit_unsupported, "Fast DDS 2.9 has no XCDR2");
     }
@@ -296,6 +297,15 @@ class FastReader final : public Reader {
     std::string publication_text_;
 };
 
+void fill_discovery(Discovery discovery, rtps::DiscoverySettings& settings) {
+    if (discovery == Discovery::same_host)
+        settings.ignoreParticipantFlags = rtps::FILTER_DIFFERENT_HOST;
+    if (discovery != Discovery::static_endpoints) return;
+    settings.use_SIMPLE_EndpointDiscoveryProtocol = false;
+    settings.use_STATIC_EndpointDiscoveryProtocol = true;
+    settings.static_edp_xml_config("data://<staticdiscovery></staticdiscovery>");
+}
+
 dds::DomainParticipantQos participant_qos(const Options& options) {
     dds::DomainParticipantQos qos = dds::PARTICIPANT_QOS_DEFAULT;
     qos.name("peer_fastdds");
@@ -305,6 +315,7 @@ dds::DomainParticipantQos participant_qos(const Options& options) {
         for (const auto& [name, value] : fastdds_security(options.enclave))
             qos.properties().properties().emplace_back(name, value);
     }
+    fill_discovery(options.discovery, qos.wire_protocol().builtin.discovery_config);
     if (options.participant_lease) {
         auto& discovery = qos.wire_protocol().builtin.discovery_config;
         discovery.leaseDuration = duration(*options.participant_lease);
@@ -364,6 +375,7 @@ class FastParticipant final : public Participant {
         dds::DataWriterQos qos = dds::DATAWRITER_QOS_DEFAULT;
         fill_common(options_, options_.durability, qos);
         qos.writer_data_lifecycle().autodispose_unregistered_instances = options_.autodispose;
+        qos.reliable_writer_qos().disable_positive_acks.enabled = !options_.positive_acks;
         if (options_.exclusive) {
             qos.ownership_strength().value =
                 static_cast<std::uint32_t>(options_.ownership_strength);
@@ -383,6 +395,7 @@ class FastParticipant final : public Participant {
         auto* subscriber = need(participant_->create_subscriber(group), "create subscriber");
         dds::DataReaderQos qos = dds::DATAREADER_QOS_DEFAULT;
         fill_common(options_, durability, qos);
+        positive_acks_policy(qos.reliable_reader_qos()).enabled = !options_.positive_acks;
         return std::make_unique<FastReader>(subscriber, topic_, *own_type_, qos, watcher);
     }
 

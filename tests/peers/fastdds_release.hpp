@@ -46,6 +46,9 @@ inline std::string to_string(ReturnCode_t code) {
 inline bool was_written(ReturnCode_t code) {
     return code == returned_ok;
 }
+inline auto& positive_acks_policy(auto& reliable_reader_qos) {
+    return reliable_reader_qos.disable_positive_acks;
+}
 #else
 namespace rtps = eprosima::fastrtps::rtps;
 using eprosima::fastrtps::c_TimeInfinite;
@@ -57,6 +60,9 @@ inline std::string to_string(const ReturnCode_t& code) {
 }
 inline bool was_written(bool done) {
     return done;
+}
+inline auto& positive_acks_policy(auto& reliable_reader_qos) {
+    return reliable_reader_qos.disable_positive_ACKs;
 }
 #endif
 

@@ -37,6 +37,7 @@ both:  --domain N  --topic NAME  --type unkeyed|keyed|NAME (a type of keys.idl)
        --transport udp|large_data|easy_mode (Fast DDS)  --max-message-size OCTETS (Fast DDS)
        --shared-memory yes|no (Fast DDS; only with --loopback no and --transport udp)
        --discovery-server LIST (Fast DDS: as ROS_DISCOVERY_SERVER)  --participant-lease MS (Fast DDS)
+       --discovery simple|static|same_host (Fast DDS)  --positive-acks yes|no (Fast DDS)
        --type-name NAME (announced in place of the type's own; unkeyed and keyed only)
        --type-information yes|no (whether endpoints describe their type)
        --key-hashes yes|no (Cyclone DDS: whether writers send a key hash with each sample)
@@ -44,12 +45,15 @@ pub:   --node NAME (of ROS 2; said in ros_discovery_info)
        --payload FILE (Fast DDS: every sample is these bytes, encapsulation header included)
        --count N  --size BYTES | --sizes A,B,C  --keys K  --first-key K  --rate HZ  --start-seq N
        --wait-matched N  --dispose-every N  --unregister-every N  --batch
-       --ops "w1 3*w2 d1 u2 x1" (write, dispose, unregister, write-dispose; the numbers are ids)
+       --ops "w1 3*w2 d1 u2 x1" (write, dispose, unregister, write-dispose; the numbers are ids;
+       p1 writes a probe, which has the number 0)
        then from stdin: write N | dispose K | unregister K | ops OPS | wait_acks | exit
        --burst N (without end, each burst waited for)  from stdin: pause | resume | exit
 sub:   --expect N (valid samples, per reader)  --settle S  --stay
        --latencies (a line for each sample, with the time since its source timestamp)
        --lazy (takes nothing before it is told to exit)
+       --probes (prints PROBED for a probe, and does not count it)
+       --announced-depth (Cyclone DDS: KEEP_LAST with the sum of the depths that writers announce)
        --report states (at the end a line for each instance)
        --expect-states "1=ALIVE:7 2=DISPOSED" (every instance, its state, the number of its last
        sample where it matters; done once they are so, with no reader short of --expect either)
@@ -58,7 +62,8 @@ sub:   --expect N (valid samples, per reader)  --settle S  --stay
        --reader-durability KIND,KIND,...
        --joins K (one fresh participant after the other)  --join-delay-max MS  --join-seed S
        from stdin: exit
-       --on-request  from stdin: join TOPIC EXPECT (one fresh participant and reader) | exit
+       --on-request  from stdin: join TOPIC EXPECT [STATE] (one fresh participant and reader;
+       prints LEFT once both are deleted) | exit
 
 exit status: 0 done; 1 timed out or short of samples; 2 bad command line; 3 not possible with this
 vendor; 4 the DDS implementation refused
@@ -118,6 +123,13 @@ Transport transport(std::string_view option, std::string_view text) {
     if (text == "easy_mode") return Transport::easy_mode;
     if (text != "udp") bad(option, text, "udp, large_data or easy_mode");
     return Transport::udp;
+}
+
+Discovery discovery(std::string_view option, std::string_view text) {
+    if (text == "static") return Discovery::static_endpoints;
+    if (text == "same_host") return Discovery::same_host;
+    if (text != "simple") bad(option, text, "simple, static or same_host");
+    return Discovery::simple;
 }
 
 History history(std::string_view option, std::string_view text) {
@@ -234,6 +246,10 @@ void add_common(std::map<std::string_view, Setter>& table) {
     table["--autodispose"] = [](auto& o, auto k, auto v) {
         o.autodispose = choice(k, v, "no", "yes");
     };
+    table["--positive-acks"] = [](auto& o, auto k, auto v) {
+        o.positive_acks = choice(k, v, "no", "yes");
+    };
+    table["--discovery"] = [](auto& o, auto k, auto v) { o.discovery = discovery(k, v); };
     table["--loopback"] = [](auto& o, auto k, auto v) { o.loopback = choice(k, v, "no", "yes"); };
     table["--transport"] = [](auto& o, auto k, auto v) { o.transport = transport(k, v); };
     table["--shared-memory"] = [](auto& o, auto k, auto v) {
@@ -317,6 +333,8 @@ std::map<std::string_view, bool Options::*> flags(Command command) {
     if (command == Command::subscribe) {
         table["--stay"] = &Options::stay;
         table["--lazy"] = &Options::lazy;
+        table["--probes"] = &Options::probes;
+        table["--announced-depth"] = &Options::announced_depth;
         table["--one-by-one"] = &Options::one_by_one;
         table["--apart"] = &Options::apart;
         table["--on-request"] = &Options::on_request;

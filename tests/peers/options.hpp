@@ -47,6 +47,12 @@ enum class Transport {
     easy_mode    // discovery goes by UDP on loopback, samples by TCP
 };
 
+enum class Discovery {
+    simple,
+    static_endpoints,  // endpoints are known from a file, and not announced
+    same_host          // FILTER_DIFFERENT_HOST
+};
+
 struct History {
     HistoryKind kind{HistoryKind::keep_all};
     std::int32_t depth{1};
@@ -95,6 +101,8 @@ struct Options {
     std::vector<std::pair<std::string, std::string>> properties;  // Fast DDS only
     std::string enclave;  // KEYSTORE/enclaves/NAME; empty: no DDS Security
     bool autodispose{true};
+    bool positive_acks{true};                // Fast DDS only; false: DisablePositiveACKs
+    Discovery discovery{Discovery::simple};  // Fast DDS only
     bool loopback{true};
     std::string address;  // of the one interface to use; empty: loopback, or the vendor's choice
     Transport transport{Transport::udp};  // Fast DDS only, as are the next three
@@ -126,7 +134,9 @@ struct Options {
     std::uint64_t expect{0};
     std::chrono::milliseconds settle{300};
     bool stay{false};
-    bool lazy{false};  // nothing is taken before the end
+    bool lazy{false};             // nothing is taken before the end
+    bool probes{false};           // a sample with the number 0 is a probe, and is not counted
+    bool announced_depth{false};  // Cyclone DDS only: the depth is the sum of the writers' depths
     std::uint32_t readers{1};
     std::chrono::milliseconds reader_delay{0};
     bool apart{false};       // each reader in a participant of its own

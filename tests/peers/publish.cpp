@@ -108,6 +108,8 @@ class Publication {
                 return check("unregister", writer_.unregister(id));
             case 'x':
                 return write_dispose(id);
+            case 'p':
+                return write_probe(id);
             default:
                 fail(exit_usage, fmt::format("--ops: unknown operation {}", operation));
         }
@@ -120,6 +122,12 @@ class Publication {
         check("write-dispose", writer_.write_dispose(id, seq, buffer_));
         ++written_;
         bytes_ += buffer_.size();
+    }
+
+    void write_probe(std::uint32_t id) {
+        buffer_.resize(options_.sizes.front());
+        fill_payload(buffer_, options_.seed, id, 0);
+        check("write", writer_.write(id, 0, buffer_));
     }
 
     void write_one() { write_one_of(options_.first_key + next_ % options_.keys); }

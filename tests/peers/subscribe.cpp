@@ -159,6 +159,8 @@ class ReaderSession {
 
   private:
     void add(const Received& sample, Clock::time_point now) {
+        if (options_.probes && sample.valid && sample.seq == 0)
+            return emit_buffered(fmt::format("PROBED {}", tag_));
         last_arrival_ = now;
         const auto verdict = tally_.add(sample, now);
         if (options_.latencies && sample.valid) {
@@ -320,10 +322,12 @@ int join_on_request(const Options& options, const Connect& connect) {
         Options join = options;
         words >> order >> join.topic >> join.expect;
         if (order != "join" || !words) fail(exit_usage, fmt::format("unknown order: {}", line));
+        words >> join.expect_states;
         Bell bell;
-        const auto participant = connect(join);
-        Session session(join, *participant, fmt::format("join={} ", joins));
-        session.run(nullptr, bell);
+        auto participant = connect(join);
+        Session(join, *participant, fmt::format("join={} ", joins)).run(nullptr, bell);
+        participant.reset();
+        emit(fmt::format("LEFT join={}", joins));
     }
     return exit_ok;
 }
