@@ -178,6 +178,10 @@ void Operator::run(std::string_view ops) {
     process_->write_line("wait_acks");
 }
 
+void Operator::probe(std::uint32_t instance) {
+    process_->write_line(fmt::format("ops p{}", instance));
+}
+
 void Operator::wait_acknowledged() {
     if (process_->wait_line("ACKED ", patience, told_)) return;
     throw std::runtime_error("not acknowledged:\n" + process_->output());

@@ -87,6 +87,8 @@ class Operator {
     void wait_matched(std::size_t readers);
     // Sends the operations off; returns before they are done.
     void run(std::string_view ops);
+    // Writes a sample that readers with --probes do not count.
+    void probe(std::uint32_t instance);
     // Throws when what was sent off is not acknowledged in time.
     void wait_acknowledged();
     void meet(Fate fate) { interop::meet(*process_, fate); }

@@ -127,7 +127,7 @@ class Siege {
         await_progress();
         const std::uint64_t written = pause();
         if (written < safe) throw std::runtime_error("the writer forgot what was acknowledged");
-        stored_ = read_late(written);
+        stored_ = lane_.depth == everything ? read_late(written) : read_newest(written);
         if (stored_ != written) {
             throw std::runtime_error(fmt::format("{} samples of {} written", stored_, written));
         }
@@ -163,19 +163,41 @@ class Siege {
         return before_writer_ + number_behind(*line, "PAUSED ");
     }
 
+    // Returns the SUMMARY of a late reader once it has left. The next writer must not take that
+    // reader's acknowledgment for the daemon's.
+    std::string join(const std::string& expectation) {
+        const std::size_t from = reader_->line_count();
+        reader_->write_line(fmt::format("join {} {}", topic_, expectation));
+        const auto line = reader_->wait_line("SUMMARY ", patience, from);
+        if (line && reader_->wait_line("LEFT ", patience, from)) return *line;
+        throw std::runtime_error("no late reader:\n" + last_lines(*reader_));
+    }
+
+    // Beside a live writer that is slow to say what it holds, KEEP_LAST promises only the newest
+    // value. The store still has to keep the whole depth.
+    std::uint64_t read_newest(std::uint64_t written) {
+        const std::uint64_t kept = kept_samples(world_, topic_);
+        const std::string line = join(fmt::format("1 0=ALIVE:{}", written));
+        const Summary found = parse_summary(line);
+        totals_.read += found.valid;
+        if (kept == std::min(lane_.depth, written) && found.valid <= kept &&
+            found.lowest + found.valid == found.highest + 1 &&
+            found.duplicates + found.out_of_order + found.bad == 0)
+            return found.highest;
+        throw std::runtime_error(fmt::format(
+            "{}: {} written, {} kept, the late reader says {}", topic_, written, kept, line));
+    }
+
     // A late reader has to find what the contract keeps of a history that ends at `safe` or later.
     // Returns the number of the newest sample there is.
     std::uint64_t read_late(std::uint64_t safe) {
         const auto kept_of = [this](std::uint64_t newest) {
             return lane_.depth == everything ? newest : std::min(lane_.depth, newest);
         };
-        const std::size_t from = reader_->line_count();
         // More than is safe may have come. The next writer goes on behind it, so the reader has to
         // wait for all of it.
-        reader_->write_line(fmt::format("join {} {}", topic_, kept_samples(world_, topic_)));
-        const auto line = reader_->wait_line("SUMMARY ", patience, from);
-        if (!line) throw std::runtime_error("no late reader:\n" + last_lines(*reader_));
-        const Summary found = parse_summary(*line);
+        const std::string line = join(std::to_string(kept_samples(world_, topic_)));
+        const Summary found = parse_summary(line);
         const std::uint64_t kept = kept_of(found.highest);
         const bool whole = found.highest >= safe && found.valid == kept &&
                            found.lowest == found.highest - kept + 1 && found.duplicates == 0 &&
@@ -183,7 +205,7 @@ class Siege {
         totals_.read += found.valid;
         if (whole) return found.highest;
         throw std::runtime_error(
-            fmt::format("{}: acknowledged up to {}, the late reader says {}", topic_, safe, *line));
+            fmt::format("{}: acknowledged up to {}, the late reader says {}", topic_, safe, line));
     }
 
     World& world_;

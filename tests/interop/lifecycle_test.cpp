@@ -75,7 +75,7 @@ Question question(const Cell& cell, Vendor reader) {
                     cell.topic(),
                     cell.type,
                     after(cell.ops, cell.autodispose, reader),
-                    {}};
+                    {"--probes"}};
 }
 
 // A writer with a reader of each vendor that understands it, there from the start.
@@ -91,7 +91,7 @@ Scene open(const World& world, const Cell& cell) {
         if (!understands(vendor, cell)) continue;
         auto early = question(cell, vendor);
         // Until it is told to leave, or does not get to know what it should.
-        early.options = {"--settle", "300", "--timeout", "300"};
+        early.options = {"--probes", "--settle", "300", "--timeout", "300"};
         scene.readers.emplace_back(vendor, ask(world, early));
     }
     scene.writer =
@@ -99,13 +99,26 @@ Scene open(const World& world, const Cell& cell) {
     return scene;
 }
 
-// All are matched both ways, with each other and with the daemon if there is one, and then the
-// operations begin: a volatile reader may miss what is written before.
+// A volatile reader can miss a sample for a moment after the match, but not after it has received
+// one. The probes go to the instance that every script writes first.
+void reach(Operator& writer, Process& reader) {
+    const auto has_arrived = [&] {
+        if (reader.wait_line("PROBED", 0ms)) return true;
+        writer.probe(1);
+        return reader.wait_line("PROBED", 200ms).has_value();
+    };
+    if (!test::wait_until(has_arrived, patience))
+        throw std::runtime_error("no probe reaches an early reader:\n" + reader.output());
+}
+
+// The operations begin when the writer has matched the daemon, if there is one, and has reached
+// each reader.
 void operate(Scene& scene, std::size_t daemons) {
     scene.writer->wait_matched(scene.readers.size() + daemons);
     for (auto& [vendor, reader] : scene.readers) {
-        if (reader->wait_line(fmt::format("MATCHED {}", 1 + daemons), patience)) continue;
-        throw std::runtime_error("an early reader is not matched:\n" + reader->output());
+        if (!reader->wait_line(fmt::format("MATCHED {}", 1 + daemons), patience))
+            throw std::runtime_error("an early reader is not matched:\n" + reader->output());
+        reach(*scene.writer, *reader);
     }
     scene.writer->run(scene.cell.ops);
 }
@@ -148,11 +161,23 @@ void live_through(const World& world, const std::vector<Cell>& cells, std::size_
     });
 }
 
-void read_late(const World& world, const std::vector<Cell>& cells, std::string_view title) {
+// Cyclone DDS disposes what a writer with autodispose leaves alive when it is deleted.
+Question after_end(const Cell& cell, Vendor reader, Fate fate) {
+    Question late = question(cell, reader);
+    if (fate != Fate::ended || cell.writer != Vendor::cyclone || !cell.autodispose) return late;
+    for (auto& [instance, known] : late.expected)
+        known.state = "DISPOSED";
+    return late;
+}
+
+void read_late(const World& world,
+               const std::vector<Cell>& cells,
+               Fate fate,
+               std::string_view title) {
     Examination readers(world);
     for (const auto& cell : cells) {
         for (const auto vendor : vendors_of(key_type(cell.type)))
-            readers.add(question(cell, vendor));
+            readers.add(after_end(cell, vendor, fate));
     }
     readers.finish(title);
 }
@@ -168,10 +193,10 @@ TEST_CASE("a late reader knows every instance as a reader that was there from th
     World world(keep_everything);
     world.start_daemon();
     live_through(world, all_cells(), 1);
-    read_late(world, all_cells(), "lifecycle, writers gone");
+    read_late(world, all_cells(), Fate::ended, "lifecycle, writers gone");
     world.kill_daemon();
     world.start_daemon();
-    read_late(world, all_cells(), "lifecycle, daemon killed and restarted");
+    read_late(world, all_cells(), Fate::ended, "lifecycle, daemon killed and restarted");
     world.stop_daemon();
 }
 
@@ -199,7 +224,7 @@ TEST_CASE("a reader that comes while the writer lives knows the instances too", 
     }
     for (auto& writer : writers)
         writer->wait_acknowledged();
-    read_late(world, cells, "lifecycle, writers alive");
+    read_late(world, cells, Fate::alive, "lifecycle, writers alive");
     world.stop_daemon();
 }
 
@@ -228,7 +253,7 @@ TEST_CASE("a kill of the daemon between operations changes nothing about the ins
         writer->wait_acknowledged();
         writer->meet(Fate::ended);
     }
-    read_late(world, cells, "lifecycle, daemon killed in between");
+    read_late(world, cells, Fate::ended, "lifecycle, daemon killed in between");
     world.stop_daemon();
 }
 
@@ -247,7 +272,7 @@ TEST_CASE("the loss of a writer disposes nothing", "[lifecycle]") {
         writer.wait_acknowledged();
         writer.meet(Fate::killed);
     }
-    read_late(world, cells, "lifecycle, writers killed");
+    read_late(world, cells, Fate::killed, "lifecycle, writers killed");
     world.stop_daemon();
 }
 
