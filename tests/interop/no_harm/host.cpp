@@ -64,6 +64,16 @@ void Host::connect_to(const Host& other) const {
     }
 }
 
+void Host::renumber(int number) {
+    number_ = number;
+    shell(
+        fmt::format("hostname {0}-{1}; echo {1:032x} > '{2}'; ip -4 address flush dev eth0;"
+                    "ip address add 192.0.2.{1}/24 dev eth0; ip route replace default dev eth0",
+                    name_,
+                    number_,
+                    (world_.directory() / "machine-id").string()));
+}
+
 void Host::drop_incoming() const {
     // The host's own multicast is looped back through eth0, and must pass.
     shell(fmt::format(

@@ -13,6 +13,8 @@ class Host {
 
     // Joins two hosts by a cable. As on a stock system, the loopbacks have no multicast.
     void connect_to(const Host& other) const;
+    // Gives the cable's end another address, and the host another name, as a new container has.
+    void renumber(int number);
     // Silently drops the UDP datagrams that arrive by the cable.
     void drop_incoming() const;
     void accept_incoming() const;
