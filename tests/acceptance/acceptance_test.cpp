@@ -49,7 +49,8 @@ UniqueFd occupy(std::uint16_t port) {
 
 TEST_CASE("an acceptance run fills every limit, gives all back, and says so in its report") {
     const ScratchFolder folder;
-    const Ran made = run(folder, {"--cycles", "3", "--rounds", "3", "--topics", "300"});
+    const Ran made = run(
+        folder, {"--cycles", "3", "--rounds", "3", "--topics", "300", "--served-groups", "100"});
     std::ifstream in(folder.path("report") + ".json");
     const auto report = nlohmann::json::parse(in, nullptr, false);
     if (report.is_discarded()) FAIL(made.output);
@@ -62,6 +63,7 @@ TEST_CASE("an acceptance run fills every limit, gives all back, and says so in i
         CHECK(limit["faults"].empty());
     }
     CHECK(report["pairs"].size() == 2);
+    CHECK_THAT(report["pairs"].dump(), Contains("more than limits.served_groups"));
     CHECK(fs::file_size(folder.path("report") + ".txt") > 1'000);
     CHECK(made.status == 0);
 }

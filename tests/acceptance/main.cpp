@@ -29,6 +29,7 @@ struct Settings {
     std::uint64_t cycles{};
     std::uint64_t rounds{};
     std::uint32_t topics{};
+    std::uint32_t served_groups{};
     std::string port_base;
     std::string report;
     std::vector<std::string> only;
@@ -49,6 +50,8 @@ po::options_description options(Settings& settings) {
          "with a genuine writer and reader; 0: none")
         ("topics", po::value(&settings.topics)->default_value(10'000),
          "that are announced beside them")
+        ("served-groups", po::value(&settings.served_groups)->default_value(0),
+         "limits.served_groups beside those topics; 0: the daemon's default")
         ("limit", po::value(&settings.only),
          "only this one, such as limits.matches; may be repeated")
         ("port-base", po::value(&settings.port_base)->default_value("auto"),
@@ -105,8 +108,8 @@ Report run(const Settings& settings, std::uint16_t port_base, std::string comman
     }
     if (settings.rounds == 0 || !settings.only.empty()) return report;
     say("a genuine writer and reader beside others ...");
-    report.pairs.push_back(
-        beside_announced_topics(settings.programs, port_base, settings.rounds, settings.topics));
+    report.pairs.push_back(beside_announced_topics(
+        settings.programs, port_base, settings.rounds, settings.topics, settings.served_groups));
     report.pairs.push_back(beside_forger(settings.programs, port_base, settings.rounds));
     return report;
 }

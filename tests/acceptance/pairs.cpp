@@ -21,9 +21,13 @@ using namespace std::chrono_literals;
 constexpr auto pair_patience = 60s;
 constexpr int samples = 20;
 
-constexpr std::string_view keep_all =
-    "topics: [{ topic: \"*\", contract: { history: keep_all } }]\n"
-    "limits: { remote_writers: 20000 }\n";
+// `served_groups` of 0 leaves that limit at its default.
+std::string keep_all(std::uint32_t served_groups = 0) {
+    return fmt::format(
+        "topics: [{{ topic: \"*\", contract: {{ history: keep_all }} }}]\n"
+        "limits: {{ remote_writers: 20000{} }}\n",
+        served_groups == 0 ? "" : fmt::format(", served_groups: {}", served_groups));
+}
 
 double median(std::vector<double>& values) {
     std::ranges::sort(values);
@@ -110,11 +114,11 @@ class Crowd {
 PairReport beside_announced_topics(const Programs& programs,
                                    std::uint16_t port_base,
                                    std::uint64_t rounds,
-                                   std::uint32_t topics) {
-    const InstalledDaemon daemon(programs, port_base, keep_all);
+                                   std::uint32_t topics,
+                                   std::uint32_t served_groups) {
+    const InstalledDaemon daemon(programs, port_base, keep_all(served_groups));
     test::Peers peers(port_base);
     PairReport report;
-    report.beside = fmt::format("{} topics that are announced and not written", topics);
     report.alone = measure(peers, daemon, rounds);
     const Crowd crowd(port_base, topics);
     const auto are_known = [&] {
@@ -123,12 +127,16 @@ PairReport beside_announced_topics(const Programs& programs,
     };
     if (!peers.run_until(are_known, pair_patience))
         throw std::runtime_error("the daemon does not know all announced topics");
+    const bool is_full = daemon.limits().at("limits.served_groups").refused > 0;
+    report.beside = fmt::format("{} topics that are announced and not written{}",
+                                topics,
+                                is_full ? ", more than limits.served_groups" : "");
     report.crowded = measure(peers, daemon, rounds);
     return report;
 }
 
 PairReport beside_forger(const Programs& programs, std::uint16_t port_base, std::uint64_t rounds) {
-    const InstalledDaemon daemon(programs, port_base, keep_all);
+    const InstalledDaemon daemon(programs, port_base, keep_all());
     test::Peers peers(port_base);
     PairReport report;
     report.beside = "a forged message each millisecond";

@@ -26,7 +26,8 @@ struct PairReport {
 [[nodiscard]] PairReport beside_announced_topics(const Programs& programs,
                                                  std::uint16_t port_base,
                                                  std::uint64_t rounds,
-                                                 std::uint32_t topics);
+                                                 std::uint32_t topics,
+                                                 std::uint32_t served_groups);
 // Beside somebody who sends a forged message each millisecond.
 [[nodiscard]] PairReport beside_forger(const Programs& programs,
                                        std::uint16_t port_base,
