@@ -21,7 +21,7 @@ TEST_CASE("values of every type that Cyclone DDS describes are printed by name",
     for (const KeyType& type : key_types) {
         CAPTURE(type.name);
         const std::string topic = fmt::format("echo_{}", type.name);
-        Operator writer(world, Vendor::cyclone, topic, type.name);
+        Operator writer(world, Vendor::cyclone, topic, type.name, {"--autodispose", "no"});
         writer.wait_matched(1);
         writer.run("w1 w2 w3 d3");
         writer.wait_acknowledged();

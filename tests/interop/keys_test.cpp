@@ -31,6 +31,12 @@ std::vector<Cell> all_cells() {
     return cells;
 }
 
+// The instances of a writer with these options stay alive when it is deleted.
+Words without_autodispose(Words options = {}) {
+    options.insert(options.end(), {"--autodispose", "no"});
+    return options;
+}
+
 // Every cell's writer does `ops` and leaves, a few at a time.
 void write_all(const World& world, std::string_view family, std::string_view ops) {
     constexpr std::size_t at_once = 8;
@@ -38,8 +44,11 @@ void write_all(const World& world, std::string_view family, std::string_view ops
     for (std::size_t start = 0; start < cells.size(); start += at_once) {
         std::vector<std::unique_ptr<Operator>> writers;
         for (std::size_t i = start; i < std::min(cells.size(), start + at_once); ++i) {
-            writers.push_back(std::make_unique<Operator>(
-                world, cells[i].writer, cells[i].topic(family), cells[i].type.name));
+            writers.push_back(std::make_unique<Operator>(world,
+                                                         cells[i].writer,
+                                                         cells[i].topic(family),
+                                                         cells[i].type.name,
+                                                         without_autodispose()));
         }
         for (auto& writer : writers) {
             writer->wait_matched(1);
@@ -59,7 +68,7 @@ void write(const World& world,
            std::string_view type,
            std::string_view ops,
            Words options = {}) {
-    Operator writer(world, vendor, topic, type, std::move(options));
+    Operator writer(world, vendor, topic, type, without_autodispose(std::move(options)));
     writer.wait_matched(1);
     writer.run(ops);
     writer.wait_acknowledged();
@@ -144,8 +153,9 @@ TEST_CASE("the depth of an instance counts over all its writers", "[keys]") {
     Examination readers(world);
     for (const auto vendor : both_vendors) {
         const std::string topic = fmt::format("shared_{}", name(vendor));
-        Operator first(world, vendor, topic, "StringKey");
-        Operator second(world, vendor, topic, "StringKey", {"--start-seq", "11"});
+        Operator first(world, vendor, topic, "StringKey", without_autodispose());
+        Operator second(
+            world, vendor, topic, "StringKey", without_autodispose({"--start-seq", "11"}));
         for (auto* writer : {&first, &second})
             writer->wait_matched(1);
         // One after the other, so that the daemon receives them in this order.

@@ -140,6 +140,8 @@ void RandomRun::start_writer(std::size_t who, std::uint32_t samples) {
                           std::to_string(static_cast<std::uint32_t>(who) * ids_per_writer),
                           "--start-seq",
                           std::to_string(writer.first),
+                          "--autodispose",
+                          "no",
                           "--sizes",
                           "0,100,1344,3000",
                           "--wait-matched",
@@ -344,7 +346,8 @@ void RandomRun::judge_all() {
         std::vector<Written> written;
         for (const Writer& writer : writers_) {
             if (writer.plan.topic == readers.plan.topic)
-                written.push_back({writer.plan.kind, writer.first, writer.written});
+                written.push_back(
+                    {writer.plan.kind, writer.first, writer.written, writer.plan.forgets()});
         }
         const Verdict verdict = judge(readers.process->lines(),
                                       readers.plan.readers,

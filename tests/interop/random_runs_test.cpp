@@ -62,8 +62,10 @@ void play(std::uint64_t seed, bool capture, Totals& totals) {
     std::fflush(stdout);
 }
 
-TEST_CASE("random lives of writers, readers and daemon: everybody has everything once",
-          "[random]") {
+TEST_CASE(
+    "random lives of writers, readers and daemon: everybody has everything, and only the overlap "
+    "twice",
+    "[random]") {
     const auto given = from_environment("DURABILITYD_RANDOM_SEED");
     const std::uint64_t fresh =
         Catch::rngSeed() != 0 ? Catch::rngSeed() : std::random_device{}() % 1'000'000'000;

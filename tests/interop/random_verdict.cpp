@@ -31,6 +31,12 @@ std::string complain(const std::string& whose, std::string_view what, Words numb
     return fmt::format("{} {}: {}\n", whose, what, fmt::join(numbers, " "));
 }
 
+bool may_overlap(const std::vector<Written>& written, std::uint32_t number) {
+    return std::ranges::any_of(written, [&](const Written& writer) {
+        return writer.overlaps && number >= writer.first && number < writer.first + writer.count;
+    });
+}
+
 void judge_one(const std::vector<Sample>& had,
                Kind requested,
                const std::vector<Written>& written,
@@ -42,7 +48,9 @@ void judge_one(const std::vector<Sample>& had,
     Words late;
     for (const Sample& sample : had) {
         if (!once.insert(sample.number).second) {
-            twice.push_back(std::to_string(sample.number));
+            ++verdict.twice;
+            if (!may_overlap(written, sample.number))
+                twice.push_back(std::to_string(sample.number));
             continue;
         }
         std::uint32_t& last = newest[sample.instance];
@@ -63,7 +71,6 @@ void judge_one(const std::vector<Sample>& had,
         strange.push_back(std::to_string(number));
     verdict.delivered += had.size();
     verdict.lost += lost.size();
-    verdict.twice += twice.size();
     verdict.flaw += complain(whose, "lacks", lost) + complain(whose, "had twice", twice) +
                     complain(whose, "had after a newer one", late) +
                     complain(whose, "should not have", strange);
@@ -86,10 +93,12 @@ std::uint32_t number_behind(const std::string& line, std::string_view key) {
 
 std::vector<std::uint64_t> received(const Words& lines, std::size_t readers) {
     std::vector<std::uint64_t> counts(readers);
+    std::set<std::pair<std::size_t, std::uint32_t>> seen;
     for (const std::string& line : lines) {
         if (!is_sample(line)) continue;
         const std::size_t reader = number_behind(line, " reader=");
-        if (reader < readers) ++counts[reader];
+        if (reader < readers && seen.emplace(reader, number_behind(line, " seq=")).second)
+            ++counts[reader];
     }
     return counts;
 }

@@ -16,6 +16,9 @@ struct Written {
     Kind kind{Kind::transient_local};
     std::uint32_t first{0};
     std::uint32_t count{0};
+    // The writer drops acknowledged samples. While it may be discovering a reader, the daemon sends
+    // its samples too, so a duplicate is counted but is no flaw.
+    bool overlaps{false};
 };
 
 struct Verdict {
@@ -31,7 +34,7 @@ bool matches(Kind offered, Kind requested);
 // 0 when `key` is not in `line`.
 std::uint32_t number_behind(const std::string& line, std::string_view key);
 
-// Valid samples by reader, of `readers` of them.
+// Distinct valid samples by reader, of `readers` of them.
 std::vector<std::uint64_t> received(const Words& lines, std::size_t readers);
 
 // `requested`: by reader.

@@ -38,7 +38,7 @@ std::string export_robot(World& robot) {
                 "--size",
                 "70000"});
     }
-    Operator keyed(robot, Vendor::cyclone, "latched_keys", "StringKey");
+    Operator keyed(robot, Vendor::cyclone, "latched_keys", "StringKey", {"--autodispose", "no"});
     keyed.wait_matched(1);
     keyed.run("w1 w2 w3 d2");
     keyed.wait_acknowledged();

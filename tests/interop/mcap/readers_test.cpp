@@ -50,7 +50,8 @@ TEST_CASE("@mcap/core reads an export, and its schemas decode the messages", "[.
     world.start_daemon();
     record_ros_topics(world);
     for (const KeyType& type : key_types) {
-        Operator writer(world, Vendor::cyclone, std::string(type.name), type.name);
+        Operator writer(
+            world, Vendor::cyclone, std::string(type.name), type.name, {"--autodispose", "no"});
         writer.wait_matched(1);
         writer.run("w1 w2 w3 d3");
         writer.wait_acknowledged();

@@ -111,10 +111,14 @@ void Node::expect_received(const std::string& topic, const Words& values) const 
     expect(got == values, fmt::format("{} gets {} in order, but got {}", label_, values, got));
 }
 
-void Node::expect_in_any_order(const std::string& topic, const Words& values) const {
+void Node::expect_in_any_order(const std::string& topic,
+                               const Words& values,
+                               const std::string& repeatable) const {
     expect(!process_->wait(0ms), label_ + " is still running");
     const Words got = received(topic);
-    expect(std::ranges::is_permutation(got, values),
+    Words counted = got;
+    if (std::erase(counted, repeatable) > 0) counted.push_back(repeatable);
+    expect(std::ranges::is_permutation(counted, values),
            fmt::format("{} gets {} on {}, but got {}", label_, values, topic, got));
 }
 

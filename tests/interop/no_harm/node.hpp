@@ -37,7 +37,10 @@ class Node {
     [[nodiscard]] bool has(const std::string& topic, const std::string& value) const;
     void await_value(const std::string& topic, const std::string& value) const;
     void expect_received(const std::string& topic, const Words& values) const;
-    void expect_in_any_order(const std::string& topic, const Words& values) const;
+    // `repeatable` is the one value that may arrive more than once.
+    void expect_in_any_order(const std::string& topic,
+                             const Words& values,
+                             const std::string& repeatable = "") const;
 
     void end(Fate fate) { meet(*process_, fate); }
     void signal(int number) { process_->kill(number); }

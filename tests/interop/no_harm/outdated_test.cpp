@@ -44,6 +44,12 @@ TEST_CASE("a volatile subscriber gets no second GO after STOP: requested", "[H1]
     go_then_stop(requested);
 }
 
+// Without crash cover, a killed publisher counts as live until its lease expires. Its older value
+// could then reach a subscriber last, so the daemon repeats the newest one.
+std::string repeatable(std::string_view rules, Fate fate, const std::string& newest) {
+    return rules == requested && fate == Fate::killed ? newest : "";
+}
+
 void released_then_pressed(std::string_view rules) {
     for_each_vendor_and_end([&](Site& site, Vendor vendor, Fate fate) {
         site.robot.start_daemon(rules);
@@ -51,7 +57,8 @@ void released_then_pressed(std::string_view rules) {
         Node button(site.robot, vendor, "button");
         button.latch("/estop", "pressed");
         site.robot.await_stored("/estop", "pressed");
-        expect_late_subscribers(site.robot, {{"/estop", {"pressed"}}});
+        expect_late_subscribers(
+            site.robot, {{"/estop", {"pressed"}}}, "depth=10", repeatable(rules, fate, "pressed"));
     });
 }
 
@@ -78,8 +85,10 @@ void recalibration(std::string_view rules) {
             second.latch_acknowledged(topic, "laser=2");
         Words frames{"laser=2"};
         if (rules == requested || fate == Fate::killed) frames.emplace_back("camera=1");
-        expect_late_subscribers(
-            site.robot, {{topics[0], frames}, {topics[1], frames}}, "depth=100");
+        expect_late_subscribers(site.robot,
+                                {{topics[0], frames}, {topics[1], frames}},
+                                "depth=100",
+                                repeatable(rules, fate, "laser=2"));
     });
 }
 

@@ -91,7 +91,8 @@ void run_once(const std::function<void(Site&)>& scenario) {
 
 void expect_late_subscribers(const Host& host,
                              const std::map<std::string, Words>& values,
-                             const std::string& qos) {
+                             const std::string& qos,
+                             const std::string& repeatable) {
     std::array nodes{Node(host, Vendor::cyclone, "late_1"), Node(host, Vendor::fastdds, "late_2")};
     for (Node& node : nodes) {
         for (const auto& [topic, expected] : values)
@@ -106,7 +107,7 @@ void expect_late_subscribers(const Host& host,
     watch();
     for (Node& node : nodes) {
         for (const auto& [topic, expected] : values)
-            node.expect_in_any_order(topic, expected);
+            node.expect_in_any_order(topic, expected, repeatable);
         node.end(Fate::ended);
     }
 }

@@ -37,10 +37,11 @@ inline void outlast_daemon_startup() {
 }
 
 // Starts a subscriber of each vendor. Each must get exactly these values of each topic, in any
-// order.
+// order. Only `repeatable` may arrive more than once.
 void expect_late_subscribers(const Host& host,
                              const std::map<std::string, Words>& values,
-                             const std::string& qos = "depth=10");
+                             const std::string& qos = "depth=10",
+                             const std::string& repeatable = "");
 
 // Latches a value, waits until the host's daemon has stored it, and ends the node.
 void latch_and_end(
