@@ -20,6 +20,7 @@ target_link_libraries(durability_sim_world
 target_precompile_headers(durability_sim_world REUSE_FROM durability_test_processes)
 
 file(GLOB scenarios CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)
+list(FILTER scenarios EXCLUDE REGEX "/oracle_test.cpp$")
 if(DURABILITYD_SANITIZE)
     # Instrumented code is ten times slower; the schedules are the same, only fewer. `tools/test --all` plays more.
     set(fewer_runs DURABILITYD_SIM_RUNS=20)
@@ -28,3 +29,11 @@ durabilityd_add_test(durability_sim_test LABELS sim SHARDS 4
     ENVIRONMENT ${fewer_runs}
     SOURCES ${scenarios}
     LIBS durability_sim_world)
+
+# Generated scenarios, judged by the model of ../oracle.
+durabilityd_add_test(durability_oracle_test LABELS sim SHARDS 1
+    ENVIRONMENT ${fewer_runs}
+    SOURCES oracle_player.cpp oracle_test.cpp
+    LIBS durability_oracle durability_sim_world)
+add_test(NAME "durability_oracle_test: more scenarios" COMMAND nice -n 19 $<TARGET_FILE:durability_oracle_test> "[scenarios]")
+set_tests_properties("durability_oracle_test: more scenarios" PROPERTIES LABELS slow ENVIRONMENT DURABILITYD_SIM_RUNS=10000)

@@ -206,15 +206,19 @@ discovery::EndpointData Application::announce(const EndpointChoice& choice, Enti
     data.qos.partitions = choice.partitions;
     data.qos.user_data.assign(choice.user_data.begin(), choice.user_data.end());
     if (choice.applies_depth) announce_depth_as_ros(data);
+    if (choice.adjust) choice.adjust(data);
     sedp_.announce(security_ ? security_->endpoints().add_local(data).value() : data);
     return data;
 }
 
-ModelWriter& Application::create_writer(const EndpointChoice& choice, Now now) {
+ModelWriter& Application::create_writer(const EndpointChoice& choice,
+                                        Now now,
+                                        const ModelWriter* database) {
     const EntityKind kind = choice.keyed ? EntityKind::writer_with_key : EntityKind::writer_no_key;
     const EntityId id{(next_entity_++ << 8U) | static_cast<std::uint32_t>(kind)};
     writers_.push_back(std::make_unique<ModelWriter>(announce(choice, id),
                                                      choice.applies_depth ? choice.depth : 0));
+    if (database != nullptr) writers_.back()->restore(*database);
     for (const auto& [guid, reader] : sedp_.readers())
         on_reader(reader, now, is_order_stable_ ? writers_.size() - 1 : 0);
     return *writers_.back();
@@ -378,7 +382,12 @@ void Application::dispatch(const wire::Submessage& submessage,
         if (const auto proxy = proxies_->find(writer); proxy != proxies_->end()) {
             proxy->second.on_data(
                 data->number,
-                to_delivered(writer, data->number, data->inline_qos, data->order, data->payload));
+                to_delivered(writer,
+                             data->number,
+                             data->inline_qos,
+                             data->order,
+                             data->payload,
+                             state.timestamp));
         }
         readers_for(data->reader, [&](AppReader& reader) {
             reader.own->on_data(writer, *data, state.timestamp, now.mono, samples_);
@@ -433,8 +442,12 @@ void Application::answer_acknacks(Now now) {
 void Application::take_received(AppReader& reader) {
     for (const rtps::ReceivedSample& sample : samples_) {
         if (sample.irrelevant) continue;
-        reader.received.push_back(to_delivered(
-            sample.writer, sample.number, sample.inline_qos, sample.order, sample.payload.view()));
+        reader.received.push_back(to_delivered(sample.writer,
+                                               sample.number,
+                                               sample.inline_qos,
+                                               sample.order,
+                                               sample.payload.view(),
+                                               sample.source_timestamp));
     }
     samples_.clear();
 }

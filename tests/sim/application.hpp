@@ -17,6 +17,7 @@
 
 #include <array>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -53,6 +54,8 @@ struct EndpointChoice {
     // DURABILITY_SERVICE, and Fast DDS does not announce it. Otherwise it is only announced.
     bool applies_depth{false};
     std::string user_data{};
+    // Sets any other policy, just before the endpoint is announced.
+    std::function<void(discovery::EndpointData&)> adjust{};
 };
 
 struct ParticipantChoice {
@@ -101,7 +104,10 @@ class Application {
     Application& operator=(const Application&) = delete;
     ~Application();
 
-    ModelWriter& create_writer(const EndpointChoice& choice, Now now);
+    // With `database` it continues the history and the numbers of that writer.
+    ModelWriter& create_writer(const EndpointChoice& choice,
+                               Now now,
+                               const ModelWriter* database = nullptr);
     // One that is announced and never writes nor answers.
     EntityId announce_writer(const EndpointChoice& choice);
     void retract_writer(EntityId announced) { sedp_.retract(announced); }
@@ -117,6 +123,9 @@ class Application {
     void relay(ModelWriter& writer, const SampleId& id, Now now) { writer.relay(id, now, out_); }
     void dispose(ModelWriter& writer, std::int64_t instance, Now now) {
         writer.dispose(instance, now, out_);
+    }
+    void change(ModelWriter& writer, const InstanceChange& change, Now now) {
+        writer.change(change, now, out_);
     }
     // A further participant of the other one's process.
     void join_process(const Application& other) { proxies_ = other.proxies_; }

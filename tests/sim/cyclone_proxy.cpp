@@ -115,8 +115,12 @@ void CycloneProxy::on_data_frag(const wire::DataFrag& fragment, Timestamp timest
     if (!result.sample) return;
     const rtps::ReceivedSample& sample = *result.sample;
     on_data(sample.number,
-            to_delivered(
-                writer_, sample.number, sample.inline_qos, sample.order, sample.payload.view()));
+            to_delivered(writer_,
+                         sample.number,
+                         sample.inline_qos,
+                         sample.order,
+                         sample.payload.view(),
+                         sample.source_timestamp));
 }
 
 void CycloneProxy::on_gap(const wire::Gap& gap, const GuidPrefix& own) {

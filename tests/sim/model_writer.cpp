@@ -2,6 +2,7 @@
 
 #include "sim/sample.hpp"
 
+#include "base/byte_writer.hpp"
 #include "discovery/peer_facts.hpp"
 #include "model/rtps_time.hpp"
 #include "support/small_key.hpp"
@@ -17,6 +18,16 @@ constexpr std::size_t fragment_size = 1'344;
 constexpr std::size_t largest_data = 8'000;
 
 }  // namespace
+
+Buffer payload_of(const InstanceChange& change) {
+    Buffer payload{0x00, 0x01, 0x00, 0x00};  // little-endian CDR
+    ByteWriter out(payload);
+    out.u32(change.key);
+    out.u32(change.value);
+    out.u32(1);  // the length of the text
+    out.u32(0);
+    return payload;
+}
 
 ModelWriter::ModelWriter(discovery::EndpointData announced, std::int32_t depth)
     : data_(std::move(announced)),
@@ -74,12 +85,37 @@ std::int64_t ModelWriter::relay(const SampleId& id, Now now, rtps::Outbox& out) 
     return publish(std::move(sample), now, out);
 }
 
+std::int64_t ModelWriter::change(const InstanceChange& change, Now now, rtps::Outbox& out) {
+    Stored sample{payload_of(change), to_timestamp(now.wall), {}, PayloadKind::data, change.key};
+    wire::InlineQos qos;
+    qos.status_info = static_cast<std::uint32_t>(change.lifecycle);
+    if (data_.guid.entity.is_keyed() && is_fast_dds()) qos.key_hash = small_key_hash(change.key);
+    if (change.lifecycle != Lifecycle::data) {
+        sample.kind = PayloadKind::key;
+        sample.payload.resize(is_fast_dds() ? 0 : 8);  // encapsulation header and `long id`
+    }
+    if (qos.key_hash || qos.status_info != 0) wire::encode_inline_qos(sample.inline_qos, qos);
+    if ((qos.status_info & wire::status_unregistered) != 0) unregisters_.insert(last_ + 1);
+    return publish(std::move(sample), now, out);
+}
+
+void ModelWriter::restore(const ModelWriter& earlier) {
+    history_ = earlier.history_;
+    last_ = earlier.last_;
+}
+
+void ModelWriter::evict_beyond_depth(std::uint8_t instance) {
+    const auto is_of_instance = [&](const auto& one) { return one.second.instance == instance; };
+    if (std::ranges::count_if(history_, is_of_instance) > depth_)
+        history_.erase(std::ranges::find_if(history_, is_of_instance));
+}
+
 // To everybody.
 std::int64_t ModelWriter::publish(Stored sample, Now now, rtps::Outbox& out) {
     ++last_;
     written_[last_] = now.mono;
     history_[last_] = std::move(sample);
-    if (depth_ > 0) history_.erase(last_ - depth_);
+    if (depth_ > 0) evict_beyond_depth(history_[last_].instance);
     for (auto& [reader, remote] : remotes_) {
         send_data(reader, remote, last_, out);
         remote.delay = {};
@@ -131,8 +167,10 @@ void ModelWriter::on_acknack(const Guid& reader,
         if (acknack.state.base.value == 0) remote.base = remote.start;
     }
     if (remote.is_daemon) {
-        for (std::int64_t number = remote.base; number < acknack.state.base.value; ++number)
+        for (std::int64_t number = remote.base; number < acknack.state.base.value; ++number) {
             kept_.try_emplace(number, now.mono);
+            if (holds(number)) delivered_.try_emplace(number, now.mono);
+        }
     }
     remote.base = std::max(remote.base, acknack.state.base.value);
     bool asked = false;
@@ -231,11 +269,23 @@ void ModelWriter::send_heartbeat(const Guid& reader, Remote& remote, Now now, rt
 }
 
 void ModelWriter::forget_acknowledged() {
-    if (serves_history_) return;
+    if (serves_history_ && unregisters_.empty()) return;
     std::int64_t base = last_ + 1;
     for (const auto& [reader, remote] : remotes_)
         base = std::min(base, remote.base);
-    history_.erase(history_.begin(), history_.lower_bound(base));
+    forget_unregistered(base);
+    if (!serves_history_) history_.erase(history_.begin(), history_.lower_bound(base));
+}
+
+void ModelWriter::forget_unregistered(std::int64_t below) {
+    while (!unregisters_.empty() && *unregisters_.begin() < below) {
+        const std::int64_t number = unregisters_.extract(unregisters_.begin()).value();
+        if (!holds(number)) continue;
+        const std::uint8_t instance = history_.at(number).instance;
+        std::erase_if(history_, [&](const auto& one) {
+            return one.first <= number && one.second.instance == instance;
+        });
+    }
 }
 
 void ModelWriter::tick(Now now, rtps::Outbox& out) {

@@ -20,9 +20,18 @@ namespace durability::test {
 inline constexpr VendorId rust_dds{0x0112};
 inline constexpr VendorId dust_dds{0x0114};
 
+// A write, dispose or unregister of a chosen instance.
+struct InstanceChange {
+    std::uint8_t key{0};  // ignored on a topic without key
+    Lifecycle lifecycle{Lifecycle::data};
+    std::uint32_t value{0};
+};
+// The payload of a write: a peers::SmallKey with an empty text.
+[[nodiscard]] Buffer payload_of(const InstanceChange& change);
+
 class ModelWriter {
   public:
-    // With a `depth` (KEEP_LAST, for topics without a key) a new sample evicts the oldest one,
+    // With a `depth` (KEEP_LAST) a new sample evicts the oldest one of its instance,
     // acknowledged or not. HEARTBEATs then start later, and a request for it gets a GAP.
     explicit ModelWriter(discovery::EndpointData announced, std::int32_t depth = 0);
 
@@ -42,6 +51,14 @@ class ModelWriter {
     std::int64_t dispose(std::int64_t instance, Now now, rtps::Outbox& out);
     // A sample that another writer wrote, in its name (PID_ORIGINAL_WRITER_INFO), as a router does.
     std::int64_t relay(const SampleId& id, Now now, rtps::Outbox& out);
+    // Sends the change in the form of the writer's vendor. The history loses an unregistered
+    // instance once every reader has acknowledged that.
+    std::int64_t change(const InstanceChange& change, Now now, rtps::Outbox& out);
+    // Takes over the history and the numbers of an earlier writer.
+    void restore(const ModelWriter& earlier);
+    [[nodiscard]] bool holds(std::int64_t number) const { return history_.contains(number); }
+    // As kept(), without the numbers that had left the history, which the daemon may have skipped.
+    [[nodiscard]] const std::map<std::int64_t, MonoTime>& delivered() const { return delivered_; }
     [[nodiscard]] std::int64_t last() const { return last_; }
     // When each sample was written, and when the daemon acknowledged it.
     [[nodiscard]] const std::map<std::int64_t, MonoTime>& written() const { return written_; }
@@ -67,6 +84,7 @@ class ModelWriter {
         Timestamp timestamp{};
         Buffer inline_qos;
         PayloadKind kind{PayloadKind::data};
+        std::uint8_t instance{0};  // set by change() only
     };
     std::int64_t publish(Stored sample, Now now, rtps::Outbox& out);
     struct Remote {
@@ -95,7 +113,9 @@ class ModelWriter {
                        std::uint32_t fragment,
                        rtps::Outbox& out);
     void send_heartbeat(const Guid& reader, Remote& remote, Now now, rtps::Outbox& out);
+    void evict_beyond_depth(std::uint8_t instance);
     void forget_acknowledged();
+    void forget_unregistered(std::int64_t below);
     [[nodiscard]] std::int64_t first() const {
         return history_.empty() ? last_ + 1 : history_.begin()->first;
     }
@@ -109,6 +129,8 @@ class ModelWriter {
     std::map<std::int64_t, Stored> history_;
     std::map<std::int64_t, MonoTime> written_;
     std::map<std::int64_t, MonoTime> kept_;
+    std::map<std::int64_t, MonoTime> delivered_;
+    std::set<std::int64_t> unregisters_;  // in the history
     std::map<Guid, Remote> remotes_;
 };
 

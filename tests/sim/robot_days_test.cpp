@@ -84,39 +84,73 @@ struct Script {
     }
 };
 
-}  // namespace
+// The packaged rules after `durabilityctl keep` for every topic.
+Config keeping_config() {
+    Config config = packaged_config();
+    for (TopicRule& rule : config.topics) {
+        if (rule.after != ServeAfter::crash) continue;
+        rule.after = ServeAfter::any_end;
+        rule.serve = ServeKind::transient_local;
+        rule.storage = StorageChoice::disk;
+    }
+    return config;
+}
 
-TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[days]") {
-    std::size_t played = 0;
+struct Tally {
+    std::size_t played{0};
     std::map<std::string_view, std::size_t> situations;
     std::map<std::string_view, std::vector<std::uint64_t>> seeds_by_fault;
-    run_schedules(3'000, [&](std::uint64_t seed) {
+};
+
+// Fails for every fault but the known limits.
+Tally play_days(std::uint64_t usual, const Config& config, Rules rules) {
+    Tally tally;
+    run_schedules(usual, [&](std::uint64_t seed) {
         const Plan plan = generate_day(seed);
         const Trace without = play_without_daemons(plan);
-        const Trace with = play_with_daemons(plan, packaged_config());
-        std::vector<Finding> findings = judge(plan, without, with);
-        ++played;
+        const Trace with = play_with_daemons(plan, config);
+        std::vector<Finding> findings = judge(plan, without, with, rules);
+        ++tally.played;
         for (const auto& [situation, occurs] : situations_of(plan, without))
-            situations[situation] += occurs ? 1U : 0U;
+            tally.situations[situation] += occurs ? 1U : 0U;
         for (const std::string_view fault : fault_names(findings))
-            seeds_by_fault[fault].push_back(seed);
+            tally.seeds_by_fault[fault].push_back(seed);
         if (!findings.empty() && std::getenv("DURABILITYD_SIM_SEED") != nullptr)
             WARN(report(plan, without, with, findings));
         std::erase_if(findings, [](const Finding& one) { return is_known_limit(one.fault); });
         return report(plan, without, with, findings);
     });
-    for (const auto& [fault, seeds] : seeds_by_fault)
-        WARN(fmt::format(
-            "{} on {} of {} days, first with seed {}", fault, seeds.size(), played, seeds.front()));
+    for (const auto& [fault, seeds] : tally.seeds_by_fault) {
+        WARN(fmt::format("{} on {} of {} days, first with seed {}",
+                         fault,
+                         seeds.size(),
+                         tally.played,
+                         seeds.front()));
+    }
+    return tally;
+}
+
+}  // namespace
+
+TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[days]") {
+    auto [played, situations, seeds_by_fault] =
+        play_days(3'000, packaged_config(), Rules::crash_cover);
     // The known limits must stay as rare as they are.
     CHECK(seeds_by_fault["across_outage"].size() <= 1 + played / 300);
     CHECK(seeds_by_fault["unseen_newer"].size() <= 1 + played / 750);
+    CHECK(seeds_by_fault["unseen_end"].size() <= 1 + played / 750);
     CHECK(seeds_by_fault["resent"].size() <= 1 + played / 2'000);
     // The rarest situation occurs on about one day in 30.
     for (const auto& [situation, count] : situations) {
         INFO(situation);
         CHECK(count >= played / 300);
     }
+}
+
+TEST_CASE("robot days: kept topics outlast every end, and the newest value comes last", "[days]") {
+    auto [played, situations, seeds_by_fault] = play_days(1'000, keeping_config(), Rules::keep);
+    CHECK(seeds_by_fault["unseen_newer"].size() <= 1 + played / 50);
+    CHECK(seeds_by_fault["unseen_end"].size() <= 1 + played / 100);
 }
 
 TEST_CASE("robot days: a day repeats exactly, also beside daemons that serve nothing", "[days]") {
@@ -260,7 +294,14 @@ TEST_CASE_METHOD(Script, "day oracle: a value comes once, and not after a newer 
     SECTION("after a newer value") {
         from_publisher(end(latch({"panel"}), Action::exit));
         from_daemon(old);
-        CHECK(faults() == "outdated");
+        CHECK(faults() == "outdated stale_end");
+    }
+    SECTION("after a newer value that comes once more") {
+        const std::size_t newer = end(latch({"panel"}));
+        from_publisher(newer);
+        from_daemon(old);
+        from_daemon(newer);
+        CHECK(faults() == "duplicate outdated");
     }
     SECTION("before a newer value is published") {
         from_daemon(old);
@@ -294,9 +335,9 @@ TEST_CASE_METHOD(Script, "day oracle: on tf_static each frame is judged alone", 
     using Frames = std::vector<std::string>;
     const auto [served, expected] =
         GENERATE(table<Frames, std::string>({{Frames{"camera"}, ""},
-                                             {Frames{"camera", "lidar"}, "outdated"},
+                                             {Frames{"camera", "lidar"}, "outdated stale_end"},
                                              {Frames{"camera", "imu"}, "invented"},
-                                             {Frames{"lidar"}, "missing outdated"}}));
+                                             {Frames{"lidar"}, "missing outdated stale_end"}}));
     topic = "/r1/tf_static";
     const std::size_t old = end(latch({}, {"camera", "lidar"}));
     const std::size_t newer = latch({"calibration"}, {"lidar"});

@@ -25,8 +25,10 @@ Delivered to_delivered(const Guid& writer,
                        SequenceNumber number,
                        ByteView inline_qos,
                        std::endian order,
-                       ByteView payload) {
+                       ByteView payload,
+                       Timestamp written) {
     Delivered delivered;
+    delivered.written = written;
     delivered.id = {writer, number};
     delivered.sender = writer;
     const auto qos = wire::decode_inline_qos(inline_qos, order);
@@ -36,6 +38,7 @@ Delivered to_delivered(const Guid& writer,
     }
     delivered.number = number.value;
     if (qos && qos->coherent_set) delivered.set = qos->coherent_set->value;
+    if (qos) delivered.lifecycle = qos->lifecycle();
     delivered.has_key_hash = qos && qos->key_hash;
     delivered.is_empty = payload.empty() && qos && qos->lifecycle() == Lifecycle::data;
     delivered.intact = is_payload_of(delivered.id.number.value, payload);

@@ -3,6 +3,7 @@
 
 #include "base/bytes.hpp"
 #include "base/time.hpp"
+#include "model/rtps_time.hpp"
 #include "model/sample.hpp"
 
 #include <bit>
@@ -23,6 +24,8 @@ struct Delivered {
     Buffer words;          // the payload, where it is not one of the tests
     bool is_empty{false};  // neither payload nor status: it ends a coherent set
     Guid sender{};         // the writer that sent the DATA
+    Timestamp written{};
+    Lifecycle lifecycle{Lifecycle::data};
 };
 
 // A CDR payload of `size` octets that only sample `number` has.
@@ -32,6 +35,7 @@ struct Delivered {
                                      SequenceNumber number,
                                      ByteView inline_qos,
                                      std::endian order,
-                                     ByteView payload);
+                                     ByteView payload,
+                                     Timestamp written);
 
 }  // namespace durability::test

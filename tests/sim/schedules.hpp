@@ -6,6 +6,8 @@
 
 #include <cstdint>
 #include <cstdlib>
+#include <numeric>
+#include <vector>
 
 namespace durability::test {
 
@@ -14,14 +16,18 @@ inline std::uint64_t number_from_environment(const char* variable, std::uint64_t
     return text == nullptr ? otherwise : std::strtoull(text, nullptr, 10);
 }
 
+inline std::vector<std::uint64_t> chosen_seeds(std::uint64_t usual) {
+    const bool is_chosen = std::getenv("DURABILITYD_SIM_SEED") != nullptr;
+    std::vector<std::uint64_t> seeds(
+        number_from_environment("DURABILITYD_SIM_RUNS", is_chosen ? 1 : usual));
+    std::iota(seeds.begin(), seeds.end(), number_from_environment("DURABILITYD_SIM_SEED", 1));
+    return seeds;
+}
+
 // `play` plays the schedule of a seed, and says what went wrong; empty: nothing.
 template <class Play>
 void run_schedules(std::uint64_t usual, const Play& play) {
-    const bool is_chosen = std::getenv("DURABILITYD_SIM_SEED") != nullptr;
-    const std::uint64_t first = number_from_environment("DURABILITYD_SIM_SEED", 1);
-    const std::uint64_t runs =
-        number_from_environment("DURABILITYD_SIM_RUNS", is_chosen ? 1 : usual);
-    for (std::uint64_t seed = first; seed < first + runs; ++seed) {
+    for (const std::uint64_t seed : chosen_seeds(usual)) {
         INFO("DURABILITYD_SIM_SEED=" << seed);
         CHECK(play(seed) == "");
     }

@@ -146,6 +146,7 @@ void SimDaemon::run_store(Now now) {
     std::vector<store::Completion> out;
     bool executed = false;
     while (!waiting_.empty() && waiting_.front().due <= now.mono) {
+        if (on_command) on_command(waiting_.front().command);
         store_->execute(std::move(waiting_.front().command), out);
         waiting_.pop_front();
         executed = true;
@@ -177,6 +178,7 @@ void SimDaemon::run_store(Now now) {
         begin_sync(now, out);
     }
     for (store::Completion& completion : out) {
+        if (on_completion) on_completion(completion);
         if (auto* inventory = std::get_if<store::Inventory>(&completion)) {
             begin_service(service_->successor(), std::move(*inventory), now);
             farewell_due_ = after(now.mono, service_->config().replay.handover_window);
@@ -219,8 +221,10 @@ void SimDaemon::stop(Now now, bool goodbye) {
     std::vector<store::Completion> out;
     while (store_->work_due())
         store_->do_slice(out);
-    for (Waiting& waiting : waiting_)
+    for (Waiting& waiting : waiting_) {
+        if (on_command) on_command(waiting.command);
         store_->execute(std::move(waiting.command), out);
+    }
     waiting_.clear();
     if (syncing_) {
         store::Store::run(syncing_->job);
@@ -228,6 +232,19 @@ void SimDaemon::stop(Now now, bool goodbye) {
         syncing_.reset();
     }
     REQUIRE(store_->close(out).has_value());
+}
+
+std::vector<store::ListedSample> SimDaemon::retained() {
+    std::vector<store::Completion> out;
+    for (const store::OpenedGroup& group : store_->groups())
+        store_->execute(store::ListSamples{.group = group.handle, .now = now_.wall}, out);
+    std::vector<store::ListedSample> samples;
+    for (const store::Completion& completion : out) {
+        if (const auto* listed = std::get_if<store::SamplesListed>(&completion))
+            samples.insert(samples.end(), listed->samples.begin(), listed->samples.end());
+    }
+    std::ranges::sort(samples, {}, &store::ListedSample::arrival);
+    return samples;
 }
 
 std::size_t SimDaemon::events_of(EventKind kind) const {

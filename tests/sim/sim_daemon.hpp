@@ -11,6 +11,7 @@
 #include "support/faulty_file_system.hpp"
 
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -46,6 +47,9 @@ class SimDaemon {
     Duration retry_interval{std::chrono::seconds{1}};
     // While set, syncs do not come to an end.
     bool disk_hangs{false};
+    // These see, and may change, what the store is about to execute and what it answers.
+    std::function<void(store::Command&)> on_command;
+    std::function<void(store::Completion&)> on_completion;
 
     void receive(
         service::Side side, ByteView datagram, const Locator& from, Now now, std::uint32_t at = 0) {
@@ -80,6 +84,8 @@ class SimDaemon {
     [[nodiscard]] std::vector<Event> events() const { return events_.latest(); }
     // What the next run would find.
     [[nodiscard]] store::Inventory inventory() const { return store_->inventory(); }
+    // The retained samples of all groups.
+    [[nodiscard]] std::vector<store::ListedSample> retained();
     // Commands that the store has not carried out, and syncs under way.
     [[nodiscard]] bool store_busy() const { return !waiting_.empty() || syncing_.has_value(); }
 

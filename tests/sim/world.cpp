@@ -309,8 +309,10 @@ void World::end_application(Application& application, Ending ending) {
     network.close(process.machine);
 }
 
-ModelWriter& World::create_writer(Application& application, const EndpointChoice& choice) {
-    ModelWriter& writer = application.create_writer(choice, now_);
+ModelWriter& World::create_writer(Application& application,
+                                  const EndpointChoice& choice,
+                                  const ModelWriter* database) {
+    ModelWriter& writer = application.create_writer(choice, now_, database);
     turn_all();
     return writer;
 }
@@ -365,6 +367,11 @@ void World::dispose(ModelWriter& writer, std::int64_t instance) {
                 process->application->dispose(writer, instance, now_);
         }
     }
+    turn_all();
+}
+
+void World::change(Application& application, ModelWriter& writer, const InstanceChange& change) {
+    application.change(writer, change, now_);
     turn_all();
 }
 

@@ -104,7 +104,9 @@ class World {
     // Another participant of the same process.
     Application& start_participant(const Application& process);
     void end_application(Application& application, Ending ending);
-    ModelWriter& create_writer(Application& application, const EndpointChoice& choice);
+    ModelWriter& create_writer(Application& application,
+                               const EndpointChoice& choice,
+                               const ModelWriter* database = nullptr);
     // A new writer of so many samples, all of them with the daemon.
     ModelWriter& write_history(Application& application,
                                int samples,
@@ -116,6 +118,7 @@ class World {
     void end_set(ModelWriter& writer);
     // See ModelWriter::dispose().
     void dispose(ModelWriter& writer, std::int64_t instance);
+    void change(Application& application, ModelWriter& writer, const InstanceChange& change);
     void say(Application& application, ModelWriter& writer, Buffer payload);
     void relay(Application& application, ModelWriter& writer, const SampleId& id);
 

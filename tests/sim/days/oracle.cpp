@@ -44,10 +44,11 @@ bool is_latched_node(const EndpointLife& endpoint) {
     return endpoint.qos.is_latched && !endpoint.node.is_tool();
 }
 
-// The rules of crash cover, applied to one day.
-class CoverRules {
+// The rules of crash cover or of kept topics, applied to one day.
+class DayRules {
   public:
-    CoverRules(const Plan& plan, const Timeline& timeline) : plan_(plan), timeline_(timeline) {}
+    DayRules(const Plan& plan, const Timeline& timeline, Rules rules)
+        : plan_(plan), timeline_(timeline), is_kept_(rules == Rules::keep) {}
 
     // `received[index]` came from a daemon.
     [[nodiscard]] std::optional<Fault> check_extra(const EndpointLife& subscriber,
@@ -62,6 +63,10 @@ class CoverRules {
             return Fault::invented;
         if (!subscriber.qos.is_latched) return Fault::to_volatile;
         if (!could_discover(subscriber, publisher)) return Fault::bridged;
+        if (is_kept_) {
+            return publisher.qos.is_latched ? check_order(subscriber, publisher, received, index)
+                                            : Fault::not_covered;
+        }
         if (publisher.node.is_tool()) return Fault::of_tool;
         if (!publisher.crashed || extra.at < publisher.life.to) return Fault::without_crash;
         if (!publisher.qos.is_latched || !plan_.has_daemon[publisher.node.placement.host])
@@ -78,11 +83,34 @@ class CoverRules {
         return std::nullopt;
     }
 
+    // Whether the subscriber ends with a part of `received[index]`, which came from a daemon,
+    // although it has had a newer value.
+    [[nodiscard]] std::optional<Fault> check_end(const EndpointLife& subscriber,
+                                                 std::span<const Reception> received,
+                                                 std::size_t index) const {
+        const Reception& extra = received[index];
+        const Duration end = std::min(subscriber.life.to, plan_.length) - time_to_serve;
+        if (extra.at > end) return std::nullopt;
+        for (const RosMessage& part : split_by_frame(extra.message)) {
+            const auto concerns = [&](const Reception& one) {
+                return concern_the_same(part, one.message);
+            };
+            if (std::ranges::any_of(received.subspan(index + 1), concerns)) continue;
+            for (const Reception& earlier : received.first(index)) {
+                const std::uint32_t value = earlier.message.value;
+                if (!concerns(earlier) || published(value) <= published(part.value)) continue;
+                return could_see(extra.daemon.value_or(0), value, end) ? Fault::stale_end
+                                                                       : Fault::unseen_end;
+            }
+        }
+        return std::nullopt;
+    }
+
     // The parts of the last message of `publisher` that `subscriber` must get.
     [[nodiscard]] std::vector<RosMessage> due(const EndpointLife& subscriber,
                                               const EndpointLife& publisher) const {
-        if (!publisher.crashed || publisher.messages.empty() || publisher.topic != subscriber.topic)
-            return {};
+        if (!publisher.crashed && !is_kept_) return {};
+        if (publisher.messages.empty() || publisher.topic != subscriber.topic) return {};
         if (!is_latched_node(publisher) || !is_latched_node(subscriber)) return {};
         if (publisher.node.placement != subscriber.node.placement) return {};
         const Period wait{subscriber.life.from, subscriber.life.from + time_to_serve};
@@ -168,13 +196,13 @@ class CoverRules {
             if (!concern_the_same(extra, message)) continue;
             // The publisher's own copy can still be on its way when the daemon's copy arrives.
             if (message.value == extra.value && (other < index || !received[other].daemon)) {
-                if (!is_cut_off(subscriber, publisher, {written, written}) &&
+                if (!is_kept_ && !is_cut_off(subscriber, publisher, {written, written}) &&
                     !met_unobserved(subscriber, publisher))
                     return Fault::duplicate;
                 fault = Fault::resent;
             }
             if (other >= index || published(message.value) <= written) continue;
-            if (could_see(publisher.node.placement.host, message.value, received[index].at))
+            if (could_see(received[index].daemon.value_or(0), message.value, received[index].at))
                 return Fault::outdated;
             fault = Fault::unseen_newer;
         }
@@ -243,6 +271,7 @@ class CoverRules {
 
     const Plan& plan_;
     const Timeline& timeline_;
+    bool is_kept_;
 };
 
 std::optional<RosMessage> first_change(const std::vector<Reception>& without,
@@ -257,22 +286,22 @@ std::optional<RosMessage> first_change(const std::vector<Reception>& without,
 
 }  // namespace
 
-std::vector<DueValue> due_values(const Plan& plan, const Timeline& timeline) {
-    const CoverRules rules(plan, timeline);
+std::vector<DueValue> due_values(const Plan& plan, const Timeline& timeline, Rules rules) {
+    const DayRules day(plan, timeline, rules);
     std::vector<DueValue> values;
     for (std::size_t index = 0; index < timeline.subscribers.size(); ++index) {
         const EndpointLife& subscriber = timeline.subscribers[index];
         for (const EndpointLife& publisher : timeline.publishers) {
-            for (RosMessage& part : rules.due(subscriber, publisher))
+            for (RosMessage& part : day.due(subscriber, publisher))
                 values.push_back({index, std::move(part), subscriber.life.from + time_to_serve});
         }
     }
     return values;
 }
 
-std::vector<Finding> judge(const Plan& plan, const Trace& without, const Trace& with) {
+std::vector<Finding> judge(const Plan& plan, const Trace& without, const Trace& with, Rules rules) {
     const Timeline timeline(plan, with.steps);
-    const CoverRules rules(plan, timeline);
+    const DayRules day(plan, timeline, rules);
     std::vector<Finding> findings;
     for (std::size_t subscriber = 0; subscriber < plan.subscribers.size(); ++subscriber) {
         const std::vector<Reception>& received = with.received[subscriber];
@@ -281,11 +310,13 @@ std::vector<Finding> judge(const Plan& plan, const Trace& without, const Trace& 
         for (std::size_t index = 0; index < received.size(); ++index) {
             if (!received[index].daemon) continue;
             if (const auto fault =
-                    rules.check_extra(timeline.subscribers[subscriber], received, index))
+                    day.check_extra(timeline.subscribers[subscriber], received, index))
+                findings.push_back({*fault, subscriber, received[index].message});
+            if (const auto fault = day.check_end(timeline.subscribers[subscriber], received, index))
                 findings.push_back({*fault, subscriber, received[index].message});
         }
     }
-    for (const DueValue& due : due_values(plan, timeline)) {
+    for (const DueValue& due : due_values(plan, timeline, rules)) {
         const bool arrived =
             std::ranges::any_of(with.received[due.subscriber], [&](const Reception& one) {
                 return one.at <= due.deadline && is_part_of(due.message, one.message);

@@ -1,4 +1,4 @@
-// Judges a day by crash cover as durabilityd-guarantees(7) defines it. The oracle knows the plan
+// Judges a day by the rules of durabilityd-guarantees(7). The oracle knows the plan
 // and what subscribers received with and without daemons, and nothing of a daemon's state.
 #pragma once
 
@@ -11,6 +11,12 @@
 #include <vector>
 
 namespace durability::test::days {
+
+// What the daemons' rules ask for, on every topic.
+enum class Rules : std::uint8_t {
+    crash_cover,
+    keep  // as `durabilityctl keep` does
+};
 
 enum class Fault : std::uint8_t {
     changed,  // the messages that came from applications differ between the runs
@@ -25,12 +31,14 @@ enum class Fault : std::uint8_t {
     duplicate,
     outdated,    // H2: the subscriber had received a newer value
     superseded,  // H2: a live publisher on the same host had a value
+    stale_end,  // the subscriber ends with an outdated value, and the daemon had time to correct it
     // A late subscriber did not get a value that was due.
     missing,
     // The limits that durabilityd-guarantees(7) lists. The daemon has no evidence against these.
     across_outage,  // the link was down while the publisher lived
-    resent,         // a duplicate for a subscriber that was out of the daemon's reach
-    unseen_newer    // as `outdated`, but the newer value could not have reached the daemon
+    resent,         // a duplicate on a kept topic, or for a subscriber out of the daemon's reach
+    unseen_newer,   // as `outdated`, but the newer value could not have reached the daemon
+    unseen_end      // as `stale_end`, but the newer value never reached the daemon
 };
 [[nodiscard]] constexpr bool is_known_limit(Fault fault) {
     return fault > Fault::missing;
@@ -49,7 +57,12 @@ struct DueValue {
     Duration deadline{};
 };
 
-[[nodiscard]] std::vector<DueValue> due_values(const Plan& plan, const Timeline& timeline);
-[[nodiscard]] std::vector<Finding> judge(const Plan& plan, const Trace& without, const Trace& with);
+[[nodiscard]] std::vector<DueValue> due_values(const Plan& plan,
+                                               const Timeline& timeline,
+                                               Rules rules = Rules::crash_cover);
+[[nodiscard]] std::vector<Finding> judge(const Plan& plan,
+                                         const Trace& without,
+                                         const Trace& with,
+                                         Rules rules = Rules::crash_cover);
 
 }  // namespace durability::test::days

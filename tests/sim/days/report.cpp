@@ -115,6 +115,10 @@ std::string_view fault_name(Fault fault) {
             return "outdated";
         case Fault::superseded:
             return "superseded";
+        case Fault::stale_end:
+            return "stale_end";
+        case Fault::unseen_end:
+            return "unseen_end";
         case Fault::missing:
             return "missing";
         case Fault::across_outage:

@@ -1,0 +1,68 @@
+// Generated scenarios with stock peers, judged by the reference model of tests/oracle.
+// DURABILITYD_SIM_SEED and DURABILITYD_SIM_RUNS choose other scenarios.
+#include "oracle/generator.hpp"
+#include "oracle/report.hpp"
+#include "player.hpp"
+#include "sim/schedules.hpp"
+
+#include <catch2/catch.hpp>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <thread>
+
+namespace oracle_test {
+
+using namespace durability;
+
+namespace {
+
+// Scenarios wait most of the time, so several run at once.
+constexpr int scenarios_at_once = 6;
+
+struct Run {
+    oracle::Scenario scenario;
+    oracle::Outcome outcome{};
+    std::string error{};
+};
+
+void play_all(std::vector<Run>& runs) {
+    std::atomic<std::size_t> next{0};
+    const auto work = [&] {
+        for (std::size_t index = next++; index < runs.size(); index = next++) {
+            try {
+                runs[index].outcome = interop::play_with_peers(runs[index].scenario);
+            } catch (const std::exception& error) {
+                runs[index].error = error.what();
+            }
+        }
+    };
+    std::vector<std::jthread> threads(scenarios_at_once);
+    std::ranges::generate(threads, [&] { return std::jthread(work); });
+}
+
+}  // namespace
+
+TEST_CASE("oracle: stock readers end as the model says", "[oracle]") {
+    std::vector<Run> runs;
+    for (const std::uint64_t seed : test::chosen_seeds(36))
+        runs.push_back({oracle::generate(seed, oracle::Stage::stock_peers)});
+    play_all(runs);
+    oracle::Tally tally;
+    for (const auto& [scenario, outcome, error] : runs) {
+        INFO("DURABILITYD_SIM_SEED=" << scenario.seed);
+        CHECK(error.empty());
+        if (!error.empty()) {
+            WARN(error);
+            continue;
+        }
+        const oracle::Findings findings = oracle::judge(scenario, outcome);
+        tally.add(scenario, findings);
+        INFO(oracle::trace(scenario, outcome, findings));
+        CHECK(oracle::faults(findings).empty());
+    }
+    fmt::print("{}", tally.table());
+}
+
+}  // namespace oracle_test

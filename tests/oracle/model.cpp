@@ -1,0 +1,141 @@
+#include "oracle/model.hpp"
+
+#include <algorithm>
+
+namespace oracle {
+namespace {
+
+using namespace std::chrono_literals;
+
+// Participants have found each other again this long after an outage.
+constexpr Time time_to_rediscover = 10s;
+// No participant lease lasts longer.
+constexpr Time longest_lease = 21s;
+// A packet, or the news of a deletion, arrives within this time on a network without loss.
+constexpr Time time_in_flight = 200ms;
+
+bool share_partition(Partitions writer, Partitions reader) {
+    if (writer == Partitions::none || reader == Partitions::none) return writer == reader;
+    return writer == reader || writer >= Partitions::both || reader == Partitions::both;
+}
+
+bool any_overlaps(const std::vector<Period>& periods, Period period) {
+    return std::ranges::any_of(periods, [&](const Period& one) { return one.overlaps(period); });
+}
+
+}  // namespace
+
+bool matches(const Writer& writer, const Reader& reader) {
+    return writer.durability >= reader.durability &&
+           share_partition(writer.partitions, reader.partitions);
+}
+
+bool Model::disposes(std::size_t operation) const {
+    const Change change = scenario.operations[operation].change;
+    return change == Change::dispose ||
+           (change == Change::unregister && writer_of(operation).autodispose);
+}
+
+Instance Model::instance_of(std::size_t operation) const {
+    const Operation& one = scenario.operations[operation];
+    if (!scenario.topic.has_writer_scope) return {one.key, 0};
+    const Writer& writer = writer_of(operation);
+    return {one.key, writer.has_persistence_guid() ? writer.program : one.writer};
+}
+
+std::map<Instance, History> Model::histories(
+    const std::function<bool(const Writer&)>& is_chosen) const {
+    std::map<Instance, History> result;
+    for (std::size_t operation = 0; operation < scenario.operations.size(); ++operation) {
+        if (is_chosen(writer_of(operation)) && (is_value(operation) || disposes(operation)))
+            result[instance_of(operation)].push_back(operation);
+    }
+    return result;
+}
+
+bool Model::is_kept(std::size_t operation) const {
+    return scenario.topic.has_rule || writer_of(operation).durability >= Durability::transient;
+}
+
+bool Model::expires(std::size_t operation) const {
+    return writer_of(operation).lifespan < 1min;
+}
+
+bool Model::is_in_view(const Endpoint& endpoint, Period period) const {
+    period.from -= time_to_rediscover;
+    return scenario.network != Network::lossy && !any_overlaps(outcome.daemon_down, period) &&
+           !(endpoint.is_remote && any_overlaps(outcome.link_down, period));
+}
+
+bool Model::is_gone(std::size_t writer, Time time) const {
+    const WriterRecord& record = outcome.writers[writer];
+    const Time end = record.life.to;
+    const bool is_noticed =
+        !record.has_crashed && is_in_view(scenario.writers[writer], {end, end + time_in_flight});
+    if (is_noticed) return end + time_in_flight < time;
+    // A daemon that starts grants a new lease.
+    return end + longest_lease < time &&
+           !any_overlaps(outcome.daemon_down, {end, time + time_in_flight});
+}
+
+Answer Model::is_claimed(std::size_t operation, std::size_t stronger) const {
+    const Time decided = std::max(written(operation), received(operation));
+    std::optional<std::size_t> claim;
+    bool has_operated = false;
+    for (std::size_t other = 0; other < scenario.operations.size(); ++other) {
+        const Operation& one = scenario.operations[other];
+        if (one.writer != stronger || one.key != scenario.operations[operation].key ||
+            written(other) > decided)
+            continue;
+        has_operated = true;
+        claim = other;
+        if (one.change == Change::unregister) return Answer::open;
+    }
+    if (!has_operated || is_gone(stronger, written(operation))) return Answer::no;
+    const bool is_certain = received(*claim) < written(operation) &&
+                            outcome.writers[stronger].life.to > decided &&
+                            is_in_view(scenario.writers[stronger], {written(*claim), decided});
+    return is_certain ? Answer::yes : Answer::open;
+}
+
+Answer Model::is_of_owner(std::size_t operation) const {
+    Answer answer = Answer::yes;
+    for (std::size_t other = 0; other < scenario.writers.size(); ++other) {
+        if (scenario.writers[other].strength <= writer_of(operation).strength) continue;
+        const Answer claimed = is_claimed(operation, other);
+        if (claimed == Answer::yes) return Answer::no;
+        if (claimed == Answer::open) answer = Answer::open;
+    }
+    return answer;
+}
+
+Answer Model::is_autodisposed(std::size_t value) const {
+    const Operation& own = scenario.operations[value];
+    const Writer& writer = writer_of(value);
+    const WriterRecord& record = record_of_writer(value);
+    if (writer.vendor != Vendor::cyclone || !writer.autodispose || record.has_crashed ||
+        record.life.to == never)
+        return Answer::no;
+    // Another writer that has the instance registered keeps it alive.
+    for (std::size_t other = 0; other < scenario.operations.size(); ++other) {
+        const Operation& one = scenario.operations[other];
+        const bool is_rival = one.writer != own.writer && !is_gone(one.writer, record.life.to);
+        if (one.key == own.key && (other > value || is_rival)) return Answer::open;
+    }
+    const bool is_seen = received(value) < record.life.to &&
+                         scenario.network != Network::reordering &&
+                         is_in_view(writer, {record.life.to, record.life.to + time_in_flight});
+    return is_seen ? Answer::yes : Answer::open;
+}
+
+bool Model::is_overtaken(std::size_t operation) const {
+    for (std::size_t later = operation + 1; later < scenario.operations.size(); ++later) {
+        if (instance_of(later) == instance_of(operation) &&
+            scenario.operations[later].writer != scenario.operations[operation].writer &&
+            received(later) <= received(operation) && received(later) != never)
+            return true;
+    }
+    return false;
+}
+
+}  // namespace oracle

@@ -1,0 +1,73 @@
+// The reference model: what a reader holds that was there all the time. It follows from the
+// operations and their times by the rules of DDS 1.4, and knows nothing of the daemon's decisions.
+#pragma once
+
+#include "oracle/outcome.hpp"
+
+#include <functional>
+#include <utility>
+
+namespace oracle {
+
+// Operations in the order of writing.
+using History = std::vector<std::size_t>;
+// The key, and the program where the contract makes writers independent.
+using Instance = std::pair<int, std::size_t>;
+
+// Whether a rule of DDS applies. It is open where that depends on the timing of the network.
+enum class Answer : std::uint8_t {
+    no,
+    open,
+    yes
+};
+
+[[nodiscard]] bool matches(const Writer& writer, const Reader& reader);
+
+class Model {
+  public:
+    Model(const Scenario& played, const Outcome& observed) : scenario(played), outcome(observed) {}
+
+    const Scenario& scenario;
+    const Outcome& outcome;
+
+    [[nodiscard]] const Writer& writer_of(std::size_t operation) const {
+        return scenario.writers[scenario.operations[operation].writer];
+    }
+    [[nodiscard]] const WriterRecord& record_of_writer(std::size_t operation) const {
+        return outcome.writers[scenario.operations[operation].writer];
+    }
+    [[nodiscard]] Time written(std::size_t operation) const {
+        return outcome.operations[operation].written;
+    }
+    [[nodiscard]] Time received(std::size_t operation) const {
+        return outcome.operations[operation].received;
+    }
+    [[nodiscard]] bool is_value(std::size_t operation) const {
+        return scenario.operations[operation].change == Change::write;
+    }
+    [[nodiscard]] bool disposes(std::size_t operation) const;
+    [[nodiscard]] Instance instance_of(std::size_t operation) const;
+
+    // The values and disposes of the chosen writers.
+    [[nodiscard]] std::map<Instance, History> histories(
+        const std::function<bool(const Writer&)>& is_chosen) const;
+    // Whether the writer or a rule asks the daemon to keep the operation.
+    [[nodiscard]] bool is_kept(std::size_t operation) const;
+    // Whether the operation's lifespan ends before the scenario does.
+    [[nodiscard]] bool expires(std::size_t operation) const;
+    // Whether the operation passes OWNERSHIP.
+    [[nodiscard]] Answer is_of_owner(std::size_t operation) const;
+    // Whether the deletion of its writer disposes the value.
+    [[nodiscard]] Answer is_autodisposed(std::size_t value) const;
+    // Whether the daemon received an operation of the instance first that was written later.
+    [[nodiscard]] bool is_overtaken(std::size_t operation) const;
+    // Whether the daemon ran and could exchange every packet with the endpoint, in that period and
+    // for long enough before it.
+    [[nodiscard]] bool is_in_view(const Endpoint& endpoint, Period period) const;
+
+  private:
+    [[nodiscard]] Answer is_claimed(std::size_t operation, std::size_t stronger) const;
+    [[nodiscard]] bool is_gone(std::size_t writer, Time time) const;
+};
+
+}  // namespace oracle

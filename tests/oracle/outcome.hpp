@@ -1,0 +1,105 @@
+// What a player observed while it played a scenario.
+#pragma once
+
+#include "oracle/scenario.hpp"
+
+#include <map>
+#include <set>
+
+namespace oracle {
+
+struct Period {
+    Time from{never};
+    Time to{never};
+    [[nodiscard]] bool overlaps(const Period& other) const {
+        return from <= other.to && other.from <= to;
+    }
+};
+
+enum class Sender : std::uint8_t {
+    writer,
+    daemon,
+    unknown
+};
+
+struct Sample {
+    std::size_t operation{0};
+    // The sample is the dispose that the deletion of the writer implies for this value.
+    bool is_autodispose{false};
+    Sender sender{Sender::daemon};
+    Time at{};
+};
+
+struct OperationRecord {
+    Time written{never};
+    // When the daemon passed the sample to its store, or else acknowledged it.
+    Time received{never};
+    std::set<std::size_t> addressed{};  // the readers that the writer had matched at the time
+    bool is_held{false};                // a live writer has it in its history at the end
+};
+
+struct WriterRecord {
+    Period life;
+    bool has_crashed{false};
+};
+
+struct ReaderRecord {
+    Time started{never};
+    std::vector<Sample> samples{};  // in the order of arrival
+    std::size_t unknown_samples{0};
+    // A real reader shows only the values that passed its ownership, order and depth. It reports
+    // the disposed keys itself.
+    std::optional<std::set<int>> disposed{};
+};
+
+struct Outcome {
+    Outcome() = default;
+    explicit Outcome(const Scenario& scenario)
+        : operations(scenario.operations.size()),
+          writers(scenario.writers.size()),
+          readers(scenario.readers.size()) {}
+
+    std::vector<OperationRecord> operations;
+    std::vector<WriterRecord> writers;
+    std::vector<ReaderRecord> readers;
+    std::vector<Period> daemon_down;
+    std::vector<Period> link_down;
+    std::optional<std::vector<Sample>> store;  // at the end; nothing: the player cannot list it
+
+    // Records the time of a step.
+    void note(const Step& step, Time now);
+};
+
+inline void Outcome::note(const Step& step, Time now) {
+    switch (step.action) {
+        case Action::operate:
+            operations[step.subject].written = now;
+            break;
+        case Action::start_writer:
+            writers[step.subject].life.from = now;
+            break;
+        case Action::delete_writer:
+        case Action::crash_writer:
+            writers[step.subject].life.to = now;
+            writers[step.subject].has_crashed = step.action == Action::crash_writer;
+            break;
+        case Action::start_reader:
+            readers[step.subject].started = now;
+            break;
+        case Action::stop_daemon:
+        case Action::kill_daemon:
+            daemon_down.push_back({now, never});
+            break;
+        case Action::start_daemon:
+            daemon_down.back().to = now;
+            break;
+        case Action::drop_link:
+            link_down.push_back({now, never});
+            break;
+        case Action::restore_link:
+            link_down.back().to = now;
+            break;
+    }
+}
+
+}  // namespace oracle

@@ -1,0 +1,297 @@
+// Judges what one reader received, and the state in which it ends.
+#include "oracle/judge.hpp"
+
+#include <algorithm>
+
+namespace oracle {
+namespace {
+
+using namespace std::chrono_literals;
+
+// What the daemon has sent arrives within this time, unless packets are lost.
+constexpr Time delivery_time = 100ms;
+// A reader still takes a crashed writer for the owner for at most this time.
+constexpr Time owner_lease = 20s;
+
+// An autodispose lies between its value and the next operation.
+std::size_t rank(const Sample& sample) {
+    return 2 * sample.operation + (sample.is_autodispose ? 1 : 0);
+}
+
+class ReaderJudge {
+  public:
+    ReaderJudge(const Model& model, std::size_t reader, Findings& findings)
+        : model_(model),
+          topic_(model.scenario.topic),
+          index_(reader),
+          reader_(model.scenario.readers[reader]),
+          record_(model.outcome.readers[reader]),
+          findings_(findings) {}
+
+    void judge() {
+        for (std::size_t left = record_.unknown_samples; left > 0; --left)
+            add(Flaw::forbidden, Cause::none, 0);
+        for (const Sample& sample : record_.samples)
+            take(sample);
+        if (reader_.durability == Durability::volatile_kind) return;
+        const auto is_matched = [this](const Writer& writer) { return matches(writer, reader_); };
+        for (const auto& [instance, history] : model_.histories(is_matched)) {
+            judge_end(instance, history);
+            if (is_log()) judge_log(history);
+            if (topic_.depth != keep_all) judge_depth(history);
+        }
+    }
+
+  private:
+    struct State {
+        std::optional<Sample> last;    // that the reader accepted
+        std::optional<Sample> newest;  // that arrived
+        std::set<std::size_t> owners;  // the writers that have the instance registered here
+    };
+
+    void add(Flaw flaw, Cause cause, std::size_t operation) {
+        findings_.push_back({flaw, cause, index_, operation});
+    }
+    [[nodiscard]] bool is_log() const {
+        return topic_.depth == keep_all && reader_.depth == keep_all;
+    }
+    [[nodiscard]] bool has(std::size_t operation) const { return had_.contains(2 * operation); }
+    [[nodiscard]] bool is_readable(std::size_t operation) const {
+        return model_.writer_of(operation).version == reader_.version;
+    }
+    // Whether a reader that was always there has the operation for certain, and still has it.
+    [[nodiscard]] bool is_due(std::size_t operation) const {
+        return is_readable(operation) && !model_.expires(operation) &&
+               model_.is_of_owner(operation) == Answer::yes;
+    }
+
+    // --- Each sample
+
+    void take(const Sample& sample) {
+        const std::size_t operation = sample.operation;
+        if (is_forbidden(sample)) add(Flaw::forbidden, Cause::none, operation);
+        const bool is_new = had_.insert(rank(sample)).second;
+        if (!is_new) add(Flaw::duplicate, Cause::ranks_last, operation);
+        State& state = states_[model_.instance_of(operation)];
+        const bool passes = passes_ownership(sample, state);
+        if (!model_.is_value(operation) && !model_.disposes(operation)) return;
+        const bool is_older = state.newest && rank(sample) < rank(*state.newest);
+        if (!is_older) state.newest = sample;
+        if (!passes || (topic_.is_by_source && state.last && rank(sample) < rank(*state.last)))
+            return;
+        if (is_older) add(Flaw::inversion, why_inverted(sample, *state.newest, is_new), operation);
+        state.last = sample;
+    }
+
+    [[nodiscard]] bool is_forbidden(const Sample& sample) const {
+        const std::size_t operation = sample.operation;
+        const Writer& writer = model_.writer_of(operation);
+        if (!matches(writer, reader_)) return true;
+        if (sample.sender != Sender::daemon) return false;
+        const bool has_expired = model_.is_value(operation) &&
+                                 sample.at > model_.written(operation) + writer.lifespan + 1s &&
+                                 model_.is_in_view(reader_, {model_.written(operation), sample.at});
+        return reader_.durability == Durability::volatile_kind || !is_readable(operation) ||
+               has_expired ||
+               (model_.is_value(operation) && model_.is_of_owner(operation) == Answer::no) ||
+               (sample.is_autodispose && model_.is_autodisposed(operation) == Answer::no);
+    }
+
+    // The daemon's writer is weaker than every other.
+    bool passes_ownership(const Sample& sample, State& state) const {
+        if (!topic_.is_exclusive || record_.disposed) return true;
+        const bool is_direct = sample.sender == Sender::writer;
+        const int strength = is_direct ? model_.writer_of(sample.operation).strength : 0;
+        const bool passes = std::ranges::none_of(state.owners, [&](std::size_t owner) {
+            const WriterRecord& record = model_.outcome.writers[owner];
+            return model_.scenario.writers[owner].strength > strength &&
+                   sample.at < record.life.to + (record.has_crashed ? owner_lease : Time{});
+        });
+        const Operation& operation = model_.scenario.operations[sample.operation];
+        if (is_direct) state.owners.insert(operation.writer);
+        if (is_direct && operation.change == Change::unregister)
+            state.owners.erase(operation.writer);
+        return passes;
+    }
+
+    [[nodiscard]] Cause why_inverted(const Sample& older, const Sample& newer, bool is_new) const {
+        if (older.sender != Sender::daemon) return Cause::sent_by_writer;
+        const Time known = model_.received(newer.operation);
+        if (known == never) return Cause::never_received;
+        if (topic_.is_exclusive && model_.is_of_owner(newer.operation) != Answer::yes)
+            return Cause::live_owner;
+        if (model_.received(older.operation) >= known && older.operation != newer.operation &&
+            &model_.writer_of(older.operation) != &model_.writer_of(newer.operation))
+            return Cause::received_in_that_order;
+        if (topic_.depth == keep_all)
+            return newer.sender != Sender::daemon || !is_new || is_sent_directly(newer.operation)
+                       ? Cause::log_behind_live
+                       : Cause::none;
+        const bool may_be_in_flight =
+            older.at < known + delivery_time || !model_.is_in_view(reader_, {known, older.at});
+        return newer.sender != Sender::daemon && may_be_in_flight ? Cause::in_flight : Cause::none;
+    }
+
+    [[nodiscard]] bool is_sent_directly(std::size_t operation) const {
+        return std::ranges::any_of(record_.samples, [&](const Sample& sample) {
+            return sample.operation == operation && sample.sender == Sender::writer;
+        });
+    }
+
+    // --- The end
+
+    void judge_end(const Instance& instance, const History& history) {
+        // A newer value that the reader cannot use still replaces the older ones.
+        if (!is_readable(history.back()) || model_.expires(history.back())) return;
+        const auto due = std::find_if(
+            history.rbegin(), history.rend(), [this](std::size_t one) { return is_due(one); });
+        if (due == history.rend()) return;
+        const std::optional<Sample>& last = states_[instance].last;
+        const History owed(history.begin(), due.base());
+        if (!is_owed(owed)) return;
+        if (!last) {
+            if (model_.is_value(*due)) add(Flaw::absent, why_behind(owed, last), *due);
+        } else if (!ends_well(instance, *due, *last)) {
+            add(Flaw::stale, why_behind(owed, last), *due);
+        }
+    }
+
+    // The daemon answers for a writer that it does not keep only where that one changes a kept
+    // instance.
+    [[nodiscard]] bool is_owed(const History& history) const {
+        return std::ranges::any_of(history, [this](std::size_t one) {
+            return model_.is_kept(one) && is_due(one) &&
+                   (model_.received(one) != never || model_.is_kept(one));
+        });
+    }
+
+    [[nodiscard]] bool ends_well(const Instance& instance,
+                                 std::size_t due,
+                                 const Sample& last) const {
+        const bool is_disposed = record_.disposed
+                                     ? record_.disposed->contains(instance.first)
+                                     : last.is_autodispose || model_.disposes(last.operation);
+        if (last.operation > due) return true;
+        if (!model_.is_value(due)) return is_disposed;
+        // The order of a log is judged by its inversions.
+        if (last.operation != due && !(is_log() && has(due))) return false;
+        const Answer autodisposed = model_.is_autodisposed(due);
+        if (is_disposed) return autodisposed != Answer::no || may_derive_dispose(instance);
+        const bool is_late = record_.started > model_.record_of_writer(due).life.to + delivery_time;
+        const bool has_states = topic_.keys > 0 || reader_.vendor == Vendor::cyclone;
+        return autodisposed != Answer::yes || !is_late || !has_states;
+    }
+
+    // A real Cyclone DDS reader disposes an instance itself when a writer with autodispose leaves.
+    [[nodiscard]] bool may_derive_dispose(const Instance& instance) const {
+        return record_.disposed && std::ranges::any_of(record_.samples, [&](const Sample& sample) {
+                   return model_.instance_of(sample.operation) == instance &&
+                          model_.is_autodisposed(sample.operation) != Answer::no &&
+                          model_.record_of_writer(sample.operation).life.to > record_.started;
+               });
+    }
+
+    // Why the reader ends with `last`, and not with the end of `history`.
+    [[nodiscard]] Cause why_behind(const History& history,
+                                   const std::optional<Sample>& last) const {
+        const auto known = std::find_if(history.rbegin(), history.rend(), [this](std::size_t one) {
+            return model_.received(one) != never;
+        });
+        if (known == history.rend()) return Cause::never_received;
+        const std::size_t newer = *known;
+        if (newer != history.back()) {
+            const History rest(history.begin(), known.base());
+            const bool has_rest =
+                last ? ends_well(model_.instance_of(newer), newer, *last) : !model_.is_value(newer);
+            if (has_rest || !is_due(newer) || !is_owed(rest)) return Cause::never_received;
+        }
+        if (last && topic_.is_exclusive && last->sender == Sender::writer) return Cause::live_owner;
+        if (last && last->operation < newer && model_.received(last->operation) == never)
+            return Cause::never_received;
+        if (last && is_received_behind(last->operation, newer))
+            return Cause::received_in_that_order;
+        if (!has(newer)) return why_lacking(newer);
+        const bool is_live = last && last->sender == Sender::writer && is_addressed(newer) &&
+                             is_addressed(last->operation);
+        return is_live ? Cause::writers_crossed : Cause::none;
+    }
+
+    // A reader beside the daemon has had the two in the same order, and no timestamp corrects it.
+    [[nodiscard]] bool is_received_behind(std::size_t older, std::size_t newer) const {
+        return older < newer && !topic_.is_by_source &&
+               &model_.writer_of(older) != &model_.writer_of(newer) &&
+               model_.received(older) >= model_.received(newer);
+    }
+
+    [[nodiscard]] bool is_addressed(std::size_t operation) const {
+        return model_.outcome.operations[operation].addressed.contains(index_);
+    }
+
+    [[nodiscard]] Cause why_lacking(std::size_t operation) const {
+        if (model_.received(operation) == never) return Cause::never_received;
+        const bool is_lost =
+            is_addressed(operation) && !model_.outcome.operations[operation].is_held;
+        return is_lost ? Cause::lost_by_writer : Cause::none;
+    }
+
+    // --- The history
+
+    [[nodiscard]] bool is_listed(std::size_t operation) const {
+        return model_.is_value(operation) && model_.is_kept(operation) && is_due(operation) &&
+               !(topic_.is_by_source && model_.is_overtaken(operation));
+    }
+    [[nodiscard]] bool shows_all() const {
+        return !record_.disposed ||
+               (reader_.depth == keep_all && !topic_.is_by_source && !topic_.is_exclusive);
+    }
+
+    void judge_log(const History& history) {
+        if (!shows_all()) return;
+        for (const std::size_t operation : history) {
+            if (is_listed(operation) && !has(operation))
+                add(Flaw::hole, why_lacking(operation), operation);
+        }
+    }
+
+    void judge_depth(const History& history) {
+        if (!shows_all()) return;
+        int left = reader_.depth == keep_all ? topic_.depth : std::min(topic_.depth, reader_.depth);
+        for (auto at = history.rbegin(); at != history.rend() && left > 0; ++at) {
+            if (!model_.is_value(*at)) continue;
+            --left;
+            if (at == history.rbegin() || !is_listed(*at) || has(*at)) continue;
+            const Cause cause = why_lacking(*at);
+            add(Flaw::miss,
+                cause == Cause::none && may_have_newer(history, *at) ? Cause::newest_only : cause,
+                *at);
+        }
+    }
+
+    // Whether a later operation can have reached the reader first, so that the older must not.
+    [[nodiscard]] bool may_have_newer(const History& history, std::size_t operation) const {
+        if (model_.is_overtaken(operation)) return true;
+        return std::ranges::any_of(history, [&](std::size_t other) {
+            const WriterRecord& writer = model_.record_of_writer(other);
+            const bool may_live = writer.life.to + 2 * owner_lease > record_.started;
+            return other > operation &&
+                   (may_live || !model_.is_kept(other) || model_.is_overtaken(other));
+        });
+    }
+
+    const Model& model_;
+    const Topic& topic_;
+    std::size_t index_;
+    const Reader& reader_;
+    const ReaderRecord& record_;
+    Findings& findings_;
+    std::set<std::size_t> had_;  // ranks
+    std::map<Instance, State> states_;
+};
+
+}  // namespace
+
+void judge_reader(const Model& model, std::size_t reader, Findings& findings) {
+    ReaderJudge(model, reader, findings).judge();
+}
+
+}  // namespace oracle

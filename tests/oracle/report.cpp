@@ -1,0 +1,210 @@
+#include "oracle/report.hpp"
+
+#include <algorithm>
+#include <array>
+#include <iomanip>
+#include <sstream>
+
+namespace oracle {
+namespace {
+
+template <class Enum, class... Names>
+std::string_view pick(Enum value, Names... names) {
+    return std::array{std::string_view{names}...}.at(static_cast<std::size_t>(value));
+}
+
+std::string seconds(Time time) {
+    if (time >= never) return "never";
+    std::ostringstream out;
+    out << std::fixed << std::setprecision(4) << std::chrono::duration<double>(time).count();
+    return out.str();
+}
+
+std::string depth_text(int depth) {
+    return depth == keep_all ? "keep_all" : "depth " + std::to_string(depth);
+}
+
+void print_topic(std::ostream& out, const Scenario& scenario) {
+    const Topic& topic = scenario.topic;
+    out << "seed " << scenario.seed << ": " << topic.keys << " keys, " << depth_text(topic.depth)
+        << (topic.has_rule ? " by rule" : " announced")
+        << (topic.has_writer_scope ? ", scope writer" : "")
+        << (topic.is_exclusive ? ", exclusive" : "") << (topic.is_by_source ? ", by source" : "")
+        << (scenario.is_secured ? ", secured" : "") << ", "
+        << pick(scenario.network, "clean", "lossy", "reordering", "two hosts");
+    if (scenario.network == Network::two_hosts) out << ' ' << seconds(scenario.link_delay);
+    out << '\n';
+}
+
+void print_endpoint(std::ostream& out, const Endpoint& endpoint) {
+    out << pick(endpoint.vendor, " cyclone ", " fast_dds ")
+        << pick(endpoint.durability, "volatile", "transient_local", "transient", "persistent")
+        << ' ' << depth_text(endpoint.depth)
+        << pick(endpoint.partitions, "", " p1", " p2", " p1+p2", " p*")
+        << (endpoint.is_remote ? " remote" : "");
+    if (endpoint.version != 0) out << " version " << endpoint.version;
+}
+
+void print_writer(std::ostream& out, const Writer& writer, std::size_t index) {
+    print_endpoint(out, writer);
+    if (writer.strength != 0) out << " strength " << writer.strength;
+    if (writer.lifespan != never) out << " lifespan " << seconds(writer.lifespan);
+    if (writer.autodispose) out << " autodispose";
+    if (writer.program != index) out << " restart of w" << writer.program;
+    if (writer.database) out << " with database";
+}
+
+void print_step(std::ostream& out,
+                const Scenario& scenario,
+                const Outcome& outcome,
+                const Step& step) {
+    const std::size_t subject = step.subject;
+    if (step.action == Action::operate) {
+        const Operation& operation = scenario.operations[subject];
+        out << seconds(outcome.operations[subject].written) << "   #" << subject << " w"
+            << operation.writer << pick(operation.change, " writes ", " disposes ", " unregisters ")
+            << operation.key << ", received " << seconds(outcome.operations[subject].received);
+    } else if (step.action == Action::start_writer) {
+        out << seconds(outcome.writers[subject].life.from) << " w" << subject << " starts:";
+        print_writer(out, scenario.writers[subject], subject);
+    } else if (step.action == Action::start_reader) {
+        out << seconds(outcome.readers[subject].started) << " r" << subject << " starts:";
+        print_endpoint(out, scenario.readers[subject]);
+    } else if (step.action < Action::start_reader) {
+        out << seconds(outcome.writers[subject].life.to) << " w" << subject
+            << (step.action == Action::crash_writer ? " crashes" : " is deleted");
+    } else {
+        out << seconds(step.at) << ' '
+            << pick(static_cast<int>(step.action) - static_cast<int>(Action::stop_daemon),
+                    "daemon stops",
+                    "daemon is killed",
+                    "daemon starts",
+                    "link drops",
+                    "link is back");
+    }
+    out << '\n';
+}
+
+// Samples of one sender that arrive together share a heading.
+void print_samples(std::ostream& out, const std::vector<Sample>& samples) {
+    const Sample* heading = nullptr;
+    for (const Sample& sample : samples) {
+        if (heading == nullptr || heading->sender != sample.sender ||
+            sample.at - heading->at > std::chrono::milliseconds{300}) {
+            heading = &sample;
+            out << " [" << pick(sample.sender, "writer ", "daemon ", "") << seconds(sample.at)
+                << ']';
+        }
+        out << ' ' << sample.operation << (sample.is_autodispose ? "x" : "");
+    }
+    out << '\n';
+}
+
+std::string line_of(const Finding& finding) {
+    std::ostringstream out;
+    out << (finding.reader ? "r" + std::to_string(*finding.reader) : "store") << ": "
+        << name(finding.flaw) << " #" << finding.operation << ": " << name(finding.cause) << '\n';
+    return out.str();
+}
+
+}  // namespace
+
+std::string_view name(Flaw flaw) {
+    return pick(flaw,
+                "stale final value",
+                "no final value",
+                "KEEP_ALL hole",
+                "miss",
+                "inversion",
+                "duplicate",
+                "forbidden sample",
+                "not received",
+                "not stored",
+                "stored too much");
+}
+
+std::string_view name(Cause cause) {
+    return pick(cause,
+                "FAULT",
+                "the daemon never received the sample",
+                "the writer sent it to the matched reader, and gave up before a repair",
+                "two writers sent both samples to the matched reader",
+                "the daemon received two writers' samples in that order",
+                "a live writer owns the instance at the reader",
+                "the reader may have had a newer sample",
+                "not known to come from the daemon",
+                "it was under way when the daemon received the newer one",
+                "a log is sent behind live samples",
+                "duplicates rank last");
+}
+
+std::string faults(const Findings& findings) {
+    std::string text;
+    for (const Finding& finding : findings) {
+        if (finding.is_fault()) text += line_of(finding);
+    }
+    return text;
+}
+
+std::string trace(const Scenario& scenario, const Outcome& outcome, const Findings& findings) {
+    std::ostringstream out;
+    print_topic(out, scenario);
+    for (const Step& step : scenario.steps)
+        print_step(out, scenario, outcome, step);
+    for (std::size_t reader = 0; reader < outcome.readers.size(); ++reader) {
+        out << 'r' << reader << ':';
+        for (const int key : outcome.readers[reader].disposed.value_or(std::set<int>{}))
+            out << " (" << key << " is disposed)";
+        print_samples(out, outcome.readers[reader].samples);
+    }
+    if (outcome.store) print_samples(out << "store:", *outcome.store);
+    for (const Finding& finding : findings) {
+        if (finding.is_fault() || finding.flaw <= Flaw::hole) out << line_of(finding);
+    }
+    return out.str();
+}
+
+void Tally::add(const Scenario& scenario, const Findings& findings) {
+    ++scenarios_;
+    readers_ += scenario.readers.size();
+    for (const Reader& reader : scenario.readers) {
+        pairs_ += static_cast<std::size_t>(std::ranges::count_if(
+            scenario.writers, [&](const Writer& writer) { return matches(writer, reader); }));
+    }
+    std::set<std::pair<std::optional<std::size_t>, std::size_t>> duplicated;
+    for (const Finding& finding : findings) {
+        Count& count = counts_[{finding.flaw, finding.cause}];
+        ++count.findings;
+        if (count.seeds.empty() || count.seeds.back() != scenario.seed)
+            count.seeds.push_back(scenario.seed);
+        if (finding.flaw == Flaw::duplicate)
+            duplicated.emplace(finding.reader, scenario.operations[finding.operation].writer);
+    }
+    duplicated_pairs_ += duplicated.size();
+}
+
+std::size_t Tally::scenarios_with(Flaw flaw, Cause cause) const {
+    const auto found = counts_.find({flaw, cause});
+    return found == counts_.end() ? 0 : found->second.seeds.size();
+}
+
+double Tally::duplicate_rate() const {
+    return pairs_ == 0 ? 0 : static_cast<double>(duplicated_pairs_) / static_cast<double>(pairs_);
+}
+
+std::string Tally::table() const {
+    constexpr std::size_t seeds_shown = 6;
+    std::ostringstream out;
+    out << scenarios_ << " scenarios, " << readers_ << " readers; duplicates in "
+        << duplicated_pairs_ << " of " << pairs_ << " pairs\n";
+    for (const auto& [kind, count] : counts_) {
+        out << name(kind.first) << ": " << count.findings << " in " << count.seeds.size()
+            << " scenarios: " << name(kind.second) << " (seeds";
+        for (std::size_t at = 0; at < std::min(seeds_shown, count.seeds.size()); ++at)
+            out << ' ' << count.seeds[at];
+        out << ")\n";
+    }
+    return out.str();
+}
+
+}  // namespace oracle

@@ -1,0 +1,121 @@
+// A scenario on one topic as data: its QoS, its writers and readers, and what happens when.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+namespace oracle {
+
+using Time = std::chrono::microseconds;  // since the start of the scenario
+inline constexpr Time never = std::chrono::hours{1'000};
+inline constexpr int keep_all = 0;  // as a depth
+
+enum class Vendor : std::uint8_t {
+    cyclone,
+    fast_dds
+};
+enum class Durability : std::uint8_t {
+    volatile_kind,
+    transient_local,
+    transient,
+    persistent
+};
+enum class Partitions : std::uint8_t {
+    none,
+    first,   // p1
+    second,  // p2
+    both,
+    wildcard  // p*, for writers only
+};
+enum class Network : std::uint8_t {
+    clean,
+    lossy,
+    reordering,
+    two_hosts  // the daemon is on the first host
+};
+
+struct Topic {
+    int keys{0};   // 0: the type has no key
+    int depth{1};  // of the contract
+    // A rule sets the contract and keeps TRANSIENT_LOCAL writers. Otherwise writers announce it.
+    bool has_rule{false};
+    bool has_writer_scope{false};
+    bool is_exclusive{false};
+    bool is_by_source{false};
+    bool has_versions{false};  // a ROS 2 topic whose endpoints announce a type hash
+};
+
+// Each endpoint has a process of its own.
+struct Endpoint {
+    Vendor vendor{Vendor::cyclone};
+    Durability durability{Durability::transient_local};
+    int depth{1};
+    Partitions partitions{Partitions::none};
+    int version{0};
+    bool is_remote{false};  // on the second host
+};
+
+struct Writer : Endpoint {
+    int strength{0};
+    Time lifespan{never};
+    bool autodispose{false};
+    // The first writer of those that are restarts of one program. With Fast DDS they share a
+    // persistence GUID.
+    std::size_t program{0};
+    // The writer whose database this one starts with.
+    std::optional<std::size_t> database{};
+
+    [[nodiscard]] bool has_persistence_guid() const {
+        return vendor == Vendor::fast_dds && durability >= Durability::transient;
+    }
+};
+using Reader = Endpoint;
+
+enum class Change : std::uint8_t {
+    write,
+    dispose,
+    unregister  // with autodispose it also disposes
+};
+
+// Operations are numbered in the order in which they are written.
+struct Operation {
+    std::size_t writer{0};
+    Change change{Change::write};
+    int key{0};
+};
+
+enum class Action : std::uint8_t {
+    operate,  // the subject is an operation
+    start_writer,
+    delete_writer,
+    crash_writer,
+    start_reader,
+    stop_daemon,
+    kill_daemon,
+    start_daemon,
+    drop_link,
+    restore_link
+};
+
+struct Step {
+    Time at{};
+    Action action{};
+    std::size_t subject{0};
+};
+
+struct Scenario {
+    std::uint64_t seed{0};
+    Topic topic;
+    Network network{Network::clean};
+    Time link_delay{500};
+    bool is_secured{false};
+    std::vector<Writer> writers;
+    std::vector<Reader> readers;
+    std::vector<Operation> operations;
+    std::vector<Step> steps;  // in the order of time; the daemon runs before the first
+};
+
+}  // namespace oracle

@@ -1,0 +1,90 @@
+// Judges what the daemon received, and what its store retains at the end.
+#include "oracle/judge.hpp"
+
+#include <algorithm>
+
+namespace oracle {
+namespace {
+
+using namespace std::chrono_literals;
+
+// A daemon in view has discovered a writer, and has a sample of it, after this time.
+constexpr Time time_to_record = 1s;
+
+// Whether nothing kept the daemon from receiving the operation.
+bool was_offered(const Model& model, std::size_t operation) {
+    if (model.outcome.operations[operation].is_held) return true;
+    const Period life = model.record_of_writer(operation).life;
+    const Period needed{model.written(operation) - time_to_record,
+                        model.written(operation) + time_to_record};
+    return model.writer_of(operation).depth == keep_all && life.from < needed.from &&
+           needed.to < life.to && model.is_in_view(model.writer_of(operation), needed);
+}
+
+void judge_reception(const Model& model, Findings& findings) {
+    for (std::size_t operation = 0; operation < model.scenario.operations.size(); ++operation) {
+        if (model.is_kept(operation) && !model.expires(operation) &&
+            model.received(operation) == never && was_offered(model, operation))
+            findings.push_back({Flaw::not_received, Cause::none, {}, operation});
+    }
+}
+
+// The store needs the whole of a log, and otherwise the newest operation.
+void judge_instance(const Model& model,
+                    const History& history,
+                    const std::set<std::size_t>& stored,
+                    Findings& findings) {
+    const bool is_log = model.scenario.topic.depth == keep_all;
+    for (auto at = history.rbegin(); at != history.rend(); ++at) {
+        const std::size_t operation = *at;
+        if (model.received(operation) == never) continue;
+        const bool may_lose = model.is_of_owner(operation) != Answer::yes ||
+                              (model.scenario.topic.is_by_source && model.is_overtaken(operation));
+        const bool is_due = model.is_kept(operation) && !model.expires(operation) && !may_lose &&
+                            (model.is_value(operation) || at == history.rbegin());
+        if (is_due && !stored.contains(operation)) {
+            const bool is_replaced =
+                !is_log && std::any_of(history.begin(), at.base(), [&](std::size_t older) {
+                    return stored.contains(older) &&
+                           model.received(older) > model.received(operation);
+                });
+            const Cause cause = is_replaced ? Cause::received_in_that_order : Cause::none;
+            // A dispose needs no storing where no value is left.
+            if (model.is_value(operation) ||
+                std::ranges::any_of(history, [&](auto one) { return stored.contains(one); }))
+                findings.push_back({Flaw::not_stored, cause, {}, operation});
+        }
+        if (!is_log) return;
+    }
+}
+
+void judge_surplus(const Model& model, const std::vector<Sample>& store, Findings& findings) {
+    std::map<std::pair<std::size_t, int>, int> values;  // by writer and key
+    std::set<std::size_t> seen;
+    for (const Sample& sample : store) {
+        if (sample.is_autodispose || !model.is_value(sample.operation)) continue;
+        const Operation& operation = model.scenario.operations[sample.operation];
+        const int count = ++values[{operation.writer, operation.key}];
+        const int depth = model.scenario.topic.depth;
+        const bool is_too_deep =
+            depth != keep_all && count > depth && model.is_kept(sample.operation);
+        if (!seen.insert(sample.operation).second || is_too_deep)
+            findings.push_back({Flaw::surplus, Cause::none, {}, sample.operation});
+    }
+}
+
+}  // namespace
+
+void judge_store(const Model& model, Findings& findings) {
+    judge_reception(model, findings);
+    if (!model.outcome.store) return;
+    std::set<std::size_t> stored;
+    for (const Sample& sample : *model.outcome.store) {
+        if (!sample.is_autodispose) stored.insert(sample.operation);
+    }
+    for (const auto& [instance, history] : model.histories([](const Writer&) { return true; }))
+        judge_instance(model, history, stored, findings);
+    judge_surplus(model, *model.outcome.store, findings);
+}
+
+}  // namespace oracle

@@ -1,0 +1,331 @@
+#include "sim/oracle_player.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+namespace durability::test {
+namespace {
+
+// Longer than every lease, and than the slowest repair.
+constexpr Duration time_to_settle = 40s;
+
+LinkConditions conditions_of(oracle::Network network) {
+    if (network == oracle::Network::lossy) return {0.1, 0.1, 50us, 4ms};
+    if (network == oracle::Network::reordering) return {0.0, 0.0, 50us, 8ms};
+    return {};
+}
+
+History history_of(int depth) {
+    if (depth == oracle::keep_all) return {HistoryKind::keep_all, 1};
+    return {HistoryKind::keep_last, depth};
+}
+
+std::string topic_name(const oracle::Topic& topic) {
+    return topic.has_versions ? "rt/state" : "state";
+}
+
+Config config_of(const oracle::Scenario& scenario) {
+    const oracle::Topic& topic = scenario.topic;
+    TopicRule rule;
+    rule.topic = topic_name(topic);
+    // The secured applications of the simulator do not describe their types.
+    if (scenario.is_secured && topic.keys > 0) rule.key = {"int32"};
+    if (topic.has_rule) {
+        rule.serve = ServeKind::transient_local;
+        rule.contract.history = ContractHistory::keep_all;
+        if (topic.depth != oracle::keep_all) {
+            rule.contract.history = ContractHistory::keep_last;
+            rule.contract.depth = topic.depth;
+        }
+        if (topic.has_writer_scope) rule.contract.scope = ContractScope::writer;
+    }
+    Config config;
+    if (topic.has_rule || !rule.key.empty()) config.topics = {rule};
+    return config;
+}
+
+EndpointChoice choice_of(const oracle::Topic& topic, const oracle::Endpoint& endpoint) {
+    static const std::array<std::vector<std::string>, 5> partitions{
+        {{}, {"p1"}, {"p2"}, {"p1", "p2"}, {"p*"}}};
+    EndpointChoice choice;
+    choice.topic = topic_name(topic);
+    choice.durability = static_cast<DurabilityKind>(endpoint.durability);
+    choice.depth = endpoint.depth;
+    choice.applies_depth = true;
+    choice.keyed = topic.keys > 0;
+    choice.partitions = partitions.at(static_cast<std::size_t>(endpoint.partitions));
+    if (topic.has_versions) {
+        choice.type = "std_msgs::msg::dds_::String_";
+        const char digit = endpoint.version == 1 ? 'a' : 'b';
+        choice.user_data = "typehash=RIHS01_" + std::string(64, digit) + ";";
+    }
+    return choice;
+}
+
+void set_topic_policies(const oracle::Topic& topic, EndpointQos& qos) {
+    if (topic.is_exclusive) qos.ownership = OwnershipKind::exclusive;
+    if (topic.is_by_source) qos.destination_order = DestinationOrderKind::by_source_timestamp;
+}
+
+void set_writer_policies(const oracle::Topic& topic,
+                         const oracle::Writer& writer,
+                         discovery::EndpointData& data) {
+    const bool is_cyclone = writer.vendor == oracle::Vendor::cyclone;
+    set_topic_policies(topic, data.qos);
+    data.qos.ownership_strength = writer.strength;
+    if (writer.lifespan != oracle::never)
+        data.qos.lifespan = {static_cast<std::int32_t>(writer.lifespan / 1s), 0};
+    // Cyclone DDS takes the history for late readers from DURABILITY_SERVICE.
+    if (writer.durability >= oracle::Durability::transient) {
+        data.qos.durability_service.emplace().history = history_of(topic.depth);
+    } else if (is_cyclone) {
+        data.qos.durability_service.emplace().history = history_of(writer.depth);
+    }
+    data.autodispose = is_cyclone && writer.autodispose;
+    if (!writer.has_persistence_guid()) return;
+    GuidPrefix lasting;
+    lasting.octets.fill(static_cast<std::uint8_t>(0x70 + writer.program));
+    data.persistence_guid = Guid{lasting, data.guid.entity};
+}
+
+class ScenarioPlayer {
+  public:
+    ScenarioPlayer(const oracle::Scenario& scenario,
+                   const Enclaves& enclaves,
+                   const Tampering& tampering)
+        : scenario_(scenario),
+          enclaves_(enclaves),
+          tampering_(tampering),
+          world_(scenario.seed, conditions_of(scenario.network)),
+          outcome_(scenario) {
+        if (scenario.network == oracle::Network::two_hosts) world_.use_hosts(2);
+        world_.network.host_link.delay = scenario.link_delay;
+        world_.config = config_of(scenario);
+        if (scenario.is_secured) world_.daemon_credentials = enclaves.daemon;
+        start_daemon();
+        world_.run(1s);
+        start_ = world_.now();
+    }
+
+    oracle::Outcome play() && {
+        for (const oracle::Step& step : scenario_.steps) {
+            run_to(step.at);
+            outcome_.note(step, elapsed());
+            perform(step);
+        }
+        run_to(elapsed() + time_to_settle);
+        world_.daemon().service().check_invariants();
+        for (const Publisher& publisher : publishers_)
+            note_acknowledgements(publisher);
+        list_store();
+        return std::move(outcome_);
+    }
+
+  private:
+    struct Publisher {
+        Application* process{nullptr};
+        ModelWriter* writer{nullptr};
+        std::vector<std::size_t> operations{};  // by sequence number, from 1
+        bool is_alive{true};
+    };
+    struct Subscriber {
+        const AppReader* reader{nullptr};
+        std::size_t taken{0};
+    };
+
+    [[nodiscard]] oracle::Time since_start(MonoTime time) const {
+        return std::chrono::duration_cast<oracle::Time>(time - start_.mono);
+    }
+    [[nodiscard]] oracle::Time elapsed() const { return since_start(world_.now().mono); }
+
+    void perform(const oracle::Step& step) {
+        switch (step.action) {
+            case oracle::Action::operate:
+                return operate(step.subject);
+            case oracle::Action::start_writer:
+                return start_writer(scenario_.writers[step.subject]);
+            case oracle::Action::delete_writer:
+                return end_writer(publishers_[step.subject], Ending::farewell);
+            case oracle::Action::crash_writer:
+                return end_writer(publishers_[step.subject], Ending::killed);
+            case oracle::Action::start_reader:
+                return start_reader(scenario_.readers[step.subject]);
+            case oracle::Action::stop_daemon:
+                return world_.end_daemon(Ending::stopped);
+            case oracle::Action::kill_daemon:
+                return world_.end_daemon(Ending::killed);
+            case oracle::Action::start_daemon:
+                return start_daemon();
+            case oracle::Action::drop_link:
+            case oracle::Action::restore_link:
+                world_.network.host_link.is_up = step.action == oracle::Action::restore_link;
+        }
+    }
+
+    void start_daemon() {
+        if (tampering_.before_start) tampering_.before_start(world_);
+        SimDaemon& daemon = world_.start_daemon();
+        daemon.on_completion = tampering_.completion;
+        daemon.on_command = [this](store::Command& command) {
+            if (const auto* append = std::get_if<store::Append>(&command))
+                note_receptions(append->batch);
+            if (tampering_.command) tampering_.command(command);
+        };
+    }
+
+    Application& start_process(const oracle::Endpoint& endpoint) {
+        const VendorId vendor =
+            endpoint.vendor == oracle::Vendor::cyclone ? vendor::eclipse : vendor::eprosima;
+        if (scenario_.is_secured) {
+            const bool is_even = (publishers_.size() + subscribers_.size()) % 2 == 0;
+            world_.application_credentials = is_even ? enclaves_.below : enclaves_.above;
+        }
+        Application& process =
+            scenario_.network == oracle::Network::two_hosts
+                ? world_.start_application(vendor, Placement{endpoint.is_remote ? 1U : 0U})
+                : world_.start_application(vendor);
+        if (scenario_.topic.keys > 0 && !scenario_.is_secured) process.describe_types(world_.now());
+        return process;
+    }
+
+    void start_writer(const oracle::Writer& writer) {
+        EndpointChoice choice = choice_of(scenario_.topic, writer);
+        choice.adjust = [&](auto& data) { set_writer_policies(scenario_.topic, writer, data); };
+        Publisher publisher{&start_process(writer)};
+        const ModelWriter* database = nullptr;
+        if (writer.database) {
+            database = publishers_[*writer.database].writer;
+            publisher.operations = publishers_[*writer.database].operations;
+        }
+        publisher.writer = &world_.create_writer(*publisher.process, choice, database);
+        publishers_.push_back(std::move(publisher));
+    }
+
+    void end_writer(Publisher& publisher, Ending ending) {
+        if (ending == Ending::farewell) publisher.process->retract_endpoints(world_.now());
+        world_.end_application(*publisher.process, ending);
+        publisher.is_alive = false;
+    }
+
+    void start_reader(const oracle::Reader& reader) {
+        EndpointChoice choice = choice_of(scenario_.topic, reader);
+        choice.adjust = [&](auto& data) { set_topic_policies(scenario_.topic, data.qos); };
+        subscribers_.push_back({&world_.create_reader(start_process(reader), choice)});
+    }
+
+    [[nodiscard]] InstanceChange change_of(std::size_t index) const {
+        const oracle::Operation& operation = scenario_.operations[index];
+        InstanceChange change{static_cast<std::uint8_t>(operation.key),
+                              static_cast<Lifecycle>(operation.change),
+                              static_cast<std::uint32_t>(index)};
+        if (change.lifecycle == Lifecycle::unregister &&
+            scenario_.writers[operation.writer].autodispose)
+            change.lifecycle = Lifecycle::dispose_unregister;
+        return change;
+    }
+
+    void operate(std::size_t index) {
+        Publisher& publisher = publishers_[scenario_.operations[index].writer];
+        publisher.operations.push_back(index);
+        by_time_.emplace(elapsed(), index);
+        for (std::size_t reader = 0; reader < subscribers_.size(); ++reader) {
+            if (publisher.writer->matched_by(subscribers_[reader].reader->data.guid.prefix))
+                outcome_.operations[index].addressed.insert(reader);
+        }
+        world_.change(*publisher.process, *publisher.writer, change_of(index));
+    }
+
+    // --- Observations
+
+    // Operations are told apart by their source timestamps, which are whole milliseconds. An
+    // autodispose has a timestamp just behind that of its value.
+    [[nodiscard]] std::optional<oracle::Sample> identify(Timestamp written) const {
+        const auto time = std::chrono::round<oracle::Time>(to_wall_time(written) - start_.wall);
+        const auto found = by_time_.find(std::chrono::floor<std::chrono::milliseconds>(time));
+        if (found == by_time_.end()) return std::nullopt;
+        return oracle::Sample{
+            .operation = found->second, .is_autodispose = time != found->first, .at = elapsed()};
+    }
+
+    void note_reception(std::size_t operation, oracle::Time time) {
+        oracle::Time& received = outcome_.operations[operation].received;
+        if (received == oracle::never) received = time;
+    }
+
+    void note_receptions(const store::AppendBatch& batch) {
+        for (const store::AppendBatch::Entry& entry : batch.entries()) {
+            if (entry.kind != store::AppendBatch::Kind::sample) continue;
+            if (const auto sample = identify(entry.meta.source_timestamp))
+                note_reception(sample->operation, elapsed());
+        }
+    }
+
+    // What the daemon acknowledged counts as received, even if it never reached the store.
+    void note_acknowledgements(const Publisher& publisher) {
+        std::int64_t number = 0;
+        for (const std::size_t operation : publisher.operations) {
+            const auto& delivered = publisher.writer->delivered();
+            if (const auto found = delivered.find(++number); found != delivered.end())
+                note_reception(operation, since_start(found->second));
+            if (publisher.is_alive && publisher.writer->holds(number))
+                outcome_.operations[operation].is_held = true;
+        }
+    }
+
+    void list_store() {
+        std::vector<oracle::Sample>& store = outcome_.store.emplace();
+        for (const store::ListedSample& listed : world_.daemon().retained()) {
+            if (const auto sample = identify(listed.source_timestamp)) store.push_back(*sample);
+        }
+    }
+
+    void take(const Delivered& delivered, oracle::ReaderRecord& record) const {
+        std::optional<oracle::Sample> sample = identify(delivered.written);
+        if (!sample) {
+            ++record.unknown_samples;
+            return;
+        }
+        if (!delivered.replayed) sample->sender = oracle::Sender::writer;
+        const InstanceChange change = change_of(sample->operation);
+        const bool is_value = change.lifecycle == Lifecycle::data && !sample->is_autodispose;
+        if (is_value && delivered.words != payload_of(change)) ++record.unknown_samples;
+        record.samples.push_back(*sample);
+        // Without a key, the last value and its autodispose are one sample.
+        if (!is_value || delivered.lifecycle == Lifecycle::data) return;
+        sample->is_autodispose = true;
+        record.samples.push_back(*sample);
+    }
+
+    void run_to(Duration time) {
+        const auto take_all = [this] {
+            for (std::size_t index = 0; index < subscribers_.size(); ++index) {
+                auto& [reader, taken] = subscribers_[index];
+                while (taken < reader->count())
+                    take(reader->received[taken++], outcome_.readers[index]);
+            }
+            return false;
+        };
+        std::ignore = world_.run_until(take_all, start_.mono + time - world_.now().mono);
+    }
+
+    const oracle::Scenario& scenario_;
+    const Enclaves& enclaves_;
+    const Tampering& tampering_;
+    World world_;
+    Now start_{};
+    oracle::Outcome outcome_;
+    std::vector<Publisher> publishers_;
+    std::vector<Subscriber> subscribers_;
+    std::map<oracle::Time, std::size_t> by_time_;
+};
+
+}  // namespace
+
+oracle::Outcome play_scenario(const oracle::Scenario& scenario,
+                              const Enclaves& enclaves,
+                              const Tampering& tampering) {
+    return ScenarioPlayer(scenario, enclaves, tampering).play();
+}
+
+}  // namespace durability::test

@@ -1,0 +1,23 @@
+// Plays a scenario of the model oracle (tests/oracle) in the simulated world.
+#pragma once
+
+#include "oracle/outcome.hpp"
+#include "sim/enclaves.hpp"
+#include "sim/world.hpp"
+
+#include <functional>
+
+namespace durability::test {
+
+// Hooks that make a sound daemon behave like a faulty one.
+struct Tampering {
+    std::function<void(World&)> before_start{};  // of the daemon, each time
+    std::function<void(store::Command&)> command{};
+    std::function<void(store::Completion&)> completion{};
+};
+
+[[nodiscard]] oracle::Outcome play_scenario(const oracle::Scenario& scenario,
+                                            const Enclaves& enclaves,
+                                            const Tampering& tampering = {});
+
+}  // namespace durability::test

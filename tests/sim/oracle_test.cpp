@@ -1,0 +1,126 @@
+// Generated scenarios over all QoS, judged by the reference model of tests/oracle. To see the trace
+// of one scenario, run this with DURABILITYD_SIM_SEED=N and the tag [scenarios].
+#include "oracle/generator.hpp"
+#include "oracle/report.hpp"
+#include "sim/oracle_player.hpp"
+#include "sim/schedules.hpp"
+
+#include <catch2/catch.hpp>
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace oracle_test {
+
+using namespace durability;
+using namespace durability::test;
+using oracle::Cause;
+using oracle::Flaw;
+
+namespace {
+
+// Whether the tampering causes such a fault in a scenario that has none without it.
+bool is_caught(Flaw flaw, const Tampering& tampering) {
+    const Enclaves enclaves;
+    for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+        const oracle::Scenario scenario = oracle::generate(seed, oracle::Stage::simulator);
+        const bool has_flaw = std::ranges::any_of(
+            oracle::judge(scenario, play_scenario(scenario, enclaves, tampering)),
+            [&](const oracle::Finding& one) { return one.flaw == flaw && one.is_fault(); });
+        if (has_flaw &&
+            oracle::faults(oracle::judge(scenario, play_scenario(scenario, enclaves))).empty())
+            return true;
+    }
+    return false;
+}
+
+// The daemon acknowledges the chosen samples without storing them.
+Tampering dropping(bool (*is_chosen)(const SampleMeta&)) {
+    return {.command = [is_chosen](store::Command& command) {
+        auto* append = std::get_if<store::Append>(&command);
+        if (append == nullptr) return;
+        store::AppendBatch rest;
+        for (const store::AppendBatch::Entry& entry : append->batch.entries()) {
+            if (entry.kind != store::AppendBatch::Kind::sample || is_chosen(entry.meta)) {
+                rest.mark(entry.group, entry.transport_writer, entry.transport_number);
+                continue;
+            }
+            rest.add(entry.group,
+                     entry.transport_writer,
+                     entry.transport_number,
+                     entry.meta,
+                     entry.received,
+                     Payload::borrowed(entry.payload));
+        }
+        append->batch = std::move(rest);
+    }};
+}
+
+// The daemon sees each stored sample as `change` leaves it.
+Tampering listing(void (*change)(store::ListedSample&)) {
+    return {.completion = [change](store::Completion& completion) {
+        if (auto* listed = std::get_if<store::SamplesListed>(&completion))
+            std::ranges::for_each(listed->samples, change);
+    }};
+}
+
+}  // namespace
+
+TEST_CASE("oracle: every reader and the store end as the model says", "[oracle][scenarios]") {
+    const Enclaves enclaves;
+    oracle::Tally tally;
+    run_schedules(3'000, [&](std::uint64_t seed) {
+        const oracle::Scenario scenario = oracle::generate(seed, oracle::Stage::simulator);
+        const oracle::Outcome outcome = play_scenario(scenario, enclaves);
+        const oracle::Findings findings = oracle::judge(scenario, outcome);
+        tally.add(scenario, findings);
+        if (std::getenv("DURABILITYD_SIM_SEED") != nullptr)
+            fmt::print("{}", oracle::trace(scenario, outcome, findings));
+        return oracle::faults(findings);
+    });
+    fmt::print("{}", tally.table());
+}
+
+TEST_CASE("oracle: catches a daemon that drops disposes", "[oracle]") {
+    CHECK(is_caught(Flaw::stale, dropping([](const SampleMeta& sample) {
+                        return sample.lifecycle == Lifecycle::dispose;
+                    })));
+}
+
+TEST_CASE("oracle: catches a daemon that acknowledges a sample and does not store it", "[oracle]") {
+    const Tampering tampering =
+        dropping([](const SampleMeta& sample) { return sample.id.number.value == 3; });
+    CHECK(is_caught(Flaw::hole, tampering));
+    CHECK(is_caught(Flaw::not_stored, tampering));
+}
+
+TEST_CASE("oracle: catches a daemon that sends an old value behind a newer one", "[oracle]") {
+    const Tampering tampering =
+        listing([](store::ListedSample& sample) { sample.instance = 100 + sample.arrival; });
+    CHECK(is_caught(Flaw::stale, tampering));
+    CHECK(is_caught(Flaw::inversion, tampering));
+}
+
+TEST_CASE("oracle: catches a daemon that ignores autodispose", "[oracle]") {
+    CHECK(is_caught(Flaw::stale, {.command = [](store::Command& command) {
+                        if (auto* gone = std::get_if<store::WriterGone>(&command))
+                            gone->disposes_after.reset();
+                    }}));
+}
+
+TEST_CASE("oracle: catches a daemon that ignores ownership strength", "[oracle]") {
+    CHECK(is_caught(Flaw::forbidden, {.command = [](store::Command& command) {
+                        auto* resume = std::get_if<store::ResumeWriter>(&command);
+                        if (resume != nullptr && resume->qos)
+                            resume->qos->ownership_strength = -resume->qos->ownership_strength;
+                    }}));
+}
+
+TEST_CASE("oracle: catches a daemon that loses its store at a restart", "[oracle]") {
+    CHECK(is_caught(Flaw::absent, {.before_start = [](World& world) {
+                        for (const std::string& path : world.files().files())
+                            REQUIRE(world.files().remove(path).has_value());
+                    }}));
+}
+
+}  // namespace oracle_test
