@@ -150,7 +150,7 @@ void Delivery::add_reader(LateReader added, Now now) {
         reader.link_settles = after(now.mono, Timing::periodic_repair);
     begin_waiting(reader, true, now.mono);
     if (known != nullptr && known->is_there()) {
-        reader.matched_at = known->missing.back().last;
+        if (!known->missing.empty()) reader.matched_at = known->missing.back().last;
         return;
     }
     reader.ticket = context_.next_ticket();
