@@ -63,7 +63,9 @@ struct Store::Impl : LoadedStore {
     void execute(const PurgeSamples& command, Out& out) { lifecycle.purge(command, out); }
     void execute(const Append& command, Out& out) { writers.append(command.batch, out); }
     void execute(const WriterGone& command, Out& out) { writers.gone(command, out); }
-    void execute(const ResumeWriter& command, Out& out) { writers.resume(command, out); }
+    void execute(const ResumeWriter& command, Out& out) {
+        writers.resume(command, arrivals.next() - 1, out);
+    }
     void execute(const WriterRestarted& command, Out& out) { writers.restarted(command, out); }
     void execute(const ListSamples& command, Out& out) { out.push_back(reader.list(command)); }
     void execute(const ReadSamples& command, Out& out) { out.push_back(reader.read(command, out)); }

@@ -50,11 +50,13 @@ Buffer encode(const Publisher& publisher) {
         out.i32(order.written.seconds);
         out.u32(order.written.fraction);
     }
-    const bool needs_format_5 = publisher.is_synchronized || publisher.autodisposed_at.value != 0;
+    const bool needs_format_5 = publisher.is_synchronized || publisher.autodisposed_at.value != 0 ||
+                                publisher.restarted_after != 0;
     if (needs_format_5 || publisher.vendor != vendor::unknown) out.u16(publisher.vendor.value);
     if (!needs_format_5) return value;
     out.u8(publisher.is_synchronized ? 1 : 0);
     out.i64(publisher.autodisposed_at.value);
+    if (publisher.restarted_after != 0) out.u64(publisher.restarted_after);
     return value;
 }
 
@@ -80,6 +82,7 @@ std::optional<Publisher> decode_publisher(ByteView value) {
         publisher.is_synchronized = in.u8() != 0;
         publisher.autodisposed_at.value = in.i64();
     }
+    if (in.remaining() > 0) publisher.restarted_after = in.u64();
     if (!in.ok() || !location || publisher.origin > Publisher::Origin::put ||
         publisher.end > Publisher::End::crash || publisher.outdated_for > Publisher::Readers::all)
         return std::nullopt;

@@ -72,6 +72,8 @@ struct Publisher {
     bool is_synchronized{false};  // see clock_tolerance
     // The last number of a writer that was deleted with autodispose; 0 after any other end.
     SequenceNumber autodisposed_at{0};
+    // Its samples up to this arrival are from before it last began its sequence numbers anew.
+    std::uint64_t restarted_after{0};
 
     [[nodiscard]] bool is_live() const { return end == End::none; }
     [[nodiscard]] bool has_local_clock() const {

@@ -37,6 +37,7 @@ struct SourceWriter {
     EntityId ingest_reader;  // unknown until the store has said where the writer goes on
     bool conflict_reported{false};
     bool is_resumed{false};            // the store knew samples of it at the match
+    bool has_restarted{false};         // its numbers; until the store has answered
     bool has_written{false};           // in this run
     std::uint64_t samples{0};          // handed to the store in this run
     Timestamp first_written{};         // of the first of those

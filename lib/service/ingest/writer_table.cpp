@@ -86,6 +86,8 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
     ServedGroup& group = *context_.groups.of_writer(asked.mapped());
     SourceWriter& writer = group.writers.at(asked.mapped());
     writer.last_unregister = std::max(writer.last_unregister, resumed.writer.last_unregister);
+    if (std::exchange(writer.has_restarted, false))
+        parts_.publishers.on_restarted(writer.source, resumed.last_arrival);
     if (writer.ingest_reader != entity::unknown) return nullptr;
     // Any backpressure before this answer concerned samples that are received again.
     parts_.gate.set_exhausted_limit(writer.data.guid, {});
@@ -337,6 +339,7 @@ void WriterTable::restart(ServedGroup& group, SourceWriter& source, Now now) {
     parts_.recorder.submit();
     checks_.erase(writer);
     source.last_unregister = {};
+    source.has_restarted = true;
     source.ingest_reader = entity::unknown;
     context_.commands.emplace_back(store::WriterRestarted{group.handle, source.source, writer});
     attach(group, source, now);

@@ -1,6 +1,7 @@
 #include "service/replay/delivery_rule.hpp"
 
 #include <algorithm>
+#include <limits>
 
 namespace durability::service {
 namespace {
@@ -23,6 +24,11 @@ std::array<Waiting, 9> reasons_to_wait(const Circumstances& reader) {
              {Wait::store, reader.history_ends ? over : open}}};
 }
 
+// The sample's sequence number means another sample to the writer now.
+bool precedes_restart(const store::ListedSample& sample, const Claim& claim) {
+    return sample.arrival <= claim.standing(sample.id.writer).restarted_after;
+}
+
 bool is_held(const store::ListedSample& sample, const Claim& claim, SequenceRange history) {
     const auto keyed = claim.held.find(sample.id.writer);
     return keyed == claim.held.end()
@@ -33,7 +39,7 @@ bool is_held(const store::ListedSample& sample, const Claim& claim, SequenceRang
 // The living writer that sends it; nullptr when none does.
 const Guid* living_sender(const store::ListedSample& sample, const Claim& claim) {
     const auto found = claim.living.find(sample.id.writer);
-    if (found == claim.living.end()) return nullptr;
+    if (found == claim.living.end() || precedes_restart(sample, claim)) return nullptr;
     const LivingShare& share = found->second;
     const bool is_dropped = sample.is_left && share.drops_unregistered;
     if (!is_dropped && is_held(sample, claim, share.history)) return &found->first;
@@ -58,7 +64,7 @@ bool is_known_missing(const store::ListedSample& sample, const Claim& claim) {
 
 bool was_dropped(const store::ListedSample& sample, const Claim& claim) {
     const auto found = claim.dropped.find(sample.id.writer);
-    if (found == claim.dropped.end()) return false;
+    if (found == claim.dropped.end() || precedes_restart(sample, claim)) return false;
     const Dropped& dropped = found->second;
     const SequenceNumber number = sample.id.number;
     return number <= dropped.after.last && !is_held(sample, claim, dropped.after) &&
@@ -108,8 +114,8 @@ bool contends(const Guid& contender,
 }
 
 bool concerns(const Doubts& doubts, const store::ListedSample& sample, const Claim& claim) {
-    if (doubts.is_behind_fence(sample.id)) return false;
     const OrderedValue value = claim.value_of(sample);
+    if (doubts.is_behind_fence(value.id)) return false;
     if (sample.arrival > doubts.unknown_after || doubts.overtaken.contains(sample.id.writer))
         return claim.rule.kind != OrderingRule::Kind::log ||
                claim.last_word.has(sample.instance, [&](const OrderedValue& other) {
@@ -241,12 +247,16 @@ bool Claim::is_missing(const store::ListedSample& sample) const {
 
 OrderedValue Claim::value_of(const store::ListedSample& sample) const {
     const SourceStanding source = standing(sample.id.writer);
-    return {.id = sample.id,
+    // Samples from before a restart rank below number 1, in the order of their arrival.
+    const bool is_earlier = sample.arrival <= source.restarted_after;
+    const SequenceNumber below{std::numeric_limits<std::int64_t>::min() +
+                               static_cast<std::int64_t>(sample.arrival)};
+    return {.id = {sample.id.writer, is_earlier ? below : sample.id.number},
             .order = {source.is_copy ? 0 : sample.arrival,
                       sample.source_timestamp,
                       source.has_local_clock,
                       source.has_synchronized_clock},
-            .is_live = source.is_live,
+            .is_live = source.is_live && !is_earlier,
             .is_dispose = sample.lifecycle != Lifecycle::data,
             .is_observed = source.is_observed};
 }
@@ -284,7 +294,8 @@ bool Decision::is_follow_up(Arrival arrival) const {
 void note_newer(std::span<const store::ListedSample> retained, Claim& claim, bool is_own) {
     const bool notes_all = !claim.rule.drops_older();
     for (const store::ListedSample& sample : retained) {
-        if (const auto held = claim.held.find(sample.id.writer); is_own && held != claim.held.end())
+        const auto held = claim.held.find(sample.id.writer);
+        if (is_own && held != claim.held.end() && !precedes_restart(sample, claim))
             held->second.note(sample.instance, sample.id.number);
         if (notes_all && claim.doubts.empty()) continue;
         const SourceStanding source = claim.standing(sample.id.writer);

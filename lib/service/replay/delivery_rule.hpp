@@ -117,6 +117,7 @@ struct SourceStanding {
     bool is_heard{false};       // it was there at the same time as the reader
     // The reader may have the samples that arrived after this one from the writer itself.
     Arrival heard_after{store::max_arrival};
+    Arrival restarted_after{0};  // see Publisher
 };
 
 // What the verdicts on one reader's history rest on.

@@ -308,6 +308,7 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
     result.is_copy = publisher.origin == Publisher::Origin::copied;
     result.has_local_clock = publisher.has_local_clock();
     result.has_synchronized_clock = publisher.has_synchronized_clock();
+    result.restarted_after = publisher.restarted_after;
     result.is_observed = is_observed(group);
     result.is_heard = publisher.origin == Publisher::Origin::discovered &&
                       (publisher.is_live() || reader.entry == LateReader::Entry::returned ||

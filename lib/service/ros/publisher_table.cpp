@@ -178,6 +178,11 @@ void PublisherTable::on_autodisposed(const Guid& source, SequenceNumber last) {
         update(source, [&](Publisher& publisher) { publisher.autodisposed_at = last; });
 }
 
+void PublisherTable::on_restarted(const Guid& source, Arrival last) {
+    if (lives_.contains(source))
+        update(source, [&](Publisher& publisher) { publisher.restarted_after = last; });
+}
+
 bool PublisherTable::has_successor(const ServedGroup& group,
                                    const Guid& source,
                                    MonoTime last_heard) const {

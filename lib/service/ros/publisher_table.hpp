@@ -48,6 +48,8 @@ class PublisherTable {
     void on_synchronized(const Guid& source);
     // The source was deleted with autodispose; `last` is its last number.
     void on_autodisposed(const Guid& source, SequenceNumber last);
+    // The source has begun its sequence numbers anew; `last` is the last arrival before that.
+    void on_restarted(const Guid& source, Arrival last);
     // A writer at `location`, whose samples were not recorded, has left the topic.
     void on_unrecorded_writer(const std::string& topic, const discovery::Location& location);
     void start_hold(const Guid& source, MonoTime now);

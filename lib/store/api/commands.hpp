@@ -373,6 +373,7 @@ struct WriterResumed {
     // No known sample of the writer was written later. Invalid: the group retains nothing.
     Timestamp newest{};
     bool is_exact{false};  // `newest` is the timestamp of the sample `writer.last_safe`
+    Arrival last_arrival{0};  // of the whole store, so far
 };
 // Values that a writer had asked to keep were evicted for a limit, or rejected at one.
 struct SamplesDropped {

@@ -54,9 +54,10 @@ void WriterLifecycle::append(const AppendBatch& batch, Out& out) {
         stop_deferring(*groups_[handle], out);
 }
 
-void WriterLifecycle::resume(const ResumeWriter& command, Out& out) {
+void WriterLifecycle::resume(const ResumeWriter& command, Arrival last_arrival, Out& out) {
     const Guid& guid = command.source_writer;
     WriterResumed answer{command.ticket, {guid, {}, false, {}}};
+    answer.last_arrival = last_arrival;
     if (!groups_.contains(command.group)) return out.push_back(answer);
     Group& group = *groups_[command.group];
     LiveWriter& live = group.live_writers[guid];

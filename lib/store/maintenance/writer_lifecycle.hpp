@@ -22,7 +22,7 @@ class WriterLifecycle : private WriterLifecycleParts {
     explicit WriterLifecycle(const WriterLifecycleParts& parts) : WriterLifecycleParts(parts) {}
 
     void append(const AppendBatch& batch, Out& out);
-    void resume(const ResumeWriter& command, Out& out);
+    void resume(const ResumeWriter& command, Arrival last_arrival, Out& out);
     void gone(const WriterGone& command, Out& out);
     void restarted(const WriterRestarted& command, Out& out);
     // Call before `next` takes effect. A new history in the contract replaces the own history of
