@@ -120,6 +120,10 @@ void Delivery::add_reader(LateReader added, Now now) {
         reader.entry = known->is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
         if (may_be_matched(reader, *known)) reader.types_may_differ = false;
         reader.has_replay = true;
+        // A reader that the daemon finds late may have been out of the writers' reach as well.
+        if (known->is_there() && !reader.is_daemon() && !is_crash_cover(group_) &&
+            now.mono > after(group_.opened, Timing::unreachable))
+            reader.away_since = reader.present_since = group_.opened;
         if (known->unordered_after) {
             reader.is_checked = false;
             actions_.emplace_back(
