@@ -228,7 +228,8 @@ void Delivery::on_reader_answered(const Guid& reader,
                                {.source = writer.source,
                                 .since = *outage_since,
                                 .until = until,
-                                .reason = resend_after_outage});
+                                .reason = resend_after_outage,
+                                .contends = !is_crash_cover(group_) && !late.is_daemon()});
         if (!late.rule.drops_older() && !late.is_daemon() && depth_of(writer.data) &&
             facts_.live_range(writer, late))
             late.handover.resend(writer.source, *outage_since, resend_after_drop_in_outage);

@@ -129,8 +129,13 @@ std::optional<Handover::Gap> DomainFacts::discovery_gap(const SourceWriter& writ
                       .reason = resend_after_short_life};
     // A writer that forgets acknowledged samples has no old ones to send.
     const auto range = live_range(writer, reader);
+    const ServedGroup* const group = context_.groups.of_writer(writer.data.guid);
+    // A writer that is back after its lease, or with its database, sends its history again.
+    const bool is_back = writer.appeared > reader.appeared && group != nullptr &&
+                         group->authors.contains(writer.source);
+    gap.is_between_hosts = !writer.location.is_local || !reader.location.is_local;
     gap.contends = range && range->serves_history &&
-                   (reader.entry == Entry::returned ||
+                   (reader.entry == Entry::returned || is_back ||
                     (reader.entry == Entry::late && writer.appeared <= reader.appeared)) &&
                    !discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability);
     if (reader.entry == Entry::returned) {
@@ -140,10 +145,9 @@ std::optional<Handover::Gap> DomainFacts::discovery_gap(const SourceWriter& writ
     // Whoever answers the daemon's first announcements may have been there for long.
     gap.resends_at_end = gap.since >= after(started_, context_.timing().returning_writers);
     const bool is_writer_new = reader.appeared <= writer.appeared || reader.entry != Entry::late;
-    const bool is_between_hosts = !writer.location.is_local || !reader.location.is_local;
     const VendorId present = is_writer_new ? reader.data.vendor : writer.data.vendor;
     const VendorId starting = is_writer_new ? writer.data.vendor : reader.data.vendor;
-    gap.until = after(gap.since, discovery::time_to_meet(present, starting, is_between_hosts));
+    gap.until = after(gap.since, discovery::time_to_meet(present, starting, gap.is_between_hosts));
     // A writer that exits on the daemon's first acknowledgement took the daemon for its reader.
     gap.until_if_prompt = after(
         gap.since,
@@ -172,7 +176,7 @@ std::optional<Overlap::Window> DomainFacts::overlap_window(const SourceWriter& w
     if (range->serves_history && !drops_needed &&
         !discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability))
         return std::nullopt;
-    const bool is_between_hosts = !writer.location.is_local || !reader.location.is_local;
+    const bool is_between_hosts = gap->is_between_hosts;
     Overlap::Window window{
         .source = writer.source,
         .since = gap->since,

@@ -37,7 +37,11 @@ void Handover::on_answer(const Guid& writer,
         }
     }
     const auto gap = gaps_.find(writer);
-    if (gap != gaps_.end() && gap->second.check == Check::timeout) gaps_.erase(gap);
+    if (gap == gaps_.end() || gap->second.check != Check::timeout) return;
+    // A writer that could not answer for a while sends its history only now.
+    if (gap->second.contends && now > after(gap->second.until, Timing::unreachable))
+        later_contenders_[gap->second.source] = after(now, Timing::periodic_repair);
+    gaps_.erase(gap);
 }
 
 void Handover::on_end(const Guid& writer,
@@ -125,6 +129,10 @@ std::vector<Guid> Handover::step(const Evidence& evidence,
         }
     }
     step_gaps(evidence, now, probes);
+    for (const auto& [source, time] : later_contenders_) {
+        if (time <= now) contenders_.insert(source);
+    }
+    std::erase_if(later_contenders_, [now](const auto& entry) { return entry.second <= now; });
     return probes;
 }
 
@@ -135,6 +143,8 @@ void Handover::step_gaps(const Evidence& evidence, MonoTime now, std::vector<Gui
             open.check = Check::probe;
         } else {
             probes.push_back(writer);
+            if (open.contends && open.is_between_hosts && now < open.until)
+                later_contenders_[open.source] = open.until;
             open.until = std::min(open.until, now);
             if (open.contends) contenders_.insert(open.source);
             open.check = Check::timeout;
@@ -148,6 +158,8 @@ MonoTime Handover::next_deadline(const Timing& timing) const {
         next = std::min(next, due(range, range.check, timing));
     for (const auto& [writer, open] : gaps_)
         next = std::min(next, due(open));
+    for (const auto& [source, time] : later_contenders_)
+        next = std::min(next, time);
     return next;
 }
 

@@ -71,6 +71,8 @@ class Handover {
         // The reader is late, so the writer's history may reach it after other writers' newer
         // values.
         bool contends{false};
+        // Between hosts, prompt answers to the daemon do not show that the two have met.
+        bool is_between_hosts{false};
         Check check{Check::prompt};
     };
     struct Resends {
@@ -120,6 +122,7 @@ class Handover {
     std::vector<Guid> unverified_;      // sources
     Resends resends_;
     std::set<Guid> contenders_;
+    std::map<Guid, MonoTime> later_contenders_;  // the sources that contend once more, and when
 };
 
 inline constexpr std::string_view resend_after_outage =
