@@ -266,9 +266,10 @@ bool Claim::is_resent(const store::ListedSample& sample) const {
            !is_known_missing(sample, *this);
 }
 
-bool Claim::is_outdated(const store::ListedSample& sample) const {
+bool Claim::is_outdated(const store::ListedSample& sample, bool comes_last) const {
+    const Arrival place = comes_last ? store::max_arrival : sample.arrival;
     return rule.drops_older() &&
-           last_word.outdates(rule, sample.instance, value_of(sample), sample.arrival);
+           last_word.outdates(rule, sample.instance, value_of(sample), place);
 }
 
 bool Claim::is_follow_up(const store::ListedSample& sample) const {

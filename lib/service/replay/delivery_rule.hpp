@@ -156,7 +156,9 @@ struct Claim {
     [[nodiscard]] bool is_missing(const store::ListedSample& sample) const;
     // Whether the sample is missing only by `doubted` or `dropped`: the reader may have it.
     [[nodiscard]] bool is_resent(const store::ListedSample& sample) const;
-    [[nodiscard]] bool is_outdated(const store::ListedSample& sample) const;  // by `last_word`
+    // By `last_word`. `comes_last`: the sample is sent behind those that arrived later.
+    [[nodiscard]] bool is_outdated(const store::ListedSample& sample,
+                                   bool comes_last = false) const;
     // Whether the sample is the newest of its instance, and one of `doubts` concerns it.
     [[nodiscard]] bool is_follow_up(const store::ListedSample& sample) const;
     // A verdict can depend on samples that arrived later. The history is looked through then, with

@@ -62,6 +62,9 @@ LateReader DomainFacts::describe(const ServedGroup& group,
         const bool was_there = now < after(started_, Timing::endpoint_discovery);
         late.present_since = was_there ? started_ : std::max(late.present_since, owner->found);
     }
+    // A reader on another host hears the writers there before the daemon has discovered it.
+    if (!late.location.is_local)
+        late.present_since = std::min(late.present_since, now - Timing::endpoint_discovery);
     return late;
 }
 

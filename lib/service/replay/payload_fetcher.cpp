@@ -155,7 +155,9 @@ bool PayloadFetcher::screen(const Delivery& delivery,
     listed.source_timestamp = sample.meta.source_timestamp;
     listed.lifecycle = sample.meta.lifecycle;
     listed.instance = replay.instance;
-    const bool is_outdated = claim.is_outdated(listed);
+    // A live writer's operation is deferred, so it follows every other sample of the replay.
+    const bool is_deferred = listed.lifecycle != Lifecycle::data && claim.living.contains(source);
+    const bool is_outdated = claim.is_outdated(listed, is_deferred);
     const bool drops = may_drop(delivery, reader);
     if (is_outdated && drops) return false;
     if (goes_by_frames(group) && !screen_frames(group, reader, sample, replay, follow_up))
