@@ -29,6 +29,7 @@ enum class Cause : std::uint8_t {
     newest_only,
     sent_by_writer,
     in_flight,
+    foreign_dispose,
     log_behind_live,
     ranks_last
 };

@@ -58,7 +58,13 @@ bool Model::is_kept(std::size_t operation) const {
 }
 
 bool Model::expires(std::size_t operation) const {
-    return writer_of(operation).lifespan < 1min;
+    for (std::size_t later = operation; later < scenario.operations.size(); ++later) {
+        const bool takes_along =
+            later == operation || (instance_of(later) == instance_of(operation) &&
+                                   (disposes(later) || is_autodisposed(later) != Answer::no));
+        if (writer_of(later).lifespan < 1min && takes_along) return true;
+    }
+    return false;
 }
 
 bool Model::is_in_view(const Endpoint& endpoint, Period period) const {
@@ -100,11 +106,14 @@ Answer Model::is_claimed(std::size_t operation, std::size_t stronger) const {
 
 Answer Model::is_of_owner(std::size_t operation) const {
     Answer answer = Answer::yes;
+    if (!scenario.topic.is_exclusive) return answer;
     for (std::size_t other = 0; other < scenario.writers.size(); ++other) {
-        if (scenario.writers[other].strength <= writer_of(operation).strength) continue;
+        const int lead = scenario.writers[other].strength - writer_of(operation).strength;
+        if (lead < 0 || other == scenario.operations[operation].writer) continue;
         const Answer claimed = is_claimed(operation, other);
-        if (claimed == Answer::yes) return Answer::no;
-        if (claimed == Answer::open) answer = Answer::open;
+        if (claimed == Answer::yes && lead > 0) return Answer::no;
+        // DDS leaves the choice between equally strong writers to the implementation.
+        if (claimed != Answer::no) answer = Answer::open;
     }
     return answer;
 }

@@ -53,7 +53,7 @@ class Model {
         const std::function<bool(const Writer&)>& is_chosen) const;
     // Whether the writer or a rule asks the daemon to keep the operation.
     [[nodiscard]] bool is_kept(std::size_t operation) const;
-    // Whether the operation's lifespan ends before the scenario does.
+    // Whether the operation's lifespan ends before the scenario does, or that of a later dispose.
     [[nodiscard]] bool expires(std::size_t operation) const;
     // Whether the operation passes OWNERSHIP.
     [[nodiscard]] Answer is_of_owner(std::size_t operation) const;

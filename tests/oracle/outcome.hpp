@@ -64,7 +64,8 @@ struct Outcome {
     std::vector<ReaderRecord> readers;
     std::vector<Period> daemon_down;
     std::vector<Period> link_down;
-    std::optional<std::vector<Sample>> store;  // at the end; nothing: the player cannot list it
+    // At the end, for each group of the topic. Nothing: the player cannot list it.
+    std::optional<std::vector<std::vector<Sample>>> store;
 
     // Records the time of a step.
     void note(const Step& step, Time now);

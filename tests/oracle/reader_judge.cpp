@@ -79,7 +79,8 @@ class ReaderJudge {
         if (!is_older) state.newest = sample;
         if (!passes || (topic_.is_by_source && state.last && rank(sample) < rank(*state.last)))
             return;
-        if (is_older) add(Flaw::inversion, why_inverted(sample, *state.newest, is_new), operation);
+        if (is_older && !model_.expires(state.newest->operation))
+            add(Flaw::inversion, why_inverted(sample, *state.newest, is_new), operation);
         state.last = sample;
     }
 
@@ -120,6 +121,9 @@ class ReaderJudge {
         if (known == never) return Cause::never_received;
         if (topic_.is_exclusive && model_.is_of_owner(newer.operation) != Answer::yes)
             return Cause::live_owner;
+        if (!model_.is_value(newer.operation) && newer.sender == Sender::writer &&
+            model_.writer_of(newer.operation).vendor != reader_.vendor)
+            return Cause::foreign_dispose;
         if (model_.received(older.operation) >= known && older.operation != newer.operation &&
             &model_.writer_of(older.operation) != &model_.writer_of(newer.operation))
             return Cause::received_in_that_order;
@@ -159,10 +163,8 @@ class ReaderJudge {
     // The daemon answers for a writer that it does not keep only where that one changes a kept
     // instance.
     [[nodiscard]] bool is_owed(const History& history) const {
-        return std::ranges::any_of(history, [this](std::size_t one) {
-            return model_.is_kept(one) && is_due(one) &&
-                   (model_.received(one) != never || model_.is_kept(one));
-        });
+        return std::ranges::any_of(
+            history, [this](std::size_t one) { return model_.is_kept(one) && is_due(one); });
     }
 
     [[nodiscard]] bool ends_well(const Instance& instance,

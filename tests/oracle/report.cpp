@@ -133,7 +133,8 @@ std::string_view name(Cause cause) {
                 "a live writer owns the instance at the reader",
                 "the reader may have had a newer sample",
                 "not known to come from the daemon",
-                "it was under way when the daemon received the newer one",
+                "the daemon could not know yet that the reader had the newer one",
+                "the reader need not understand another vendor's dispose, so both are sent",
                 "a log is sent behind live samples",
                 "duplicates rank last");
 }
@@ -157,7 +158,8 @@ std::string trace(const Scenario& scenario, const Outcome& outcome, const Findin
             out << " (" << key << " is disposed)";
         print_samples(out, outcome.readers[reader].samples);
     }
-    if (outcome.store) print_samples(out << "store:", *outcome.store);
+    for (const auto& group : outcome.store.value_or(std::vector<std::vector<Sample>>{}))
+        print_samples(out << "store:", group);
     for (const Finding& finding : findings) {
         if (finding.is_fault() || finding.flaw <= Flaw::hole) out << line_of(finding);
     }
@@ -177,7 +179,7 @@ void Tally::add(const Scenario& scenario, const Findings& findings) {
         ++count.findings;
         if (count.seeds.empty() || count.seeds.back() != scenario.seed)
             count.seeds.push_back(scenario.seed);
-        if (finding.flaw == Flaw::duplicate)
+        if (finding.flaw == Flaw::duplicate && finding.reader)
             duplicated.emplace(finding.reader, scenario.operations[finding.operation].writer);
     }
     duplicated_pairs_ += duplicated.size();

@@ -58,10 +58,10 @@ void judge_instance(const Model& model,
     }
 }
 
-void judge_surplus(const Model& model, const std::vector<Sample>& store, Findings& findings) {
+void judge_surplus(const Model& model, const std::vector<Sample>& group, Findings& findings) {
     std::map<std::pair<std::size_t, int>, int> values;  // by writer and key
     std::set<std::size_t> seen;
-    for (const Sample& sample : store) {
+    for (const Sample& sample : group) {
         if (sample.is_autodispose || !model.is_value(sample.operation)) continue;
         const Operation& operation = model.scenario.operations[sample.operation];
         const int count = ++values[{operation.writer, operation.key}];
@@ -79,12 +79,15 @@ void judge_store(const Model& model, Findings& findings) {
     judge_reception(model, findings);
     if (!model.outcome.store) return;
     std::set<std::size_t> stored;
-    for (const Sample& sample : *model.outcome.store) {
-        if (!sample.is_autodispose) stored.insert(sample.operation);
+    for (const std::vector<Sample>& group : *model.outcome.store) {
+        judge_surplus(model, group, findings);
+        for (const Sample& sample : group) {
+            if (!sample.is_autodispose && !stored.insert(sample.operation).second)
+                findings.push_back({Flaw::duplicate, Cause::ranks_last, {}, sample.operation});
+        }
     }
     for (const auto& [instance, history] : model.histories([](const Writer&) { return true; }))
         judge_instance(model, history, stored, findings);
-    judge_surplus(model, *model.outcome.store, findings);
 }
 
 }  // namespace oracle

@@ -8,7 +8,7 @@ namespace durability::test {
 namespace {
 
 // Longer than every lease, and than the slowest repair.
-constexpr Duration time_to_settle = 40s;
+constexpr Duration time_to_settle = 25s;
 
 LinkConditions conditions_of(oracle::Network network) {
     if (network == oracle::Network::lossy) return {0.1, 0.1, 50us, 4ms};
@@ -274,9 +274,12 @@ class ScenarioPlayer {
     }
 
     void list_store() {
-        std::vector<oracle::Sample>& store = outcome_.store.emplace();
-        for (const store::ListedSample& listed : world_.daemon().retained()) {
-            if (const auto sample = identify(listed.source_timestamp)) store.push_back(*sample);
+        auto& groups = outcome_.store.emplace();
+        for (const auto& retained : world_.daemon().retained()) {
+            std::vector<oracle::Sample>& group = groups.emplace_back();
+            for (const store::ListedSample& listed : retained) {
+                if (const auto sample = identify(listed.source_timestamp)) group.push_back(*sample);
+            }
         }
     }
 
@@ -287,6 +290,12 @@ class ScenarioPlayer {
             return;
         }
         if (!delivered.replayed) sample->sender = oracle::Sender::writer;
+        // A real writer does not send a sample whose lifespan is over.
+        const oracle::Writer& writer =
+            scenario_.writers[scenario_.operations[sample->operation].writer];
+        if (!delivered.replayed &&
+            sample->at > outcome_.operations[sample->operation].written + writer.lifespan)
+            return;
         const InstanceChange change = change_of(sample->operation);
         const bool is_value = change.lifecycle == Lifecycle::data && !sample->is_autodispose;
         if (is_value && delivered.words != payload_of(change)) ++record.unknown_samples;

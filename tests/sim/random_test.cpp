@@ -64,6 +64,8 @@ struct Tally {
     // Of these, the reader started and the writer ended within one downtime of the daemon. In the
     // other order the daemon would see the same, and would owe the reader these samples.
     std::uint64_t unobserved{0};
+    // Pairs in which a sample came for the first time behind a later one.
+    std::uint64_t disordered{0};
 };
 
 class Schedule {
@@ -132,6 +134,7 @@ class Schedule {
         for (const Listener& listener : listeners_) {
             for (const Talker& talker : talkers_) {
                 ++tally.pairs;
+                if (!is_in_order(*listener.reader, talker.writer->guid())) ++tally.disordered;
                 if (!has_replayed_duplicate(*listener.reader, talker.writer->guid())) continue;
                 ++tally.duplicated;
                 if (talker.ended && was_down(listener.reader->created, *talker.ended))
@@ -141,6 +144,15 @@ class Schedule {
     }
 
   private:
+    // Duplicates aside.
+    static bool is_in_order(const AppReader& reader, const Guid& writer) {
+        std::set<std::int64_t> had;
+        return std::ranges::all_of(reader.received, [&](const Delivered& sample) {
+            const std::int64_t number = sample.id.number.value;
+            return sample.id.writer != writer || !had.insert(number).second ||
+                   number == *had.rbegin();
+        });
+    }
     static bool has_replayed_duplicate(const AppReader& reader, const Guid& writer) {
         return std::ranges::any_of(reader.received, [&](const Delivered& sample) {
             return sample.replayed && sample.id.writer == writer &&
@@ -616,10 +628,11 @@ void play(std::uint64_t usual, std::uint64_t most, const Choose& ingredients_of)
         if (seed <= usual) schedule.count(tally);
         return complaint;
     });
-    WARN(fmt::format("duplicates: {} of {} pairs, {} of them unobserved",
+    WARN(fmt::format("duplicates: {} of {} pairs, {} of them unobserved; out of order: {}",
                      tally.duplicated,
                      tally.pairs,
-                     tally.unobserved));
+                     tally.unobserved,
+                     tally.disordered));
     CHECK(tally.duplicated <= most);
 }
 

@@ -234,17 +234,16 @@ void SimDaemon::stop(Now now, bool goodbye) {
     REQUIRE(store_->close(out).has_value());
 }
 
-std::vector<store::ListedSample> SimDaemon::retained() {
+std::vector<std::vector<store::ListedSample>> SimDaemon::retained() {
     std::vector<store::Completion> out;
     for (const store::OpenedGroup& group : store_->groups())
         store_->execute(store::ListSamples{.group = group.handle, .now = now_.wall}, out);
-    std::vector<store::ListedSample> samples;
+    std::vector<std::vector<store::ListedSample>> groups;
     for (const store::Completion& completion : out) {
         if (const auto* listed = std::get_if<store::SamplesListed>(&completion))
-            samples.insert(samples.end(), listed->samples.begin(), listed->samples.end());
+            groups.push_back(listed->samples);
     }
-    std::ranges::sort(samples, {}, &store::ListedSample::arrival);
-    return samples;
+    return groups;
 }
 
 std::size_t SimDaemon::events_of(EventKind kind) const {

@@ -84,8 +84,8 @@ class SimDaemon {
     [[nodiscard]] std::vector<Event> events() const { return events_.latest(); }
     // What the next run would find.
     [[nodiscard]] store::Inventory inventory() const { return store_->inventory(); }
-    // The retained samples of all groups.
-    [[nodiscard]] std::vector<store::ListedSample> retained();
+    // The retained samples of each group.
+    [[nodiscard]] std::vector<std::vector<store::ListedSample>> retained();
     // Commands that the store has not carried out, and syncs under way.
     [[nodiscard]] bool store_busy() const { return !waiting_.empty() || syncing_.has_value(); }
 
