@@ -210,7 +210,15 @@ void Delivery::on_checked(const Guid& reader,
 
 bool Delivery::note_order(const LateReader& reader) {
     return reader.state == State::done && reader.is_checked && reader.doubts.empty() &&
+           !(reader.handover.has_contenders() && has_several_sources(reader)) &&
            progress_.on_ordered(key_, reader.data.guid);
+}
+
+bool Delivery::has_several_sources(const LateReader& reader) const {
+    std::size_t authors = 0;
+    for (const ServedGroup* group : facts_.rivals(group_, reader))
+        authors += group->authors.size();
+    return authors > 1 && reader.needs_follow_up();
 }
 
 void Delivery::on_reader_answered(const Guid& reader,
@@ -392,6 +400,9 @@ void Delivery::on_listed(const store::SamplesListed& page, Now now) {
         if (reader.ticket != page.ticket) continue;
         reader.matched_at = page.last_arrival;
         progress_.on_present(key_, guid, page.last_arrival);
+        // The next run of the daemon must know that a check is due.
+        if (reader.handover.has_contenders() && has_several_sources(reader))
+            progress_.on_unordered(key_, guid, 0);
     }
 }
 

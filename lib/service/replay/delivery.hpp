@@ -80,6 +80,8 @@ class Delivery {
     void refuse(LateReader& reader, std::string_view reason, std::string_view cure, Now now);
     // Clears Covered::unordered_after once nothing is in doubt. True: the record has changed.
     bool note_order(const LateReader& reader);
+    // Whether the histories of several writers can leave the reader with an older value.
+    [[nodiscard]] bool has_several_sources(const LateReader& reader) const;
 
     // delivery.cpp: what live writers do for a reader
     void begin_waiting(LateReader& reader, bool asks_writers, MonoTime now);

@@ -69,11 +69,9 @@ void Delivery::step_writers(LateReader& reader, MonoTime now) {
     std::set<Guid> contenders = reader.handover.take_contenders();
     std::erase_if(contenders,
                   [this](const Guid& source) { return !group_.authors.contains(source); });
-    if (contenders.empty() || !reader.needs_follow_up()) return;
-    std::size_t authors = 0;
-    for (const ServedGroup* group : facts_.rivals(group_, reader))
-        authors += group->authors.size();
-    if (authors > 1) actions_.emplace_back(action::Doubt{reader.data.guid, std::move(contenders)});
+    if (contenders.empty() || !has_several_sources(reader)) return;
+    reader.is_checked = false;
+    actions_.emplace_back(action::Doubt{reader.data.guid, std::move(contenders)});
 }
 
 // Ends the open part of the reader's history once its live writers have delivered or ended.

@@ -152,6 +152,13 @@ void Handover::step_gaps(const Evidence& evidence, MonoTime now, std::vector<Gui
     }
 }
 
+bool Handover::has_contenders() const {
+    return !contenders_.empty() || !later_contenders_.empty() ||
+           std::ranges::any_of(gaps_, [](const auto& entry) {
+               return entry.second.contends && entry.second.check != Check::timeout;
+           });
+}
+
 MonoTime Handover::next_deadline(const Timing& timing) const {
     MonoTime next = MonoTime::max();
     for (const auto& [writer, range] : ranges_)

@@ -109,6 +109,8 @@ class Handover {
     void clear_ranges() { ranges_.clear(); }
     [[nodiscard]] const Resends& resends() const { return resends_; }
     Resends take_resends() { return std::exchange(resends_, {}); }
+    // Whether take_contenders() has a source now, or will have one.
+    [[nodiscard]] bool has_contenders() const;
     // The sources of the gaps with `contends` that have ended.
     [[nodiscard]] std::set<Guid> take_contenders() { return std::exchange(contenders_, {}); }
 
