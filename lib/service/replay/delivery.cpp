@@ -174,6 +174,14 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
     const DurabilityKind immutable = reader.data.qos.durability;
     reader.data = announced.data;
     reader.data.qos.durability = immutable;
+    // A participant counts as confined until the daemon has heard it by multicast.
+    if (reader.has_decided && reader.location.is_confined && !announced.location.is_confined) {
+        for (const Guid& source : group_.authors) {
+            if (facts_.standing(group_, source, reader).is_foreign &&
+                !facts_.standing(group_, source, announced).is_foreign)
+                resend(reader.data.guid, source);
+        }
+    }
     reader.location = announced.location;
     // A daemon that restarts within its lease has missed at most the samples of that time.
     if (announced.is_daemon() &&
