@@ -230,6 +230,12 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
     if (group == nullptr || !status) return known;
     known.received = status->received;
     const SourceWriter& source = group->writers.at(writer);
+    // A writer that wrote before the daemon met it is no new process but one whose link is back, so
+    // the reader finds it only by a periodic announcement.
+    const bool has_skipped = status->received.value > static_cast<std::int64_t>(status->samples);
+    if (has_skipped && source.appeared > reader.appeared &&
+        source.location.is_local != reader.location.is_local)
+        known.is_prompt = false;
     // Without a HEARTBEAT, as after a restart, only the writer's QoS says what it holds. Cyclone
     // DDS keeps another history than it announces.
     const bool keeps_all = source.data.qos.history.kind == HistoryKind::keep_all &&

@@ -15,7 +15,10 @@ void Overlap::note(Entry& entry, SequenceRange held) {
     const SequenceNumber first_needed =
         entry.promised.empty() ? next(window.known_through)
                                : std::min(entry.promised.first, next(window.known_through));
-    if (held.first > first_needed || (window.drops_inside && held.last > window.known_through)) {
+    // A late answer can promise less than the daemon has already received.
+    const bool has_written = held.last > window.known_through ||
+                             (!entry.promised.empty() && held.last > entry.promised.last);
+    if (held.first > first_needed || (window.drops_inside && has_written)) {
         const Dropped first{window.known_through, entry.promised, held, window.since};
         dropped_.try_emplace(window.source, first).first->second.after = held;
     }
