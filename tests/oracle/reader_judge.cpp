@@ -72,6 +72,8 @@ class ReaderJudge {
         if (is_forbidden(sample)) add(Flaw::forbidden, Cause::none, operation);
         const bool is_new = had_.insert(rank(sample)).second;
         if (!is_new) add(Flaw::duplicate, Cause::ranks_last, operation);
+        // A writer's own sample of another type version says nothing about the daemon.
+        if (!is_readable(operation)) return;
         State& state = states_[model_.instance_of(operation)];
         const bool passes = passes_ownership(sample, state);
         if (!model_.is_value(operation) && !model_.disposes(operation)) return;
@@ -145,14 +147,17 @@ class ReaderJudge {
     // --- The end
 
     void judge_end(const Instance& instance, const History& history) {
-        // A newer value that the reader cannot use still replaces the older ones.
-        if (!is_readable(history.back()) || model_.expires(history.back())) return;
         const auto due = std::find_if(
             history.rbegin(), history.rend(), [this](std::size_t one) { return is_due(one); });
         if (due == history.rend()) return;
         const std::optional<Sample>& last = states_[instance].last;
         const History owed(history.begin(), due.base());
-        if (!is_owed(owed)) return;
+        // A value that the reader cannot use, or not any more, still replaces the older ones.
+        const bool is_replaced = std::any_of(history.rbegin(), due, [this](std::size_t one) {
+            return (!is_readable(one) || model_.expires(one)) &&
+                   model_.is_of_owner(one) != Answer::no;
+        });
+        if (!is_owed(owed) || is_replaced || (last && model_.expires(last->operation))) return;
         if (!last) {
             if (model_.is_value(*due)) add(Flaw::absent, why_behind(owed, last), *due);
         } else if (!ends_well(instance, *due, *last)) {
@@ -213,8 +218,8 @@ class ReaderJudge {
         if (last && is_received_behind(last->operation, newer))
             return Cause::received_in_that_order;
         if (!has(newer)) return why_lacking(newer);
-        const bool is_live = last && last->sender == Sender::writer && is_addressed(newer) &&
-                             is_addressed(last->operation);
+        const bool is_live = last && last->sender == Sender::writer && is_sent_directly(newer) &&
+                             record_.started < model_.written(last->operation);
         return is_live ? Cause::writers_crossed : Cause::none;
     }
 
@@ -229,8 +234,20 @@ class ReaderJudge {
         return model_.outcome.operations[operation].addressed.contains(index_);
     }
 
+    // The live writer dropped the sample with an unregister that the daemon never received.
+    [[nodiscard]] bool is_dropped_unseen(std::size_t operation) const {
+        const std::vector<Operation>& all = model_.scenario.operations;
+        for (std::size_t later = operation + 1; later < all.size(); ++later) {
+            if (all[later].change == Change::unregister && all[later].key == all[operation].key &&
+                all[later].writer == all[operation].writer && model_.received(later) == never)
+                return model_.record_of_writer(later).life.to > record_.started;
+        }
+        return false;
+    }
+
     [[nodiscard]] Cause why_lacking(std::size_t operation) const {
-        if (model_.received(operation) == never) return Cause::never_received;
+        if (model_.received(operation) == never || is_dropped_unseen(operation))
+            return Cause::never_received;
         const bool is_lost =
             is_addressed(operation) && !model_.outcome.operations[operation].is_held;
         return is_lost ? Cause::lost_by_writer : Cause::none;
@@ -275,8 +292,12 @@ class ReaderJudge {
         return std::ranges::any_of(history, [&](std::size_t other) {
             const WriterRecord& writer = model_.record_of_writer(other);
             const bool may_live = writer.life.to + 2 * owner_lease > record_.started;
-            return other > operation &&
-                   (may_live || !model_.is_kept(other) || model_.is_overtaken(other));
+            // Each group of a topic has a replay writer of its own.
+            const bool is_apart =
+                model_.writer_of(other).durability != model_.writer_of(operation).durability ||
+                model_.writer_of(other).partitions != model_.writer_of(operation).partitions;
+            return other > operation && (may_live || is_apart || model_.is_overtaken(other) ||
+                                         model_.outcome.operations[other].is_held);
         });
     }
 

@@ -128,7 +128,7 @@ std::string_view name(Cause cause) {
                 "FAULT",
                 "the daemon never received the sample",
                 "the writer sent it to the matched reader, and gave up before a repair",
-                "two writers sent both samples to the matched reader",
+                "the reader was present, and got both samples from their writers",
                 "the daemon received two writers' samples in that order",
                 "a live writer owns the instance at the reader",
                 "the reader may have had a newer sample",

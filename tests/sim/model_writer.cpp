@@ -3,6 +3,7 @@
 #include "sim/sample.hpp"
 
 #include "base/byte_writer.hpp"
+#include "base/md5.hpp"
 #include "discovery/peer_facts.hpp"
 #include "model/rtps_time.hpp"
 #include "support/small_key.hpp"
@@ -90,6 +91,7 @@ std::int64_t ModelWriter::change(const InstanceChange& change, Now now, rtps::Ou
     wire::InlineQos qos;
     qos.status_info = static_cast<std::uint32_t>(change.lifecycle);
     if (data_.guid.entity.is_keyed() && is_fast_dds()) qos.key_hash = small_key_hash(change.key);
+    if (qos.key_hash && change.is_encrypted) qos.key_hash = md5(ByteView(*qos.key_hash).first(4));
     if (change.lifecycle != Lifecycle::data) {
         sample.kind = PayloadKind::key;
         sample.payload.resize(is_fast_dds() ? 0 : 8);  // encapsulation header and `long id`

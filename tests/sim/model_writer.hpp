@@ -25,6 +25,7 @@ struct InstanceChange {
     std::uint8_t key{0};  // ignored on a topic without key
     Lifecycle lifecycle{Lifecycle::data};
     std::uint32_t value{0};
+    bool is_encrypted{false};  // then the key hash is an MD5, however short the key
 };
 // The payload of a write: a peers::SmallKey with an empty text.
 [[nodiscard]] Buffer payload_of(const InstanceChange& change);

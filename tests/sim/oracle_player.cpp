@@ -218,7 +218,8 @@ class ScenarioPlayer {
         const oracle::Operation& operation = scenario_.operations[index];
         InstanceChange change{static_cast<std::uint8_t>(operation.key),
                               static_cast<Lifecycle>(operation.change),
-                              static_cast<std::uint32_t>(index)};
+                              static_cast<std::uint32_t>(index),
+                              scenario_.is_secured};
         if (change.lifecycle == Lifecycle::unregister &&
             scenario_.writers[operation.writer].autodispose)
             change.lifecycle = Lifecycle::dispose_unregister;
