@@ -132,7 +132,7 @@ void Delivery::add_reader(LateReader added, Now now) {
     }
     for (const auto& [id, writer] : group_.writers)
         open_gap(reader, writer, now.mono);
-    if (known != nullptr && known->is_everything()) {
+    if (known != nullptr && known->is_there() && known->missing.empty()) {
         actions_.emplace_back(action::Resume{guid});
         return enter(reader, State::done, "the reader has had everything");
     }
@@ -154,7 +154,7 @@ void Delivery::add_reader(LateReader added, Now now) {
         reader.link_settles = after(now.mono, Timing::periodic_repair);
     begin_waiting(reader, true, now.mono);
     if (known != nullptr && known->is_there()) {
-        if (!known->missing.empty()) reader.matched_at = known->missing.back().last;
+        reader.matched_at = known->missing.back().last;
         return;
     }
     reader.ticket = context_.next_ticket();
@@ -181,6 +181,8 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
                 !facts_.standing(group_, source, announced).is_foreign)
                 resend(reader.data.guid, source);
         }
+        if (has_several_sources(reader))
+            actions_.emplace_back(action::Doubt{.reader = reader.data.guid, .unknown_after = 0});
     }
     reader.location = announced.location;
     // A daemon that restarts within its lease has missed at most the samples of that time.
@@ -355,7 +357,10 @@ void Delivery::on_writer_found(const ServedGroup& group, const SourceWriter& wri
 void Delivery::on_writer_answered(const SourceWriter& writer, SequenceRange held, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
         reader.handover.on_answer(writer.data.guid, held, context_.timing(), now);
-        reader.overlap.on_answer(writer.data.guid, held, !reader.has_decided);
+        reader.overlap.on_answer(writer.data.guid,
+                                 held,
+                                 !reader.has_decided,
+                                 facts_.evidence(writer.data.guid, reader, now).received);
         reader.withheld.erase(writer.source);
     }
 }

@@ -29,6 +29,15 @@ bool precedes_restart(const store::ListedSample& sample, const Claim& claim) {
     return sample.arrival <= claim.standing(sample.id.writer).restarted_after;
 }
 
+// Values from before a restart rank below number 1, in the order of their arrival.
+OrderedValue ranked(OrderedValue value, Arrival arrival, const Claim& claim) {
+    if (arrival > claim.standing(value.id.writer).restarted_after) return value;
+    value.id.number.value =
+        std::numeric_limits<std::int64_t>::min() + static_cast<std::int64_t>(arrival);
+    value.is_live = false;
+    return value;
+}
+
 bool is_held(const store::ListedSample& sample, const Claim& claim, SequenceRange history) {
     const auto keyed = claim.held.find(sample.id.writer);
     return keyed == claim.held.end()
@@ -122,7 +131,9 @@ bool concerns(const Doubts& doubts, const store::ListedSample& sample, const Cla
                    return value.is_dispose || other.is_dispose;
                });
     const auto last = doubts.sent.find(claim.rule.series_of(sample.instance, sample.id.writer));
-    if (last != doubts.sent.end() && claim.rule.needs_repeat(value, last->second)) return true;
+    if (last != doubts.sent.end() &&
+        claim.rule.needs_repeat(value, ranked(last->second, last->second.replayed_as, claim)))
+        return true;
     return std::ranges::any_of(doubts.contenders, [&](const Guid& contender) {
         return contends(contender, sample.instance, value, claim);
     });
@@ -247,18 +258,15 @@ bool Claim::is_missing(const store::ListedSample& sample) const {
 
 OrderedValue Claim::value_of(const store::ListedSample& sample) const {
     const SourceStanding source = standing(sample.id.writer);
-    // Samples from before a restart rank below number 1, in the order of their arrival.
-    const bool is_earlier = sample.arrival <= source.restarted_after;
-    const SequenceNumber below{std::numeric_limits<std::int64_t>::min() +
-                               static_cast<std::int64_t>(sample.arrival)};
-    return {.id = {sample.id.writer, is_earlier ? below : sample.id.number},
-            .order = {source.is_copy ? 0 : sample.arrival,
-                      sample.source_timestamp,
-                      source.has_local_clock,
-                      source.has_synchronized_clock},
-            .is_live = source.is_live && !is_earlier,
-            .is_dispose = sample.lifecycle != Lifecycle::data,
-            .is_observed = source.is_observed};
+    const OrderedValue value{.id = sample.id,
+                             .order = {source.is_copy ? 0 : sample.arrival,
+                                       sample.source_timestamp,
+                                       source.has_local_clock,
+                                       source.has_synchronized_clock},
+                             .is_live = source.is_live,
+                             .is_dispose = sample.lifecycle != Lifecycle::data,
+                             .is_observed = source.is_observed};
+    return source.restarted_after == 0 ? value : ranked(value, sample.arrival, *this);
 }
 
 bool Claim::is_resent(const store::ListedSample& sample) const {

@@ -261,7 +261,9 @@ void Delivery::start_deciding(LateReader& reader) {
                             : progress_.arrival_at(reader.present_since);
     claim.is_supplement = claim.is_supplement && reader.handover.resends().empty();
     if (!claim.is_supplement) claim.released.merge(std::exchange(reader.withheld, {}));
-    std::ranges::move(std::exchange(reader.doubts, {}), std::back_inserter(claim.doubts));
+    // The first round after a restart reuses sequence numbers, under which no duplicate arrives.
+    if (reader.has_decided || claim.is_supplement || reader.entry != LateReader::Entry::stayed)
+        std::ranges::move(std::exchange(reader.doubts, {}), std::back_inserter(claim.doubts));
     Arrival first_dropped = reader.first_live;
     for (const auto& [source, dropped] : reader.overlap.take_dropped()) {
         claim.dropped.try_emplace(source, dropped).first->second.after = dropped.after;

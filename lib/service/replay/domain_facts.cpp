@@ -133,9 +133,11 @@ std::optional<Handover::Gap> DomainFacts::discovery_gap(const SourceWriter& writ
     // A writer that forgets acknowledged samples has no old ones to send.
     const auto range = live_range(writer, reader);
     const ServedGroup* const group = context_.groups.of_writer(writer.data.guid);
-    // A writer that is back after its lease, or with its database, sends its history again.
-    const bool is_back = writer.appeared > reader.appeared && group != nullptr &&
-                         group->authors.contains(writer.source);
+    // A writer that is back after its lease, or with its database, sends its history again. Across
+    // a link, the daemon may have missed the outage.
+    const bool is_back = writer.location.is_local != reader.location.is_local ||
+                         (writer.appeared > reader.appeared && group != nullptr &&
+                          group->authors.contains(writer.source));
     gap.is_between_hosts = !writer.location.is_local || !reader.location.is_local;
     gap.contends = range && range->serves_history &&
                    (reader.entry == Entry::returned || is_back ||

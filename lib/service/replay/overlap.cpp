@@ -26,12 +26,21 @@ void Overlap::note(Entry& entry, SequenceRange held) {
     entry.promised = held;
 }
 
-void Overlap::on_answer(const Guid& writer, SequenceRange held, bool is_promise) {
+void Overlap::on_answer(const Guid& writer,
+                        SequenceRange held,
+                        bool is_promise,
+                        SequenceNumber received) {
     const auto found = entries_.find(writer);
     if (found == entries_.end() || found->second.phase == Phase::quiet) return;
     Entry& entry = found->second;
     if (is_promise && entry.window.serves_history && entry.promised.empty()) entry.promised = held;
+    const SequenceNumber known_before = entry.window.known_through;
     note(entry, held);
+    // Only the samples that replaced others show which ones the writer has dropped.
+    if (entry.window.drops_inside && received < held.last) {
+        entry.window.known_through = std::max(known_before, received);
+        entry.promised.last = received;
+    }
     if (entry.phase == Phase::pausing) entry.phase = Phase::quiet;
     if (entry.phase == Phase::closing) entries_.erase(found);
 }

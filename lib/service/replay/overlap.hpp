@@ -38,7 +38,11 @@ class Overlap {
     // Keeps a window that is open for the writer.
     void open(const Guid& writer, const Window& window);
     // `is_promise`: the reader's history is decided on with this answer.
-    void on_answer(const Guid& writer, SequenceRange held, bool is_promise);
+    // `received`: the daemon has the writer's samples up to this number.
+    void on_answer(const Guid& writer,
+                   SequenceRange held,
+                   bool is_promise,
+                   SequenceNumber received = max_sequence_number);
     void on_end(const Guid& writer, SequenceNumber first_held);
     // No writer sends the source's samples after that number.
     void add_tail(const Guid& source, SequenceNumber after, MonoTime now);

@@ -27,6 +27,13 @@ bool may_drop(const Delivery& delivery, const LateReader& reader) {
            });
 }
 
+// Whether the reader may have a value from another writer itself.
+bool hears_others(const Claim& claim, const Guid& source) {
+    return std::ranges::any_of(claim.sources, [&](const auto& entry) {
+        return entry.first != source && entry.second.is_heard;
+    });
+}
+
 // Whether the reader will soon have numbers for its share, which may hold any arrival.
 bool is_about_to_send(const LateReader& reader) {
     using State = LateReader::State;
@@ -119,7 +126,8 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
         !group.meta.key.keyed && reader.data.vendor != vendor::eprosima && !reader.is_daemon();
     for (store::ReadSample& sample : read.samples) {
         if (may_dispose && sample.meta.lifecycle == Lifecycle::data &&
-            facts_.is_autodisposed(sample.meta.id))
+            facts_.is_autodisposed(sample.meta.id) &&
+            (follow_up != nullptr || !hears_others(reader.claim, sample.meta.id.writer)))
             sample.meta.lifecycle = Lifecycle::dispose;
         const HashForm form{sample.meta.key && facts_.sends_key_hashes(sample.meta.id.writer),
                             to_fastdds_3};
