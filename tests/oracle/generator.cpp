@@ -33,6 +33,7 @@ class Generator {
         pause();
         if (is_link_down_) toggle_link();
         if (is_daemon_down_) toggle_daemon();
+        if (scenario_.seed % 4 == 0) end_all_writers();
         // The last readers meet a settled system.
         now_ += is_simulated_ ? 45s : 500ms;
         for (const Vendor vendor : {Vendor::cyclone, Vendor::fast_dds}) {
@@ -163,6 +164,11 @@ class Generator {
         std::erase(live_, writer);
         ended_.push_back(writer);
         add(one_in(2) ? Action::delete_writer : Action::crash_writer, writer);
+    }
+
+    void end_all_writers() {
+        while (!live_.empty())
+            end_writer();
     }
 
     void restart_writer() {

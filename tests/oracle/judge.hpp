@@ -28,6 +28,8 @@ enum class Cause : std::uint8_t {
     live_owner,
     newest_only,
     sent_by_writer,
+    seemed_confined,
+    stand_in,
     in_flight,
     foreign_dispose,
     log_behind_live,

@@ -137,6 +137,16 @@ Answer Model::is_autodisposed(std::size_t value) const {
     return is_seen ? Answer::yes : Answer::open;
 }
 
+bool Model::may_seem_confined(std::size_t operation) const {
+    constexpr Time announcement_period = 3'300ms;
+    const Period life = record_of_writer(operation).life;
+    return writer_of(operation).vendor == Vendor::fast_dds && !writer_of(operation).is_remote &&
+           std::ranges::any_of(outcome.daemon_down, [&](const Period& down) {
+               return life.from < down.to && down.to < life.to &&
+                      life.to < down.to + announcement_period;
+           });
+}
+
 bool Model::is_overtaken(std::size_t operation) const {
     for (std::size_t later = operation + 1; later < scenario.operations.size(); ++later) {
         if (instance_of(later) == instance_of(operation) &&

@@ -64,6 +64,9 @@ class Model {
     // Whether the daemon ran and could exchange every packet with the endpoint, in that period and
     // for long enough before it.
     [[nodiscard]] bool is_in_view(const Endpoint& endpoint, Period period) const;
+    // Whether the writer ended before a daemon that had just started heard its multicast
+    // announcement. Without one, a Fast DDS writer looks confined to the daemon's host.
+    [[nodiscard]] bool may_seem_confined(std::size_t operation) const;
 
   private:
     [[nodiscard]] Answer is_claimed(std::size_t operation, std::size_t stronger) const;

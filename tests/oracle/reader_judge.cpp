@@ -129,6 +129,7 @@ class ReaderJudge {
         if (model_.received(older.operation) >= known && older.operation != newer.operation &&
             &model_.writer_of(older.operation) != &model_.writer_of(newer.operation))
             return Cause::received_in_that_order;
+        if (is_stand_in(older.operation)) return Cause::stand_in;
         if (topic_.depth == keep_all)
             return newer.sender != Sender::daemon || !is_new || is_sent_directly(newer.operation)
                        ? Cause::log_behind_live
@@ -136,6 +137,23 @@ class ReaderJudge {
         const bool may_be_in_flight =
             older.at < known + delivery_time || !model_.is_in_view(reader_, {known, older.at});
         return newer.sender != Sender::daemon && may_be_in_flight ? Cause::in_flight : Cause::none;
+    }
+
+    // The writer was to send the sample, but left the instance or ended before it need have.
+    [[nodiscard]] bool is_stand_in(std::size_t operation) const {
+        const WriterRecord& writer = model_.record_of_writer(operation);
+        const Time noticed = writer.life.to + (writer.has_crashed ? owner_lease : Time{});
+        if (topic_.depth == keep_all)
+            return noticed > record_.started && writer.life.to < record_.started + owner_lease;
+        const std::vector<Operation>& all = model_.scenario.operations;
+        return writer.life.to > record_.started &&
+               std::any_of(all.begin() + static_cast<std::ptrdiff_t>(operation),
+                           all.end(),
+                           [&](const Operation& later) {
+                               return later.change == Change::unregister &&
+                                      later.key == all[operation].key &&
+                                      later.writer == all[operation].writer;
+                           });
     }
 
     [[nodiscard]] bool is_sent_directly(std::size_t operation) const {
@@ -215,7 +233,9 @@ class ReaderJudge {
         if (last && topic_.is_exclusive && last->sender == Sender::writer) return Cause::live_owner;
         if (last && last->operation < newer && model_.received(last->operation) == never)
             return Cause::never_received;
-        if (last && is_received_behind(last->operation, newer))
+        if (last && std::ranges::any_of(history, [&](std::size_t older) {
+                return is_received_behind(older, newer);
+            }))
             return Cause::received_in_that_order;
         if (!has(newer)) return why_lacking(newer);
         const bool is_live = last && last->sender == Sender::writer && is_sent_directly(newer) &&
@@ -227,7 +247,7 @@ class ReaderJudge {
     [[nodiscard]] bool is_received_behind(std::size_t older, std::size_t newer) const {
         return older < newer && !topic_.is_by_source &&
                &model_.writer_of(older) != &model_.writer_of(newer) &&
-               model_.received(older) >= model_.received(newer);
+               model_.received(older) >= model_.received(newer) && model_.received(older) != never;
     }
 
     [[nodiscard]] bool is_addressed(std::size_t operation) const {
@@ -248,6 +268,7 @@ class ReaderJudge {
     [[nodiscard]] Cause why_lacking(std::size_t operation) const {
         if (model_.received(operation) == never || is_dropped_unseen(operation))
             return Cause::never_received;
+        if (reader_.is_remote && model_.may_seem_confined(operation)) return Cause::seemed_confined;
         const bool is_lost =
             is_addressed(operation) && !model_.outcome.operations[operation].is_held;
         return is_lost ? Cause::lost_by_writer : Cause::none;

@@ -133,6 +133,8 @@ std::string_view name(Cause cause) {
                 "a live writer owns the instance at the reader",
                 "the reader may have had a newer sample",
                 "not known to come from the daemon",
+                "the writer ended before the daemon could tell that it was not confined",
+                "the daemon sent it for a writer that had just ended or unregistered",
                 "the daemon could not know yet that the reader had the newer one",
                 "the reader need not understand another vendor's dispose, so both are sent",
                 "a log is sent behind live samples",

@@ -22,7 +22,7 @@ namespace {
 // Whether the tampering causes such a fault in a scenario that has none without it.
 bool is_caught(Flaw flaw, const Tampering& tampering) {
     const Enclaves enclaves;
-    for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+    for (std::uint64_t seed = 1; seed <= 1'000; ++seed) {
         const oracle::Scenario scenario = oracle::generate(seed, oracle::Stage::simulator);
         const bool has_flaw = std::ranges::any_of(
             oracle::judge(scenario, play_scenario(scenario, enclaves, tampering)),
