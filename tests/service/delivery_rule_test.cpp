@@ -3,6 +3,7 @@
 #include "service/replay/delivery_rule.hpp"
 
 #include "model/rtps_time.hpp"
+#include "service/replay/waiting.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -6,24 +6,6 @@
 namespace durability::service {
 namespace {
 
-constexpr MonoTime over = MonoTime::min();
-constexpr MonoTime open = MonoTime::max();
-
-// All there is to wait for, in the order in which it is named.
-std::array<Waiting, 9> reasons_to_wait(const Circumstances& reader) {
-    const bool unknown = !reader.knows_us;
-    return {{{Wait::type, reader.type_is_asked_for ? open : over},
-             {Wait::agreement, unknown && reader.types_may_differ ? open : over},
-             {Wait::announcement,
-              unknown && !reader.types_may_differ ? reader.announcement_until : over},
-             {Wait::other_service, reader.other_service_until},
-             {Wait::publisher, reader.publisher_until},
-             {Wait::company, reader.company_until},
-             {Wait::returning_writers, reader.returning_until},
-             {Wait::living_writers, reader.answers_until},
-             {Wait::store, reader.history_ends ? over : open}}};
-}
-
 // The sample's sequence number means another sample to the writer now.
 bool precedes_restart(const store::ListedSample& sample, const Claim& claim) {
     return sample.arrival <= claim.standing(sample.id.writer).restarted_after;
@@ -163,46 +145,6 @@ void note_living(const store::ListedSample& sample, const Claim& claim, Decision
 
 }  // namespace
 
-Waiting must_wait(const Circumstances& reader, MonoTime now) {
-    for (const Waiting& waiting : reasons_to_wait(reader)) {
-        if (now < waiting.until) return waiting;
-    }
-    return {};
-}
-
-std::string_view name(Wait wait) {
-    switch (wait) {
-        case Wait::nothing:
-            return "";
-        case Wait::type:
-            return "the description of the topic's type is being asked for";
-        case Wait::agreement:
-            return "the process of the reader has yet to say whether its type fits";
-        case Wait::announcement:
-            return "the process of the reader has yet to answer the daemon";
-        case Wait::publisher:
-            return "the samples are from before a reboot or a crash, and a publisher may still "
-                   "come";
-        case Wait::company:
-            return "other readers of the same process may come, for some milliseconds";
-        case Wait::returning_writers:
-            return "live writers may still be discovered";
-        case Wait::living_writers:
-            return "a living writer has yet to announce its samples";
-        case Wait::other_service:
-            return "another daemon may serve the reader";
-        case Wait::promised:
-            return "living writers send everything; the daemon looks on for a moment";
-        case Wait::store:
-            return "the store is looking for what is kept";
-    }
-    return "?";
-}
-
-MonoTime ready_at(const Circumstances& reader) {
-    return std::ranges::max(reasons_to_wait(reader), {}, &Waiting::until).until;
-}
-
 Verdict judge(const store::ListedSample& sample, const Claim& claim) {
     if (!claim.is_missing(sample)) return Verdict::covered;
     if (sample.is_expired) return Verdict::expired;
@@ -276,8 +218,7 @@ bool Claim::is_resent(const store::ListedSample& sample) const {
 
 bool Claim::is_outdated(const store::ListedSample& sample, bool comes_last) const {
     const Arrival place = comes_last ? store::max_arrival : sample.arrival;
-    return rule.drops_older() &&
-           last_word.outdates(rule, sample.instance, value_of(sample), place);
+    return rule.drops_older() && last_word.outdates(rule, sample.instance, value_of(sample), place);
 }
 
 bool Claim::is_follow_up(const store::ListedSample& sample) const {

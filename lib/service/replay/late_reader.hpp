@@ -6,6 +6,7 @@
 #include "discovery/location.hpp"
 #include "service/replay/delivery_rule.hpp"
 #include "service/replay/handover.hpp"
+#include "service/replay/waiting.hpp"
 
 #include <cstdint>
 #include <map>
@@ -36,7 +37,7 @@ struct LateReader {
     discovery::EndpointData data;
     discovery::Location location;
     std::optional<std::uint64_t> daemon_run;  // set for the ingest reader of another daemon
-    std::optional<MonoTime> away_since;       // that daemon has restarted, or the reader was found late
+    std::optional<MonoTime> away_since;  // that daemon has restarted, or the reader was found late
     Entry entry{Entry::late};
     MonoTime appeared{};
     Arrival matched_at{0};       // the last arrival in the store when the reader was matched
