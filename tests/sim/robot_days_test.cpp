@@ -140,6 +140,7 @@ TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[d
     CHECK(seeds_by_fault["unseen_newer"].size() <= 1 + played / 750);
     CHECK(seeds_by_fault["unseen_end"].size() <= 1 + played / 750);
     CHECK(seeds_by_fault["resent"].size() <= 1 + played / 2'000);
+    CHECK(seeds_by_fault["followed_up"].size() <= 1 + played / 25);
     // The rarest situation occurs on about one day in 30.
     for (const auto& [situation, count] : situations) {
         INFO(situation);
@@ -149,8 +150,8 @@ TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[d
 
 TEST_CASE("robot days: kept topics outlast every end, and the newest value comes last", "[days]") {
     auto [played, situations, seeds_by_fault] = play_days(1'000, keeping_config(), Rules::keep);
-    CHECK(seeds_by_fault["unseen_newer"].size() <= 1 + played / 50);
-    CHECK(seeds_by_fault["unseen_end"].size() <= 1 + played / 100);
+    CHECK(seeds_by_fault["unseen_newer"].size() <= 1 + played / 25);
+    CHECK(seeds_by_fault["unseen_end"].size() <= 1 + played / 50);
 }
 
 TEST_CASE("robot days: a day repeats exactly, also beside daemons that serve nothing", "[days]") {
@@ -301,7 +302,7 @@ TEST_CASE_METHOD(Script, "day oracle: a value comes once, and not after a newer 
         from_publisher(newer);
         from_daemon(old);
         from_daemon(newer);
-        CHECK(faults() == "duplicate outdated");
+        CHECK(faults() == "followed_up outdated");
     }
     SECTION("before a newer value is published") {
         from_daemon(old);

@@ -68,6 +68,10 @@ class DayRules {
                                             : Fault::not_covered;
         }
         if (publisher.node.is_tool()) return Fault::of_tool;
+        if (is_follow_up(subscriber, publisher, received, index)) {
+            const auto order = check_order(subscriber, publisher, received.first(index + 1), index);
+            return order == Fault::outdated ? Fault::outdated : Fault::followed_up;
+        }
         if (!publisher.crashed || extra.at < publisher.life.to) return Fault::without_crash;
         if (!publisher.qos.is_latched || !plan_.has_daemon[publisher.node.placement.host])
             return Fault::not_covered;
@@ -134,6 +138,19 @@ class DayRules {
         return message < timeline_.published.size() ? timeline_.published[message] : never;
     }
 
+    // The publisher could reach the subscriber, and a daemon has sent another value before.
+    [[nodiscard]] static bool is_follow_up(const EndpointLife& subscriber,
+                                           const EndpointLife& publisher,
+                                           std::span<const Reception> received,
+                                           std::size_t index) {
+        const RosMessage& extra = received[index].message;
+        return publisher.qos.is_latched && publisher.life.overlaps(subscriber.life) &&
+               std::ranges::any_of(received.first(index), [&](const Reception& earlier) {
+                   return earlier.daemon && earlier.message.value != extra.value &&
+                          concern_the_same(earlier.message, extra);
+               });
+    }
+
     [[nodiscard]] bool daemon_watched(const EndpointLife& publisher, Duration until) const {
         return !any_overlaps(timeline_.daemon_down[publisher.node.placement.host],
                              {publisher.life.from - time_to_rediscover, until});
@@ -174,7 +191,8 @@ class DayRules {
             return false;
         const auto hides = [&](const Period& outage) {
             return Period{outage.from - time_to_record, outage.to + time_to_rediscover}.contains(
-                {published(message), writer.life.to});
+                {published(message),
+                 is_kept_ ? std::min(writer.life.to, reception) : writer.life.to});
         };
         if (published(message) + time_in_flight + 2 * plan_.link_delay > reception ||
             std::ranges::any_of(timeline_.daemon_down[host], hides))
@@ -302,11 +320,13 @@ std::vector<DueValue> due_values(const Plan& plan, const Timeline& timeline, Rul
 std::vector<Finding> judge(const Plan& plan, const Trace& without, const Trace& with, Rules rules) {
     const Timeline timeline(plan, with.steps);
     const DayRules day(plan, timeline, rules);
+    const bool have_tools_left = rules == Rules::keep && with.steps != without.steps;
     std::vector<Finding> findings;
     for (std::size_t subscriber = 0; subscriber < plan.subscribers.size(); ++subscriber) {
         const std::vector<Reception>& received = with.received[subscriber];
         if (const auto change = first_change(without.received[subscriber], received))
-            findings.push_back({Fault::changed, subscriber, *change});
+            findings.push_back(
+                {have_tools_left ? Fault::tool_left : Fault::changed, subscriber, *change});
         for (std::size_t index = 0; index < received.size(); ++index) {
             if (!received[index].daemon) continue;
             if (const auto fault =

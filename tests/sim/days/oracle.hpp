@@ -37,6 +37,8 @@ enum class Fault : std::uint8_t {
     // The limits that durabilityd-guarantees(7) lists. The daemon has no evidence against these.
     across_outage,  // the link was down while the publisher lived
     resent,         // a duplicate on a kept topic, or for a subscriber out of the daemon's reach
+    followed_up,    // a live publisher's value, sent again behind an older one of the daemon
+    tool_left,      // as `changed`, but a waiting tool took the daemon for its subscriber
     unseen_newer,   // as `outdated`, but the newer value could not have reached the daemon
     unseen_end      // as `stale_end`, but the newer value never reached the daemon
 };

@@ -115,6 +115,10 @@ std::string_view fault_name(Fault fault) {
             return "outdated";
         case Fault::superseded:
             return "superseded";
+        case Fault::followed_up:
+            return "followed_up";
+        case Fault::tool_left:
+            return "tool_left";
         case Fault::stale_end:
             return "stale_end";
         case Fault::unseen_end:
