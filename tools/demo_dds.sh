@@ -44,8 +44,7 @@ wait "$writer"
 writer=
 
 title "2. The daemon crashes (kill -9) and starts again"
-kill -KILL "$daemon"
-wait "$daemon" 2>/dev/null || true
+{ kill -KILL "$daemon" && wait "$daemon"; } 2>/dev/null || [ $? -eq 137 ] || die "the daemon had ended by itself"
 start_daemon
 note "What it has on disk:"
 ctl topics | sed 's/^/     /'
@@ -59,7 +58,7 @@ title "4. A reader of each vendor starts late"
 read_table peer_cyclone "Cyclone DDS"
 read_table peer_fastdds "Fast DDS"
 kill -0 "$writer" || die "the second writer has ended"
-kill_writer
+kill_writer 2>/dev/null
 
 title "Result"
 note "Both readers have keys 1 to 3 as the first writer left them, and the second writer's newest value of key 4."
