@@ -237,13 +237,15 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     EndedWriter ended{group, writer, source.source, last_heard, end == Publisher::End::exit};
     const auto status = participant_.writer_status(writer);
     report_unreceived(*group, source, status, now);
-    if (status) {
+    if (status)
         ended.first_held =
             WriterView(participant_).held_for_readers(source, {status->announced_first, {}}).first;
-        if (ended.has_exited && status->announced_last.value > 0 &&
-            applies_autodispose(*group, source.data))
-            ended.disposes_after = status->announced_last;
-    }
+    // A writer that was discovered again may end before its next HEARTBEAT.
+    const SequenceNumber last =
+        status ? std::max(status->announced_last, status->received) : SequenceNumber{};
+    if (ended.has_exited && (last.value > 0 || group->authors.contains(source.source)) &&
+        applies_autodispose(*group, source.data))
+        ended.disposes_after = last;
     if (WriterView(participant_).is_unheard(source) ||
         (!source.has_written && status && status->announced_last > status->received))
         parts_.publishers.on_unrecorded_writer(source.data.topic, source.location);
@@ -274,7 +276,8 @@ void WriterTable::report_unreceived(const ServedGroup& group,
     const bool forgets = discovery::forgets_acknowledged(data.vendor, data.qos.durability);
     if (!status || (!status->heartbeat_seen && status->samples == 0)) {
         // A writer that waits for a match is heard once it has one.
-        if (forgets && !source.is_resumed && data.qos.reliability == ReliabilityKind::reliable)
+        if (forgets && !source.is_resumed && !group.authors.contains(source.source) &&
+            data.qos.reliability == ReliabilityKind::reliable)
             parts_.losses.add(group, {Loss::Cause::never_matched, 0, {}, data.guid}, 0, now);
         return;
     }

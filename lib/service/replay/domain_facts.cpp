@@ -372,6 +372,12 @@ std::map<std::string, Guid> DomainFacts::newer_frames(const ServedGroup& group,
                             .order = publisher.order_of(frame).value_or(WriteOrder{}),
                             .is_live = publisher.is_live()};
     };
+    // The frames of a put, and those of store format 2, have no time. A live publisher's win.
+    const auto is_newer = [&rule](const OrderedValue& one, const OrderedValue& other) {
+        const OrderedValue& ended = one.is_live ? other : one;
+        if (one.is_live != other.is_live && !ended.order.written.valid()) return one.is_live;
+        return rule.outdates(one, other);
+    };
     std::map<std::string, Guid> newer;
     for (const ServedGroup* rival : rivals(group, reader)) {
         for (const Guid& author : rival->authors) {
@@ -381,11 +387,7 @@ std::map<std::string, Guid> DomainFacts::newer_frames(const ServedGroup& group,
                 if (!other.frames.contains(frame)) continue;
                 const Guid& newest = newer.contains(frame) ? newer.at(frame) : source;
                 const OrderedValue known = frame_of(newest, frame);
-                // Store format 2 has no order for frames, so a live publisher's wins.
-                const bool is_unordered =
-                    other.is_live() && !known.is_live && !known.order.written.valid();
-                if (is_unordered || rule.outdates(frame_of(author, frame), known))
-                    newer[frame] = author;
+                if (is_newer(frame_of(author, frame), known)) newer[frame] = author;
             }
         }
     }
