@@ -42,6 +42,7 @@ class Generator {
             reader.durability = Durability::transient_local;
             add_reader(reader);
         }
+        if (!is_simulated_) fit_fast_dds_2();
         return std::move(scenario_);
     }
 
@@ -81,6 +82,15 @@ class Generator {
         durability_ = topic.has_rule && one_in(2)
                           ? Durability::transient_local
                           : any_of({Durability::transient, Durability::persistent});
+    }
+
+    // Fast DDS 2 cannot order by source timestamp.
+    void fit_fast_dds_2() {
+        if (!scenario_.topic.is_by_source) return;
+        for (Writer& writer : scenario_.writers)
+            writer.vendor = Vendor::cyclone;
+        for (Reader& reader : scenario_.readers)
+            reader.vendor = Vendor::cyclone;
     }
 
     void choose_network() {

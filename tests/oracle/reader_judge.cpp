@@ -230,7 +230,7 @@ class ReaderJudge {
                 last ? ends_well(model_.instance_of(newer), newer, *last) : !model_.is_value(newer);
             if (has_rest || !is_due(newer) || !is_owed(rest)) return Cause::never_received;
         }
-        if (last && topic_.is_exclusive && last->sender == Sender::writer) return Cause::live_owner;
+        if (last && topic_.is_exclusive && may_be_direct(*last)) return Cause::live_owner;
         if (last && last->operation < newer && model_.received(last->operation) == never)
             return Cause::never_received;
         if (last && std::ranges::any_of(history, [&](std::size_t older) {
@@ -241,6 +241,12 @@ class ReaderJudge {
         const bool is_live = last && last->sender == Sender::writer && is_sent_directly(newer) &&
                              record_.started < model_.written(last->operation);
         return is_live ? Cause::writers_crossed : Cause::none;
+    }
+
+    [[nodiscard]] bool may_be_direct(const Sample& sample) const {
+        return sample.sender == Sender::writer ||
+               (sample.sender == Sender::unknown &&
+                model_.record_of_writer(sample.operation).life.to > record_.started);
     }
 
     // A reader beside the daemon has had the two in the same order, and no timestamp corrects it.

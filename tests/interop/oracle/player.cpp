@@ -61,7 +61,7 @@ Words options_of(const oracle::Topic& topic, const oracle::Endpoint& endpoint) {
     return words;
 }
 
-Words options_of_writer(const oracle::Scenario& scenario, std::size_t index) {
+Words options_of_writer(const oracle::Scenario& scenario, std::size_t index, bool may_restart) {
     const oracle::Writer& writer = scenario.writers[index];
     Words words = options_of(scenario.topic, writer);
     const auto add = [&](const char* option, const std::string& value) {
@@ -73,7 +73,7 @@ Words options_of_writer(const oracle::Scenario& scenario, std::size_t index) {
     add("--autodispose", writer.autodispose ? "yes" : "no");
     add("--start-seq", std::to_string(index * numbers_per_writer + 1));
     add("--wait-matched", "0");
-    if (writer.has_persistence_guid()) {
+    if (writer.has_persistence_guid() && (may_restart || writer.program == index)) {
         add("--persistence-guid",
             fmt::format("77.72.69.74.65.72.5f.70.65.72.73.{:x}|0.0.1.{}",
                         writer.program + 1,
@@ -154,7 +154,7 @@ class Player {
 
     static void order(test::Process& peer, const std::string& line, std::string_view answer) {
         const std::size_t from = peer.line_count();
-        if (!peer.write_line(line) || !peer.wait_line(answer, patience, from))
+        if (!peer.write_line(line) || !peer.wait_line(answer, time_to_converge, from))
             throw std::runtime_error(fmt::format("no answer to {}:\n{}", line, peer.output()));
     }
 
@@ -175,8 +175,10 @@ class Player {
             scenario_.readers.begin(),
             scenario_.readers.begin() + std::ssize(subscribers_),
             [&](const oracle::Reader& reader) { return oracle::matches(writer, reader); }));
-        Publisher& publisher = publishers_.emplace_back(
-            Publisher{world_.publisher(vendor_of(writer), options_of_writer(scenario_, index))});
+        // A present Fast DDS reader never acknowledges a writer that has lost its database.
+        const bool may_restart = readers == 0;
+        Publisher& publisher = publishers_.emplace_back(Publisher{
+            world_.publisher(vendor_of(writer), options_of_writer(scenario_, index, may_restart))});
         const test::Process& peer = *publisher.process;
         // Nothing tells that the daemon will leave a writer alone.
         publisher.is_recorded = test::wait_until([&] { return matches_of(peer) > readers; },
