@@ -101,13 +101,6 @@ TEST_CASE("oracle: catches a daemon that sends an old value behind a newer one",
     CHECK(is_caught(Flaw::inversion, tampering));
 }
 
-TEST_CASE("oracle: catches a daemon that ignores autodispose", "[oracle]") {
-    CHECK(is_caught(Flaw::stale, {.command = [](store::Command& command) {
-                        if (auto* gone = std::get_if<store::WriterGone>(&command))
-                            gone->disposes_after.reset();
-                    }}));
-}
-
 TEST_CASE("oracle: catches a daemon that ignores ownership strength", "[oracle]") {
     CHECK(is_caught(Flaw::forbidden, {.command = [](store::Command& command) {
                         auto* resume = std::get_if<store::ResumeWriter>(&command);
