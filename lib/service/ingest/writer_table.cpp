@@ -10,6 +10,16 @@
 #include <utility>
 
 namespace durability::service {
+namespace {
+
+// The writer has dropped its samples below this number.
+SequenceNumber first_held(const participant::Participant& ingest, const SourceWriter& writer) {
+    const auto status = ingest.writer_status(writer.data.guid);
+    if (!status) return {};
+    return WriterView(ingest).held_for_readers(writer, {status->announced_first, {}}).first;
+}
+
+}  // namespace
 
 SourceWriter& WriterTable::add(ServedGroup& group, const discovery::EndpointData& writer, Now now) {
     // Echo readers may have acknowledged for the writer so far.
@@ -207,7 +217,9 @@ std::optional<EndedWriter> WriterTable::on_port_closed(const Guid& writer) {
     const auto is_of_source = [&](const auto& entry) { return entry.second.source == source; };
     if (std::ranges::count_if(group->writers, is_of_source) == 1)
         parts_.publishers.on_end(*group, source, Publisher::End::crash, owner->heard);
-    return EndedWriter{group, writer, source, owner->heard};
+    EndedWriter ended{group, writer, source, owner->heard};
+    ended.first_held = first_held(participant_, group->writers.at(writer));
+    return ended;
 }
 
 void WriterTable::detach(ServedGroup& group,
@@ -237,9 +249,7 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     EndedWriter ended{group, writer, source.source, last_heard, end == Publisher::End::exit};
     const auto status = participant_.writer_status(writer);
     report_unreceived(*group, source, status, now);
-    if (status)
-        ended.first_held =
-            WriterView(participant_).held_for_readers(source, {status->announced_first, {}}).first;
+    ended.first_held = first_held(participant_, source);
     // A writer that was discovered again may end before its next HEARTBEAT.
     const SequenceNumber last =
         status ? std::max(status->announced_last, status->received) : SequenceNumber{};

@@ -28,6 +28,8 @@ FollowUp& FollowUpTable::for_sending(const LateReader& reader) {
     const Claim& claim = reader.claim;
     doubts.is_likely = doubts.is_likely || (!claim.rule.drops_older() &&
                                             (claim.has_other_input || claim.has_rival_groups));
+    // Another writer's value can be newer although it arrived earlier, as before an autodispose.
+    if (claim.sources.size() > 1) doubts.from = 0;
     return follow_up;
 }
 
