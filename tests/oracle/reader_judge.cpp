@@ -129,6 +129,10 @@ class ReaderJudge {
         if (model_.received(older.operation) >= known && older.operation != newer.operation &&
             &model_.writer_of(older.operation) != &model_.writer_of(newer.operation))
             return Cause::received_in_that_order;
+        // In a log, an autodispose stands where the daemon saw the deletion of its writer.
+        if (topic_.depth == keep_all && older.is_autodispose &&
+            model_.record_of_writer(older.operation).life.to >= known)
+            return Cause::received_in_that_order;
         if (is_stand_in(older.operation)) return Cause::stand_in;
         if (topic_.depth == keep_all)
             return newer.sender != Sender::daemon || !is_new || is_sent_directly(newer.operation)
