@@ -351,6 +351,7 @@ void RandomRun::judge_all() {
         }
         const Verdict verdict = judge(readers.process->lines(),
                                       readers.plan.readers,
+                                      readers.plan.vendor == Vendor::fastdds,
                                       written,
                                       fmt::format("process {} ({})", i, name(readers.plan.vendor)));
         outcome_.flaw += verdict.flaw;

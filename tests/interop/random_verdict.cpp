@@ -37,8 +37,24 @@ bool may_overlap(const std::vector<Written>& written, std::uint32_t number) {
     });
 }
 
+// Whether the sample was the newest that its writer had given the reader, on a topic with
+// several writers. `sample` is an element of `had`.
+bool ends_a_writer(const std::vector<Written>& written,
+                   const std::vector<Sample>& had,
+                   const Sample& sample) {
+    const auto own = std::ranges::find_if(written, [&](const Written& writer) {
+        return sample.number >= writer.first && sample.number < writer.first + writer.count;
+    });
+    if (own == written.end() || written.size() < 2) return false;
+    return std::none_of(had.data(), &sample, [&](const Sample& earlier) {
+        return earlier.instance == sample.instance && earlier.number > sample.number &&
+               earlier.number < own->first + own->count;
+    });
+}
+
 void judge_one(const std::vector<Sample>& had,
                Kind requested,
+               bool repeats_newest,
                const std::vector<Written>& written,
                const std::string& whose,
                Verdict& verdict) {
@@ -49,7 +65,8 @@ void judge_one(const std::vector<Sample>& had,
     for (const Sample& sample : had) {
         if (!once.insert(sample.number).second) {
             ++verdict.twice;
-            if (!may_overlap(written, sample.number))
+            const bool is_follow_up = repeats_newest && ends_a_writer(written, had, sample);
+            if (!is_follow_up && !may_overlap(written, sample.number))
                 twice.push_back(std::to_string(sample.number));
             continue;
         }
@@ -105,6 +122,7 @@ std::vector<std::uint64_t> received(const Words& lines, std::size_t readers) {
 
 Verdict judge(const Words& lines,
               const std::vector<Kind>& requested,
+              bool repeats_newest,
               const std::vector<Written>& written,
               const std::string& whose) {
     Verdict verdict;
@@ -119,7 +137,7 @@ Verdict judge(const Words& lines,
     }
     for (std::size_t i = 0; i < had.size(); ++i) {
         const std::string who = fmt::format("{}, reader {} ({})", whose, i, name(requested[i]));
-        judge_one(had[i], requested[i], written, who, verdict);
+        judge_one(had[i], requested[i], repeats_newest, written, who, verdict);
     }
     return verdict;
 }

@@ -37,9 +37,11 @@ std::uint32_t number_behind(const std::string& line, std::string_view key);
 // Distinct valid samples by reader, of `readers` of them.
 std::vector<std::uint64_t> received(const Words& lines, std::size_t readers);
 
-// `requested`: by reader.
+// `requested`: by reader. `repeats_newest`: the readers announce no KEEP_ALL history, so the daemon
+// may send the newest value again.
 Verdict judge(const Words& lines,
               const std::vector<Kind>& requested,
+              bool repeats_newest,
               const std::vector<Written>& written,
               const std::string& whose);
 

@@ -53,7 +53,7 @@ TEST_CASE(
         Application& listener = world.start_application(readers);
         const AppReader& reader = world.create_reader(listener, transient);
         // Until the overlap is over.
-        world.run(2s);
+        world.run(4s);
         CHECK(reader.numbers_of(writer.guid()) == numbers(1, 10));
         CHECK(replayed(reader) == 10);
         world.write(writer, 5);

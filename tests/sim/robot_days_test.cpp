@@ -102,15 +102,13 @@ struct Tally {
     std::map<std::string_view, std::vector<std::uint64_t>> seeds_by_fault;
 };
 
-// Each of two daemons has then seen only its own side, and decides before it has the other's
-// copies.
-bool has_split_daemons(const Plan& plan) {
-    return plan.has_daemon[0] && plan.has_daemon[1] &&
-           std::ranges::count(plan.steps, Action::drop_link, &Step::action) > 0;
+bool has_link_outage(const Plan& plan) {
+    return std::ranges::count(plan.steps, Action::drop_link, &Step::action) > 0;
 }
 
-// Fails for every fault but the known limits. Under `keep`, the faults of days with split daemons
-// are open, and are counted as "split_daemons".
+// Fails for every fault but the known limits. Under `keep`, days with a link outage have open
+// faults, which are counted as "after_outage": a daemon orders a backlog by its arrival unless it
+// knows the writer's clock, and it decides before it has the copies of the other daemon.
 Tally play_days(std::uint64_t usual, const Config& config, Rules rules) {
     Tally tally;
     run_schedules(usual, [&](std::uint64_t seed) {
@@ -126,8 +124,8 @@ Tally play_days(std::uint64_t usual, const Config& config, Rules rules) {
         if (!findings.empty() && std::getenv("DURABILITYD_SIM_SEED") != nullptr)
             WARN(report(plan, without, with, findings));
         std::erase_if(findings, [](const Finding& one) { return is_known_limit(one.fault); });
-        if (rules == Rules::keep && has_split_daemons(plan) && !findings.empty()) {
-            tally.seeds_by_fault["split_daemons"].push_back(seed);
+        if (rules == Rules::keep && has_link_outage(plan) && !findings.empty()) {
+            tally.seeds_by_fault["after_outage"].push_back(seed);
             return std::string();
         }
         return report(plan, without, with, findings);
@@ -164,7 +162,7 @@ TEST_CASE("robot days: kept topics outlast every end, and the newest value comes
     auto [played, situations, seeds_by_fault] = play_days(1'000, keeping_config(), Rules::keep);
     CHECK(seeds_by_fault["unseen_newer"].size() <= 1 + played / 25);
     CHECK(seeds_by_fault["unseen_end"].size() <= 1 + played / 50);
-    CHECK(seeds_by_fault["split_daemons"].size() <= 1 + played / 80);
+    CHECK(seeds_by_fault["after_outage"].size() <= 1 + played / 80);
 }
 
 TEST_CASE("robot days: a day repeats exactly, also beside daemons that serve nothing", "[days]") {

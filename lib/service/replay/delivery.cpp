@@ -36,6 +36,13 @@ bool forgets_acknowledged(const SourceWriter& writer) {
     return discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability);
 }
 
+std::set<Guid> live_sources(const ServedGroup& group) {
+    std::set<Guid> sources = group.returning;
+    for (const auto& [guid, writer] : group.writers)
+        sources.insert(writer.source);
+    return sources;
+}
+
 // A reader that stayed matched while the daemon lost it sends no new ACKNACK to show that its type
 // fits. A replay to an unmatched Cyclone DDS reader would affect its siblings, so that reader must
 // have made progress before.
@@ -126,8 +133,9 @@ void Delivery::add_reader(LateReader added, Now now) {
             reader.away_since = reader.present_since = group_.opened;
         if (known->unordered_after) {
             reader.is_checked = false;
-            actions_.emplace_back(
-                action::Doubt{.reader = guid, .unknown_after = *known->unordered_after});
+            action::Doubt doubt{.reader = guid, .unknown_after = *known->unordered_after};
+            if (!is_crash_cover(group_)) doubt.contenders = live_sources(group_);
+            actions_.emplace_back(std::move(doubt));
         }
     }
     for (const auto& [id, writer] : group_.writers)
@@ -219,9 +227,18 @@ void Delivery::on_checked(const Guid& reader,
 }
 
 bool Delivery::note_order(const LateReader& reader) {
-    return reader.state == State::done && reader.is_checked && reader.doubts.empty() &&
-           !(reader.handover.has_contenders() && has_several_sources(reader)) &&
-           progress_.on_ordered(key_, reader.data.guid);
+    const Guid& guid = reader.data.guid;
+    if (reader.state != State::done || !reader.is_checked || !reader.doubts.empty()) return false;
+    if (!reader.handover.has_contenders() || !has_several_sources(reader))
+        return progress_.on_ordered(key_, guid);
+    // Only the check of the contenders is left.
+    const Covered* known = progress_.find(key_, guid);
+    if (known == nullptr ||
+        known->unordered_after.value_or(store::max_arrival) == store::max_arrival)
+        return false;
+    progress_.on_ordered(key_, guid);
+    progress_.on_unordered(key_, guid, store::max_arrival);
+    return true;
 }
 
 bool Delivery::has_several_sources(const LateReader& reader) const {
@@ -415,7 +432,7 @@ void Delivery::on_listed(const store::SamplesListed& page, Now now) {
         progress_.on_present(key_, guid, page.last_arrival);
         // The next run of the daemon must know that a check is due.
         if (reader.handover.has_contenders() && has_several_sources(reader))
-            progress_.on_unordered(key_, guid, 0);
+            progress_.on_unordered(key_, guid, store::max_arrival);
     }
 }
 

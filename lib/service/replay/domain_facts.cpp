@@ -147,8 +147,11 @@ std::optional<Handover::Gap> DomainFacts::discovery_gap(const SourceWriter& writ
         gap.until = after(gap.since, Timing::rediscovery);
         return gap;
     }
-    // Whoever answers the daemon's first announcements may have been there for long.
-    gap.resends_at_end = gap.since >= after(started_, context_.timing().returning_writers);
+    // Whoever answers the daemon's first announcements may have been there for long. A new reader
+    // gets the newest values in any case, which costs one duplicate for each instance.
+    gap.resends_at_end =
+        gap.since >= after(started_, context_.timing().returning_writers) ||
+        (reader.entry == Entry::late && reader.rule.drops_older() && !reader.is_daemon());
     const bool is_writer_new = reader.appeared <= writer.appeared || reader.entry != Entry::late;
     const VendorId present = is_writer_new ? reader.data.vendor : writer.data.vendor;
     const VendorId starting = is_writer_new ? writer.data.vendor : reader.data.vendor;

@@ -1,6 +1,7 @@
 #include "service/replay/follow_up_table.hpp"
 
 #include "service/replay/history_search.hpp"
+#include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -11,12 +12,11 @@ namespace {
 // Whether a writer that the daemon found at `found` may have written before the reader was served.
 bool may_precede(const SourceWriter& writer, MonoTime found, const Now& served) {
     if (found < served.mono) return false;
-    const bool has_local_clock = writer.is_synchronized && writer.location.is_local;
-    const Duration tolerance = has_local_clock ? Duration{} : clock_tolerance;
-    if (writer.first_written.valid() &&
-        to_wall_time(writer.first_written) < served.wall + tolerance)
-        return true;
-    return !writer.is_synchronized && found < after(served.mono, Timing::periodic_repair);
+    if (!writer.first_written.valid()) return found < after(served.mono, Timing::periodic_repair);
+    const WallTime written = to_wall_time(writer.first_written);
+    if (writer.location.is_local) return written < served.wall;
+    return written < served.wall + clock_tolerance ||
+           (!writer.is_synchronized && found < after(served.mono, Timing::periodic_repair));
 }
 
 }  // namespace
@@ -102,8 +102,16 @@ void FollowUpTable::on_committed(const Guid& writer) {
         const bool is_unordered =
             follow_up.take_silent(writer) || (served && may_precede(*source, found, *served));
         if (!is_unordered || !facts_.live_range(*source, reader)) return;
-        follow_up.pending().overtaken.insert(source->source);
-        add({.reader = reader.data.guid, .contenders = {source->source}});
+        action::Doubt doubt{.reader = reader.data.guid};
+        if (!is_crash_cover(*group)) doubt.contenders.insert(source->source);
+        Doubts& doubts = follow_up.pending();
+        const auto was_sent = [&](const std::string& frame) {
+            return doubts.frames.contains(frame);
+        };
+        if (!goes_by_frames(*group)) doubts.overtaken.insert(source->source);
+        if (!goes_by_frames(*group) ||
+            std::ranges::any_of(facts_.frames_of(source->source), was_sent))
+            add(doubt);
     });
 }
 
@@ -161,6 +169,8 @@ void FollowUpTable::end_check(const Delivery& delivery,
     for (const Guid& writer : follow_up.silent())
         unchecked_.try_emplace(writer, MonoTime::min());
     if (goes_by_frames(group)) resolve_frames(group, reader, *doubts);
+    // A publisher that the daemon finds later may outdate the remaining frames.
+    follow_up.pending().frames.merge(doubts->frames);
     const bool is_needed =
         !is_overtaken &&
         (doubts->is_likely ||
@@ -184,6 +194,7 @@ void FollowUpTable::resolve_frames(const ServedGroup& group,
     for (const auto& [source, frames] : by_source) {
         for (const auto& [frame, newer] : facts_.newer_frames(group, source, frames, reader)) {
             doubts.overtaken.insert(newer);
+            doubts.frames.erase(frame);
             doubts.from = 0;
             doubts.is_likely = true;
         }

@@ -163,9 +163,12 @@ bool PayloadFetcher::screen(const Delivery& delivery,
     listed.source_timestamp = sample.meta.source_timestamp;
     listed.lifecycle = sample.meta.lifecycle;
     listed.instance = replay.instance;
-    // A live writer's operation is deferred, so it follows every other sample of the replay.
-    const bool is_deferred = listed.lifecycle != Lifecycle::data && claim.living.contains(source);
-    const bool is_outdated = claim.is_outdated(listed, is_deferred);
+    // A live writer's operation, and what that writer was to send, follow the rest of the replay.
+    const auto share = claim.living.find(source);
+    const bool comes_last =
+        share != claim.living.end() &&
+        (listed.lifecycle != Lifecycle::data || share->second.history.contains(listed.id.number));
+    const bool is_outdated = claim.is_outdated(listed, comes_last);
     const bool drops = may_drop(delivery, reader);
     if (is_outdated && drops) return false;
     if (goes_by_frames(group) && !screen_frames(group, reader, sample, replay, follow_up))
