@@ -27,19 +27,30 @@ struct Run {
     std::string error{};
 };
 
+void play(Run& run) {
+    try {
+        run.error.clear();
+        run.outcome = interop::play_with_peers(run.scenario);
+    } catch (const std::exception& error) {
+        run.error = error.what();
+    }
+}
+
 void play_all(std::vector<Run>& runs) {
     std::atomic<std::size_t> next{0};
     const auto work = [&] {
-        for (std::size_t index = next++; index < runs.size(); index = next++) {
-            try {
-                runs[index].outcome = interop::play_with_peers(runs[index].scenario);
-            } catch (const std::exception& error) {
-                runs[index].error = error.what();
-            }
-        }
+        for (std::size_t index = next++; index < runs.size(); index = next++)
+            play(runs[index]);
     };
     std::vector<std::jthread> threads(scenarios_at_once);
     std::ranges::generate(threads, [&] { return std::jthread(work); });
+    threads.clear();
+    // Under load a Fast DDS publisher can hang in a dispose, which leaves no outcome to judge.
+    for (Run& run : runs) {
+        if (!run.error.starts_with("no answer to ops")) continue;
+        WARN("seed " << run.scenario.seed << " is played again, alone: " << run.error);
+        play(run);
+    }
 }
 
 }  // namespace

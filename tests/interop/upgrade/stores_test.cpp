@@ -106,7 +106,7 @@ TEST_CASE("a new map replaces the one that a release stored") {
         publish(world,
                 vendor,
                 "--topic rt/map --type unkeyed --type-name peers::Plain --type-information no "
-                "--node /map_server --history keep_last:1 --count 1");
+                "--node /map_server --history keep_last:1 --autodispose no --count 1");
     // peers::Plain reads the publisher's id 0 and number 1 as one 64-bit number.
     const Lines new_map{fmt::format("served rt/map 1 0:{} disposed=[]", 1ULL << 32U)};
     check_served(world, new_map);
