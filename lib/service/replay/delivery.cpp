@@ -51,6 +51,24 @@ bool may_be_matched(const LateReader& reader, const Covered& progress) {
            progress.missing.front().first > 1;
 }
 
+// Applies the record of a reader that was served before. Returns what is in doubt by that record.
+std::optional<action::Doubt> recognize(LateReader& reader,
+                                       const Covered& known,
+                                       const ServedGroup& group) {
+    reader.entry = known.is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
+    if (may_be_matched(reader, known)) reader.types_may_differ = false;
+    reader.has_replay = true;
+    // A reader that the daemon finds late may have been out of the writers' reach as well.
+    if (known.is_there() && !reader.is_daemon() && !is_crash_cover(group) &&
+        reader.appeared > after(group.opened, Timing::unreachable))
+        reader.away_since = reader.present_since = group.opened;
+    if (!known.unordered_after) return std::nullopt;
+    reader.is_checked = false;
+    action::Doubt doubt{.reader = reader.data.guid, .unknown_after = *known.unordered_after};
+    if (!is_crash_cover(group)) doubt.contenders = live_sources(group);
+    return doubt;
+}
+
 }  // namespace
 
 void Delivery::enter(LateReader& reader, State state, std::string_view reason) {
@@ -124,19 +142,8 @@ void Delivery::add_reader(LateReader added, Now now) {
     }
     const Covered* known = progress_.find(key_, guid);
     if (known != nullptr) {
-        reader.entry = known->is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
-        if (may_be_matched(reader, *known)) reader.types_may_differ = false;
-        reader.has_replay = true;
-        // A reader that the daemon finds late may have been out of the writers' reach as well.
-        if (known->is_there() && !reader.is_daemon() && !is_crash_cover(group_) &&
-            now.mono > after(group_.opened, Timing::unreachable))
-            reader.away_since = reader.present_since = group_.opened;
-        if (known->unordered_after) {
-            reader.is_checked = false;
-            action::Doubt doubt{.reader = guid, .unknown_after = *known->unordered_after};
-            if (!is_crash_cover(group_)) doubt.contenders = live_sources(group_);
-            actions_.emplace_back(std::move(doubt));
-        }
+        if (auto doubt = recognize(reader, *known, group_))
+            actions_.emplace_back(std::move(*doubt));
     }
     for (const auto& [id, writer] : group_.writers)
         open_gap(reader, writer, now.mono);
@@ -189,7 +196,7 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
                 !facts_.standing(group_, source, announced).is_foreign)
                 resend(reader.data.guid, source);
         }
-        if (has_several_sources(reader))
+        if (has_several_sources(reader) && !is_crash_cover(group_))
             actions_.emplace_back(action::Doubt{.reader = reader.data.guid, .unknown_after = 0});
     }
     reader.location = announced.location;

@@ -134,7 +134,8 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
     if (is_supplement) reason = reader.doubts.empty() ? resend_after_drop : resend_after_reordering;
     if (is_released) reason = "withheld samples are served now";
     if (was_away)
-        reason = reader.is_daemon() ? "the other daemon has restarted" : "the reader was found late";
+        reason =
+            reader.is_daemon() ? "the other daemon has restarted" : "the reader was found late";
     enter(reader, State::waiting, reason);
     begin_waiting(reader, !is_supplement && (was_away || newest_value_wins(group_)), now);
     reader.claim.is_supplement = is_supplement;

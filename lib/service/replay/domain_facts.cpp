@@ -9,6 +9,16 @@
 #include <algorithm>
 
 namespace durability::service {
+namespace {
+
+// The frames of a put, and those of store format 2, have no time. A live publisher's win.
+bool is_newer_frame(const OrderingRule& rule, const OrderedValue& one, const OrderedValue& other) {
+    const OrderedValue& ended = one.is_live ? other : one;
+    if (one.is_live != other.is_live && !ended.order.written.valid()) return one.is_live;
+    return rule.outdates(one, other);
+}
+
+}  // namespace
 
 // --- readers
 
@@ -375,12 +385,6 @@ std::map<std::string, Guid> DomainFacts::newer_frames(const ServedGroup& group,
                             .order = publisher.order_of(frame).value_or(WriteOrder{}),
                             .is_live = publisher.is_live()};
     };
-    // The frames of a put, and those of store format 2, have no time. A live publisher's win.
-    const auto is_newer = [&rule](const OrderedValue& one, const OrderedValue& other) {
-        const OrderedValue& ended = one.is_live ? other : one;
-        if (one.is_live != other.is_live && !ended.order.written.valid()) return one.is_live;
-        return rule.outdates(one, other);
-    };
     std::map<std::string, Guid> newer;
     for (const ServedGroup* rival : rivals(group, reader)) {
         for (const Guid& author : rival->authors) {
@@ -390,7 +394,7 @@ std::map<std::string, Guid> DomainFacts::newer_frames(const ServedGroup& group,
                 if (!other.frames.contains(frame)) continue;
                 const Guid& newest = newer.contains(frame) ? newer.at(frame) : source;
                 const OrderedValue known = frame_of(newest, frame);
-                if (is_newer(frame_of(author, frame), known)) newer[frame] = author;
+                if (is_newer_frame(rule, frame_of(author, frame), known)) newer[frame] = author;
             }
         }
     }

@@ -108,10 +108,11 @@ void FollowUpTable::on_committed(const Guid& writer) {
         const auto was_sent = [&](const std::string& frame) {
             return doubts.frames.contains(frame);
         };
-        if (!goes_by_frames(*group)) doubts.overtaken.insert(source->source);
-        if (!goes_by_frames(*group) ||
-            std::ranges::any_of(facts_.frames_of(source->source), was_sent))
-            add(doubt);
+        if (goes_by_frames(*group) &&
+            std::ranges::none_of(facts_.frames_of(source->source), was_sent))
+            return;
+        doubts.overtaken.insert(source->source);
+        add(doubt);
     });
 }
 
@@ -187,8 +188,11 @@ void FollowUpTable::resolve_frames(const ServedGroup& group,
                                    const LateReader& reader,
                                    Doubts& doubts) const {
     std::map<Guid, std::set<std::string>> by_source;
-    for (const auto& [frame, source] : doubts.frames)
-        by_source[source].insert(frame);
+    for (const auto& [frame, source] : doubts.frames) {
+        // The other frames have passed an earlier check.
+        if (doubts.sent.contains(reader.rule.series_of(store::unkeyed_instance, source)))
+            by_source[source].insert(frame);
+    }
     for (const Guid& source : doubts.contenders)
         by_source[source].merge(facts_.frames_of(source));
     for (const auto& [source, frames] : by_source) {
