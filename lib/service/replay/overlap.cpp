@@ -11,6 +11,8 @@ void Overlap::open(const Guid& writer, const Window& window) {
 
 void Overlap::note(Entry& entry, SequenceRange held) {
     Window& window = entry.window;
+    // A HEARTBEAT that was overtaken by a later one names too few samples.
+    held.last = std::max(held.last, window.known_through);
     if (!window.serves_history) held.first = next(held.last);
     const SequenceNumber first_needed =
         entry.promised.empty() ? next(window.known_through)
