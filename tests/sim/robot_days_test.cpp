@@ -102,13 +102,7 @@ struct Tally {
     std::map<std::string_view, std::vector<std::uint64_t>> seeds_by_fault;
 };
 
-bool has_link_outage(const Plan& plan) {
-    return std::ranges::count(plan.steps, Action::drop_link, &Step::action) > 0;
-}
-
-// Fails for every fault but the known limits. Under `keep`, days with a link outage have open
-// faults, which are counted as "after_outage": a daemon orders a backlog by its arrival unless it
-// knows the writer's clock, and it decides before it has the copies of the other daemon.
+// Fails for every fault but the known limits.
 Tally play_days(std::uint64_t usual, const Config& config, Rules rules) {
     Tally tally;
     run_schedules(usual, [&](std::uint64_t seed) {
@@ -124,10 +118,6 @@ Tally play_days(std::uint64_t usual, const Config& config, Rules rules) {
         if (!findings.empty() && std::getenv("DURABILITYD_SIM_SEED") != nullptr)
             WARN(report(plan, without, with, findings));
         std::erase_if(findings, [](const Finding& one) { return is_known_limit(one.fault); });
-        if (rules == Rules::keep && has_link_outage(plan) && !findings.empty()) {
-            tally.seeds_by_fault["after_outage"].push_back(seed);
-            return std::string();
-        }
         return report(plan, without, with, findings);
     });
     for (const auto& [fault, seeds] : tally.seeds_by_fault) {
@@ -162,7 +152,6 @@ TEST_CASE("robot days: kept topics outlast every end, and the newest value comes
     auto [played, situations, seeds_by_fault] = play_days(1'000, keeping_config(), Rules::keep);
     CHECK(seeds_by_fault["unseen_newer"].size() <= 1 + played / 25);
     CHECK(seeds_by_fault["unseen_end"].size() <= 1 + played / 50);
-    CHECK(seeds_by_fault["after_outage"].size() <= 1 + played / 80);
 }
 
 TEST_CASE("robot days: a day repeats exactly, also beside daemons that serve nothing", "[days]") {
