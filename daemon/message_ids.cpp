@@ -69,6 +69,7 @@ constexpr Row rows[] = {
     {EventKind::TopicReplaced, "a2b2e6fcabfb4df5a25d4e05a8ad2bcf"},
     {EventKind::TopicIncomplete, "d8579239ee694f579133fa45eab2575d"},
     {EventKind::IgnoredByPeer, "8207327e300f4b5ab925263b52bfeb20"},
+    {EventKind::OrderUnverified, "5f0c6a1be7d94c2e8b3a47d1c96e02f8"},
 };
 static_assert(std::size(rows) == event_kind_count);
 

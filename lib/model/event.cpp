@@ -69,6 +69,7 @@ constexpr Row rows[] = {
     {EventKind::TopicReplaced, "TopicReplaced", Severity::notice},
     {EventKind::TopicIncomplete, "TopicIncomplete", Severity::warning},
     {EventKind::IgnoredByPeer, "IgnoredByPeer", Severity::warning},
+    {EventKind::OrderUnverified, "OrderUnverified", Severity::notice},
 };
 static_assert(std::size(rows) == event_kind_count);
 

@@ -95,6 +95,8 @@ class Participant {
     void drop_refused();
     // What is said of the participant changes; everybody is told at once.
     void set_properties(discovery::Properties properties, MonoTime now);
+    // For a peer that may have missed the last change.
+    void announce_again(MonoTime now) { spdp_.set_own(spdp_.own(), now); }
     // Tells everybody that this participant leaves.
     void goodbye();
     // Where it can be reached from now on; announced at once.

@@ -137,14 +137,42 @@ Answer Model::is_autodisposed(std::size_t value) const {
     return is_seen ? Answer::yes : Answer::open;
 }
 
+// The runs of a writer with a persistence GUID count as one writer.
 bool Model::may_seem_confined(std::size_t operation) const {
     constexpr Time announcement_period = 3'300ms;
-    const Period life = record_of_writer(operation).life;
-    return writer_of(operation).vendor == Vendor::fast_dds && !writer_of(operation).is_remote &&
-           std::ranges::any_of(outcome.daemon_down, [&](const Period& down) {
-               return life.from < down.to && down.to < life.to &&
-                      life.to < down.to + announcement_period;
-           });
+    const Writer& writer = writer_of(operation);
+    if (writer.vendor != Vendor::fast_dds || writer.is_remote) return false;
+    for (std::size_t run = 0; run < scenario.writers.size(); ++run) {
+        const Period life = outcome.writers[run].life;
+        const auto ends_soon_after = [&](const Period& down) {
+            return life.from < down.to && down.to < life.to &&
+                   life.to < down.to + announcement_period;
+        };
+        const bool is_same =
+            run == scenario.operations[operation].writer ||
+            (writer.has_persistence_guid() && scenario.writers[run].program == writer.program);
+        if (is_same && std::ranges::any_of(outcome.daemon_down, ends_soon_after)) return true;
+    }
+    return false;
+}
+
+std::set<std::size_t> Model::holders_of(std::size_t operation) const {
+    std::set<std::size_t> holders{scenario.operations[operation].writer};
+    for (std::size_t writer = 0; writer < scenario.writers.size(); ++writer) {
+        const auto& database = scenario.writers[writer].database;
+        if (database && holders.contains(*database)) holders.insert(writer);
+    }
+    return holders;
+}
+
+bool Model::is_followed_by_older(std::size_t operation) const {
+    for (std::size_t older = 0; older < operation && !scenario.topic.is_by_source; ++older) {
+        if (instance_of(older) == instance_of(operation) &&
+            scenario.operations[older].writer != scenario.operations[operation].writer &&
+            received(older) >= received(operation) && received(older) != never)
+            return true;
+    }
+    return false;
 }
 
 bool Model::is_overtaken(std::size_t operation) const {

@@ -61,6 +61,11 @@ class Model {
     [[nodiscard]] Answer is_autodisposed(std::size_t value) const;
     // Whether the daemon received an operation of the instance first that was written later.
     [[nodiscard]] bool is_overtaken(std::size_t operation) const;
+    // Whether the daemon received another writer's older operation of the instance later, as a
+    // reader beside it has, and no DESTINATION_ORDER corrects that.
+    [[nodiscard]] bool is_followed_by_older(std::size_t operation) const;
+    // The operation's writer, and the later ones that start with its database.
+    [[nodiscard]] std::set<std::size_t> holders_of(std::size_t operation) const;
     // Whether the daemon ran and could exchange every packet with the endpoint, in that period and
     // for long enough before it.
     [[nodiscard]] bool is_in_view(const Endpoint& endpoint, Period period) const;

@@ -81,7 +81,12 @@ class ReaderJudge {
         if (!is_older) state.newest = sample;
         if (!passes || (topic_.is_by_source && state.last && rank(sample) < rank(*state.last)))
             return;
-        if (is_older && !model_.expires(state.newest->operation))
+        // A duplicate of the reader's current value changes nothing. Nor does a value that comes
+        // again in one sample with its autodispose.
+        const bool is_current = state.last && rank(*state.last) == rank(sample);
+        const bool is_write_dispose = topic_.keys == 0 && state.newest->operation == operation;
+        if (is_older && !is_current && !is_write_dispose &&
+            !model_.expires(state.newest->operation))
             add(Flaw::inversion, why_inverted(sample, *state.newest, is_new), operation);
         state.last = sample;
     }
@@ -146,9 +151,13 @@ class ReaderJudge {
     // The writer was to send the sample, but left the instance or ended before it need have.
     [[nodiscard]] bool is_stand_in(std::size_t operation) const {
         const WriterRecord& writer = model_.record_of_writer(operation);
-        const Time noticed = writer.life.to + (writer.has_crashed ? owner_lease : Time{});
+        const auto ends_beside_reader = [this](std::size_t holder) {
+            const WriterRecord& one = model_.outcome.writers[holder];
+            const Time noticed = one.life.to + (one.has_crashed ? owner_lease : Time{});
+            return noticed > record_.started && one.life.to < record_.started + owner_lease;
+        };
         if (topic_.depth == keep_all)
-            return noticed > record_.started && writer.life.to < record_.started + owner_lease;
+            return std::ranges::any_of(model_.holders_of(operation), ends_beside_reader);
         const std::vector<Operation>& all = model_.scenario.operations;
         return writer.life.to > record_.started &&
                std::any_of(all.begin() + static_cast<std::ptrdiff_t>(operation),
@@ -247,10 +256,8 @@ class ReaderJudge {
         if (last && topic_.is_exclusive && may_be_direct(*last)) return Cause::live_owner;
         if (last && last->operation < newer && model_.received(last->operation) == never)
             return Cause::never_received;
-        if (last && std::ranges::any_of(history, [&](std::size_t older) {
-                return is_received_behind(older, newer);
-            }))
-            return Cause::received_in_that_order;
+        if (model_.is_followed_by_older(newer)) return Cause::received_in_that_order;
+        if (reader_.is_remote && model_.may_seem_confined(newer)) return Cause::seemed_confined;
         if (!has(newer)) return why_lacking(newer);
         const bool is_live = last && last->sender == Sender::writer && is_sent_directly(newer) &&
                              record_.started < model_.written(last->operation);
@@ -261,13 +268,6 @@ class ReaderJudge {
         return sample.sender == Sender::writer ||
                (sample.sender == Sender::unknown &&
                 model_.record_of_writer(sample.operation).life.to > record_.started);
-    }
-
-    // A reader beside the daemon has had the two in the same order, and no timestamp corrects it.
-    [[nodiscard]] bool is_received_behind(std::size_t older, std::size_t newer) const {
-        return older < newer && !topic_.is_by_source &&
-               &model_.writer_of(older) != &model_.writer_of(newer) &&
-               model_.received(older) >= model_.received(newer) && model_.received(older) != never;
     }
 
     [[nodiscard]] bool is_addressed(std::size_t operation) const {
@@ -329,7 +329,7 @@ class ReaderJudge {
 
     // Whether a later operation can have reached the reader first, so that the older must not.
     [[nodiscard]] bool may_have_newer(const History& history, std::size_t operation) const {
-        if (model_.is_overtaken(operation)) return true;
+        if (model_.is_overtaken(operation) || model_.is_followed_by_older(operation)) return true;
         return std::ranges::any_of(history, [&](std::size_t other) {
             const WriterRecord& writer = model_.record_of_writer(other);
             const bool may_live = writer.life.to + 2 * owner_lease > record_.started;

@@ -45,7 +45,7 @@ void judge_instance(const Model& model,
         if (is_due && !stored.contains(operation)) {
             const bool is_replaced =
                 !is_log && std::any_of(history.begin(), at.base(), [&](std::size_t older) {
-                    return stored.contains(older) &&
+                    return (stored.contains(older) || model.expires(older)) &&
                            model.received(older) > model.received(operation);
                 });
             const Cause cause = is_replaced ? Cause::received_in_that_order : Cause::none;

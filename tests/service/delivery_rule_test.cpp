@@ -380,7 +380,7 @@ TEST_CASE("the newest value is sent again if an older one may have followed it")
 
 TEST_CASE("a log has no hole where a keyed writer has dropped samples inside its range") {
     Reader reader = new_reader().with(1, {.is_live = true}).writer_sends(1, 1, 4);
-    reader.held.emplace(writer(1), HeldSamples({}));
+    reader.held.emplace(writer(1), HeldSamples({}, {SequenceNumber{1}, SequenceNumber{4}}));
     const std::vector<store::ListedSample> stored{Stored(1, 1, 1).of_instance(7),
                                                   Stored(2, 1, 2).of_instance(8),
                                                   Stored(3, 1, 3).of_instance(8),

@@ -117,11 +117,11 @@ TEST_CASE("a writer contends once, when its gap is over or it has ended") {
 
 TEST_CASE("an ended writer's samples are resent only after an outage of the reader") {
     Handover handover;
-    handover.await_reader(writer);
+    handover.await_reader(writer, start);
     handover.on_reader_answered(std::nullopt);
     handover.on_reader_answered(start);
     CHECK(handover.resends().empty());
-    handover.await_reader(writer);
+    handover.await_reader(writer, start);
     handover.on_reader_answered(start);
     CHECK((handover.resends().since.at(writer) == start));
 }

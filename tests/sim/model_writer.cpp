@@ -143,7 +143,10 @@ void ModelWriter::match(const discovery::EndpointData& reader,
         remote.due = after(now.mono, 1s);
         return;
     }
-    for (std::int64_t number = remote.start; number <= last_; ++number)
+    // Fast DDS sends its history on request only (fact sheet 4.4).
+    const bool is_sent =
+        !is_fast_dds() || discovery::reader_pulls_history(reader.vendor, reader.qos.durability);
+    for (std::int64_t number = remote.start; is_sent && number <= last_; ++number)
         send_data(reader.guid, remote, number, out);
     send_heartbeat(reader.guid, remote, now, out);
 }

@@ -152,6 +152,7 @@ TEST_CASE("robot days: kept topics outlast every end, and the newest value comes
     auto [played, situations, seeds_by_fault] = play_days(1'000, keeping_config(), Rules::keep);
     CHECK(seeds_by_fault["unseen_newer"].size() <= 1 + played / 25);
     CHECK(seeds_by_fault["unseen_end"].size() <= 1 + played / 50);
+    CHECK(seeds_by_fault["unverified_order"].size() <= 1 + played / 200);
 }
 
 TEST_CASE("robot days: a day repeats exactly, also beside daemons that serve nothing", "[days]") {

@@ -76,9 +76,10 @@ enum class EventKind : std::uint8_t {
     TopicReplaced,
     TopicIncomplete,
     IgnoredByPeer,
+    OrderUnverified,
 };
 inline constexpr std::size_t event_kind_count =
-    static_cast<std::size_t>(EventKind::IgnoredByPeer) + 1;
+    static_cast<std::size_t>(EventKind::OrderUnverified) + 1;
 
 struct Event {
     EventKind kind{};

@@ -21,11 +21,12 @@ struct Covered {
     // Set while a sample that the daemon sent may have followed a newer one at the reader. Only
     // samples that arrived after this one can be the newer.
     std::optional<Arrival> unordered_after{};
+    // Set while live writers may not have delivered the samples that arrived after this one, as
+    // during discovery or an outage, or their histories may still follow newer values.
+    std::optional<Arrival> unconfirmed_after{};
 
     [[nodiscard]] bool is_there() const { return until == store::max_arrival; }
-    [[nodiscard]] bool is_everything() const {
-        return is_there() && missing.empty() && !unordered_after;
-    }
+    [[nodiscard]] bool is_everything() const { return is_there() && missing.empty(); }
     // The reader is there from now on: it misses what arrived since it was last there.
     void come(Arrival last);
     // When it was last heard, that had arrived.

@@ -21,6 +21,7 @@ constexpr std::uint8_t key_numbers = 'm';
 constexpr std::uint8_t flag_begun = 1;
 constexpr std::uint8_t flag_prefix = 2;  // its own follows: it is of another participant
 constexpr std::uint8_t flag_unordered = 4;
+constexpr std::uint8_t flag_unconfirmed = 8;
 constexpr std::uint8_t key_addresses = 'a';
 constexpr std::uint8_t key_machine = 'h';
 // No machine has more; a record that claims so is not ours.
@@ -223,9 +224,11 @@ Buffer encode(const GuidPrefix& process, const std::map<Guid, Covered>& readers)
         const bool is_apart = reader.prefix != process;
         out.u32(reader.entity.value);
         out.u8((covered.is_begun ? flag_begun : 0) | (is_apart ? flag_prefix : 0) |
-               (covered.unordered_after ? flag_unordered : 0));
+               (covered.unordered_after ? flag_unordered : 0) |
+               (covered.unconfirmed_after ? flag_unconfirmed : 0));
         if (is_apart) out.bytes(reader.prefix.octets);
         if (covered.unordered_after) out.u64(*covered.unordered_after);
+        if (covered.unconfirmed_after) out.u64(*covered.unconfirmed_after);
         out.u64(covered.until);
         out.varint(covered.missing.size());
         Arrival end = 0;
@@ -250,9 +253,11 @@ std::optional<ProcessCovered> decode_covered(ByteView key, ByteView bytes) {
         Covered& covered = result.readers[reader];
         covered.is_begun = (flags & flag_begun) != 0;
         if ((flags & flag_unordered) != 0) covered.unordered_after = in.u64();
+        if ((flags & flag_unconfirmed) != 0) covered.unconfirmed_after = in.u64();
         covered.until = in.u64();
         const std::uint64_t ranges = in.varint();
-        if (flags > (flag_begun | flag_prefix | flag_unordered) || ranges > Covered::most_missing)
+        if (flags > (flag_begun | flag_prefix | flag_unordered | flag_unconfirmed) ||
+            ranges > Covered::most_missing)
             return std::nullopt;
         Arrival end = 0;
         for (std::uint64_t i = 0; i < ranges && in.ok(); ++i) {

@@ -28,8 +28,7 @@ bool WriteOrder::may_be_newer_than(const WriteOrder& other) const {
 std::optional<WriteOrder> Publisher::order_of(const std::string& frame) const {
     const auto found = frames.find(frame);
     if (found == frames.end()) return std::nullopt;
-    return WriteOrder{
-        found->second.received, found->second.written, has_local_clock(), has_synchronized_clock()};
+    return with_clock(found->second);
 }
 
 Buffer encode(const Publisher& publisher) {
@@ -50,13 +49,17 @@ Buffer encode(const Publisher& publisher) {
         out.i32(order.written.seconds);
         out.u32(order.written.fraction);
     }
+    const bool has_endpoint = publisher.endpoint != Guid{};
     const bool needs_format_5 = publisher.is_synchronized || publisher.autodisposed_at.value != 0 ||
-                                publisher.restarted_after != 0;
+                                publisher.restarted_after != 0 || has_endpoint;
     if (needs_format_5 || publisher.vendor != vendor::unknown) out.u16(publisher.vendor.value);
     if (!needs_format_5) return value;
     out.u8(publisher.is_synchronized ? 1 : 0);
     out.i64(publisher.autodisposed_at.value);
-    if (publisher.restarted_after != 0) out.u64(publisher.restarted_after);
+    if (publisher.restarted_after != 0 || has_endpoint) out.u64(publisher.restarted_after);
+    if (!has_endpoint) return value;
+    out.bytes(publisher.endpoint.prefix.octets);
+    out.u32(publisher.endpoint.entity.value);
     return value;
 }
 
@@ -83,6 +86,10 @@ std::optional<Publisher> decode_publisher(ByteView value) {
         publisher.autodisposed_at.value = in.i64();
     }
     if (in.remaining() > 0) publisher.restarted_after = in.u64();
+    if (in.remaining() > 0) {
+        publisher.endpoint.prefix.octets = in.octets<12>();
+        publisher.endpoint.entity.value = in.u32();
+    }
     if (!in.ok() || !location || publisher.origin > Publisher::Origin::put ||
         publisher.end > Publisher::End::crash || publisher.outdated_for > Publisher::Readers::all)
         return std::nullopt;

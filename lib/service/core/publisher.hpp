@@ -74,6 +74,8 @@ struct Publisher {
     SequenceNumber autodisposed_at{0};
     // Its samples up to this arrival are from before it last began its sequence numbers anew.
     std::uint64_t restarted_after{0};
+    // Of a persistence GUID: the writer whose samples were last taken under it.
+    Guid endpoint{};
 
     [[nodiscard]] bool is_live() const { return end == End::none; }
     [[nodiscard]] bool has_local_clock() const {
@@ -81,6 +83,9 @@ struct Publisher {
     }
     [[nodiscard]] bool has_synchronized_clock() const {
         return has_local_clock() || (is_synchronized && !is_of_earlier_boot);
+    }
+    [[nodiscard]] WriteOrder with_clock(const WriteOrder& order) const {
+        return {order.received, order.written, has_local_clock(), has_synchronized_clock()};
     }
     // Nothing: the publisher has not published the frame.
     [[nodiscard]] std::optional<WriteOrder> order_of(const std::string& frame) const;

@@ -42,6 +42,7 @@ struct SourceWriter {
     std::uint64_t samples{0};          // handed to the store in this run
     Timestamp first_written{};         // of the first of those
     bool is_synchronized{false};       // see Publisher::is_synchronized
+    bool is_order_reported{false};     // by OrderUnverified
     bool is_keyless{false};            // it sent samples of which only the type says the instance
     SequenceNumber last_unregister{};  // the greatest number of such an operation
     RelayedSamples relayed;            // in this run
@@ -120,6 +121,8 @@ struct ServedGroup {
     std::optional<MonoTime> unpublished_since;
     GroupType types;
     std::uint64_t samples_taken{0};  // in this run
+    // No stored sample has a later source timestamp. For those of earlier runs it is an estimate.
+    WallTime last_written{WallTime::min()};
     bool has_data{false};            // a writer has shown that it has samples, stored or not
     // A reader of the topic is being served that must hear of what living writers write meanwhile.
     bool is_minded{false};

@@ -162,6 +162,7 @@ ServedGroup* Ingest::on_group_opened(const store::GroupOpened& opened, Now now) 
     ServedGroup* const group = opener_.on_group_opened(opened, now);
     if (group == nullptr) return nullptr;
     publishers_.on_group_opened(*group);
+    if (!group->authors.empty()) group->last_written = now.wall;
     for (auto& [guid, writer] : group->writers) {
         opener_.report_conflict(*group, writer, now);
         writers_.attach(*group, writer, now);

@@ -65,7 +65,7 @@ void Recorder::take(ServedGroup& group,
     }
     SetMember member{sample.number, verdict.meta, now.wall, std::move(sample.payload)};
     if (is_held) return hold(source, group, std::move(member));
-    add(group, source, std::move(member), now.mono);
+    add(group, source, std::move(member), now);
 }
 
 void Recorder::skip(ServedGroup& group,
@@ -165,14 +165,45 @@ Duration Recorder::clock_error(const ServedGroup& group,
     return source.location.is_local ? Duration{} : clock_tolerance;
 }
 
-void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, MonoTime now) {
+void Recorder::check_order(const ServedGroup& group,
+                           SourceWriter& source,
+                           WallTime written,
+                           Now now) {
+    if (source.location.is_local || source.is_order_reported ||
+        now.wall - written <= clock_tolerance)
+        return;
+    const auto has_later = [&](const ServedGroup* other) {
+        return other->last_written > written &&
+               other->authors.size() > other->authors.count(source.source);
+    };
+    const GroupKey& key = group.meta.key;
+    if (std::ranges::none_of(context_.groups.of_topic(key.topic), has_later)) return;
+    source.is_order_reported = true;
+    const auto delay = (now.wall - written) / std::chrono::milliseconds{1};
+    context_.report(
+        make_event(EventKind::OrderUnverified,
+                   {{"topic", key.topic},
+                    {"writer", to_string(source.data.guid)},
+                    {"delay", std::to_string(delay) + "ms"},
+                    {"effect", "the sample counts as newer than those that arrived before it"},
+                    {"cure", "publish the current value again, and synchronize the clocks"}}),
+        key.topic,
+        now);
+}
+
+void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, Now now) {
     ++samples_taken_;
     ++group.samples_taken;
     const bool is_first = std::exchange(source.samples, source.samples + 1) == 0;
     if (is_first) source.first_written = sample.meta.source_timestamp;
     if (sample.meta.payload_kind == PayloadKind::data)
         losses_.on_value(group, source.data.guid, is_first);
-    const Duration error = clock_error(group, source, sample, now);
+    const Duration error = clock_error(group, source, sample, now.mono);
+    if (sample.meta.source_timestamp.valid()) {
+        const WallTime written = to_wall_time(sample.meta.source_timestamp);
+        if (error == infinite_duration) check_order(group, source, written, now);
+        group.last_written = std::max(group.last_written, written);
+    }
     group.lacks_newest = false;
     publishers_.on_sample(group, sample.meta, sample.payload.view());
     if (sample.meta.lifecycle == Lifecycle::unregister ||
@@ -271,7 +302,7 @@ void Recorder::end_set(ServedGroup& group, SourceWriter& source, EndedSet ended,
         const auto count = static_cast<std::size_t>(end - at);
         for (; at != end; ++at) {
             at->meta.coherent_set = first.number;
-            add(group, source, std::move(*at), now.mono);
+            add(group, source, std::move(*at), now);
         }
         batch_.join(count);
     }

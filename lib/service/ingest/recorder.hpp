@@ -70,12 +70,14 @@ class Recorder {
         MonoTime since{};
     };
     void skip(ServedGroup& group, SourceWriter& source, const rtps::ReceivedSample& range, Now now);
-    void add(ServedGroup& group, SourceWriter& source, SetMember sample, MonoTime now);
+    void add(ServedGroup& group, SourceWriter& source, SetMember sample, Now now);
     // See store::AppendBatch::Entry::clock_error.
     [[nodiscard]] Duration clock_error(const ServedGroup& group,
                                        SourceWriter& source,
                                        const SetMember& sample,
                                        MonoTime now);
+    // For a sample that is ordered by its arrival: reports if its timestamp disagrees.
+    void check_order(const ServedGroup& group, SourceWriter& source, WallTime written, Now now);
     void hold(SourceWriter& source, ServedGroup& group, SetMember member);
     void end_set(ServedGroup& group, SourceWriter& source, EndedSet ended, Now now);
     void note_live(ServedGroup& group, const SetMember& sample, bool is_late);

@@ -1,6 +1,7 @@
 #include "service/ingest/writer_table.hpp"
 
 #include "discovery/peer_facts.hpp"
+#include "service/core/timing.hpp"
 #include "service/core/writer_view.hpp"
 #include "service/rules/contract_resolver.hpp"
 #include "service/rules/crash_cover.hpp"
@@ -27,8 +28,12 @@ SourceWriter& WriterTable::add(ServedGroup& group, const discovery::EndpointData
     SourceWriter& source = group.writers[writer.guid];
     source.data = writer;
     source.source = writer.persistence_guid.value_or(writer.guid);
-    source.appeared = group.returning.erase(source.source) != 0 ? MonoTime::min() : now.mono;
     source.location = participant_.spdp().location_of(writer.guid.prefix);
+    // A writer on another host that answers late may have been out of the readers' reach too.
+    const bool has_stayed =
+        group.returning.erase(source.source) != 0 &&
+        (source.location.is_local || now.mono <= after(group.opened, Timing::unreachable));
+    source.appeared = has_stayed ? MonoTime::min() : now.mono;
     context_.groups.index_writer(writer.guid, group);
     return source;
 }
@@ -103,7 +108,8 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
     parts_.gate.set_exhausted_limit(writer.data.guid, {});
     const bool is_relayed = parts_.relayed.contains(writer.source);
     writer.is_resumed = resumed.writer.last_safe.value > 0;
-    const bool is_checked = writer.is_resumed && writer.source != writer.data.guid;
+    const bool is_checked = writer.is_resumed && writer.source != writer.data.guid &&
+                            parts_.publishers.of(writer.source).endpoint != writer.data.guid;
     if (is_checked) checks_.insert_or_assign(writer.data.guid, IncarnationCheck(resumed));
     match(
         group, writer, is_relayed || is_checked ? SequenceNumber{} : resumed.writer.last_safe, now);

@@ -172,6 +172,10 @@ void PeerServices::listen(Peer& peer, Now now) {
     const discovery::RemoteParticipant* remote = replay_.spdp().find(peer.prefix);
     if (remote == nullptr) return;
     if (std::exchange(peer.heard, remote->announced) != remote->announced) has_changed_ = true;
+    if (peer.heard_before_take && remote->heard > *peer.heard_before_take) {
+        peer.heard_before_take.reset();
+        replay_.announce_again(now.mono);
+    }
     if (!peer.confirmed && remote->confirmed) {
         peer.confirmed = true;
         peer.confirmed_at = now.mono;
@@ -310,10 +314,12 @@ Precedence PeerServices::judge(const ServedGroup& group,
                                const discovery::EndpointData& reader,
                                MonoTime appeared,
                                const GuidPrefix& left_to,
+                               const std::function<bool(const GuidPrefix&)>& is_unreachable,
                                MonoTime now) const {
     // No daemon on another host has these samples, or may send any to this reader.
-    const bool is_local_matter = is_crash_cover(group) || group.meta.key.stays_on_host ||
-                                 replay_.spdp().location_of(reader.guid.prefix).is_confined;
+    const discovery::Location location = replay_.spdp().location_of(reader.guid.prefix);
+    const bool is_local_matter =
+        is_crash_cover(group) || group.meta.key.stays_on_host || location.is_confined;
     PrecedenceQuestion question;
     question.own = own_rank();
     question.appeared = appeared;
@@ -339,6 +345,14 @@ Precedence PeerServices::judge(const ServedGroup& group,
         claim.decided_by = after(std::max(appeared, peer.turn_since),
                                  std::max(window(), Timing::peer_announcement));
         claim.takes = peer.said.takes.contains(reader.guid.prefix);
+        if (const discovery::RemoteParticipant* remote = replay_.spdp().find(prefix);
+            remote != nullptr && !peer.is_local) {
+            claim.is_farther = location.is_local;
+            claim.is_nearer =
+                !location.is_local && replay_.spdp().location_of(prefix).host == location.host;
+            claim.is_silent = !remote->confirmed || remote->heard <= appeared;
+            claim.is_unreachable = is_unreachable(prefix);
+        }
         // Of a topic that is new here, its writer may be on the way.
         claim.settled_at = std::max(after(peer.confirmed_at, Timing::peer_announcement),
                                     after(group.opened, window()));
@@ -353,6 +367,10 @@ void PeerServices::take(const GuidPrefix& participant) {
     if (!taken_.insert(participant).second) return;
     announcement_due_ = true;
     remember(Standpoint::takes, participant);
+    for (auto& [prefix, peer] : peers_) {
+        if (const discovery::RemoteParticipant* remote = replay_.spdp().find(prefix))
+            peer.heard_before_take = remote->heard;
+    }
 }
 
 std::string PeerServices::owner_of(const std::string& topic) const {

@@ -8,6 +8,7 @@
 #include "service/core/identity.hpp"
 #include "service/peers/precedence.hpp"
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -60,6 +61,7 @@ class PeerServices {
                                    const discovery::EndpointData& reader,
                                    MonoTime appeared,
                                    const GuidPrefix& left_to,
+                                   const std::function<bool(const GuidPrefix&)>& is_unreachable,
                                    MonoTime now) const;
     // It is this daemon's to serve, since no better one knows it.
     void take(const GuidPrefix& participant);
@@ -87,6 +89,8 @@ class PeerServices {
         MonoTime turn_since{};  // it may have had to wait for another daemon before
         std::optional<MonoTime> outranks_since;
         std::optional<MonoTime> yielded_since;
+        // When it was last heard before a participant was taken. It may not have learnt of that.
+        std::optional<MonoTime> heard_before_take;
         std::map<GuidPrefix, MonoTime> yields_seen;
         std::map<std::string, std::set<Guid>> writers;  // by topic
         [[nodiscard]] ServiceRank rank() const { return {said.priority, prefix}; }

@@ -1,6 +1,7 @@
 #include "service/peers/precedence.hpp"
 
 #include "base/crc32c.hpp"
+#include "service/core/timing.hpp"
 
 #include <fmt/format.h>
 
@@ -166,6 +167,10 @@ Precedence judge_precedence(const PrecedenceQuestion& question, MonoTime now) {
         result.until = std::min(result.until, until);
         if (owner != unknown_prefix) result.owner = owner;
     };
+    const auto probe = [&](const PeerClaim& peer) {
+        result.probes.push_back(peer.rank.prefix);
+        wait(after(now, Timing::probe_answer), unknown_prefix);
+    };
     if (now < question.acquainted_at) wait(question.acquainted_at, unknown_prefix);
     for (const PeerClaim& peer : question.peers) {
         if (!peer.alive) {
@@ -173,7 +178,18 @@ Precedence judge_precedence(const PrecedenceQuestion& question, MonoTime now) {
                 continue;
             return theirs(peer);
         }
-        if (!owns(peer, question)) continue;
+        const bool is_owner = owns(peer, question);
+        // A daemon takes the readers of its host while the link to their owner is down. It says so
+        // when the link is back, which may be just now.
+        if (peer.is_silent && (peer.is_nearer || (peer.is_farther && is_owner))) {
+            if (!peer.is_unreachable) {
+                probe(peer);
+            } else if (peer.is_farther) {
+                result.is_unknown_to_owner = true;
+                continue;
+            }
+        }
+        if (!is_owner) continue;
         if (!peer.matches) {
             if (now < peer.settled_at) wait(peer.settled_at, unknown_prefix);
             continue;

@@ -96,6 +96,11 @@ struct PeerClaim {
     bool knows{true};
     // It has taken the reader's participant from the daemons that it yields to.
     bool takes{false};
+    // Only one of the two daemons is on the reader's host: that one, or this one.
+    bool is_nearer{false};
+    bool is_farther{false};
+    bool is_silent{false};       // not heard since the reader appeared
+    bool is_unreachable{false};  // it has left the probes of Timing::unreachable unanswered
     // Until then its writers may not all be known.
     MonoTime settled_at{MonoTime::min()};
     // Since when we yield to it.
@@ -126,8 +131,9 @@ struct Precedence {
     GuidPrefix owner{};  // unknown_prefix: nobody's yet
     // When waiting: the answer may change by then without anything being heard.
     MonoTime until{MonoTime::max()};
-    // It is ours because the daemon that goes first does not know its participant.
+    // It is ours because the daemon that goes first does not know its participant, or is cut off.
     bool is_unknown_to_owner{false};
+    std::vector<GuidPrefix> probes{};  // the silent daemons that it waits for
 };
 [[nodiscard]] Precedence judge_precedence(const PrecedenceQuestion& question, MonoTime now);
 

@@ -62,11 +62,10 @@ std::optional<action::Doubt> recognize(LateReader& reader,
     if (known.is_there() && !reader.is_daemon() && !is_crash_cover(group) &&
         reader.appeared > after(group.opened, Timing::unreachable))
         reader.away_since = reader.present_since = group.opened;
+    reader.unconfirmed_after = known.unconfirmed_after;
     if (!known.unordered_after) return std::nullopt;
     reader.is_checked = false;
-    action::Doubt doubt{.reader = reader.data.guid, .unknown_after = *known.unordered_after};
-    if (!is_crash_cover(group)) doubt.contenders = live_sources(group);
-    return doubt;
+    return action::Doubt{.reader = reader.data.guid, .unknown_after = *known.unordered_after};
 }
 
 }  // namespace
@@ -145,9 +144,14 @@ void Delivery::add_reader(LateReader added, Now now) {
         if (auto doubt = recognize(reader, *known, group_))
             actions_.emplace_back(std::move(*doubt));
     }
+    // The writers of the last run may have served the reader while the daemon was down.
+    if (reader.unconfirmed_after || (known == nullptr && reader.precedes_daemon)) {
+        for (const Guid& source : live_sources(group_))
+            reader.handover.add_contender(source, after(now.mono, Timing::periodic_repair));
+    }
     for (const auto& [id, writer] : group_.writers)
         open_gap(reader, writer, now.mono);
-    if (known != nullptr && known->is_there() && known->missing.empty()) {
+    if (known != nullptr && known->is_everything()) {
         actions_.emplace_back(action::Resume{guid});
         return enter(reader, State::done, "the reader has had everything");
     }
@@ -196,7 +200,7 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
                 !facts_.standing(group_, source, announced).is_foreign)
                 resend(reader.data.guid, source);
         }
-        if (has_several_sources(reader) && !is_crash_cover(group_))
+        if (has_several_sources(reader))
             actions_.emplace_back(action::Doubt{.reader = reader.data.guid, .unknown_after = 0});
     }
     reader.location = announced.location;
@@ -219,7 +223,7 @@ void Delivery::on_delivered(const Guid& reader, bool is_checked) {
     late.is_checked = is_checked;
     progress_.set_missing(key_, reader, late.tail());
     if (!late.is_open()) enter(late, State::done, "the reader has acknowledged everything");
-    note_order(late);
+    note_doubts(late);
     progress_.save(key_);
 }
 
@@ -233,34 +237,42 @@ void Delivery::on_checked(const Guid& reader,
         late.doubts.push_back(std::move(doubts));
 }
 
-bool Delivery::note_order(const LateReader& reader) {
+bool Delivery::note_doubts(const LateReader& reader) {
     const Guid& guid = reader.data.guid;
-    if (reader.state != State::done || !reader.is_checked || !reader.doubts.empty()) return false;
-    if (!reader.handover.has_contenders() || !has_several_sources(reader))
-        return progress_.on_ordered(key_, guid);
-    // Only the check of the contenders is left.
-    const Covered* known = progress_.find(key_, guid);
-    if (known == nullptr ||
-        known->unordered_after.value_or(store::max_arrival) == store::max_arrival)
-        return false;
-    progress_.on_ordered(key_, guid);
-    progress_.on_unordered(key_, guid, store::max_arrival);
-    return true;
+    const bool is_settled = reader.state == State::done && reader.is_checked &&
+                            reader.doubts.empty() && !reader.unconfirmed_after;
+    const bool has_changed = is_settled && progress_.on_ordered(key_, guid);
+    if (is_crash_cover(group_) || reader.is_daemon()) return has_changed;
+    std::optional<Arrival> after;
+    if (const auto since = reader.handover.unconfirmed_since())
+        after = std::max(progress_.arrival_at(*since), reader.matched_at);
+    if (const auto since = reader.overlap.open_since()) {
+        after = std::min({after.value_or(store::max_arrival),
+                          progress_.arrival_at(*since),
+                          reader.first_live - 1});
+    }
+    return ((after || is_settled) && progress_.set_unconfirmed(key_, guid, after)) || has_changed;
 }
 
 bool Delivery::has_several_sources(const LateReader& reader) const {
     std::size_t authors = 0;
     for (const ServedGroup* group : facts_.rivals(group_, reader))
         authors += group->authors.size();
-    return authors > 1 && reader.needs_follow_up();
+    return authors > 1 && reader.needs_follow_up() && !is_crash_cover(group_);
 }
 
-void Delivery::on_reader_answered(const Guid& reader,
+void Delivery::on_reader_silent(const Guid& reader, MonoTime since) {
+    LateReader& late = readers_.at(reader);
+    if (late.wants_history()) late.handover.on_reader_silent(since);
+}
+
+bool Delivery::on_reader_answered(const Guid& reader,
                                   std::optional<MonoTime> outage_since,
                                   MonoTime now) {
     LateReader& late = readers_.at(reader);
+    const bool was_unconfirmed = late.handover.unconfirmed_since().has_value();
     late.handover.on_reader_answered(outage_since);
-    if (!outage_since || !late.wants_history()) return;
+    if (!outage_since || !late.wants_history()) return was_unconfirmed;
     late.link_settles = after(now, Timing::periodic_repair);
     // Live writers repair the loss themselves, unless they end first. Crash cover resends only for
     // a writer that is not heard again.
@@ -271,11 +283,12 @@ void Delivery::on_reader_answered(const Guid& reader,
                                 .since = *outage_since,
                                 .until = until,
                                 .reason = resend_after_outage,
-                                .contends = !is_crash_cover(group_) && !late.is_daemon()});
+                                .contends = true});
         if (!late.rule.drops_older() && !late.is_daemon() && depth_of(writer.data) &&
             facts_.live_range(writer, late))
             late.handover.resend(writer.source, *outage_since, resend_after_drop_in_outage);
     }
+    return true;
 }
 
 void Delivery::note_progress(const LateReader& reader) {
@@ -394,7 +407,7 @@ void Delivery::on_writer_ended(const EndedWriter& ended, MonoTime now) {
         reader.handover.on_end(ended.writer, ended.last_heard, ended.has_exited, context_.timing());
         reader.overlap.on_end(ended.writer, ended.first_held);
         if (ended.group != &group_ || !reader.wants_history()) continue;
-        reader.handover.await_reader(ended.source);
+        reader.handover.await_reader(ended.source, now);
         // A reader disposes only the instances that it has from the deleted writer itself.
         if (ended.disposes_after && group_.meta.key.keyed &&
             (reader.has_replay || reader.state != State::done))
@@ -437,9 +450,6 @@ void Delivery::on_listed(const store::SamplesListed& page, Now now) {
         if (reader.ticket != page.ticket) continue;
         reader.matched_at = page.last_arrival;
         progress_.on_present(key_, guid, page.last_arrival);
-        // The next run of the daemon must know that a check is due.
-        if (reader.handover.has_contenders() && has_several_sources(reader))
-            progress_.on_unordered(key_, guid, store::max_arrival);
     }
 }
 

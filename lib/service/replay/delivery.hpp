@@ -34,7 +34,9 @@ class Delivery {
     void on_delivered(const Guid& reader, bool is_checked);
     // A check of the reader's FollowUp has ended, and has left these doubts, if any.
     void on_checked(const Guid& reader, std::shared_ptr<const Doubts> doubts, bool is_checked);
-    void on_reader_answered(const Guid& reader, std::optional<MonoTime> outage_since, MonoTime now);
+    void on_reader_silent(const Guid& reader, MonoTime since);
+    // False: nothing was waiting for the answer.
+    bool on_reader_answered(const Guid& reader, std::optional<MonoTime> outage_since, MonoTime now);
     // Brings the reader's progress up to the time when it was last heard.
     void on_lease_expired(const Guid& reader, MonoTime last_heard);
     void save_progress();
@@ -78,9 +80,11 @@ class Delivery {
     void serve_nothing(LateReader& reader, std::string reason);
     void note_progress(const LateReader& reader);
     void refuse(LateReader& reader, std::string_view reason, std::string_view cure, Now now);
-    // Clears Covered::unordered_after once nothing is in doubt. True: the record has changed.
-    bool note_order(const LateReader& reader);
-    // Whether the histories of several writers can leave the reader with an older value.
+    // Keeps in the reader's record what the next run of the daemon has to make up for, if this one
+    // ends now. True: the record has changed.
+    bool note_doubts(const LateReader& reader);
+    // Whether the histories of several writers can leave the reader with an older value that
+    // the daemon corrects. Crash cover does not.
     [[nodiscard]] bool has_several_sources(const LateReader& reader) const;
 
     // delivery.cpp: what live writers do for a reader

@@ -27,12 +27,22 @@ bool is_held(const store::ListedSample& sample, const Claim& claim, SequenceRang
                : keyed->second.holds(history, sample.instance, sample.id.number);
 }
 
+bool was_dropped(const store::ListedSample& sample, const Claim& claim) {
+    const auto found = claim.dropped.find(sample.id.writer);
+    if (found == claim.dropped.end() || precedes_restart(sample, claim)) return false;
+    const Dropped& dropped = found->second;
+    const SequenceNumber number = sample.id.number;
+    return number <= dropped.after.last && !is_held(sample, claim, dropped.after) &&
+           (number > dropped.known_through || is_held(sample, claim, dropped.before));
+}
+
 // The living writer that sends it; nullptr when none does.
 const Guid* living_sender(const store::ListedSample& sample, const Claim& claim) {
     const auto found = claim.living.find(sample.id.writer);
     if (found == claim.living.end() || precedes_restart(sample, claim)) return nullptr;
     const LivingShare& share = found->second;
-    const bool is_dropped = sample.is_left && share.drops_unregistered;
+    const bool is_dropped =
+        (sample.is_left && share.drops_unregistered) || was_dropped(sample, claim);
     if (!is_dropped && is_held(sample, claim, share.history)) return &found->first;
     const auto relayed = std::ranges::find_if(
         share.relayed, [&](const auto& part) { return part.numbers.contains(sample.id.number); });
@@ -53,15 +63,6 @@ bool is_known_missing(const store::ListedSample& sample, const Claim& claim) {
     return is_in(claim.missing, sample.arrival) || is_behind(claim.released, sample);
 }
 
-bool was_dropped(const store::ListedSample& sample, const Claim& claim) {
-    const auto found = claim.dropped.find(sample.id.writer);
-    if (found == claim.dropped.end() || precedes_restart(sample, claim)) return false;
-    const Dropped& dropped = found->second;
-    const SequenceNumber number = sample.id.number;
-    return number <= dropped.after.last && !is_held(sample, claim, dropped.after) &&
-           (number > dropped.known_through || is_held(sample, claim, dropped.before));
-}
-
 bool is_understood(const store::ListedSample& sample, const Claim& claim) {
     return sample.lifecycle == Lifecycle::data || claim.is_crash_cover ||
            claim.living.at(sample.id.writer).operations_understood;
@@ -78,6 +79,11 @@ bool may_come_first(const store::ListedSample& sample,
                     const Claim& claim) {
     if (!is_known_missing(sample, claim) || source.is_withheld) return true;
     if (living_sender(sample, claim) != nullptr) return is_understood(sample, claim);
+    // A writer drops an unregistered instance only when all its readers have acknowledged that.
+    const auto share = claim.living.find(sample.id.writer);
+    if (share != claim.living.end() && share->second.history.contains(sample.id.number) &&
+        sample.lifecycle == Lifecycle::data)
+        return true;
     return sample.arrival > source.heard_after;
 }
 
@@ -206,7 +212,8 @@ OrderedValue Claim::value_of(const store::ListedSample& sample) const {
                                        source.has_local_clock,
                                        source.has_synchronized_clock},
                              .is_live = source.is_live,
-                             .is_dispose = sample.lifecycle != Lifecycle::data,
+                             .is_dispose = sample.lifecycle != Lifecycle::data ||
+                                           sample.id.number == source.autodisposed_at,
                              .is_observed = source.is_observed};
     return source.restarted_after == 0 ? value : ranked(value, sample.arrival, *this);
 }

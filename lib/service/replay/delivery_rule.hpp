@@ -75,6 +75,8 @@ struct SourceStanding {
     // The reader may have the samples that arrived after this one from the writer itself.
     Arrival heard_after{store::max_arrival};
     Arrival restarted_after{0};  // see Publisher
+    // Without a key: the reader gets the value with this number as a write-dispose. 0: none.
+    SequenceNumber autodisposed_at{0};
 };
 
 // What the verdicts on one reader's history rest on.
@@ -110,6 +112,9 @@ struct Claim {
 
     [[nodiscard]] SourceStanding standing(const Guid& source) const;
     [[nodiscard]] OrderedValue value_of(const store::ListedSample& sample) const;
+    [[nodiscard]] bool is_autodisposed(const SampleId& id) const {
+        return id.number == standing(id.writer).autodisposed_at;
+    }
     [[nodiscard]] bool is_missing(const store::ListedSample& sample) const;
     // Whether the sample is missing only by `doubted` or `dropped`: the reader may have it.
     [[nodiscard]] bool is_resent(const store::ListedSample& sample) const;

@@ -46,7 +46,7 @@ MonoTime Delivery::step(Now now) {
         step_writers(reader, now.mono);
         due = std::min(due, monitor(reader, now.mono));
         if (reader.state == State::done && reader.wants_history()) reopen(reader, now.mono);
-        if (note_order(reader)) progress_.save(key_);
+        if (note_doubts(reader)) progress_.save(key_);
     }
     if (ticket_ == 0) due = std::min(due, start_ready(now));
     if (ticket_ == 0 && std::ranges::none_of(readers_in(State::monitoring), blocks_siblings))
@@ -65,7 +65,7 @@ void Delivery::step_writers(LateReader& reader, MonoTime now) {
         actions_.emplace_back(ProbeWriter{writer});
     for (const Guid& writer : reader.overlap.step(evidence, now))
         actions_.emplace_back(ProbeWriter{writer});
-    if (!reader.has_decided) return;
+    if (!reader.has_decided && reader.state != State::done) return;
     std::set<Guid> contenders = reader.handover.take_contenders();
     std::erase_if(contenders,
                   [this](const Guid& source) { return !group_.authors.contains(source); });
@@ -125,20 +125,28 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
     const bool is_released = std::ranges::any_of(reader.withheld, [&](const auto& entry) {
         return !facts_.standing(group_, entry.first, reader).is_withheld;
     });
-    const bool is_supplement = !was_away && !is_released && reader.handover.resends().empty();
+    const auto unconfirmed_after = std::exchange(reader.unconfirmed_after, std::nullopt);
+    const bool is_supplement =
+        !was_away && !is_released && !unconfirmed_after && reader.handover.resends().empty();
     if (is_supplement && !reader.reason.empty()) std::ignore = reader.overlap.take_dropped();
     if (is_supplement && !reader.overlap.has_dropped() && reader.doubts.empty()) return;
     progress_.on_present(key_, guid, 0);
     progress_.add_missing(key_, guid, missed);
     std::string_view reason = reader.handover.resends().reason;
     if (is_supplement) reason = reader.doubts.empty() ? resend_after_drop : resend_after_reordering;
+    if (unconfirmed_after) reason = reader.resend_reason = resend_after_restart;
     if (is_released) reason = "withheld samples are served now";
     if (was_away)
         reason =
             reader.is_daemon() ? "the other daemon has restarted" : "the reader was found late";
     enter(reader, State::waiting, reason);
-    begin_waiting(reader, !is_supplement && (was_away || newest_value_wins(group_)), now);
+    begin_waiting(reader,
+                  !is_supplement && (was_away || unconfirmed_after || newest_value_wins(group_)),
+                  now);
     reader.claim.is_supplement = is_supplement;
+    if (!unconfirmed_after) return;
+    for (const Guid& source : group_.authors)
+        reader.claim.doubted[source] = *unconfirmed_after;
 }
 
 // True: the reader is another daemon's for good. While that daemon may still fail, the reader
@@ -149,6 +157,8 @@ bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
     if (reader.is_daemon() || (known != nullptr && known->is_begun)) return false;
     const Precedence precedence = facts_.precedence(group_, reader, now);
     if (precedence.owner != unknown_prefix) reader.left_to = precedence.owner;
+    for (const GuidPrefix& daemon : precedence.probes)
+        actions_.emplace_back(action::Monitor{daemon, now});
     if (precedence.standing == Precedence::Standing::ours) {
         if (precedence.is_unknown_to_owner)
             actions_.emplace_back(action::TakeParticipant{reader.data.guid.prefix});
@@ -174,13 +184,19 @@ bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
 Circumstances Delivery::circumstances(const LateReader& reader) const {
     const Covered* known = progress_.find(key_, reader.data.guid);
     // An ended writer's sample may be outdated by one that the daemon has not seen yet.
-    const bool may_be_outdated =
-        newest_value_wins(group_) && std::ranges::any_of(group_.authors, [&](const Guid& source) {
-            const SourceStanding standing = facts_.standing(group_, source, reader);
-            return !standing.is_live && !standing.is_withheld;
-        });
+    // Another daemon orders the samples itself.
+    const bool may_be_outdated = newest_value_wins(group_) && !reader.is_daemon() &&
+                                 std::ranges::any_of(group_.authors, [&](const Guid& source) {
+                                     const SourceStanding standing =
+                                         facts_.standing(group_, source, reader);
+                                     return !standing.is_live && !standing.is_withheld;
+                                 });
     Circumstances result;
-    result.type_is_asked_for = group_.types.is_awaited();
+    // The keys of another group's samples show which of this group's they outdate.
+    result.type_is_asked_for =
+        std::ranges::any_of(facts_.rivals(group_, reader), [this](const ServedGroup* group) {
+            return group->types.is_awaited() && (group == &group_ || group->meta.key.keyed);
+        });
     result.knows_us = reader.knows_us && !reader.types_may_differ;
     result.types_may_differ = reader.types_may_differ;
     // A client of a discovery server acknowledges no announcement. A reliable reader speaks once it

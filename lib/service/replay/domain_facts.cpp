@@ -71,6 +71,7 @@ LateReader DomainFacts::describe(const ServedGroup& group,
         // Whoever answers the daemon's first announcements may have been there for long.
         const bool was_there = now < after(started_, Timing::endpoint_discovery);
         late.present_since = was_there ? started_ : std::max(late.present_since, owner->found);
+        late.precedes_daemon = was_there;
     }
     // A reader on another host hears the writers there before the daemon has discovered it.
     if (!late.location.is_local)
@@ -96,7 +97,11 @@ bool DomainFacts::may_lack(const LateReader& reader, const CopiedSource& copied)
 Precedence DomainFacts::precedence(const ServedGroup& group,
                                    const LateReader& reader,
                                    MonoTime now) const {
-    return from_.peers.judge(group, reader.data, reader.appeared, reader.left_to, now);
+    const auto is_unreachable = [this](const GuidPrefix& daemon) {
+        return from_.reachability.is_unreachable(daemon);
+    };
+    return from_.peers.judge(
+        group, reader.data, reader.appeared, reader.left_to, is_unreachable, now);
 }
 
 std::string DomainFacts::describe_daemon(const GuidPrefix& daemon) const {
@@ -157,11 +162,12 @@ std::optional<Handover::Gap> DomainFacts::discovery_gap(const SourceWriter& writ
         gap.until = after(gap.since, Timing::rediscovery);
         return gap;
     }
-    // Whoever answers the daemon's first announcements may have been there for long. A new reader
-    // gets the newest values in any case, which costs one duplicate for each instance.
+    // Whoever answers the daemon's first announcements may have been there for long. A reader
+    // without a record gets the newest values in any case, which costs a duplicate for each
+    // instance.
     gap.resends_at_end =
         gap.since >= after(started_, context_.timing().returning_writers) ||
-        (reader.entry == Entry::late && reader.rule.drops_older() && !reader.is_daemon());
+        (reader.entry != Entry::stayed && reader.rule.drops_older() && !reader.is_daemon());
     const bool is_writer_new = reader.appeared <= writer.appeared || reader.entry != Entry::late;
     const VendorId present = is_writer_new ? reader.data.vendor : writer.data.vendor;
     const VendorId starting = is_writer_new ? writer.data.vendor : reader.data.vendor;
@@ -174,22 +180,23 @@ std::optional<Handover::Gap> DomainFacts::discovery_gap(const SourceWriter& writ
     return gap;
 }
 
+// While the daemon was down, or did not serve the topic.
+bool DomainFacts::have_stayed_matched(const SourceWriter& writer, const LateReader& reader) const {
+    if (reader.entry != LateReader::Entry::stayed) return false;
+    if (writer.appeared == MonoTime::min()) return true;
+    const discovery::RemoteParticipant* owner =
+        from_.writers.participants().find(writer.data.guid.prefix);
+    return writer.is_resumed && writer.source == writer.data.guid && owner != nullptr &&
+           writer.appeared <= after(reader.appeared, Timing::unreachable) &&
+           after(owner->found, Timing::unreachable) < reader.appeared;
+}
+
 std::optional<Overlap::Window> DomainFacts::overlap_window(const SourceWriter& writer,
                                                            const LateReader& reader) const {
     const auto range = live_range(writer, reader);
     const auto gap = discovery_gap(writer, reader);
     const auto status = from_.writers.status(writer.data.guid);
-    // A reader that stayed through a restart of the daemon has long matched the known writers.
-    if (!range || !gap || !status ||
-        (reader.entry == LateReader::Entry::stayed && !gap->resends_at_end))
-        return std::nullopt;
-    // So has one that stayed while the topic was not served, unless the writer was away.
-    const discovery::RemoteParticipant* owner =
-        from_.writers.participants().find(writer.data.guid.prefix);
-    if (reader.entry == LateReader::Entry::stayed && writer.is_resumed &&
-        writer.source == writer.data.guid && owner != nullptr &&
-        after(owner->found, Timing::unreachable) < gap->since)
-        return std::nullopt;
+    if (!range || !gap || !status || have_stayed_matched(writer, reader)) return std::nullopt;
     const bool drops_needed = !reader.rule.drops_older() && depth_of(writer.data);
     if (range->serves_history && !drops_needed &&
         !discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability))
@@ -337,6 +344,9 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
     result.has_local_clock = publisher.has_local_clock();
     result.has_synchronized_clock = publisher.has_synchronized_clock();
     result.restarted_after = publisher.restarted_after;
+    // Fast DDS drops the data of a sample that also disposes.
+    if (!group.meta.key.keyed && reader.data.vendor != vendor::eprosima && !reader.is_daemon())
+        result.autodisposed_at = publisher.autodisposed_at;
     result.is_observed = is_observed(group);
     result.is_heard = publisher.origin == Publisher::Origin::discovered &&
                       (publisher.is_live() || reader.entry == LateReader::Entry::returned ||
@@ -406,10 +416,6 @@ std::set<std::string> DomainFacts::frames_of(const Guid& source) const {
     for (const auto& [frame, order] : from_.publishers.of(source).frames)
         frames.insert(frame);
     return frames;
-}
-
-bool DomainFacts::is_autodisposed(const SampleId& id) const {
-    return id.number == from_.publishers.of(id.writer).autodisposed_at;
 }
 
 bool DomainFacts::sends_key_hashes(const Guid& source) const {

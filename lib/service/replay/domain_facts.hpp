@@ -88,8 +88,6 @@ class DomainFacts final : public DeliveryFacts {
 
     [[nodiscard]] std::optional<Arrival> first_unacknowledged(const DeliveryKey& key,
                                                               const Guid& reader) const;
-    // Whether deleting its writer has disposed the instance of this last sample.
-    [[nodiscard]] bool is_autodisposed(const SampleId& id) const;
     // Whether the writer sends a key hash with every sample, as Fast DDS does.
     [[nodiscard]] bool sends_key_hashes(const Guid& source) const;
 
@@ -102,6 +100,8 @@ class DomainFacts final : public DeliveryFacts {
     // Whether the reader matches only the group's Fast DDS writers, which check fewer policies.
     [[nodiscard]] static bool matches_only_fastdds(const ServedGroup& group,
                                                    const discovery::EndpointData& reader);
+    [[nodiscard]] bool have_stayed_matched(const SourceWriter& writer,
+                                           const LateReader& reader) const;
     [[nodiscard]] bool match_at_once(const GuidPrefix& writer,
                                      const GuidPrefix& reader,
                                      MonoTime time) const;

@@ -25,6 +25,7 @@ void Handover::on_answer(const Guid& writer,
                          const Timing& timing,
                          MonoTime now) {
     using State = LiveRange::State;
+    answers_[writer] = held;
     if (const auto found = ranges_.find(writer); found != ranges_.end()) {
         LiveRange& range = found->second;
         if (range.state == State::asked) {
@@ -56,6 +57,7 @@ void Handover::on_end(const Guid& writer,
         const bool has_sent = range.serves_history && (range.state == State::delivered || had_time);
         range.state = has_sent ? State::delivered : State::orphaned;
     }
+    answers_.erase(writer);
     const auto open = gaps_.extract(writer);
     if (!open) return;
     const Gap& gap = open.mapped();
@@ -64,7 +66,13 @@ void Handover::on_end(const Guid& writer,
     if (gap.resends_at_end && last_heard < until) resend(gap.source, gap.since, gap.reason);
 }
 
+void Handover::await_reader(const Guid& source, MonoTime now) {
+    unverified_.push_back(source);
+    on_reader_silent(now - 2 * Timing::unreachable);
+}
+
 void Handover::on_reader_answered(std::optional<MonoTime> outage_since) {
+    silent_since_.reset();
     for (const Guid& source : std::exchange(unverified_, {})) {
         if (outage_since) resend(source, *outage_since, resend_after_outage);
     }
@@ -74,6 +82,11 @@ void Handover::resend(const Guid& source, MonoTime since, std::string_view reaso
     MonoTime& known = resends_.since.try_emplace(source, since).first->second;
     known = std::min(known, since);
     resends_.reason = reason;
+}
+
+void Handover::add_contender(const Guid& source, MonoTime until) {
+    contenders_.insert(source);
+    later_contenders_[source] = until;
 }
 
 void Handover::settle_answers(const Evidence& evidence) {
@@ -101,8 +114,7 @@ MonoTime Handover::due(const LiveRange& range, Check check, const Timing& timing
 MonoTime Handover::due(const Gap& gap) {
     if (gap.check == Check::prompt) return gap.until_if_prompt;
     if (gap.check == Check::probe) return gap.until;
-    // Without an answer the gap stays open, and on_end() decides.
-    return MonoTime::max();
+    return gap.is_unanswered ? MonoTime::max() : after(gap.until, Timing::rediscovery);
 }
 
 std::vector<Guid> Handover::step(const Evidence& evidence,
@@ -137,9 +149,14 @@ std::vector<Guid> Handover::step(const Evidence& evidence,
 }
 
 void Handover::step_gaps(const Evidence& evidence, MonoTime now, std::vector<Guid>& probes) {
+    std::vector<Guid> closed;
     for (auto& [writer, open] : gaps_) {
         if (now < due(open)) continue;
-        if (open.check == Check::prompt && !evidence(writer, open.since).is_prompt) {
+        if (open.check == Check::timeout) {
+            // Some writers answer no probe. If the process is silent too, on_end() decides.
+            open.is_unanswered = true;
+            if (evidence(writer, open.since).heard > open.until) closed.push_back(writer);
+        } else if (open.check == Check::prompt && !evidence(writer, open.since).is_prompt) {
             open.check = Check::probe;
         } else {
             probes.push_back(writer);
@@ -150,13 +167,26 @@ void Handover::step_gaps(const Evidence& evidence, MonoTime now, std::vector<Gui
             open.check = Check::timeout;
         }
     }
+    for (const Guid& writer : closed)
+        gaps_.erase(writer);
 }
 
-bool Handover::has_contenders() const {
-    return !contenders_.empty() || !later_contenders_.empty() ||
-           std::ranges::any_of(gaps_, [](const auto& entry) {
-               return entry.second.contends && entry.second.check != Check::timeout;
-           });
+SequenceRange Handover::last_answer(const Guid& writer) const {
+    const auto answer = answers_.find(writer);
+    return answer == answers_.end() ? SequenceRange{} : answer->second;
+}
+
+std::optional<MonoTime> Handover::unconfirmed_since() const {
+    std::optional<MonoTime> since = silent_since_;
+    const auto note = [&](MonoTime time) { since = std::min(since.value_or(time), time); };
+    for (const auto& [writer, gap] : gaps_) {
+        if (gap.resends_at_end) note(gap.since);
+        if (gap.contends) note(MonoTime::max());
+    }
+    for (const auto& [source, time] : resends_.since)
+        note(time);
+    if (!contenders_.empty() || !later_contenders_.empty()) note(MonoTime::max());
+    return since;
 }
 
 MonoTime Handover::next_deadline(const Timing& timing) const {

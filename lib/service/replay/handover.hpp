@@ -74,6 +74,7 @@ class Handover {
         // Between hosts, prompt answers to the daemon do not show that the two have met.
         bool is_between_hosts{false};
         Check check{Check::prompt};
+        bool is_unanswered{false};  // the timeout is over, and only the writer's end is left
     };
     struct Resends {
         std::map<Guid, MonoTime> since;  // by source: everything that arrived since then
@@ -89,9 +90,15 @@ class Handover {
     void on_answer(const Guid& writer, SequenceRange held, const Timing& timing, MonoTime now);
     void on_end(const Guid& writer, MonoTime last_heard, bool has_exited, const Timing& timing);
     // A writer has ended while a probe of the reader is open. The answer decides on a resend.
-    void await_reader(const Guid& source) { unverified_.push_back(source); }
+    void await_reader(const Guid& source, MonoTime now);
+    // The reader has answered no probe since then.
+    void on_reader_silent(MonoTime since) {
+        silent_since_ = std::min(silent_since_.value_or(since), since);
+    }
     void on_reader_answered(std::optional<MonoTime> outage_since);
     void resend(const Guid& source, MonoTime since, std::string_view reason);
+    // The source's history may reach the reader behind newer values: now, and until `until`.
+    void add_contender(const Guid& source, MonoTime until);
 
     // Ends the wait for answers. A silent writer lives if its process was heard: Dust DDS and
     // RustDDS send no HEARTBEAT once everything is acknowledged.
@@ -109,8 +116,10 @@ class Handover {
     void clear_ranges() { ranges_.clear(); }
     [[nodiscard]] const Resends& resends() const { return resends_; }
     Resends take_resends() { return std::exchange(resends_, {}); }
-    // Whether take_contenders() has a source now, or will have one.
-    [[nodiscard]] bool has_contenders() const;
+    // Of the writer's last answer to a probe.
+    [[nodiscard]] SequenceRange last_answer(const Guid& writer) const;
+    // Set while a resend or a contender may follow: what live writers wrote since then is in doubt.
+    [[nodiscard]] std::optional<MonoTime> unconfirmed_since() const;
     // The sources of the gaps with `contends` that have ended.
     [[nodiscard]] std::set<Guid> take_contenders() { return std::exchange(contenders_, {}); }
 
@@ -122,6 +131,8 @@ class Handover {
     std::map<Guid, LiveRange> ranges_;  // by writer
     std::map<Guid, Gap> gaps_;          // by writer
     std::vector<Guid> unverified_;      // sources
+    std::optional<MonoTime> silent_since_;
+    std::map<Guid, SequenceRange> answers_;  // by writer
     Resends resends_;
     std::set<Guid> contenders_;
     std::map<Guid, MonoTime> later_contenders_;  // the sources that contend once more, and when
@@ -131,6 +142,8 @@ inline constexpr std::string_view resend_after_outage =
     "the reader was unreachable, and the writer has ended";
 inline constexpr std::string_view resend_after_drop_in_outage =
     "the reader was unreachable, and the writer keeps only its last samples";
+inline constexpr std::string_view resend_after_restart =
+    "the daemon restarted before live writers were certain to have reached the reader";
 inline constexpr std::string_view resend_after_short_life =
     "the writer ended before it need have served the reader";
 

@@ -17,20 +17,31 @@ std::size_t HeldSamples::count(std::uint64_t instance, SequenceRange range) cons
                                     std::ranges::lower_bound(found->second, range.first));
 }
 
-// A writer that holds a sample also holds the later ones of its instance.
-std::size_t HeldSamples::depth_in(SequenceRange announced) const {
-    if (depth_.is_exact) return depth_.at_least;
-    const auto first = std::ranges::lower_bound(
-        instances_, announced.first, {}, [](const auto& entry) { return entry.first; });
-    if (first == instances_.end() || first->first != announced.first) return depth_.at_least;
-    return std::max(depth_.at_least, count(first->second, announced));
+// The numbers up to the last stored one that the store has no sample for.
+std::size_t HeldSamples::unstored(SequenceRange range) const {
+    const auto first = std::ranges::lower_bound(instances_, range.first, {}, &Entry::first);
+    const auto end = std::ranges::upper_bound(instances_, range.last, {}, &Entry::first);
+    if (first >= end) return 0;
+    const SequenceNumber last = std::min(range.last, instances_.back().first);
+    return static_cast<std::size_t>(last.value - range.first.value + 1 - (end - first));
 }
 
+// A writer that holds a sample also holds the later ones of its instance.
+std::size_t HeldSamples::depth() const {
+    if (depth_.is_exact) return depth_.at_least;
+    const auto first = std::ranges::lower_bound(instances_, heartbeat_.first, {}, &Entry::first);
+    if (first == instances_.end() || first->first != heartbeat_.first) return depth_.at_least;
+    return std::max(depth_.at_least, count(first->second, heartbeat_));
+}
+
+// A sample that is not stored may have been of the same instance.
 bool HeldSamples::holds(SequenceRange announced,
                         std::uint64_t instance,
                         SequenceNumber number) const {
     if (!announced.contains(number)) return false;
-    return instance == 0 || count(instance, {number, announced.last}) <= depth_in(announced);
+    if (instance == 0) return true;
+    const SequenceRange later{number, announced.last};
+    return count(instance, later) + unstored(later) <= depth();
 }
 
 }  // namespace durability::service

@@ -20,7 +20,9 @@ struct WriterDepth {
 
 class HeldSamples {
   public:
-    explicit HeldSamples(WriterDepth depth) : depth_(depth) {}
+    // `heartbeat`: the range of one HEARTBEAT, which may show a greater depth. Empty: none came.
+    HeldSamples(WriterDepth depth, SequenceRange heartbeat)
+        : depth_(depth), heartbeat_(heartbeat) {}
 
     // For each stored sample of the writer. A number below an earlier one is ignored.
     void note(std::uint64_t instance, SequenceNumber number);
@@ -30,11 +32,14 @@ class HeldSamples {
                              SequenceNumber number) const;
 
   private:
+    using Entry = std::pair<SequenceNumber, std::uint64_t>;  // and its instance
     [[nodiscard]] std::size_t count(std::uint64_t instance, SequenceRange range) const;
-    [[nodiscard]] std::size_t depth_in(SequenceRange announced) const;
+    [[nodiscard]] std::size_t unstored(SequenceRange range) const;
+    [[nodiscard]] std::size_t depth() const;
 
     WriterDepth depth_;
-    std::vector<std::pair<SequenceNumber, std::uint64_t>> instances_;         // ascending
+    SequenceRange heartbeat_;
+    std::vector<Entry> instances_;                                            // ascending
     std::unordered_map<std::uint64_t, std::vector<SequenceNumber>> numbers_;  // by instance
 };
 

@@ -110,6 +110,7 @@ void HistorySearch::add_sources(const ServedGroup& group,
     Claim& claim = reader.claim;
     for (const Guid& source : group.authors) {
         SourceStanding& standing = claim.sources[source] = facts.standing(group, source, reader);
+        if (standing.autodisposed_at.value != 0) reader.may_get_dispose = true;
         if (!standing.is_heard) continue;
         standing.heard_after = claim.heard_after;
         claim.has_other_input = true;
@@ -122,7 +123,8 @@ void HistorySearch::add_sources(const ServedGroup& group,
                                  latest_value({writer.source, oversized->second.last}));
         const std::optional<WriterDepth> depth = depth_of(writer.data);
         if (&group == group_ && depth && group.meta.key.keyed && !claim.rule.drops_older())
-            claim.held.insert_or_assign(writer.source, HeldSamples(*depth));
+            claim.held.insert_or_assign(writer.source,
+                                        HeldSamples(*depth, reader.handover.last_answer(guid)));
     }
 }
 

@@ -23,7 +23,8 @@ bool LateReader::keeps_latest_arrival() const {
 }
 
 bool LateReader::needs_follow_up() const {
-    return !is_daemon() && (rule.kind != OrderingRule::Kind::log || data.guid.entity.is_keyed());
+    return !is_daemon() &&
+           (rule.kind != OrderingRule::Kind::log || data.guid.entity.is_keyed() || may_get_dispose);
 }
 
 std::vector<ArrivalRange> LateReader::tail() const {

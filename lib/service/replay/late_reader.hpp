@@ -38,11 +38,13 @@ struct LateReader {
     discovery::Location location;
     std::optional<std::uint64_t> daemon_run;  // set for the ingest reader of another daemon
     std::optional<MonoTime> away_since;  // that daemon has restarted, or the reader was found late
+    std::optional<Arrival> unconfirmed_after;  // from its record, until the samples are decided on
     Entry entry{Entry::late};
     MonoTime appeared{};
-    Arrival matched_at{0};       // the last arrival in the store when the reader was matched
-    MonoTime present_since{};    // from when it may have received the samples of live writers
-    bool has_other_type{false};  // its ROS 2 type hash differs from that of the samples
+    Arrival matched_at{0};        // the last arrival in the store when the reader was matched
+    MonoTime present_since{};     // from when it may have received the samples of live writers
+    bool precedes_daemon{false};  // it may have been there before the daemon started
+    bool has_other_type{false};   // its ROS 2 type hash differs from that of the samples
     bool ignores_vendor_policies{
         false};  // it requests one that it accepts from its own vendor only
     OrderingRule rule;
@@ -70,6 +72,7 @@ struct LateReader {
     std::vector<std::shared_ptr<const Doubts>> doubts;  // for the next decision
     bool is_checked{true};  // no FollowUp is outstanding for what it was sent
     bool has_decided{false};
+    bool may_get_dispose{false};             // see SourceStanding::autodisposed_at
     bool has_replay{false};                  // the daemon may have sent it samples
     Arrival first_live{store::max_arrival};  // see Decision; over all decisions
     std::uint64_t resent{0};                 // samples

@@ -109,8 +109,19 @@ MonoTime Overlap::next_deadline() const {
     return due;
 }
 
+std::optional<MonoTime> Overlap::open_since() const {
+    std::optional<MonoTime> since;
+    const auto note = [&](MonoTime time) { since = std::min(since.value_or(time), time); };
+    for (const auto& [writer, entry] : entries_) {
+        if (entry.due != MonoTime::max()) note(entry.window.since);
+    }
+    for (const auto& [source, dropped] : dropped_)
+        note(dropped.since);
+    return since;
+}
+
 bool Overlap::is_open() const {
-    return has_dropped() || next_deadline() != MonoTime::max();
+    return open_since().has_value();
 }
 
 }  // namespace durability::service

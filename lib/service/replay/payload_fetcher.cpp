@@ -27,13 +27,6 @@ bool may_drop(const Delivery& delivery, const LateReader& reader) {
            });
 }
 
-// Whether the reader may have a value from another writer itself.
-bool hears_others(const Claim& claim, const Guid& source) {
-    return std::ranges::any_of(claim.sources, [&](const auto& entry) {
-        return entry.first != source && entry.second.is_heard;
-    });
-}
-
 // Whether the reader will soon have numbers for its share, which may hold any arrival.
 bool is_about_to_send(const LateReader& reader) {
     using State = LateReader::State;
@@ -44,12 +37,12 @@ bool is_about_to_send(const LateReader& reader) {
 
 }  // namespace
 
-void PayloadFetcher::request(MonoTime now) {
+void PayloadFetcher::request(Now now) {
     const std::uint64_t sent = participant_.user_octets_sent();
-    rate_.spend(sent - std::exchange(octets_spent_, sent), now);
+    rate_.spend(sent - std::exchange(octets_spent_, sent), now.mono);
     for (Wanted& parked : std::exchange(parked_, {}))
         sort(std::move(parked));
-    while (const std::uint64_t credit = rate_.credit(now)) {
+    while (const std::uint64_t credit = rate_.credit(now.mono)) {
         while (ready_.empty()) {
             auto next = participant_.next_payload_request();
             if (!next) return;
@@ -64,8 +57,9 @@ void PayloadFetcher::request(MonoTime now) {
         command.ticket = context_.next_ticket();
         command.group = delivery->group().handle;
         command.arrivals = std::move(wanted.arrivals);
+        command.now = now.wall;
         requests_[command.ticket] = {wanted.replay_writer, wanted.reader, command.max_octets};
-        rate_.spend(command.max_octets, now);
+        rate_.spend(command.max_octets, now.mono);
         context_.commands.emplace_back(std::move(command));
     }
     // Other readers go before the rest of a large sample.
@@ -121,13 +115,9 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     const ServedGroup& group = delivery->group();
     FollowUp* const follow_up =
         reader.needs_follow_up() ? &follow_ups_.for_sending(reader) : nullptr;
-    // Fast DDS drops the data of a sample that also disposes.
-    const bool may_dispose =
-        !group.meta.key.keyed && reader.data.vendor != vendor::eprosima && !reader.is_daemon();
     for (store::ReadSample& sample : read.samples) {
-        if (may_dispose && sample.meta.lifecycle == Lifecycle::data &&
-            facts_.is_autodisposed(sample.meta.id) &&
-            (follow_up != nullptr || !hears_others(reader.claim, sample.meta.id.writer)))
+        if (reader.claim.is_autodisposed(sample.meta.id) &&
+            sample.meta.lifecycle == Lifecycle::data)
             sample.meta.lifecycle = Lifecycle::dispose;
         const HashForm form{sample.meta.key && facts_.sends_key_hashes(sample.meta.id.writer),
                             to_fastdds_3};

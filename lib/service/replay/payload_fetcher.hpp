@@ -29,7 +29,7 @@ class PayloadFetcher {
           follow_ups_(follow_ups),
           rate_(rate) {}
 
-    void request(MonoTime now);
+    void request(Now now);
     void on_read(store::SamplesRead& read, MonoTime now);
     // The answers to the reader's requests are dropped, even if the reader is matched again.
     void cancel(EntityId writer, const Guid& reader);

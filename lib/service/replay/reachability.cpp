@@ -29,7 +29,8 @@ Reachability::Step Reachability::step(
         Peer& peer = peers_.at(participant);
         if (peer.unanswered > 0 && *heard > peer.heard_before) {
             Answer& answer = result.answers.emplace_back(Answer{participant, {}});
-            if (peer.unanswered > probes_before_outage) answer.outage_since = peer.heard_before;
+            if (peer.unanswered > 1) answer.silent_since = peer.heard_before;
+            answer.was_unreachable = peer.unanswered > probes_before_outage;
             peer.unanswered = 0;
             peer.answered = *heard;
             peer.is_monitored = *heard < peer.until;
@@ -37,6 +38,8 @@ Reachability::Step Reachability::step(
         }
         if (peer.unanswered++ > 0) peer.missed = now;
         peer.heard_before = *heard;
+        if (peer.unanswered == probes_before_outage + 1)
+            result.outages.emplace_back(participant, *heard);
         result.probes.push_back(participant);
         due_.set(
             participant,

@@ -29,12 +29,15 @@ class Reachability {
 
     struct Answer {
         GuidPrefix participant;
-        // When it was last heard before it became unreachable. Nothing: it answered in time.
-        std::optional<MonoTime> outage_since;
+        // When it was last heard before it left a probe unanswered. Nothing: it answered at once.
+        std::optional<MonoTime> silent_since;
+        bool was_unreachable{false};
     };
     struct Step {
         std::vector<GuidPrefix> probes;
         std::vector<Answer> answers;
+        // The participants that have just become unreachable, and when they were last heard.
+        std::vector<std::pair<GuidPrefix, MonoTime>> outages;
     };
     // `last_heard` returns nothing for a participant that is gone.
     [[nodiscard]] Step step(

@@ -94,6 +94,16 @@ bool ReaderProgress::on_ordered(const DeliveryKey& key, const Guid& reader) {
     return true;
 }
 
+bool ReaderProgress::set_unconfirmed(const DeliveryKey& key,
+                                     const Guid& reader,
+                                     std::optional<Arrival> after) {
+    const Covered* covered = find(key, reader);
+    if (covered == nullptr || !covered->is_there()) return false;
+    std::optional<Arrival>& known = processes_.at(key).readers.at(reader).unconfirmed_after;
+    if (after && known) after = std::min(*after, *known);
+    return std::exchange(known, after) != after;
+}
+
 void ReaderProgress::set_missing(const DeliveryKey& key,
                                  const Guid& reader,
                                  std::vector<ArrivalRange> ranges) {

@@ -57,6 +57,9 @@ class ReaderProgress {
     // Set and clear Covered::unordered_after. on_ordered() returns whether it was set.
     void on_unordered(const DeliveryKey& key, const Guid& reader, Arrival after);
     bool on_ordered(const DeliveryKey& key, const Guid& reader);
+    // Sets Covered::unconfirmed_after of a present reader, which never rises until it is cleared.
+    // Returns whether it has changed.
+    bool set_unconfirmed(const DeliveryKey& key, const Guid& reader, std::optional<Arrival> after);
     void set_missing(const DeliveryKey& key, const Guid& reader, std::vector<ArrivalRange> ranges);
     void add_missing(const DeliveryKey& key, const Guid& reader, ArrivalRange range);
     // No reader of the replay writer has these samples, whenever it was present.

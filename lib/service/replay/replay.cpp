@@ -206,8 +206,18 @@ void Replay::tick_probes(Now now) {
     for (const Reachability::Answer& answer : step.answers) {
         for (const auto& [reader, key] : deliveries_.of_participant(answer.participant)) {
             Delivery& delivery = *deliveries_.find(key);
-            delivery.on_reader_answered(reader, answer.outage_since, now.mono);
-            if (answer.outage_since) deliveries_.wake(delivery);
+            // Another daemon drops duplicates, so the shortest outage is reason for a resend.
+            const bool was_cut_off =
+                answer.was_unreachable || delivery.readers().at(reader).is_daemon();
+            if (delivery.on_reader_answered(
+                    reader, was_cut_off ? answer.silent_since : std::nullopt, now.mono))
+                deliveries_.wake(delivery);
+        }
+    }
+    for (const auto& [participant, since] : step.outages) {
+        for (const auto& [reader, key] : deliveries_.of_participant(participant)) {
+            deliveries_.find(key)->on_reader_silent(reader, since);
+            deliveries_.wake(*deliveries_.find(key));
         }
     }
 }
@@ -224,7 +234,7 @@ void Replay::tick(Now now) {
             carry_out(delivery, action, now);
     }
     writers_.tick(now.mono);
-    fetcher_.request(now.mono);
+    fetcher_.request(now);
 }
 
 MonoTime Replay::next_deadline() const {

@@ -103,6 +103,8 @@ void PublisherTable::on_first_write(ServedGroup& group,
     life->second.first_write = now;
     changed_sources_.insert(writer.source);
     on_alive(group, writer, seen);
+    if (writer.source != writer.data.guid)
+        update(writer.source, [&](Publisher& publisher) { publisher.endpoint = writer.data.guid; });
     // One broadcaster's transforms say nothing about those of the others.
     if (is_static_transforms(group.meta.key.topic)) return;
     for (const Guid& source : group.authors) {
@@ -140,18 +142,17 @@ void PublisherTable::on_sample(const ServedGroup& group, const SampleMeta& meta,
     const std::string& topic = group.meta.key.topic;
     if (!is_static_transforms(topic)) return;
     const WriteOrder order{of(source).is_live() ? ++last_received_ : 0, meta.source_timestamp};
-    const std::vector<const PublisherLife*> lives = lives_on(group.meta.key);
     update(source, [&](Publisher& publisher) {
         for (const std::string& frame : placed_frames(payload)) {
-            const auto holders = std::ranges::count_if(lives, [&](const PublisherLife* life) {
-                return life->publisher.frames.contains(frame);
-            });
-            // A frame that only this publisher repeats needs no new record.
-            if (publisher.frames.contains(frame) ? holders > 1
-                                                 : publisher.frames.size() < max_transforms)
+            if (publisher.frames.contains(frame)) {
+                lives_.at(source).unrecorded_frames[frame] = publisher.with_clock(order);
+            } else if (publisher.frames.size() < max_transforms) {
                 publisher.frames[frame] = order;
+                lives_.at(source).unrecorded_frames.erase(frame);
+            }
         }
     });
+    record_contested_frames(group);
     changed_topics_.insert(topic);
 }
 
@@ -269,27 +270,45 @@ void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
     for (const Guid& source : succeeded) {
         context_.commands.emplace_back(store::PurgeSamples{0, group.handle, source, {}});
         group.authors.erase(source);
-        pass_frames_on(group, of(source));
+        pass_frames_on(group, life_of(source));
         forget(source);
+    }
+    if (!succeeded.empty()) record_contested_frames(group);
+}
+
+// A purged transform still outdates the older ones of other publishers, which must not be served
+// again. The successor takes its place.
+void PublisherTable::pass_frames_on(const ServedGroup& group, const PublisherLife& purged) {
+    auto frames = purged.unrecorded_frames;
+    for (const auto& [frame, order] : purged.publisher.frames)
+        frames.try_emplace(frame, purged.publisher.with_clock(order));
+    for (const ServedGroup* other : context_.groups.of_topic(group.meta.key.topic)) {
+        for (const Guid& source : other->authors) {
+            if (!lives_.contains(source) || !has_same_identity(purged.publisher, of(source)))
+                continue;
+            PublisherLife& successor = lives_.at(source);
+            for (const auto& frame : frames) {
+                if (!successor.publisher.frames.contains(frame.first) &&
+                    successor.unrecorded_frames.size() < 2 * max_transforms)
+                    successor.unrecorded_frames.insert(frame);
+            }
+        }
     }
 }
 
-// A purged transform has outdated those of other publishers, which must not be served again.
-void PublisherTable::pass_frames_on(const ServedGroup& group, const Publisher& purged) {
+// The other publisher's frame may come much later, from another host or daemon.
+void PublisherTable::record_contested_frames(const ServedGroup& group) {
     const std::vector<const PublisherLife*> lives = lives_on(group.meta.key);
-    auto frames = purged.frames;
-    std::erase_if(frames, [&](const auto& frame) {
-        return std::ranges::none_of(lives, [&](const PublisherLife* life) {
-            const auto theirs = life->publisher.order_of(frame.first);
-            return theirs && purged.order_of(frame.first)->is_newer_than(*theirs);
-        });
-    });
     for (const ServedGroup* other : context_.groups.of_topic(group.meta.key.topic)) {
         for (const Guid& source : other->authors) {
-            if (has_same_identity(purged, of(source)))
-                update(source, [&](Publisher& successor) {
-                    successor.frames.insert(frames.begin(), frames.end());
-                });
+            const auto life = lives_.find(source);
+            if (life == lives_.end()) continue;
+            const auto contested = take_contested_frames(life->second, lives);
+            if (contested.empty()) continue;
+            update(source, [&](Publisher& publisher) {
+                for (const auto& [frame, order] : contested)
+                    publisher.frames[frame] = {order.received, order.written};
+            });
         }
     }
 }

@@ -84,7 +84,8 @@ class PublisherTable {
     template <class Change>
     void update(const Guid& source, const Change& change);
     void settle(ServedGroup& group, std::vector<Guid>& probes);
-    void pass_frames_on(const ServedGroup& group, const Publisher& purged);
+    void pass_frames_on(const ServedGroup& group, const PublisherLife& purged);
+    void record_contested_frames(const ServedGroup& group);
     // The publishers of all groups with that topic, type and partitions.
     [[nodiscard]] std::vector<const PublisherLife*> lives_on(const GroupKey& key) const;
 

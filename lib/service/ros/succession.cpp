@@ -77,4 +77,19 @@ bool is_succeeded(const PublisherLife& earlier,
     });
 }
 
+std::map<std::string, WriteOrder> take_contested_frames(
+    PublisherLife& life, std::span<const PublisherLife* const> others) {
+    std::map<std::string, WriteOrder> contested;
+    for (const auto& frame : life.unrecorded_frames) {
+        const auto is_outdated = [&](const PublisherLife* other) {
+            const auto theirs = other->publisher.order_of(frame.first);
+            return other != &life && theirs && frame.second.is_newer_than(*theirs);
+        };
+        if (std::ranges::any_of(others, is_outdated)) contested.insert(frame);
+    }
+    std::erase_if(life.unrecorded_frames,
+                  [&](const auto& frame) { return contested.contains(frame.first); });
+    return contested;
+}
+
 }  // namespace durability::service

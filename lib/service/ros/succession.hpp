@@ -15,6 +15,9 @@ struct PublisherLife {
     MonoTime appeared{MonoTime::min()};
     MonoTime ended{MonoTime::min()};  // when an ended publisher was last heard
     std::optional<MonoTime> first_write{};
+    // Frames that it has repeated, or taken over from a purged predecessor. They enter its record
+    // when they outdate another publisher's.
+    std::map<std::string, WriteOrder> unrecorded_frames{};
 };
 
 // Whether both are the same node, or else the same program, on the same host.
@@ -30,5 +33,9 @@ struct PublisherLife {
 [[nodiscard]] bool is_successor(const PublisherLife& earlier,
                                 const PublisherLife& later,
                                 bool has_one_value);
+
+// Removes and returns the unrecorded frames of `life` that outdate a frame of one of `others`.
+[[nodiscard]] std::map<std::string, WriteOrder> take_contested_frames(
+    PublisherLife& life, std::span<const PublisherLife* const> others);
 
 }  // namespace durability::service

@@ -171,6 +171,7 @@ struct ReadSamples {
     GroupHandle group{0};
     std::vector<Arrival> arrivals;  // ascending
     std::size_t max_octets{std::numeric_limits<std::size_t>::max()};
+    std::optional<WallTime> now{};  // set: a sample whose LIFESPAN is over counts as not retained
 };
 // The writer is gone (disposed, or its lease ran out): its history is kept for the contract's
 // cleanup_delay. WriterRetired is reported when the expiry marker is on disk.

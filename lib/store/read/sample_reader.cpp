@@ -45,6 +45,15 @@ bool ends_lasting_value(const SegmentTable& segments,
     });
 }
 
+bool is_over(const SegmentTable& segments,
+             const Group& group,
+             const SampleIndex& index,
+             const SampleIndex::Entry& entry,
+             WallTime now) {
+    return is_expired(segments, group, entry, now) &&
+           !ends_lasting_value(segments, group, index, entry, now);
+}
+
 // How many of the arrivals asked for are answered; `wanted` are those that are retained.
 std::size_t fitting(const std::vector<Wanted>& wanted, const ReadSamples& command) {
     std::size_t all = 0;
@@ -139,6 +148,9 @@ SamplesRead SampleReader::read(const ReadSamples& command, Out& out) {
     Group& group = *groups_[command.group];
 
     std::vector<Wanted> wanted = find_wanted(group, command);
+    std::erase_if(wanted, [&](const Wanted& one) {
+        return command.now && is_over(segments_, group, *one.index, one.entry, *command.now);
+    });
     if (const std::size_t answered = fitting(wanted, command); answered < answer.samples.size()) {
         answer.samples.resize(answered);
         std::erase_if(wanted, [&](const Wanted& one) { return one.result >= answered; });
@@ -216,8 +228,7 @@ void SampleReader::add_listed(const Group& group,
     sample.source_timestamp = entry.source_timestamp;
     sample.payload_size = entry.payload_size;
     sample.lifecycle = static_cast<Lifecycle>(entry.flags & sample_flag::lifecycle_mask);
-    sample.is_expired = is_expired(segments_, group, entry, now) &&
-                        !ends_lasting_value(segments_, group, index, entry, now);
+    sample.is_expired = is_over(segments_, group, index, entry, now);
     if (entry.instance == SampleIndex::none) return;
     const InstanceKey& key = index.instance(entry.instance).key;
     sample.instance = group.meta.key.keyed ? number_of(key) : unkeyed_instance;

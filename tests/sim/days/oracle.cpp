@@ -47,8 +47,14 @@ bool is_latched_node(const EndpointLife& endpoint) {
 // The rules of crash cover or of kept topics, applied to one day.
 class DayRules {
   public:
-    DayRules(const Plan& plan, const Timeline& timeline, Rules rules)
-        : plan_(plan), timeline_(timeline), is_kept_(rules == Rules::keep) {}
+    DayRules(const Plan& plan,
+             const Timeline& timeline,
+             Rules rules,
+             std::set<std::string> unverified_orders = {})
+        : plan_(plan),
+          timeline_(timeline),
+          is_kept_(rules == Rules::keep),
+          unverified_orders_(std::move(unverified_orders)) {}
 
     // `received[index]` came from a daemon.
     [[nodiscard]] std::optional<Fault> check_extra(const EndpointLife& subscriber,
@@ -103,6 +109,7 @@ class DayRules {
             for (const Reception& earlier : received.first(index)) {
                 const std::uint32_t value = earlier.message.value;
                 if (!concerns(earlier) || published(value) <= published(part.value)) continue;
+                if (is_unverified(extra, value)) return Fault::unverified_order;
                 return could_see(extra.daemon.value_or(0), value, end) ? Fault::stale_end
                                                                        : Fault::unseen_end;
             }
@@ -202,6 +209,22 @@ class DayRules {
                 std::ranges::none_of(timeline_.link_down, hides));
     }
 
+    // Whether the daemon was cut off from the publisher of `older` from its first message until
+    // `newer` was published. It then cannot tell a delayed message from a clock that is behind.
+    [[nodiscard]] bool is_unverified(const Reception& older, std::size_t newer) const {
+        const std::size_t host = older.daemon.value_or(0);
+        const EndpointLife& writer =
+            timeline_.publishers[plan_.messages[older.message.value].publisher];
+        const auto hides = [&](const Period& outage) {
+            return Period{outage.from - time_to_record, outage.to + time_to_rediscover}.contains(
+                {published(writer.messages.front()), published(newer)});
+        };
+        return is_kept_ && unverified_orders_.contains("rt" + writer.topic) &&
+               writer.node.placement.host != host &&
+               (std::ranges::any_of(timeline_.link_down, hides) ||
+                std::ranges::any_of(timeline_.daemon_down[host], hides));
+    }
+
     [[nodiscard]] std::optional<Fault> check_order(const EndpointLife& subscriber,
                                                    const EndpointLife& publisher,
                                                    std::span<const Reception> received,
@@ -220,9 +243,13 @@ class DayRules {
                 fault = Fault::resent;
             }
             if (other >= index || published(message.value) <= written) continue;
-            if (could_see(received[index].daemon.value_or(0), message.value, received[index].at))
+            if (!could_see(received[index].daemon.value_or(0), message.value, received[index].at)) {
+                fault = Fault::unseen_newer;
+            } else if (is_unverified(received[index], message.value)) {
+                fault = Fault::unverified_order;
+            } else {
                 return Fault::outdated;
-            fault = Fault::unseen_newer;
+            }
         }
         return fault;
     }
@@ -290,6 +317,7 @@ class DayRules {
     const Plan& plan_;
     const Timeline& timeline_;
     bool is_kept_;
+    std::set<std::string> unverified_orders_;
 };
 
 std::optional<RosMessage> first_change(const std::vector<Reception>& without,
@@ -319,7 +347,7 @@ std::vector<DueValue> due_values(const Plan& plan, const Timeline& timeline, Rul
 
 std::vector<Finding> judge(const Plan& plan, const Trace& without, const Trace& with, Rules rules) {
     const Timeline timeline(plan, with.steps);
-    const DayRules day(plan, timeline, rules);
+    const DayRules day(plan, timeline, rules, with.unverified_orders);
     const bool have_tools_left = rules == Rules::keep && with.steps != without.steps;
     std::vector<Finding> findings;
     for (std::size_t subscriber = 0; subscriber < plan.subscribers.size(); ++subscriber) {

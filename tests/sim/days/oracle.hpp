@@ -40,7 +40,10 @@ enum class Fault : std::uint8_t {
     followed_up,    // a live publisher's value, sent again behind an older one of the daemon
     tool_left,      // as `changed`, but a waiting tool took the daemon for its subscriber
     unseen_newer,   // as `outdated`, but the newer value could not have reached the daemon
-    unseen_end      // as `stale_end`, but the newer value never reached the daemon
+    unseen_end,     // as `stale_end`, but the newer value never reached the daemon
+    // As either, but an outage hid the older value and its writer's clock from the daemon until it
+    // had the newer one, and the daemon has reported that.
+    unverified_order
 };
 [[nodiscard]] constexpr bool is_known_limit(Fault fault) {
     return fault > Fault::missing;

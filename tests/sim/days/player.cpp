@@ -35,6 +35,8 @@ class DayPlayer {
             if (step.action != Action::publish_when_matched) trace_.steps.push_back(step);
         }
         run_to(plan_.length);
+        for (std::size_t host = 0; host < host_count; ++host)
+            take_events(host);
         return std::move(trace_);
     }
 
@@ -94,9 +96,11 @@ class DayPlayer {
                 poll_for_subscriber(subject);
                 break;
             case Action::stop_daemon:
+                take_events(subject);
                 if (has_daemons_) world_.end_daemon(Ending::stopped, subject);
                 break;
             case Action::kill_daemon:
+                take_events(subject);
                 if (has_daemons_) world_.end_daemon(Ending::killed, subject);
                 break;
             case Action::start_daemon:
@@ -108,6 +112,14 @@ class DayPlayer {
             case Action::restore_link:
                 world_.network.host_link.is_up = true;
                 break;
+        }
+    }
+
+    void take_events(std::size_t host) {
+        if (!world_.has_daemon(host)) return;
+        for (const Event& event : world_.daemon(host).events()) {
+            if (event.kind == EventKind::OrderUnverified)
+                trace_.unverified_orders.insert(event.fields.front().second);
         }
     }
 

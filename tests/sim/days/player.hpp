@@ -4,6 +4,8 @@
 #include "sim/days/plan.hpp"
 
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 namespace durability::test::days {
@@ -20,6 +22,7 @@ struct Trace {
     // The steps as they happened: waiting tools publish and exit when they have a subscriber.
     std::vector<Step> steps;
     std::vector<std::vector<Reception>> received;  // by subscriber
+    std::set<std::string> unverified_orders{};     // the topics of OrderUnverified events
     friend bool operator==(const Trace&, const Trace&) = default;
 };
 

@@ -129,6 +129,8 @@ std::string_view fault_name(Fault fault) {
             return "across_outage";
         case Fault::resent:
             return "resent";
+        case Fault::unverified_order:
+            return "unverified_order";
         case Fault::unseen_newer:
             return "unseen_newer";
     }
