@@ -16,6 +16,7 @@ constexpr std::size_t most_named = 12;  // samples in a complaint
 struct Sample {
     std::uint32_t instance{0};
     std::uint32_t number{0};
+    bool is_replayed{false};
 };
 
 bool is_sample(const std::string& line) {
@@ -63,7 +64,13 @@ void judge_one(const std::vector<Sample>& had,
     Words twice;
     Words late;
     for (const Sample& sample : had) {
-        if (!once.insert(sample.number).second) {
+        // A follow-up can overtake the history of a writer that is slow to discover the reader.
+        const bool is_early =
+            sample.is_replayed && repeats_newest && ends_a_writer(written, had, sample) &&
+            std::any_of(&sample, had.data() + had.size(), [&](const Sample& later) {
+                return later.number == sample.number && !later.is_replayed;
+            });
+        if (is_early || !once.insert(sample.number).second) {
             ++verdict.twice;
             const bool is_follow_up = repeats_newest && ends_a_writer(written, had, sample);
             if (!is_follow_up && !may_overlap(written, sample.number))
@@ -133,7 +140,9 @@ Verdict judge(const Words& lines,
         if (line.find(" ok=1") == std::string::npos)
             verdict.flaw += fmt::format("{} had it damaged: {}\n", whose, line);
         if (reader >= had.size()) continue;
-        had[reader].push_back({number_behind(line, " id="), number_behind(line, " seq=")});
+        had[reader].push_back({number_behind(line, " id="),
+                               number_behind(line, " seq="),
+                               line.find(" pub=017f") != std::string::npos});
     }
     for (std::size_t i = 0; i < had.size(); ++i) {
         const std::string who = fmt::format("{}, reader {} ({})", whose, i, name(requested[i]));

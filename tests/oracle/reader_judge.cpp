@@ -189,13 +189,12 @@ class ReaderJudge {
                    model_.is_of_owner(one) != Answer::no;
         });
         if (!is_owed(owed) || is_replaced || (last && model_.expires(last->operation))) return;
+        // In a real reader of depth 1, the autodispose can replace the value before it is read.
+        if (record_.disposed && record_.disposed->contains(instance.first) &&
+            model_.is_autodisposed(*due) != Answer::no && (!last || reader_.depth == 1))
+            return;
         if (!last) {
-            // In a real reader of depth 1, the autodispose can replace the value before it is read.
-            const bool is_autodisposed = record_.disposed &&
-                                         record_.disposed->contains(instance.first) &&
-                                         model_.is_autodisposed(*due) != Answer::no;
-            if (model_.is_value(*due) && !is_autodisposed)
-                add(Flaw::absent, why_behind(owed, last), *due);
+            if (model_.is_value(*due)) add(Flaw::absent, why_behind(owed, last), *due);
         } else if (!ends_well(instance, *due, *last)) {
             add(Flaw::stale, why_behind(owed, last), *due);
         }

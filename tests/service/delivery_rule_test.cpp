@@ -366,9 +366,9 @@ TEST_CASE("the newest value is sent again if an older one may have followed it")
         reader.rule.kind = row.kind;
         const std::vector<store::ListedSample> stored{
             Stored(5, 1, 5), Stored(11, 2, 1), row.newest};
-        reader.doubts.push_back(std::make_shared<Doubts>(
-            Doubts{.sent = {{store::unkeyed_instance, reader.value_of(stored.front())}},
-                   .fences = {{writer(2), SequenceNumber{row.fence}}}}));
+        reader.risks.push_back(std::make_shared<OrderRisks>(
+            OrderRisks{.sent = {{store::unkeyed_instance, reader.value_of(stored.front())}},
+                       .fences = {{writer(2), SequenceNumber{row.fence}}}}));
         Decision decision;
         note_newer(stored, reader);
         decide(stored, reader, decision);
@@ -389,6 +389,20 @@ TEST_CASE("a log has no hole where a keyed writer has dropped samples inside its
     note_newer(stored, reader);
     decide(stored, reader, decision);
     CHECK(decision.owed == std::vector<ArrivalRange>{{2, 3}});
+}
+
+TEST_CASE("a writer's depth follows from one HEARTBEAT, and unstored numbers count against it") {
+    const auto range = [](std::int64_t first, std::int64_t last) {
+        return SequenceRange{SequenceNumber{first}, SequenceNumber{last}};
+    };
+    HeldSamples held({}, range(1, 2));
+    for (const auto& [instance, number] : std::vector<std::pair<std::uint64_t, std::int64_t>>{
+             {7, 1}, {8, 2}, {7, 3}, {8, 4}, {9, 6}})
+        held.note(instance, SequenceNumber{number});
+    CHECK(held.holds(range(1, 3), 8, SequenceNumber{2}));
+    CHECK_FALSE(held.holds(range(1, 4), 8, SequenceNumber{2}));
+    CHECK(held.holds(range(1, 4), 8, SequenceNumber{4}));
+    CHECK_FALSE(held.holds(range(1, 6), 8, SequenceNumber{4}));
 }
 
 TEST_CASE("a newer value has the last word") {

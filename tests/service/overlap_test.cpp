@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include <tuple>
 #include <vector>
 
 namespace overlap_test {
@@ -55,6 +56,24 @@ TEST_CASE("the overlap lasts as long as the evidence about the discovery require
         CAPTURE(row.what);
         CHECK(last_resent(row.evidence, row.is_between_hosts) == row.milliseconds);
     }
+}
+
+TEST_CASE("the overlap waits for the samples that its last answer names") {
+    Overlap overlap;
+    overlap.open(writer, {.source = writer, .since = start, .serves_history = false});
+    WriterEvidence evidence{.is_prompt = true};
+    const auto known = [&](const Guid&, MonoTime) { return evidence; };
+    REQUIRE(overlap.step(known, start) == std::vector{writer});
+    overlap.on_answer(writer, {SequenceNumber{1}, SequenceNumber{9}}, false, evidence.received);
+    std::ignore = overlap.take_dropped();
+    CHECK(overlap.step(known, start).empty());
+    CHECK(overlap.is_open());
+    evidence.received = SequenceNumber{9};
+    CHECK(overlap.step(known, overlap.next_deadline()).empty());
+    const Dropped dropped = overlap.take_dropped().at(writer);
+    CHECK(dropped.known_through.value == 0);
+    CHECK(dropped.after.last.value == 9);
+    CHECK_FALSE(overlap.is_open());
 }
 
 TEST_CASE("a writer that keeps what it has promised causes no overlap") {

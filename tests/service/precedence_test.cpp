@@ -281,6 +281,29 @@ TEST_CASE("a reader whose daemon is lost is taken over unless that had its time 
     CHECK(judged({lost}, at(40s), lost.rank.prefix).standing == Standing::ours);
 }
 
+TEST_CASE("a reader on this host is taken from a daemon that has been cut off since it came") {
+    PeerClaim owner = better();
+    owner.heard = at(-1s);
+    owner.is_farther = owner.is_silent = true;
+    CHECK(judged({owner}).standing == Standing::waiting);
+    CHECK(judged({owner}).probes == std::vector{owner.rank.prefix});
+    owner.is_unreachable = true;
+    CHECK(judged({owner}).standing == Standing::ours);
+    CHECK(judged({owner}).is_unknown_to_owner);
+    // A daemon that was heard may have served the reader.
+    owner.is_silent = false;
+    CHECK(judged({owner}).standing == Standing::waiting);
+}
+
+TEST_CASE("a daemon on the reader's host is asked whether it has taken the reader") {
+    PeerClaim local = worse();
+    local.is_nearer = local.is_silent = true;
+    CHECK(judged({local}).standing == Standing::waiting);
+    CHECK(judged({local}).probes == std::vector{local.rank.prefix});
+    local.is_unreachable = true;
+    CHECK(judged({local}).standing == Standing::ours);
+}
+
 TEST_CASE("after a start readers wait a little, since other daemons may not be known yet") {
     PrecedenceQuestion question;
     question.own = {1, own};

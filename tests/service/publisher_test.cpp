@@ -76,8 +76,14 @@ TEST_CASE("values of one clock are ordered by it, and others by reception") {
     WriteOrder first{2, Timestamp{10, 0}};
     WriteOrder second{1, Timestamp{11, 0}};
     CHECK(first.is_newer_than(second));
-    first.has_local_clock = second.has_local_clock = true;
+    first.clock = second.clock = WriterClock::local;
     CHECK(second.is_newer_than(first));
+    // A backlog of a synchronized writer, behind a value whose writer's clock is not ahead.
+    first.clock = WriterClock::synchronized;
+    second.clock = WriterClock::not_ahead;
+    CHECK(second.is_newer_than(first));
+    std::swap(first.clock, second.clock);
+    CHECK(first.is_newer_than(second));
 }
 
 }  // namespace publisher_test

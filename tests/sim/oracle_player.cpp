@@ -103,6 +103,7 @@ class ScenarioPlayer {
         world_.network.host_link.delay = scenario.link_delay;
         world_.config = config_of(scenario);
         if (scenario.is_secured) world_.daemon_credentials = enclaves.daemon;
+        world_.applications_describe_types = scenario.topic.keys > 0 && !scenario.is_secured;
         start_daemon();
         world_.run(1s);
         start_ = world_.now();
@@ -181,12 +182,9 @@ class ScenarioPlayer {
             const bool is_even = (publishers_.size() + subscribers_.size()) % 2 == 0;
             world_.application_credentials = is_even ? enclaves_.below : enclaves_.above;
         }
-        Application& process =
-            scenario_.network == oracle::Network::two_hosts
-                ? world_.start_application(vendor, Placement{endpoint.is_remote ? 1U : 0U})
-                : world_.start_application(vendor);
-        if (scenario_.topic.keys > 0 && !scenario_.is_secured) process.describe_types(world_.now());
-        return process;
+        return scenario_.network == oracle::Network::two_hosts
+                   ? world_.start_application(vendor, Placement{endpoint.is_remote ? 1U : 0U})
+                   : world_.start_application(vendor);
     }
 
     void start_writer(const oracle::Writer& writer) {

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 namespace oracle_test {
 
@@ -19,6 +20,10 @@ using oracle::Flaw;
 
 namespace {
 
+std::string faults_of(const oracle::Scenario& scenario, const Enclaves& enclaves) {
+    return oracle::faults(oracle::judge(scenario, play_scenario(scenario, enclaves)));
+}
+
 // Whether the tampering causes such a fault in a scenario that has none without it.
 bool is_caught(Flaw flaw, const Tampering& tampering) {
     const Enclaves enclaves;
@@ -27,9 +32,7 @@ bool is_caught(Flaw flaw, const Tampering& tampering) {
         const bool has_flaw = std::ranges::any_of(
             oracle::judge(scenario, play_scenario(scenario, enclaves, tampering)),
             [&](const oracle::Finding& one) { return one.flaw == flaw && one.is_fault(); });
-        if (has_flaw &&
-            oracle::faults(oracle::judge(scenario, play_scenario(scenario, enclaves))).empty())
-            return true;
+        if (has_flaw && faults_of(scenario, enclaves).empty()) return true;
     }
     return false;
 }
@@ -81,6 +84,29 @@ TEST_CASE("oracle: every reader and the store end as the model says", "[oracle][
     fmt::print("{}", tally.table());
 }
 
+TEST_CASE("oracle: rare situations beyond the usual seeds", "[oracle][rare]") {
+    const std::map<std::string_view, std::vector<std::uint64_t>> seeds{
+        {"the daemon restarts during discovery or an outage", {4020, 4140, 6033, 6276, 8125, 9393}},
+        {"the daemon restarts before a follow-up", {4821, 6311, 9517}},
+        {"a writer returns with its database to a reader that stayed", {5427}},
+        {"a reader starts while the daemon is down", {2268, 5718, 7791}},
+        {"a remembered writer returns late", {2765, 3934}},
+        {"a writer drops what it promised before the daemon decides", {4383, 4451, 7599, 8120}},
+        {"a keyed writer announces no depth", {3876, 4219}},
+        {"a sample expires before its writer's end is noticed", {8786, 8870, 8981}},
+        {"a weaker writer has a persistence GUID", {3966, 9482, 9962, 9987}},
+        {"a writer still holds an unregistered instance", {4077}},
+        {"an autodispose without a key follows another writer's value", {8041}},
+    };
+    const Enclaves enclaves;
+    for (const auto& [situation, some] : seeds) {
+        for (const std::uint64_t seed : some) {
+            INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);
+            CHECK(faults_of(oracle::generate(seed, oracle::Stage::simulator), enclaves).empty());
+        }
+    }
+}
+
 TEST_CASE("oracle: catches a daemon that drops disposes", "[oracle]") {
     CHECK(is_caught(Flaw::stale, dropping([](const SampleMeta& sample) {
                         return sample.lifecycle == Lifecycle::dispose;
@@ -106,6 +132,13 @@ TEST_CASE("oracle: catches a daemon that ignores ownership strength", "[oracle]"
                         auto* resume = std::get_if<store::ResumeWriter>(&command);
                         if (resume != nullptr && resume->qos)
                             resume->qos->ownership_strength = -resume->qos->ownership_strength;
+                    }}));
+}
+
+TEST_CASE("oracle: catches a daemon that ignores autodispose", "[oracle]") {
+    CHECK(is_caught(Flaw::stale, {.command = [](store::Command& command) {
+                        if (auto* gone = std::get_if<store::WriterGone>(&command))
+                            gone->disposes_after.reset();
                     }}));
 }
 

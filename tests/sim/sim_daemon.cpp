@@ -195,6 +195,8 @@ void SimDaemon::turn(Now now) {
     if (service_->twin() && !replacing_) replace_participants(now);
     if (farewell_due_ <= now.mono) take_leave();
     take_commands(now);
+    while (const auto event = events_.on_trace ? events_.next_event() : std::nullopt)
+        events_.on_trace(to_line(*event));
 }
 
 MonoTime SimDaemon::next_deadline() const {

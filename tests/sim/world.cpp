@@ -218,6 +218,7 @@ Application& World::start_application(VendorId vendor, std::uint32_t network_add
                                       now_,
                                       0,
                                       ParticipantChoice{.credentials = application_credentials});
+    if (applications_describe_types) process->application->describe_types(now_);
     locators_.push_back(own);
     processes_.push_back(std::move(process));
     turn_all();
@@ -258,6 +259,7 @@ Application& World::start_application(VendorId vendor, const Placement& placemen
                                       now_,
                                       0,
                                       choice);
+    if (applications_describe_types) process->application->describe_types(now_);
     locators_.push_back(Locator::udp_v4(host.address, port));
     processes_.push_back(std::move(process));
     turn_all();

@@ -65,6 +65,7 @@ class World {
 
     // --- DDS Security, for those that start from now on; null: off. Not with a Placement.
     CredentialsPtr daemon_credentials;
+    bool applications_describe_types{false};  // from their first announcement on
     CredentialsPtr application_credentials;
 
     // --- the daemon, or that of the given number

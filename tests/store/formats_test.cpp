@@ -142,7 +142,7 @@ TEST_CASE("a store of format 5 opens with its disposes, its loss and its reader'
     }
     CHECK(losses.all().at(table.meta.key).limit == "max_instances");
     CHECK(publishers.of(kept.back().writer).autodisposed_at.value == 3);
-    CHECK(publishers.of(kept.back().writer).is_synchronized);
+    CHECK(publishers.of(kept.back().writer).seen_clock == service::WriterClock::synchronized);
     CHECK(std::ranges::any_of(world.store->records(RecordKind::readers), [](const Record& record) {
         const auto process = service::decode_covered(record.key, record.value);
         return process && std::ranges::any_of(process->readers, [](const auto& reader) {

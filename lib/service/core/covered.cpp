@@ -17,6 +17,10 @@ void Covered::come(Arrival last) {
 void Covered::go(Arrival last) {
     is_begun = false;
     if (!is_there()) return;
+    if (const Arrival after = std::exchange(unconfirmed_after, {}).value_or(last); after < last) {
+        missing.push_back({after + 1, last});
+        miss_only(std::exchange(missing, {}));
+    }
     until = missing.empty() ? last : std::max(last, missing.back().last);
 }
 

@@ -12,12 +12,16 @@ namespace durability::service {
 bool WriteOrder::is_newer_than(const WriteOrder& other) const {
     if (!written.valid() || !other.written.valid() || written == other.written)
         return other.received < received;
+    const bool is_later = other.written < written;
+    const WriterClock of_earlier = is_later ? other.clock : clock;
+    const WriterClock of_later = is_later ? clock : other.clock;
     const bool by_clock =
-        received == 0 || other.received == 0 || (has_local_clock && other.has_local_clock) ||
-        (has_synchronized_clock && other.has_synchronized_clock &&
+        received == 0 || other.received == 0 ||
+        (of_earlier == WriterClock::local && of_later == WriterClock::local) ||
+        ((of_earlier == WriterClock::local || of_earlier == WriterClock::synchronized) &&
+         of_later != WriterClock::unknown &&
          std::chrono::abs(to_wall_time(written) - to_wall_time(other.written)) > clock_tolerance);
-    if (by_clock) return other.written < written;
-    return other.received < received;
+    return by_clock ? is_later : other.received < received;
 }
 
 bool WriteOrder::may_be_newer_than(const WriteOrder& other) const {
@@ -50,11 +54,12 @@ Buffer encode(const Publisher& publisher) {
         out.u32(order.written.fraction);
     }
     const bool has_endpoint = publisher.endpoint != Guid{};
-    const bool needs_format_5 = publisher.is_synchronized || publisher.autodisposed_at.value != 0 ||
+    const bool needs_format_5 = publisher.seen_clock != WriterClock::unknown ||
+                                publisher.autodisposed_at.value != 0 ||
                                 publisher.restarted_after != 0 || has_endpoint;
     if (needs_format_5 || publisher.vendor != vendor::unknown) out.u16(publisher.vendor.value);
     if (!needs_format_5) return value;
-    out.u8(publisher.is_synchronized ? 1 : 0);
+    out.u8(static_cast<std::uint8_t>(publisher.seen_clock));
     out.i64(publisher.autodisposed_at.value);
     if (publisher.restarted_after != 0 || has_endpoint) out.u64(publisher.restarted_after);
     if (!has_endpoint) return value;
@@ -82,7 +87,7 @@ std::optional<Publisher> decode_publisher(ByteView value) {
     }
     if (in.remaining() >= sizeof(VendorId)) publisher.vendor.value = in.u16();
     if (in.remaining() > 0) {
-        publisher.is_synchronized = in.u8() != 0;
+        publisher.seen_clock = static_cast<WriterClock>(in.u8());
         publisher.autodisposed_at.value = in.i64();
     }
     if (in.remaining() > 0) publisher.restarted_after = in.u64();
@@ -91,7 +96,8 @@ std::optional<Publisher> decode_publisher(ByteView value) {
         publisher.endpoint.entity.value = in.u32();
     }
     if (!in.ok() || !location || publisher.origin > Publisher::Origin::put ||
-        publisher.end > Publisher::End::crash || publisher.outdated_for > Publisher::Readers::all)
+        publisher.end > Publisher::End::crash || publisher.outdated_for > Publisher::Readers::all ||
+        publisher.seen_clock > WriterClock::not_ahead)
         return std::nullopt;
     publisher.location = std::move(*location);
     return publisher;

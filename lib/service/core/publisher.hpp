@@ -19,17 +19,25 @@ namespace durability::service {
 // Another host's clock counts as synchronized if a sample arrives within this of its timestamp.
 inline constexpr Duration clock_tolerance = std::chrono::milliseconds{100};
 
+// What is known of a writer's clock. The first three are stored.
+enum class WriterClock : std::uint8_t {
+    unknown = 0,
+    synchronized = 1,
+    not_ahead = 2,  // its samples arrived late: they were delayed, or it is behind
+    local = 3,      // this host's, since its last boot
+};
+
 // When a value was written.
 struct WriteOrder {
     // Grows with the order of reception. 0: the value is a copy, and its reception says nothing.
     std::uint64_t received{0};
     Timestamp written{invalid_timestamp};
-    bool has_local_clock{false};  // written on this host, since its last boot
-    bool has_synchronized_clock{false};
+    WriterClock clock{WriterClock::unknown};
 
-    // By source timestamp if one clock gave both, if synchronized clocks put them further apart
-    // than clock_tolerance, or if one value is a copy. Otherwise by reception, because the clocks
-    // of two hosts or two boots may disagree.
+    // By source timestamp if one clock gave both, or if one value is a copy. Also if they are
+    // further apart than clock_tolerance, the earlier one is from a synchronized clock, and the
+    // later one from a clock that is not ahead. Otherwise by reception, because the clocks of two
+    // hosts or two boots may disagree.
     [[nodiscard]] bool is_newer_than(const WriteOrder& other) const;
     // The same, or newer by source timestamp.
     [[nodiscard]] bool may_be_newer_than(const WriteOrder& other) const;
@@ -69,7 +77,7 @@ struct Publisher {
     std::map<std::string, WriteOrder> frames{};  // the child frames, on a tf_static topic
     // Set for a put, and for a Fast DDS writer whose GUID does not tell, as under DDS Security.
     VendorId vendor{vendor::unknown};
-    bool is_synchronized{false};  // see clock_tolerance
+    WriterClock seen_clock{WriterClock::unknown};  // by the arrival of its samples
     // The last number of a writer that was deleted with autodispose; 0 after any other end.
     SequenceNumber autodisposed_at{0};
     // Its samples up to this arrival are from before it last began its sequence numbers anew.
@@ -78,14 +86,12 @@ struct Publisher {
     Guid endpoint{};
 
     [[nodiscard]] bool is_live() const { return end == End::none; }
-    [[nodiscard]] bool has_local_clock() const {
-        return origin == Origin::discovered && location.is_local && !is_of_earlier_boot;
-    }
-    [[nodiscard]] bool has_synchronized_clock() const {
-        return has_local_clock() || (is_synchronized && !is_of_earlier_boot);
+    [[nodiscard]] WriterClock clock() const {
+        if (is_of_earlier_boot) return WriterClock::unknown;
+        return origin == Origin::discovered && location.is_local ? WriterClock::local : seen_clock;
     }
     [[nodiscard]] WriteOrder with_clock(const WriteOrder& order) const {
-        return {order.received, order.written, has_local_clock(), has_synchronized_clock()};
+        return {order.received, order.written, clock()};
     }
     // Nothing: the publisher has not published the frame.
     [[nodiscard]] std::optional<WriteOrder> order_of(const std::string& frame) const;

@@ -11,6 +11,7 @@
 #include "durability/config.hpp"
 #include "model/group.hpp"
 #include "service/core/coherent_sets.hpp"
+#include "service/core/publisher.hpp"
 #include "service/core/relayed_samples.hpp"
 #include "store/api/commands.hpp"
 
@@ -41,7 +42,7 @@ struct SourceWriter {
     bool has_written{false};           // in this run
     std::uint64_t samples{0};          // handed to the store in this run
     Timestamp first_written{};         // of the first of those
-    bool is_synchronized{false};       // see Publisher::is_synchronized
+    std::optional<WriterClock> clock;  // by their arrival
     bool is_order_reported{false};     // by OrderUnverified
     bool is_keyless{false};            // it sent samples of which only the type says the instance
     SequenceNumber last_unregister{};  // the greatest number of such an operation

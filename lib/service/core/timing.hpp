@@ -44,9 +44,11 @@ struct Timing {
     // For the endpoints of two participants that know each other to match and exchange a small
     // history, while both answer every probe. Loss; random_test.
     static constexpr Duration endpoint_discovery = Milliseconds{200};
-    // The same on one host: one round of probes, within late_reader_acknowledgement. Loss;
-    // oracle_test.
+    // The same on one host: one round of probes. Loss; oracle_test.
     static constexpr Duration local_discovery = Milliseconds{60};
+    // For a matched reader's first HEARTBEAT and NACK. Cyclone DDS drops samples until then, and
+    // takes up to 100 ms for each step. Loss; no_harm_test, with stock peers.
+    static constexpr Duration first_repair = Milliseconds{400};
     // A writer may take this many times as long as the daemon to discover a reader.
     static constexpr int discovery_margin = 8;
     // For a steady writer's next sample, which makes a resend of its last one needless.

@@ -151,16 +151,20 @@ Duration Recorder::clock_error(const ServedGroup& group,
     const Timestamp written = sample.meta.source_timestamp;
     if (!written.valid() || sample.meta.id.writer != source.source) return infinite_duration;
     const Duration delay = sample.received - to_wall_time(written);
-    if (std::chrono::abs(delay) <= clock_tolerance) {
-        if (!std::exchange(source.is_synchronized, true))
-            publishers_.on_synchronized(source.source);
-        return infinite_duration;
-    }
+    const bool is_in_time = std::chrono::abs(delay) <= clock_tolerance;
+    WriterClock seen = WriterClock::synchronized;
+    if (!is_in_time) seen = delay > Duration{} ? WriterClock::not_ahead : WriterClock::unknown;
+    // One timestamp in the future shows a clock that is ahead.
+    if (source.clock != seen &&
+        (!source.clock || is_in_time || source.clock == WriterClock::not_ahead))
+        publishers_.on_clock(source.source, source.clock.emplace(seen));
+    if (is_in_time) return infinite_duration;
     // An application may set timestamps of its own, so a local writer must also have been seen to
     // use the clock, unless the daemon is only just catching up with the topic.
     const bool is_catching_up =
         source.location.is_local && now < after(group.opened, Timing::periodic_repair);
-    if (delay < Duration{} || !(is_catching_up || publishers_.of(source.source).is_synchronized))
+    if (delay < Duration{} ||
+        !(is_catching_up || publishers_.of(source.source).seen_clock == WriterClock::synchronized))
         return infinite_duration;
     return source.location.is_local ? Duration{} : clock_tolerance;
 }

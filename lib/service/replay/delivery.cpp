@@ -52,9 +52,9 @@ bool may_be_matched(const LateReader& reader, const Covered& progress) {
 }
 
 // Applies the record of a reader that was served before. Returns what is in doubt by that record.
-std::optional<action::Doubt> recognize(LateReader& reader,
-                                       const Covered& known,
-                                       const ServedGroup& group) {
+std::optional<action::CheckOrder> recognize(LateReader& reader,
+                                            const Covered& known,
+                                            const ServedGroup& group) {
     reader.entry = known.is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
     if (may_be_matched(reader, known)) reader.types_may_differ = false;
     reader.has_replay = true;
@@ -65,7 +65,7 @@ std::optional<action::Doubt> recognize(LateReader& reader,
     reader.unconfirmed_after = known.unconfirmed_after;
     if (!known.unordered_after) return std::nullopt;
     reader.is_checked = false;
-    return action::Doubt{.reader = reader.data.guid, .unknown_after = *known.unordered_after};
+    return action::CheckOrder{.reader = reader.data.guid, .unknown_after = *known.unordered_after};
 }
 
 }  // namespace
@@ -141,13 +141,15 @@ void Delivery::add_reader(LateReader added, Now now) {
     }
     const Covered* known = progress_.find(key_, guid);
     if (known != nullptr) {
-        if (auto doubt = recognize(reader, *known, group_))
-            actions_.emplace_back(std::move(*doubt));
+        if (auto check = recognize(reader, *known, group_))
+            actions_.emplace_back(std::move(*check));
     }
     // The writers of the last run may have served the reader while the daemon was down.
     if (reader.unconfirmed_after || (known == nullptr && reader.precedes_daemon)) {
-        for (const Guid& source : live_sources(group_))
-            reader.handover.add_contender(source, after(now.mono, Timing::periodic_repair));
+        for (const Guid& source : live_sources(group_)) {
+            if (facts_.standing(group_, source, reader).is_heard)
+                reader.handover.add_contender(source, after(now.mono, Timing::periodic_repair));
+        }
     }
     for (const auto& [id, writer] : group_.writers)
         open_gap(reader, writer, now.mono);
@@ -201,7 +203,8 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
                 resend(reader.data.guid, source);
         }
         if (has_several_sources(reader))
-            actions_.emplace_back(action::Doubt{.reader = reader.data.guid, .unknown_after = 0});
+            actions_.emplace_back(
+                action::CheckOrder{.reader = reader.data.guid, .unknown_after = 0});
     }
     reader.location = announced.location;
     // A daemon that restarts within its lease has missed at most the samples of that time.
@@ -223,25 +226,30 @@ void Delivery::on_delivered(const Guid& reader, bool is_checked) {
     late.is_checked = is_checked;
     progress_.set_missing(key_, reader, late.tail());
     if (!late.is_open()) enter(late, State::done, "the reader has acknowledged everything");
-    note_doubts(late);
+    record_pending(late);
     progress_.save(key_);
 }
 
 void Delivery::on_checked(const Guid& reader,
-                          std::shared_ptr<const Doubts> doubts,
+                          std::shared_ptr<const OrderRisks> risks,
                           bool is_checked) {
     LateReader& late = readers_.at(reader);
     late.is_checked = is_checked;
-    // A reader that gets nothing, or may never be served, would collect doubts without end.
-    if (doubts && late.reason.empty() && !late.types_may_differ)
-        late.doubts.push_back(std::move(doubts));
+    // A reader that gets nothing, or may never be served, would collect risks without end.
+    if (risks && late.reason.empty() && !late.types_may_differ)
+        late.risks.push_back(std::move(risks));
 }
 
-bool Delivery::note_doubts(const LateReader& reader) {
+bool Delivery::record_pending(const LateReader& reader) {
     const Guid& guid = reader.data.guid;
     const bool is_settled = reader.state == State::done && reader.is_checked &&
-                            reader.doubts.empty() && !reader.unconfirmed_after;
-    const bool has_changed = is_settled && progress_.on_ordered(key_, guid);
+                            reader.risks.empty() && !reader.unconfirmed_after;
+    bool has_changed = is_settled && progress_.on_ordered(key_, guid);
+    // These wait for the end of a round, while the group that caused them may be settled.
+    for (const auto& risks : reader.risks) {
+        if (reader.has_decided && progress_.on_unordered(key_, guid, risks->unordered_after()))
+            has_changed = true;
+    }
     if (is_crash_cover(group_) || reader.is_daemon()) return has_changed;
     std::optional<Arrival> after;
     if (const auto since = reader.handover.unconfirmed_since())

@@ -32,8 +32,8 @@ class Delivery {
     bool on_known_by(const Guid& reader, bool has_matched);
     // `is_checked`: the reader's FollowUp is idle.
     void on_delivered(const Guid& reader, bool is_checked);
-    // A check of the reader's FollowUp has ended, and has left these doubts, if any.
-    void on_checked(const Guid& reader, std::shared_ptr<const Doubts> doubts, bool is_checked);
+    // A check of the reader's FollowUp has ended, and has left these risks, if any.
+    void on_checked(const Guid& reader, std::shared_ptr<const OrderRisks> risks, bool is_checked);
     void on_reader_silent(const Guid& reader, MonoTime since);
     // False: nothing was waiting for the answer.
     bool on_reader_answered(const Guid& reader, std::optional<MonoTime> outage_since, MonoTime now);
@@ -82,7 +82,7 @@ class Delivery {
     void refuse(LateReader& reader, std::string_view reason, std::string_view cure, Now now);
     // Keeps in the reader's record what the next run of the daemon has to make up for, if this one
     // ends now. True: the record has changed.
-    bool note_doubts(const LateReader& reader);
+    bool record_pending(const LateReader& reader);
     // Whether the histories of several writers can leave the reader with an older value that
     // the daemon corrects. Crash cover does not.
     [[nodiscard]] bool has_several_sources(const LateReader& reader) const;

@@ -83,7 +83,7 @@ struct StartHold {
 struct TakeParticipant {  // from the daemon that has precedence
     GuidPrefix participant;
 };
-struct Doubt {  // see Doubts
+struct CheckOrder {  // see OrderRisks
     Guid reader;
     std::set<Guid> contenders{};
     Arrival unknown_after{store::max_arrival};
@@ -113,7 +113,7 @@ using DeliveryAction = std::variant<ProbeWriter,
                                     action::Monitor,
                                     action::StartHold,
                                     action::TakeParticipant,
-                                    action::Doubt,
+                                    action::CheckOrder,
                                     action::Prepare,
                                     action::Begin,
                                     action::Resume,

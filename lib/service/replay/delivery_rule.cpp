@@ -110,19 +110,19 @@ bool contends(const Guid& contender,
     });
 }
 
-bool concerns(const Doubts& doubts, const store::ListedSample& sample, const Claim& claim) {
+bool concerns(const OrderRisks& risks, const store::ListedSample& sample, const Claim& claim) {
     const OrderedValue value = claim.value_of(sample);
-    if (doubts.is_behind_fence(value.id)) return false;
-    if (sample.arrival > doubts.unknown_after || doubts.overtaken.contains(sample.id.writer))
+    if (risks.is_behind_fence(value.id)) return false;
+    if (sample.arrival > risks.unknown_after || risks.overtaken.contains(sample.id.writer))
         return claim.rule.kind != OrderingRule::Kind::log ||
                claim.last_word.has(sample.instance, [&](const OrderedValue& other) {
                    return value.is_dispose || other.is_dispose;
                });
-    const auto last = doubts.sent.find(claim.rule.series_of(sample.instance, sample.id.writer));
-    if (last != doubts.sent.end() &&
+    const auto last = risks.sent.find(claim.rule.series_of(sample.instance, sample.id.writer));
+    if (last != risks.sent.end() &&
         claim.rule.needs_repeat(value, ranked(last->second, last->second.replayed_as, claim)))
         return true;
-    return std::ranges::any_of(doubts.contenders, [&](const Guid& contender) {
+    return std::ranges::any_of(risks.contenders, [&](const Guid& contender) {
         return contends(contender, sample.instance, value, claim);
     });
 }
@@ -206,15 +206,13 @@ bool Claim::is_missing(const store::ListedSample& sample) const {
 
 OrderedValue Claim::value_of(const store::ListedSample& sample) const {
     const SourceStanding source = standing(sample.id.writer);
-    const OrderedValue value{.id = sample.id,
-                             .order = {source.is_copy ? 0 : sample.arrival,
-                                       sample.source_timestamp,
-                                       source.has_local_clock,
-                                       source.has_synchronized_clock},
-                             .is_live = source.is_live,
-                             .is_dispose = sample.lifecycle != Lifecycle::data ||
-                                           sample.id.number == source.autodisposed_at,
-                             .is_observed = source.is_observed};
+    const OrderedValue value{
+        .id = sample.id,
+        .order = {source.is_copy ? 0 : sample.arrival, sample.source_timestamp, source.clock},
+        .is_live = source.is_live,
+        .is_dispose =
+            sample.lifecycle != Lifecycle::data || sample.id.number == source.autodisposed_at,
+        .is_observed = source.is_observed};
     return source.restarted_after == 0 ? value : ranked(value, sample.arrival, *this);
 }
 
@@ -229,18 +227,18 @@ bool Claim::is_outdated(const store::ListedSample& sample, bool comes_last) cons
 }
 
 bool Claim::is_follow_up(const store::ListedSample& sample) const {
-    if (doubts.empty() || sample.instance == 0) return false;
+    if (risks.empty() || sample.instance == 0) return false;
     const SourceStanding source = standing(sample.id.writer);
     return is_value(sample, source) && !has_unrecorded_writer &&
            (source.is_heard ||
             !(source.is_withheld || (source.is_observed && !replaces_kept(sample, *this)))) &&
            !last_word.outdates(rule, sample.instance, value_of(sample), store::max_arrival) &&
-           std::ranges::any_of(doubts,
+           std::ranges::any_of(risks,
                                [&](const auto& one) { return concerns(*one, sample, *this); });
 }
 
 bool Claim::depends_on_later() const {
-    if (!doubts.empty() || !held.empty()) return true;
+    if (!risks.empty() || !held.empty()) return true;
     return rule.drops_older() && (sources.size() > 1 || has_rival_groups || has_other_input);
 }
 
@@ -254,7 +252,7 @@ void note_newer(std::span<const store::ListedSample> retained, Claim& claim, boo
         const auto held = claim.held.find(sample.id.writer);
         if (is_own && held != claim.held.end() && !precedes_restart(sample, claim))
             held->second.note(sample.instance, sample.id.number);
-        if (notes_all && claim.doubts.empty()) continue;
+        if (notes_all && claim.risks.empty()) continue;
         const SourceStanding source = claim.standing(sample.id.writer);
         if (is_value(sample, source) &&
             (notes_all || !is_own || may_come_first(sample, source, claim)))
@@ -275,7 +273,7 @@ void decide(std::span<const store::ListedSample> retained, Claim& claim, Decisio
         } else if (decision.has_history && !claim.rule.drops_older()) {
             decision.unordered_after = std::min(decision.unordered_after, sample.arrival - 1);
         }
-        if (verdict == Verdict::owed || !claim.is_supplement)
+        if (verdict == Verdict::owed || !claim.is_resend_only)
             ++decision.counts[static_cast<std::size_t>(verdict)];
         if (verdict == Verdict::withheld && !claim.living.contains(sample.id.writer))
             decision.withheld.try_emplace(sample.id.writer, sample.arrival - 1);

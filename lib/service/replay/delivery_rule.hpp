@@ -64,11 +64,10 @@ struct LivingShare {
 // The writer of stored samples, as it concerns one reader.
 struct SourceStanding {
     bool is_live{false};
-    bool is_copy{false};          // its samples came from a router or another daemon
-    bool is_foreign{false};       // see Verdict
-    bool is_withheld{false};      // likewise
-    bool has_local_clock{false};  // see WriteOrder
-    bool has_synchronized_clock{false};
+    bool is_copy{false};      // its samples came from a router or another daemon
+    bool is_foreign{false};   // see Verdict
+    bool is_withheld{false};  // likewise
+    WriterClock clock{WriterClock::unknown};
     bool is_observed{false};    // see rules/observed_groups.hpp
     bool has_successor{false};  // see PublisherTable::has_successor()
     bool is_heard{false};       // it was there at the same time as the reader
@@ -89,7 +88,7 @@ struct Claim {
     // What live writers dropped from their histories before the reader need have matched them.
     std::map<Guid, Dropped> dropped;
     // The newest values that these concern are sent again.
-    std::vector<std::shared_ptr<const Doubts>> doubts;
+    std::vector<std::shared_ptr<const OrderRisks>> risks;
     // Writers whose samples behind that arrival were withheld, and are served now.
     std::map<Guid, Arrival> released;
     std::map<Guid, SourceStanding> sources;  // of the whole topic
@@ -105,10 +104,10 @@ struct Claim {
     bool has_unrecorded_writer{false};
     // The reader may have samples from their writers, or from an earlier decision.
     bool has_other_input{false};
-    // Only `dropped` and `doubts` add to an earlier decision, whose counts stay.
-    bool is_supplement{false};
+    // Only `dropped` and `risks` add to an earlier decision, whose counts stay.
+    bool is_resend_only{false};
     Arrival heard_after{0};         // see SourceStanding, for the sources that are heard
-    std::uint64_t samples_seen{0};  // see Doubts
+    std::uint64_t samples_seen{0};  // see OrderRisks
 
     [[nodiscard]] SourceStanding standing(const Guid& source) const;
     [[nodiscard]] OrderedValue value_of(const store::ListedSample& sample) const;
@@ -121,13 +120,13 @@ struct Claim {
     // By `last_word`. `comes_last`: the sample is sent behind those that arrived later.
     [[nodiscard]] bool is_outdated(const store::ListedSample& sample,
                                    bool comes_last = false) const;
-    // Whether the sample is the newest of its instance, and one of `doubts` concerns it.
+    // Whether the sample is the newest of its instance, and one of `risks` concerns it.
     [[nodiscard]] bool is_follow_up(const store::ListedSample& sample) const;
     // A verdict can depend on samples that arrived later. The history is looked through then, with
     // note_newer(), before any of it is decided on; both page by page.
     [[nodiscard]] bool depends_on_later() const;
 };
-// Without regard to `doubts`.
+// Without regard to `risks`.
 [[nodiscard]] Verdict judge(const store::ListedSample& sample, const Claim& claim);
 
 struct Decision {
@@ -136,7 +135,7 @@ struct Decision {
     // has.
     std::map<Guid, std::vector<ArrivalRange>> promised;
     std::vector<ArrivalRange> deferred;
-    std::vector<ArrivalRange> follow_ups;  // of `owed`, what is sent only for Claim::doubts
+    std::vector<ArrivalRange> follow_ups;  // of `owed`, what is sent only for Claim::risks
     std::array<std::uint64_t, verdict_count> counts{};  // by Verdict, for `explain`
     std::uint64_t resent{0};           // of `owed`, samples that the reader may have
     std::uint64_t promised_octets{0};  // payloads of `promised`

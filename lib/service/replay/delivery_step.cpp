@@ -46,7 +46,7 @@ MonoTime Delivery::step(Now now) {
         step_writers(reader, now.mono);
         due = std::min(due, monitor(reader, now.mono));
         if (reader.state == State::done && reader.wants_history()) reopen(reader, now.mono);
-        if (note_doubts(reader)) progress_.save(key_);
+        if (record_pending(reader)) progress_.save(key_);
     }
     if (ticket_ == 0) due = std::min(due, start_ready(now));
     if (ticket_ == 0 && std::ranges::none_of(readers_in(State::monitoring), blocks_siblings))
@@ -71,7 +71,7 @@ void Delivery::step_writers(LateReader& reader, MonoTime now) {
                   [this](const Guid& source) { return !group_.authors.contains(source); });
     if (contenders.empty() || !has_several_sources(reader)) return;
     reader.is_checked = false;
-    actions_.emplace_back(action::Doubt{reader.data.guid, std::move(contenders)});
+    actions_.emplace_back(action::CheckOrder{reader.data.guid, std::move(contenders)});
 }
 
 // Ends the open part of the reader's history once its live writers have delivered or ended.
@@ -126,14 +126,14 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
         return !facts_.standing(group_, entry.first, reader).is_withheld;
     });
     const auto unconfirmed_after = std::exchange(reader.unconfirmed_after, std::nullopt);
-    const bool is_supplement =
+    const bool is_resend_only =
         !was_away && !is_released && !unconfirmed_after && reader.handover.resends().empty();
-    if (is_supplement && !reader.reason.empty()) std::ignore = reader.overlap.take_dropped();
-    if (is_supplement && !reader.overlap.has_dropped() && reader.doubts.empty()) return;
+    if (is_resend_only && !reader.reason.empty()) std::ignore = reader.overlap.take_dropped();
+    if (is_resend_only && !reader.overlap.has_dropped() && reader.risks.empty()) return;
     progress_.on_present(key_, guid, 0);
     progress_.add_missing(key_, guid, missed);
     std::string_view reason = reader.handover.resends().reason;
-    if (is_supplement) reason = reader.doubts.empty() ? resend_after_drop : resend_after_reordering;
+    if (is_resend_only) reason = reader.risks.empty() ? resend_after_drop : resend_after_reordering;
     if (unconfirmed_after) reason = reader.resend_reason = resend_after_restart;
     if (is_released) reason = "withheld samples are served now";
     if (was_away)
@@ -141,9 +141,9 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
             reader.is_daemon() ? "the other daemon has restarted" : "the reader was found late";
     enter(reader, State::waiting, reason);
     begin_waiting(reader,
-                  !is_supplement && (was_away || unconfirmed_after || newest_value_wins(group_)),
+                  !is_resend_only && (was_away || unconfirmed_after || newest_value_wins(group_)),
                   now);
-    reader.claim.is_supplement = is_supplement;
+    reader.claim.is_resend_only = is_resend_only;
     if (!unconfirmed_after) return;
     for (const Guid& source : group_.authors)
         reader.claim.doubted[source] = *unconfirmed_after;
@@ -176,7 +176,7 @@ bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
     progress_.save(key_);
     reader.left_until = MonoTime::min();
     reader.handover.take_resends();
-    reader.doubts.clear();
+    reader.risks.clear();
     serve_nothing(reader, std::exchange(reader.reason, {}));
     return true;
 }
@@ -205,7 +205,7 @@ Circumstances Delivery::circumstances(const LateReader& reader) const {
         result.announcement_until = after(reader.appeared, Timing::server_relay);
     result.history_ends = known != nullptr && known->is_there();
     result.other_service_until = reader.left_until;
-    if (reader.claim.is_supplement && reader.handover.resends().empty()) return result;
+    if (reader.claim.is_resend_only && reader.handover.resends().empty()) return result;
     result.publisher_until = facts_.hold_until(group_, reader);
     result.company_until = reader.siblings_until;
     result.returning_until = facts_.returning_until(group_);
@@ -276,11 +276,11 @@ void Delivery::start_deciding(LateReader& reader) {
     claim.heard_after = reader.entry == LateReader::Entry::returned
                             ? 0
                             : progress_.arrival_at(reader.present_since);
-    claim.is_supplement = claim.is_supplement && reader.handover.resends().empty();
-    if (!claim.is_supplement) claim.released.merge(std::exchange(reader.withheld, {}));
+    claim.is_resend_only = claim.is_resend_only && reader.handover.resends().empty();
+    if (!claim.is_resend_only) claim.released.merge(std::exchange(reader.withheld, {}));
     // The first round after a restart reuses sequence numbers, under which no duplicate arrives.
-    if (reader.has_decided || claim.is_supplement || reader.entry != LateReader::Entry::stayed)
-        std::ranges::move(std::exchange(reader.doubts, {}), std::back_inserter(claim.doubts));
+    if (reader.has_decided || claim.is_resend_only || reader.entry != LateReader::Entry::stayed)
+        std::ranges::move(std::exchange(reader.risks, {}), std::back_inserter(claim.risks));
     Arrival first_dropped = reader.first_live;
     for (const auto& [source, dropped] : reader.overlap.take_dropped()) {
         claim.dropped.try_emplace(source, dropped).first->second.after = dropped.after;
@@ -295,7 +295,7 @@ void Delivery::start_deciding(LateReader& reader) {
         claim.doubted.try_emplace(source, std::max(progress_.arrival_at(since), reader.matched_at));
     search_->add(reader, facts_, first_dropped);
     const Decision earlier = std::exchange(reader.decision, {});
-    if (claim.is_supplement) reader.decision.counts = earlier.counts;
+    if (claim.is_resend_only) reader.decision.counts = earlier.counts;
     std::string reason;
     for (const auto& [source, share] : claim.living) {
         reason += fmt::format("{}writer {} sends from {} on",
@@ -324,16 +324,16 @@ void Delivery::end_deciding(LateReader& reader) {
     reader.has_decided = true;
     reader.withheld.merge(decision.withheld);
     reader.first_live = std::min(reader.first_live, decision.first_live);
-    reader.claim.doubts.clear();
+    reader.claim.risks.clear();
     reader.claim.held.clear();
     count_resent(group_, reader, decision.resent);
     if (!decision.follow_ups.empty()) reader.resend_reason = resend_after_reordering;
-    if (!reader.rule.drops_older() && !reader.claim.is_supplement)
+    if (!reader.rule.drops_older() && !reader.claim.is_resend_only)
         decision.unordered_after = std::min(decision.unordered_after, reader.matched_at);
     State next = State::decided;
     // A HEARTBEAT would end the reader's history, so none is sent while it may be empty.
     if (decision.owed.empty() && reader.is_open()) next = State::monitoring;
-    if (decision.owed.empty() && reader.claim.is_supplement && !reader.is_open())
+    if (decision.owed.empty() && reader.claim.is_resend_only && !reader.is_open())
         next = State::done;
     enter(reader, next, summary_of(decision));
 }

@@ -198,20 +198,22 @@ std::optional<Overlap::Window> DomainFacts::overlap_window(const SourceWriter& w
     const auto status = from_.writers.status(writer.data.guid);
     if (!range || !gap || !status || have_stayed_matched(writer, reader)) return std::nullopt;
     const bool drops_needed = !reader.rule.drops_older() && depth_of(writer.data);
-    if (range->serves_history && !drops_needed &&
-        !discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability))
-        return std::nullopt;
-    const bool is_between_hosts = gap->is_between_hosts;
-    Overlap::Window window{
-        .source = writer.source,
-        .since = gap->since,
-        .if_prompt = is_between_hosts ? Timing::endpoint_discovery : Timing::local_discovery,
-        .otherwise = gap->until - gap->since,
-        .is_between_hosts = is_between_hosts,
-        .serves_history = range->serves_history,
-        .drops_inside = drops_needed && writer.data.guid.entity.is_keyed(),
-        .known_through = status->committed};
-    return window;
+    // A writer that forgets acknowledged samples does not wait for a new reader's request.
+    const bool serves_history =
+        range->serves_history &&
+        !discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability);
+    if (serves_history && !drops_needed) return std::nullopt;
+    Duration if_prompt =
+        gap->is_between_hosts ? Timing::endpoint_discovery : Timing::local_discovery;
+    if (drops_needed) if_prompt += Timing::first_repair;
+    return Overlap::Window{.source = writer.source,
+                           .since = gap->since,
+                           .if_prompt = if_prompt,
+                           .otherwise = std::max(gap->until - gap->since, if_prompt),
+                           .is_between_hosts = gap->is_between_hosts,
+                           .serves_history = serves_history,
+                           .drops_inside = drops_needed && writer.data.guid.entity.is_keyed(),
+                           .known_through = status->committed};
 }
 
 // A participant answers a new one at once, but a new Fast DDS participant may not be listening yet.
@@ -341,8 +343,7 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
     SourceStanding result;
     result.is_live = publisher.is_live() && (group.has_writer_of(source) || is_crash_cover(group));
     result.is_copy = publisher.origin == Publisher::Origin::copied;
-    result.has_local_clock = publisher.has_local_clock();
-    result.has_synchronized_clock = publisher.has_synchronized_clock();
+    result.clock = publisher.clock();
     result.restarted_after = publisher.restarted_after;
     // Fast DDS drops the data of a sample that also disposes.
     if (!group.meta.key.keyed && reader.data.vendor != vendor::eprosima && !reader.is_daemon())

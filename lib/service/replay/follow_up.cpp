@@ -14,9 +14,14 @@ bool is_reached(const FollowUp::Fence& fence, const WriterEvidence& known) {
 
 }  // namespace
 
-bool Doubts::is_behind_fence(const SampleId& id) const {
+bool OrderRisks::is_behind_fence(const SampleId& id) const {
     const auto fence = fences.find(id.writer);
     return fence != fences.end() && id.number > fence->second;
+}
+
+Arrival OrderRisks::unordered_after() const {
+    if (sent.empty() && contenders.empty() && overtaken.empty()) return unknown_after;
+    return std::min(unknown_after, std::max(from, Arrival{1}) - 1);
 }
 
 void FollowUp::on_sent(const OrderingRule& rule,
@@ -28,7 +33,7 @@ void FollowUp::on_sent(const OrderingRule& rule,
     if (const auto last = pending_.sent.find(series); last != pending_.sent.end()) {
         pending_.is_likely = pending_.is_likely || rule.needs_repeat(last->second, value);
         last->second = value;
-    } else if (pending_.sent.size() < Doubts::most_sent) {
+    } else if (pending_.sent.size() < OrderRisks::most_sent) {
         pending_.sent.emplace(series, value);
     } else {
         pending_.unknown_after = std::min(pending_.unknown_after, unknown_after);
@@ -70,19 +75,19 @@ bool FollowUp::has_later_sample(const Handover::Evidence& evidence) const {
     });
 }
 
-Doubts FollowUp::end_check(const Handover::Evidence& evidence) {
-    Doubts doubts = std::exchange(checked_, std::nullopt).value_or(Doubts{});
+OrderRisks FollowUp::end_check(const Handover::Evidence& evidence) {
+    OrderRisks risks = std::exchange(checked_, std::nullopt).value_or(OrderRisks{});
     for (const auto& [writer, fence] : std::exchange(fences_, {})) {
-        if (fence.last) doubts.fences[fence.source] = *fence.last;
+        if (fence.last) risks.fences[fence.source] = *fence.last;
         if (!is_reached(fence, evidence(writer, probed_))) silent_.insert(writer);
     }
     // The next check covers the instances of which the daemon has sent more since.
     for (const auto& [series, value] : pending_.sent) {
-        if (doubts.sent.erase(series) == 0) continue;
-        pending_.from = std::min(pending_.from, doubts.from);
+        if (risks.sent.erase(series) == 0) continue;
+        pending_.from = std::min(pending_.from, risks.from);
         pending_.is_likely = true;
     }
-    return doubts;
+    return risks;
 }
 
 }  // namespace durability::service

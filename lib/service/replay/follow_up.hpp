@@ -19,7 +19,7 @@
 namespace durability::service {
 
 // The reasons to doubt that the reader got the newest value of an instance last.
-struct Doubts {
+struct OrderRisks {
     // Further instances are covered by `unknown_after`, which costs duplicates instead of memory.
     static constexpr std::size_t most_sent = 4'096;
     // The last value that the daemon sent, by OrderingRule::series_of().
@@ -32,13 +32,15 @@ struct Doubts {
     Arrival unknown_after{store::max_arrival};
     Arrival from{store::max_arrival};  // no earlier arrival is in doubt
     // The topic's ServedGroup::samples_taken before the first value was chosen. Unless that has
-    // changed, only `is_likely` doubts need a look into the store.
+    // changed, only `is_likely` risks need a look into the store.
     std::optional<std::uint64_t> samples_seen{};
     bool is_likely{false};
     std::map<Guid, SequenceNumber> fences{};  // by source; an ended one has none
 
     [[nodiscard]] bool empty() const { return from == store::max_arrival; }
     [[nodiscard]] bool is_behind_fence(const SampleId& id) const;
+    // All risks as one `unknown_after`, for the reader's record.
+    [[nodiscard]] Arrival unordered_after() const;
 };
 
 class FollowUp {
@@ -54,8 +56,8 @@ class FollowUp {
                  std::uint64_t instance,
                  const OrderedValue& value,
                  Arrival unknown_after);
-    // The doubts for the next check.
-    [[nodiscard]] Doubts& pending() { return pending_; }
+    // The risks for the next check.
+    [[nodiscard]] OrderRisks& pending() { return pending_; }
     [[nodiscard]] bool is_checking() const { return checked_.has_value(); }
     [[nodiscard]] bool is_idle() const { return pending_.empty() && !is_checking(); }
 
@@ -70,7 +72,7 @@ class FollowUp {
                                                       MonoTime now) const;
     // Whether a writer has written behind its fence.
     [[nodiscard]] bool has_later_sample(const Handover::Evidence& evidence) const;
-    [[nodiscard]] Doubts end_check(const Handover::Evidence& evidence);
+    [[nodiscard]] OrderRisks end_check(const Handover::Evidence& evidence);
 
     // Whether the last check of the writer timed out; true once.
     [[nodiscard]] bool take_silent(const Guid& writer) { return silent_.erase(writer) != 0; }
@@ -79,8 +81,8 @@ class FollowUp {
     [[nodiscard]] const std::optional<Now>& served() const { return served_; }
 
   private:
-    Doubts pending_;
-    std::optional<Doubts> checked_;
+    OrderRisks pending_;
+    std::optional<OrderRisks> checked_;
     Fences fences_;
     MonoTime probed_{};
     std::set<Guid> silent_;

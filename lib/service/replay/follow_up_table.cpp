@@ -16,30 +16,31 @@ bool may_precede(const SourceWriter& writer, MonoTime found, const Now& served) 
     const WallTime written = to_wall_time(writer.first_written);
     if (writer.location.is_local) return written < served.wall;
     return written < served.wall + clock_tolerance ||
-           (!writer.is_synchronized && found < after(served.mono, Timing::periodic_repair));
+           (writer.clock != WriterClock::synchronized &&
+            found < after(served.mono, Timing::periodic_repair));
 }
 
 }  // namespace
 
 FollowUp& FollowUpTable::for_sending(const LateReader& reader) {
     FollowUp& follow_up = readers_[reader.data.guid];
-    Doubts& doubts = follow_up.pending();
-    if (!doubts.samples_seen) doubts.samples_seen = reader.claim.samples_seen;
+    OrderRisks& risks = follow_up.pending();
+    if (!risks.samples_seen) risks.samples_seen = reader.claim.samples_seen;
     const Claim& claim = reader.claim;
-    doubts.is_likely = doubts.is_likely || (!claim.rule.drops_older() &&
-                                            (claim.has_other_input || claim.has_rival_groups));
+    risks.is_likely = risks.is_likely || (!claim.rule.drops_older() &&
+                                          (claim.has_other_input || claim.has_rival_groups));
     // Another writer's value can be newer although it arrived earlier, as before an autodispose.
-    if (claim.sources.size() > 1) doubts.from = 0;
+    if (claim.sources.size() > 1) risks.from = 0;
     return follow_up;
 }
 
-void FollowUpTable::add(const action::Doubt& doubt) {
-    Doubts& doubts = readers_[doubt.reader].pending();
-    doubts.contenders.insert(doubt.contenders.begin(), doubt.contenders.end());
-    doubts.unknown_after = std::min(doubts.unknown_after, doubt.unknown_after);
-    doubts.from = 0;
-    doubts.is_likely = true;
-    due_.set(doubt.reader, MonoTime::min());
+void FollowUpTable::add(const action::CheckOrder& check) {
+    OrderRisks& risks = readers_[check.reader].pending();
+    risks.contenders.insert(check.contenders.begin(), check.contenders.end());
+    risks.unknown_after = std::min(risks.unknown_after, check.unknown_after);
+    risks.from = 0;
+    risks.is_likely = true;
+    due_.set(check.reader, MonoTime::min());
 }
 
 bool FollowUpTable::on_acknowledged(const Guid& reader, Now now) {
@@ -102,17 +103,17 @@ void FollowUpTable::on_committed(const Guid& writer) {
         const bool is_unordered =
             follow_up.take_silent(writer) || (served && may_precede(*source, found, *served));
         if (!is_unordered || !facts_.live_range(*source, reader)) return;
-        action::Doubt doubt{.reader = reader.data.guid};
-        if (!is_crash_cover(*group)) doubt.contenders.insert(source->source);
-        Doubts& doubts = follow_up.pending();
+        action::CheckOrder check{.reader = reader.data.guid};
+        if (!is_crash_cover(*group)) check.contenders.insert(source->source);
+        OrderRisks& risks = follow_up.pending();
         const auto was_sent = [&](const std::string& frame) {
-            return doubts.frames.contains(frame);
+            return risks.frames.contains(frame);
         };
         if (goes_by_frames(*group) &&
             std::ranges::none_of(facts_.frames_of(source->source), was_sent))
             return;
-        doubts.overtaken.insert(source->source);
-        add(doubt);
+        risks.overtaken.insert(source->source);
+        add(check);
     });
 }
 
@@ -166,41 +167,40 @@ void FollowUpTable::end_check(const Delivery& delivery,
     const Handover::Evidence evidence = evidence_for(facts_, reader);
     const bool is_overtaken =
         !group.meta.key.keyed && !reader.rule.is_per_writer && follow_up.has_later_sample(evidence);
-    const auto doubts = std::make_shared<Doubts>(follow_up.end_check(evidence));
+    const auto risks = std::make_shared<OrderRisks>(follow_up.end_check(evidence));
     for (const Guid& writer : follow_up.silent())
         unchecked_.try_emplace(writer, MonoTime::min());
-    if (goes_by_frames(group)) resolve_frames(group, reader, *doubts);
+    if (goes_by_frames(group)) resolve_frames(group, reader, *risks);
     // A publisher that the daemon finds later may outdate the remaining frames.
-    follow_up.pending().frames.merge(doubts->frames);
+    follow_up.pending().frames.merge(risks->frames);
     const bool is_needed =
-        !is_overtaken &&
-        (doubts->is_likely ||
-         doubts->samples_seen != context_.groups.samples_taken(group.meta.key.topic));
+        !is_overtaken && (risks->is_likely || risks->samples_seen != context_.groups.samples_taken(
+                                                                         group.meta.key.topic));
     const Guid guid = reader.data.guid;
     for (const DeliveryTable::Match& match : deliveries_.of_reader(guid)) {
         Delivery& one = *deliveries_.find(match.key);
-        one.on_checked(guid, is_needed ? doubts : nullptr, follow_up.is_idle());
+        one.on_checked(guid, is_needed ? risks : nullptr, follow_up.is_idle());
         deliveries_.wake(one);
     }
 }
 
 void FollowUpTable::resolve_frames(const ServedGroup& group,
                                    const LateReader& reader,
-                                   Doubts& doubts) const {
+                                   OrderRisks& risks) const {
     std::map<Guid, std::set<std::string>> by_source;
-    for (const auto& [frame, source] : doubts.frames) {
+    for (const auto& [frame, source] : risks.frames) {
         // The other frames have passed an earlier check.
-        if (doubts.sent.contains(reader.rule.series_of(store::unkeyed_instance, source)))
+        if (risks.sent.contains(reader.rule.series_of(store::unkeyed_instance, source)))
             by_source[source].insert(frame);
     }
-    for (const Guid& source : doubts.contenders)
+    for (const Guid& source : risks.contenders)
         by_source[source].merge(facts_.frames_of(source));
     for (const auto& [source, frames] : by_source) {
         for (const auto& [frame, newer] : facts_.newer_frames(group, source, frames, reader)) {
-            doubts.overtaken.insert(newer);
-            doubts.frames.erase(frame);
-            doubts.from = 0;
-            doubts.is_likely = true;
+            risks.overtaken.insert(newer);
+            risks.frames.erase(frame);
+            risks.from = 0;
+            risks.is_likely = true;
         }
     }
 }

@@ -1,5 +1,5 @@
 // The FollowUp of each reader, across the groups of its topic. Starts its checks, and hands their
-// doubts to the deliveries, which send the newest values. No I/O.
+// risks to the deliveries, which send the newest values. No I/O.
 #pragma once
 
 #include "service/replay/delivery_table.hpp"
@@ -19,8 +19,8 @@ class FollowUpTable {
 
     // The caller adds the values that it sends under the reader's claim.
     [[nodiscard]] FollowUp& for_sending(const LateReader& reader);
-    void add(const action::Doubt& doubt);
-    // The reader has acknowledged a delivery's samples. True: no doubt is left.
+    void add(const action::CheckOrder& check);
+    // The reader has acknowledged a delivery's samples. True: no risk is left.
     [[nodiscard]] bool on_acknowledged(const Guid& reader, Now now);
     // A delivery has lost the reader.
     void on_unmatched(const Guid& reader);
@@ -47,8 +47,10 @@ class FollowUpTable {
                      FollowUp& follow_up,
                      Now now);
     void end_check(const Delivery& delivery, const LateReader& reader, FollowUp& follow_up);
-    // Turns the doubts about frames into doubts about the sources of newer frames.
-    void resolve_frames(const ServedGroup& group, const LateReader& reader, Doubts& doubts) const;
+    // Turns the risks about frames into risks about the sources of newer frames.
+    void resolve_frames(const ServedGroup& group,
+                        const LateReader& reader,
+                        OrderRisks& risks) const;
 
     Context& context_;
     DeliveryTable& deliveries_;

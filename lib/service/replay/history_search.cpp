@@ -27,8 +27,8 @@ ArrivalRange range_of(const Claim& claim, Arrival first_dropped) {
             range = span_of(range, {last + 1, store::max_arrival});
     }
     if (!claim.dropped.empty()) range = span_of(range, {first_dropped, store::max_arrival});
-    for (const auto& doubts : claim.doubts)
-        range = span_of(range, {doubts->from, store::max_arrival});
+    for (const auto& risks : claim.risks)
+        range = span_of(range, {risks->from, store::max_arrival});
     return range;
 }
 
@@ -100,7 +100,7 @@ void HistorySearch::add(LateReader& reader, const DeliveryFacts& facts, Arrival 
     }
     // Only another writer's sample can be newer although it arrived earlier.
     const bool needs_all =
-        !claim.is_supplement || (claim.rule.drops_older() && claim.sources.size() > 1);
+        !claim.is_resend_only || (claim.rule.drops_older() && claim.sources.size() > 1);
     next_of_rival_ = first_of_rivals_ = std::min(first_of_rivals_, needs_all ? 0 : range.first);
 }
 

@@ -54,7 +54,7 @@ bool may_follow(LateReader::State before, LateReader::State after) {
         {State::waiting, State::done},  // it gets nothing
         {State::deciding, State::monitoring},
         {State::deciding, State::decided},
-        {State::deciding, State::done},       // a supplement has found nothing to send
+        {State::deciding, State::done},       // a resend has found nothing to send
         {State::monitoring, State::waiting},  // a writer was lost that had promised it something
         {State::monitoring, State::decided},
         {State::decided, State::recording},

@@ -69,7 +69,7 @@ struct LateReader {
     Decision decision;
     std::vector<ArrivalRange> orphaned;  // of decision.promised, what ended writers left
     std::map<Guid, Arrival> withheld;    // see Decision::withheld; over all decisions
-    std::vector<std::shared_ptr<const Doubts>> doubts;  // for the next decision
+    std::vector<std::shared_ptr<const OrderRisks>> risks;  // for the next decision
     bool is_checked{true};  // no FollowUp is outstanding for what it was sent
     bool has_decided{false};
     bool may_get_dispose{false};             // see SourceStanding::autodisposed_at

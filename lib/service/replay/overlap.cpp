@@ -38,10 +38,14 @@ void Overlap::on_answer(const Guid& writer,
     if (is_promise && entry.window.serves_history && entry.promised.empty()) entry.promised = held;
     const SequenceNumber known_before = entry.window.known_through;
     note(entry, held);
-    // Only the samples that replaced others show which ones the writer has dropped.
-    if (entry.window.drops_inside && received < held.last) {
+    // Only stored samples can be sent, and only those that replaced others show which ones the
+    // writer has dropped.
+    if ((entry.window.drops_inside || !entry.window.serves_history) && received < held.last) {
         entry.window.known_through = std::max(known_before, received);
         entry.promised.last = received;
+        if (entry.phase == Phase::pausing || entry.phase == Phase::closing)
+            ahead_.insert_or_assign(writer, Ahead{entry, held}).first->second.entry.due =
+                MonoTime::min();
     }
     if (entry.phase == Phase::pausing) entry.phase = Phase::quiet;
     if (entry.phase == Phase::closing) entries_.erase(found);
@@ -49,6 +53,7 @@ void Overlap::on_answer(const Guid& writer,
 
 // Handover decides on the samples that the writer still held.
 void Overlap::on_end(const Guid& writer, SequenceNumber first_held) {
+    if (const auto ahead = ahead_.extract(writer)) note(ahead.mapped().entry, ahead.mapped().held);
     const auto ended = entries_.extract(writer);
     if (!ended || ended.mapped().phase == Phase::quiet) return;
     note(ended.mapped(), {first_held, previous(max_sequence_number)});
@@ -91,7 +96,21 @@ bool Overlap::advance(Entry& entry,
     return true;
 }
 
+void Overlap::catch_up(const Handover::Evidence& evidence, MonoTime now) {
+    for (auto& [writer, ahead] : ahead_) {
+        Entry& entry = ahead.entry;
+        if (now < entry.due) continue;
+        const bool has_all = evidence(writer, entry.window.since).received >= ahead.held.last;
+        const bool is_late = now > after(entry.window.since, Timing::rediscovery);
+        entry.due = has_all ? MonoTime::max()
+                            : after(now, is_late ? Timing::unreachable : Timing::next_sample);
+        if (has_all) note(entry, ahead.held);
+    }
+    std::erase_if(ahead_, [](const auto& one) { return one.second.entry.due == MonoTime::max(); });
+}
+
 std::vector<Guid> Overlap::step(const Handover::Evidence& evidence, MonoTime now) {
+    catch_up(evidence, now);
     std::vector<Guid> probes;
     for (auto& [writer, entry] : entries_) {
         if (now >= entry.due && advance(entry, evidence, writer, now)) probes.push_back(writer);
@@ -106,6 +125,8 @@ MonoTime Overlap::next_deadline() const {
     MonoTime due = MonoTime::max();
     for (const auto& [writer, entry] : entries_)
         due = std::min(due, entry.due);
+    for (const auto& [writer, ahead] : ahead_)
+        due = std::min(due, ahead.entry.due);
     return due;
 }
 
@@ -115,6 +136,8 @@ std::optional<MonoTime> Overlap::open_since() const {
     for (const auto& [writer, entry] : entries_) {
         if (entry.due != MonoTime::max()) note(entry.window.since);
     }
+    for (const auto& [writer, ahead] : ahead_)
+        note(ahead.entry.window.since);
     for (const auto& [source, dropped] : dropped_)
         note(dropped.since);
     return since;

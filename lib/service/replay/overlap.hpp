@@ -30,7 +30,7 @@ class Overlap {
         Duration if_prompt{};
         Duration otherwise{};
         bool is_between_hosts{false};
-        bool serves_history{true};  // false: the reader takes no sample from before the match
+        bool serves_history{true};  // false: the reader may get no sample from before the match
         bool drops_inside{false};   // see HeldSamples
         SequenceNumber known_through{};
     };
@@ -71,14 +71,21 @@ class Overlap {
         Phase phase{Phase::early};
         MonoTime due{};
     };
+    // A window whose last answer named samples that the daemon had not received yet.
+    struct Ahead {
+        Entry entry;
+        SequenceRange held;
+    };
     // Returns whether to probe the writer.
     [[nodiscard]] static bool advance(Entry& entry,
                                       const Handover::Evidence& evidence,
                                       const Guid& writer,
                                       MonoTime now);
+    void catch_up(const Handover::Evidence& evidence, MonoTime now);
     void note(Entry& entry, SequenceRange held);
 
     std::map<Guid, Entry> entries_;    // by writer
+    std::map<Guid, Ahead> ahead_;      // by writer
     std::map<Guid, Dropped> dropped_;  // by source
 };
 

@@ -82,9 +82,11 @@ void ReaderProgress::on_begun(const DeliveryKey& key, const Guid& reader) {
     processes_[key].readers[reader].is_begun = true;
 }
 
-void ReaderProgress::on_unordered(const DeliveryKey& key, const Guid& reader, Arrival after) {
+bool ReaderProgress::on_unordered(const DeliveryKey& key, const Guid& reader, Arrival after) {
     std::optional<Arrival>& known = processes_[key].readers[reader].unordered_after;
-    known = std::min(known.value_or(after), after);
+    if (known && *known <= after) return false;
+    known = after;
+    return true;
 }
 
 bool ReaderProgress::on_ordered(const DeliveryKey& key, const Guid& reader) {

@@ -54,8 +54,8 @@ class ReaderProgress {
     void on_present(const DeliveryKey& key, const Guid& reader, Arrival last);
     // This daemon decides on the reader's history, whichever other daemon appears.
     void on_begun(const DeliveryKey& key, const Guid& reader);
-    // Set and clear Covered::unordered_after. on_ordered() returns whether it was set.
-    void on_unordered(const DeliveryKey& key, const Guid& reader, Arrival after);
+    // Set and clear Covered::unordered_after. Both return whether it has changed.
+    bool on_unordered(const DeliveryKey& key, const Guid& reader, Arrival after);
     bool on_ordered(const DeliveryKey& key, const Guid& reader);
     // Sets Covered::unconfirmed_after of a present reader, which never rises until it is cleared.
     // Returns whether it has changed.

@@ -55,8 +55,8 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
         on_publishers_changed(delivery.group().meta.key.topic);
     } else if (const auto* take = std::get_if<action::TakeParticipant>(&action)) {
         peers_.take(take->participant);
-    } else if (const auto* doubt = std::get_if<action::Doubt>(&action)) {
-        follow_ups_.add(*doubt);
+    } else if (const auto* check = std::get_if<action::CheckOrder>(&action)) {
+        follow_ups_.add(*check);
     } else if (auto* prepare = std::get_if<action::Prepare>(&action)) {
         const bool is_any_owed = std::ranges::any_of(
             prepare->shares, [](const auto& share) { return !share.owed.empty(); });

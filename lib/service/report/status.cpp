@@ -41,7 +41,7 @@ std::string_view why_unconfirmed(const Replay& replay,
     if (reader.data.qos.ownership == OwnershipKind::exclusive &&
         replay.deliveries().of_reader(reader.data.guid).size() > 1)
         return "the writers differ in QoS, and EXCLUSIVE ownership is applied only within a group";
-    if (reader.overlap.is_open() || !reader.doubts.empty() ||
+    if (reader.overlap.is_open() || !reader.risks.empty() ||
         !replay.follow_ups().is_idle(reader.data.guid))
         return "the daemon is still checking what the reader may have missed of live writers";
     return {};

@@ -169,9 +169,9 @@ void PublisherTable::on_end(const ServedGroup& group,
     update(source, [&](Publisher& publisher) { publisher.end = end; });
 }
 
-void PublisherTable::on_synchronized(const Guid& source) {
-    if (lives_.contains(source))
-        update(source, [](Publisher& publisher) { publisher.is_synchronized = true; });
+void PublisherTable::on_clock(const Guid& source, WriterClock clock) {
+    if (lives_.contains(source) && of(source).seen_clock != WriterClock::synchronized)
+        update(source, [&](Publisher& publisher) { publisher.seen_clock = clock; });
 }
 
 void PublisherTable::on_autodisposed(const Guid& source, SequenceNumber last) {

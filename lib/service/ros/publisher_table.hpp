@@ -44,8 +44,8 @@ class PublisherTable {
                 const Guid& source,
                 Publisher::End end,
                 MonoTime last_heard);
-    // A sample of the source has arrived within clock_tolerance of its timestamp.
-    void on_synchronized(const Guid& source);
+    // What the arrival of the source's samples shows.
+    void on_clock(const Guid& source, WriterClock clock);
     // The source was deleted with autodispose; `last` is its last number.
     void on_autodisposed(const Guid& source, SequenceNumber last);
     // The source has begun its sequence numbers anew; `last` is the last arrival before that.

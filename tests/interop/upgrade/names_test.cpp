@@ -1,9 +1,10 @@
-// The JSON members, metrics, event fields and exit statuses of both releases are still there.
+// The JSON members, metrics, event fields and exit statuses of all releases are still there.
 #include "interop/faults.hpp"
 #include "released.hpp"
 
 #include "control/client.hpp"
 #include "support/places.hpp"
+#include "support/run_tool.hpp"
 
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
@@ -11,6 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <regex>
 
 namespace names_test {
 
@@ -67,6 +69,28 @@ class Observed {
         }
     }
 
+    // Each expected command and flag that a help text lists, and the ids of the journal's catalog.
+    void add_help_and_catalog() {
+        std::map<Words, std::string> helps;
+        const std::string catalog =
+            test::content_of(test::source_path("systemd/durabilityd.catalog"));
+        for (const std::string& line : expected_) {
+            const Words words = split_words(line);
+            if (words[0] == "journal" &&
+                catalog.find(fmt::format("# {}\n-- {}\n", words[1], words[2])) != std::string::npos)
+                add(line);
+            if (words[0] != "command" && words[0] != "flag") continue;
+            const auto [help, is_new] = helps.try_emplace({words.begin() + 1, words.end() - 1});
+            if (is_new) {
+                Words arguments(words.begin() + 2, words.end() - 1);
+                arguments.emplace_back("--help");
+                help->second = test::run_program(words[1], arguments, patience).output;
+            }
+            if (std::regex_search(help->second, std::regex("[\\s[]" + words.back() + "[\\s,=\\]]")))
+                add(line);
+        }
+    }
+
     [[nodiscard]] std::string missing() const {
         std::set<std::string> result(expected_.begin(), expected_.end());
         std::erase_if(result, [&](const std::string& line) { return lines_.contains(line); });
@@ -103,7 +127,7 @@ class Observed {
     std::set<std::string> lines_;
 };
 
-Lines names_of_both_releases() {
+Lines names_of_releases() {
     Lines names = released_lines("b994c7c/names.txt");
     // Where the releases contradict each other, the later one holds.
     for (const char* line : {"exit `topics --domain 9` 0",
@@ -111,6 +135,7 @@ Lines names_of_both_releases() {
                              "line `topics --names` rt/map"})
         REQUIRE(names.erase(line) == 1);
     names.merge(released_lines("abe10f1/names.txt"));
+    names.merge(released_lines("04dbdaa/names.txt"));
     return names;
 }
 
@@ -149,9 +174,9 @@ Lines column(const World& world, const std::string& table, const char* member) {
 
 }  // namespace
 
-TEST_CASE("every output name of both releases is still there") {
-    const Lines names = names_of_both_releases();
-    ReleasedWorld world("abe10f1/store-sigterm");
+TEST_CASE("every output name of the releases is still there") {
+    const Lines names = names_of_releases();
+    ReleasedWorld world("04dbdaa/store-sigterm");
     world.start_daemon();
     const auto publisher =
         publish(world,
@@ -176,6 +201,7 @@ TEST_CASE("every output name of both releases is still there") {
                              world.daemon().wait(patience).value_or(test::Ended{}).status));
     observed.add_events(world.daemon().lines());
     run(Stage::offline);
+    observed.add_help_and_catalog();
     CHECK(observed.missing() == "");
 }
 

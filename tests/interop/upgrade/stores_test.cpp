@@ -78,11 +78,13 @@ void check_served(const World& world, const Lines& expected) {
 
 }  // namespace
 
-TEST_CASE("the stores of both releases are dumped and served whole") {
+TEST_CASE("the stores of all releases are dumped and served whole") {
     const std::string store = GENERATE("b994c7c/store-sigterm",
                                        "b994c7c/store-sigkill",
                                        "abe10f1/store-sigterm",
-                                       "abe10f1/store-sigkill");
+                                       "abe10f1/store-sigkill",
+                                       "04dbdaa/store-sigterm",
+                                       "04dbdaa/store-sigkill");
     CAPTURE(store);
     ReleasedWorld world(store);
     world.start_daemon();

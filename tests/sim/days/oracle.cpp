@@ -193,8 +193,12 @@ class DayRules {
     [[nodiscard]] bool could_see(std::size_t host, std::size_t message, Duration reception) const {
         const EndpointLife& writer = timeline_.publishers[plan_.messages[message].publisher];
         // Discovery across the link takes three round trips.
+        const auto later = std::ranges::find(writer.messages, message) + 1;
+        const Duration dropped = writer.messages.end() - later < writer.qos.depth
+                                     ? writer.life.to
+                                     : published(later[writer.qos.depth - 1]);
         if (writer.node.placement.host != host &&
-            writer.life.to < writer.node_started + 6 * plan_.link_delay)
+            dropped < writer.node_started + 6 * plan_.link_delay)
             return false;
         const auto hides = [&](const Period& outage) {
             return Period{outage.from - time_to_record, outage.to + time_to_rediscover}.contains(
