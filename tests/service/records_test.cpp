@@ -133,11 +133,11 @@ TEST_CASE("what a reader has had and what it misses go together") {
     reader.come(30);
     CHECK(reader.is_everything());
     // What was unconfirmed when it went is missing when it returns.
-    reader.unconfirmed_after = 35;
+    reader.add_unconfirmed({{Guid{}, 35}});
     reader.go(40);
     reader.come(50);
     CHECK(reader.missing == std::vector<ArrivalRange>{{36, 50}});
-    CHECK_FALSE(reader.unconfirmed_after);
+    CHECK(reader.unconfirmed.empty());
 }
 
 TEST_CASE("of many holes the last ones are taken for one") {

@@ -87,8 +87,9 @@ TEST_CASE("a reader that comes while a TRANSIENT writer of Cyclone DDS writes mi
     }
 }
 
-// A new Fast DDS participant may meet the writer only after the daemon's acknowledgement.
-TEST_CASE("what a TRANSIENT writer of Cyclone DDS has just written comes once to a prompt reader") {
+// The writer drops its samples at the daemon's acknowledgement, also if a new reader's request for
+// them is still to come. So the overlap sends them once more.
+TEST_CASE("what a TRANSIENT writer of Cyclone DDS has just written comes in order, and again") {
     for (const VendorId readers : both_vendors) {
         CAPTURE(readers.value);
         World world;
@@ -99,8 +100,8 @@ TEST_CASE("what a TRANSIENT writer of Cyclone DDS has just written comes once to
         world.write(writer, 10);
         const AppReader& reader = world.create_reader(world.start_application(readers), transient);
         world.run(5s);
-        const std::string overlap = readers == vendor::eprosima ? " " + numbers(1, 10) : "";
-        CHECK(reader.numbers_of(writer.guid()) == numbers(1, 10) + overlap);
+        CHECK(reader.numbers_of(writer.guid()) == numbers(1, 10) + " " + numbers(1, 10));
+        CHECK(world.daemon().status().topics.at(0).resent == 10);
     }
 }
 

@@ -25,10 +25,14 @@ std::string faults_of(const oracle::Scenario& scenario, const Enclaves& enclaves
 }
 
 // Whether the tampering causes such a fault in a scenario that has none without it.
-bool is_caught(Flaw flaw, const Tampering& tampering) {
+bool is_caught(Flaw flaw,
+               const Tampering& tampering,
+               bool (*is_chosen)(const oracle::Scenario&) = nullptr) {
     const Enclaves enclaves;
-    for (std::uint64_t seed = 1; seed <= 1'000; ++seed) {
+    for (std::uint64_t seed = 1, played = 0; played < 1'000; ++seed) {
         const oracle::Scenario scenario = oracle::generate(seed, oracle::Stage::simulator);
+        if (is_chosen != nullptr && !is_chosen(scenario)) continue;
+        ++played;
         const bool has_flaw = std::ranges::any_of(
             oracle::judge(scenario, play_scenario(scenario, enclaves, tampering)),
             [&](const oracle::Finding& one) { return one.flaw == flaw && one.is_fault(); });
@@ -136,10 +140,17 @@ TEST_CASE("oracle: catches a daemon that ignores ownership strength", "[oracle]"
 }
 
 TEST_CASE("oracle: catches a daemon that ignores autodispose", "[oracle]") {
-    CHECK(is_caught(Flaw::stale, {.command = [](store::Command& command) {
-                        if (auto* gone = std::get_if<store::WriterGone>(&command))
-                            gone->disposes_after.reset();
-                    }}));
+    CHECK(is_caught(Flaw::stale,
+                    {.command =
+                         [](store::Command& command) {
+                             if (auto* gone = std::get_if<store::WriterGone>(&command))
+                                 gone->disposes_after.reset();
+                         }},
+                    [](const oracle::Scenario& scenario) {
+                        const oracle::Writer& last = scenario.writers.back();
+                        return scenario.topic.keys > 0 && last.autodispose &&
+                               last.vendor == oracle::Vendor::cyclone;
+                    }));
 }
 
 TEST_CASE("oracle: catches a daemon that loses its store at a restart", "[oracle]") {

@@ -149,6 +149,15 @@ TEST_CASE("a store of format 5 opens with its disposes, its loss and its reader'
                    return reader.second.unordered_after.has_value();
                });
     }));
+    CHECK(std::ranges::any_of(world.store->records(RecordKind::readers), [](const Record& record) {
+        const auto process = service::decode_covered(record.key, record.value);
+        return process && std::ranges::any_of(process->readers, [](const auto& reader) {
+                   return reader.second.unconfirmed.size() == 1;
+               });
+    }));
+    const Guid lasting = world.kept(world.opened("lasting").handle).at(0).writer;
+    CHECK(publishers.of(lasting).endpoint != Guid{});
+    CHECK(publishers.of(lasting).endpoint != lasting);
     CHECK(world.count(EventKind::CorruptLog) + world.count(EventKind::ForeignFile) == 0);
 }
 

@@ -17,10 +17,10 @@ void Covered::come(Arrival last) {
 void Covered::go(Arrival last) {
     is_begun = false;
     if (!is_there()) return;
-    if (const Arrival after = std::exchange(unconfirmed_after, {}).value_or(last); after < last) {
-        missing.push_back({after + 1, last});
-        miss_only(std::exchange(missing, {}));
+    for (const auto& [source, after] : std::exchange(unconfirmed, {})) {
+        if (after < last) missing.push_back({after + 1, last});
     }
+    miss_only(std::exchange(missing, {}));
     until = missing.empty() ? last : std::max(last, missing.back().last);
 }
 
@@ -29,6 +29,17 @@ void Covered::miss_only(std::vector<ArrivalRange> ranges) {
     if (missing.size() <= most_missing) return;
     missing[most_missing - 1].last = missing.back().last;
     missing.resize(most_missing);
+}
+
+void Covered::add_unconfirmed(const Unconfirmed& more) {
+    Arrival first = store::max_arrival;
+    for (const auto& [source, after] : more) {
+        Arrival& known = unconfirmed.try_emplace(source, after).first->second;
+        known = std::min(known, after);
+    }
+    for (const auto& [source, after] : unconfirmed)
+        first = std::min(first, after);
+    if (unconfirmed.size() > most_unconfirmed) unconfirmed = {{Guid{}, first}};
 }
 
 }  // namespace durability::service

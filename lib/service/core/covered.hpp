@@ -5,6 +5,7 @@
 #include "model/sample.hpp"
 #include "store/api/commands.hpp"
 
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -21,9 +22,12 @@ struct Covered {
     // Set while a sample that the daemon sent may have followed a newer one at the reader. Only
     // samples that arrived after this one can be the newer.
     std::optional<Arrival> unordered_after{};
-    // Set while live writers may not have delivered the samples that arrived after this one, as
-    // during discovery or an outage, or their histories may still follow newer values.
-    std::optional<Arrival> unconfirmed_after{};
+    // By source: the live writer may not have delivered the samples that arrived after this one, as
+    // during discovery or an outage, and its history may still follow newer values. An empty GUID
+    // stands for every source.
+    using Unconfirmed = std::map<Guid, Arrival>;
+    Unconfirmed unconfirmed{};
+    static constexpr std::size_t most_unconfirmed = 16;
 
     [[nodiscard]] bool is_there() const { return until == store::max_arrival; }
     [[nodiscard]] bool is_everything() const { return is_there() && missing.empty(); }
@@ -34,6 +38,8 @@ struct Covered {
     // With more ranges than most_missing the last one holds more than is missing: what lies there
     // is decided on anew.
     void miss_only(std::vector<ArrivalRange> ranges);
+    // More than most_unconfirmed sources become one entry for all.
+    void add_unconfirmed(const Unconfirmed& more);
 
     friend bool operator==(const Covered&, const Covered&) = default;
 };

@@ -225,10 +225,15 @@ Buffer encode(const GuidPrefix& process, const std::map<Guid, Covered>& readers)
         out.u32(reader.entity.value);
         out.u8((covered.is_begun ? flag_begun : 0) | (is_apart ? flag_prefix : 0) |
                (covered.unordered_after ? flag_unordered : 0) |
-               (covered.unconfirmed_after ? flag_unconfirmed : 0));
+               (covered.unconfirmed.empty() ? 0 : flag_unconfirmed));
         if (is_apart) out.bytes(reader.prefix.octets);
         if (covered.unordered_after) out.u64(*covered.unordered_after);
-        if (covered.unconfirmed_after) out.u64(*covered.unconfirmed_after);
+        if (!covered.unconfirmed.empty()) out.varint(covered.unconfirmed.size());
+        for (const auto& [source, after] : covered.unconfirmed) {
+            out.bytes(source.prefix.octets);
+            out.u32(source.entity.value);
+            out.u64(after);
+        }
         out.u64(covered.until);
         out.varint(covered.missing.size());
         Arrival end = 0;
@@ -253,7 +258,12 @@ std::optional<ProcessCovered> decode_covered(ByteView key, ByteView bytes) {
         Covered& covered = result.readers[reader];
         covered.is_begun = (flags & flag_begun) != 0;
         if ((flags & flag_unordered) != 0) covered.unordered_after = in.u64();
-        if ((flags & flag_unconfirmed) != 0) covered.unconfirmed_after = in.u64();
+        const std::uint64_t sources = (flags & flag_unconfirmed) != 0 ? in.varint() : 0;
+        if (sources > Covered::most_unconfirmed) return std::nullopt;
+        for (std::uint64_t i = 0; i < sources; ++i) {
+            const Guid source{{in.octets<12>()}, EntityId{in.u32()}};
+            covered.unconfirmed[source] = in.u64();
+        }
         covered.until = in.u64();
         const std::uint64_t ranges = in.varint();
         if (flags > (flag_begun | flag_prefix | flag_unordered | flag_unconfirmed) ||

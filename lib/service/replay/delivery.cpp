@@ -62,7 +62,13 @@ std::optional<action::CheckOrder> recognize(LateReader& reader,
     if (known.is_there() && !reader.is_daemon() && !is_crash_cover(group) &&
         reader.appeared > after(group.opened, Timing::unreachable))
         reader.away_since = reader.present_since = group.opened;
-    reader.unconfirmed_after = known.unconfirmed_after;
+    reader.unconfirmed = known.unconfirmed;
+    if (const auto all = reader.unconfirmed.extract(Guid{})) {
+        for (const Guid& source : group.authors) {
+            Arrival& after = reader.unconfirmed.try_emplace(source, all.mapped()).first->second;
+            after = std::min(after, all.mapped());
+        }
+    }
     if (!known.unordered_after) return std::nullopt;
     reader.is_checked = false;
     return action::CheckOrder{.reader = reader.data.guid, .unknown_after = *known.unordered_after};
@@ -145,12 +151,13 @@ void Delivery::add_reader(LateReader added, Now now) {
             actions_.emplace_back(std::move(*check));
     }
     // The writers of the last run may have served the reader while the daemon was down.
-    if (reader.unconfirmed_after || (known == nullptr && reader.precedes_daemon)) {
-        for (const Guid& source : live_sources(group_)) {
-            if (facts_.standing(group_, source, reader).is_heard)
-                reader.handover.add_contender(source, after(now.mono, Timing::periodic_repair));
-        }
+    for (const Guid& source : live_sources(group_)) {
+        if ((reader.unconfirmed.contains(source) || (known == nullptr && reader.precedes_daemon)) &&
+            facts_.standing(group_, source, reader).is_heard)
+            reader.handover.add_contender(source, after(now.mono, Timing::periodic_repair));
     }
+    std::erase_if(reader.unconfirmed,
+                  [](const auto& entry) { return entry.second == store::max_arrival; });
     for (const auto& [id, writer] : group_.writers)
         open_gap(reader, writer, now.mono);
     if (known != nullptr && known->is_everything()) {
@@ -243,7 +250,7 @@ void Delivery::on_checked(const Guid& reader,
 bool Delivery::record_pending(const LateReader& reader) {
     const Guid& guid = reader.data.guid;
     const bool is_settled = reader.state == State::done && reader.is_checked &&
-                            reader.risks.empty() && !reader.unconfirmed_after;
+                            reader.risks.empty() && reader.unconfirmed.empty();
     bool has_changed = is_settled && progress_.on_ordered(key_, guid);
     // These wait for the end of a round, while the group that caused them may be settled.
     for (const auto& risks : reader.risks) {
@@ -251,15 +258,18 @@ bool Delivery::record_pending(const LateReader& reader) {
             has_changed = true;
     }
     if (is_crash_cover(group_) || reader.is_daemon()) return has_changed;
-    std::optional<Arrival> after;
-    if (const auto since = reader.handover.unconfirmed_since())
-        after = std::max(progress_.arrival_at(*since), reader.matched_at);
-    if (const auto since = reader.overlap.open_since()) {
-        after = std::min({after.value_or(store::max_arrival),
-                          progress_.arrival_at(*since),
-                          reader.first_live - 1});
-    }
-    return ((after || is_settled) && progress_.set_unconfirmed(key_, guid, after)) || has_changed;
+    Covered::Unconfirmed sources;
+    const auto note = [&](const Guid& source, Arrival after) {
+        Arrival& known = sources.try_emplace(source, after).first->second;
+        known = std::min(known, after);
+    };
+    for (const auto& [source, since] : reader.handover.unconfirmed())
+        note(source,
+             since == MonoTime::max() ? store::max_arrival
+                                      : std::max(progress_.arrival_at(since), reader.matched_at));
+    for (const auto& [source, since] : reader.overlap.unconfirmed())
+        note(source, std::min(progress_.arrival_at(since), reader.first_live - 1));
+    return progress_.on_unconfirmed(key_, guid, sources, is_settled) || has_changed;
 }
 
 bool Delivery::has_several_sources(const LateReader& reader) const {
@@ -278,7 +288,7 @@ bool Delivery::on_reader_answered(const Guid& reader,
                                   std::optional<MonoTime> outage_since,
                                   MonoTime now) {
     LateReader& late = readers_.at(reader);
-    const bool was_unconfirmed = late.handover.unconfirmed_since().has_value();
+    const bool was_unconfirmed = !late.handover.unconfirmed().empty();
     late.handover.on_reader_answered(outage_since);
     if (!outage_since || !late.wants_history()) return was_unconfirmed;
     late.link_settles = after(now, Timing::periodic_repair);

@@ -125,28 +125,25 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
     const bool is_released = std::ranges::any_of(reader.withheld, [&](const auto& entry) {
         return !facts_.standing(group_, entry.first, reader).is_withheld;
     });
-    const auto unconfirmed_after = std::exchange(reader.unconfirmed_after, std::nullopt);
+    const bool is_unconfirmed = !reader.unconfirmed.empty();
     const bool is_resend_only =
-        !was_away && !is_released && !unconfirmed_after && reader.handover.resends().empty();
+        !was_away && !is_released && !is_unconfirmed && reader.handover.resends().empty();
     if (is_resend_only && !reader.reason.empty()) std::ignore = reader.overlap.take_dropped();
     if (is_resend_only && !reader.overlap.has_dropped() && reader.risks.empty()) return;
     progress_.on_present(key_, guid, 0);
     progress_.add_missing(key_, guid, missed);
     std::string_view reason = reader.handover.resends().reason;
     if (is_resend_only) reason = reader.risks.empty() ? resend_after_drop : resend_after_reordering;
-    if (unconfirmed_after) reason = reader.resend_reason = resend_after_restart;
+    if (is_unconfirmed) reason = reader.resend_reason = resend_after_restart;
     if (is_released) reason = "withheld samples are served now";
     if (was_away)
         reason =
             reader.is_daemon() ? "the other daemon has restarted" : "the reader was found late";
     enter(reader, State::waiting, reason);
-    begin_waiting(reader,
-                  !is_resend_only && (was_away || unconfirmed_after || newest_value_wins(group_)),
-                  now);
+    begin_waiting(
+        reader, !is_resend_only && (was_away || is_unconfirmed || newest_value_wins(group_)), now);
     reader.claim.is_resend_only = is_resend_only;
-    if (!unconfirmed_after) return;
-    for (const Guid& source : group_.authors)
-        reader.claim.doubted[source] = *unconfirmed_after;
+    reader.claim.doubted = std::exchange(reader.unconfirmed, {});
 }
 
 // True: the reader is another daemon's for good. While that daemon may still fail, the reader

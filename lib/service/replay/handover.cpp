@@ -67,13 +67,13 @@ void Handover::on_end(const Guid& writer,
 }
 
 void Handover::await_reader(const Guid& source, MonoTime now) {
-    unverified_.push_back(source);
-    on_reader_silent(now - 2 * Timing::unreachable);
+    // An older outage is known by now.
+    unverified_.try_emplace(source, now - 2 * Timing::unreachable);
 }
 
 void Handover::on_reader_answered(std::optional<MonoTime> outage_since) {
     silent_since_.reset();
-    for (const Guid& source : std::exchange(unverified_, {})) {
+    for (const auto& [source, since] : std::exchange(unverified_, {})) {
         if (outage_since) resend(source, *outage_since, resend_after_outage);
     }
 }
@@ -176,17 +176,19 @@ SequenceRange Handover::last_answer(const Guid& writer) const {
     return answer == answers_.end() ? SequenceRange{} : answer->second;
 }
 
-std::optional<MonoTime> Handover::unconfirmed_since() const {
-    std::optional<MonoTime> since = silent_since_;
-    const auto note = [&](MonoTime time) { since = std::min(since.value_or(time), time); };
+std::multimap<Guid, MonoTime> Handover::unconfirmed() const {
+    std::multimap<Guid, MonoTime> sources(resends_.since.begin(), resends_.since.end());
+    if (silent_since_) sources.emplace(Guid{}, *silent_since_);
+    sources.insert(unverified_.begin(), unverified_.end());
     for (const auto& [writer, gap] : gaps_) {
-        if (gap.resends_at_end) note(gap.since);
-        if (gap.contends) note(MonoTime::max());
+        if (gap.resends_at_end || gap.contends)
+            sources.emplace(gap.source, gap.resends_at_end ? gap.since : MonoTime::max());
     }
-    for (const auto& [source, time] : resends_.since)
-        note(time);
-    if (!contenders_.empty() || !later_contenders_.empty()) note(MonoTime::max());
-    return since;
+    for (const Guid& source : contenders_)
+        sources.emplace(source, MonoTime::max());
+    for (const auto& [source, time] : later_contenders_)
+        sources.emplace(source, MonoTime::max());
+    return sources;
 }
 
 MonoTime Handover::next_deadline(const Timing& timing) const {

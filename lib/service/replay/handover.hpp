@@ -118,8 +118,9 @@ class Handover {
     Resends take_resends() { return std::exchange(resends_, {}); }
     // Of the writer's last answer to a probe.
     [[nodiscard]] SequenceRange last_answer(const Guid& writer) const;
-    // Set while a resend or a contender may follow: what live writers wrote since then is in doubt.
-    [[nodiscard]] std::optional<MonoTime> unconfirmed_since() const;
+    // The sources that a resend may follow for, and since when. MonoTime::max(): the source is only
+    // a contender. An empty GUID stands for every source.
+    [[nodiscard]] std::multimap<Guid, MonoTime> unconfirmed() const;
     // The sources of the gaps with `contends` that have ended.
     [[nodiscard]] std::set<Guid> take_contenders() { return std::exchange(contenders_, {}); }
 
@@ -128,9 +129,9 @@ class Handover {
     [[nodiscard]] static MonoTime due(const Gap& gap);
     void step_gaps(const Evidence& evidence, MonoTime now, std::vector<Guid>& probes);
 
-    std::map<Guid, LiveRange> ranges_;  // by writer
-    std::map<Guid, Gap> gaps_;          // by writer
-    std::vector<Guid> unverified_;      // sources
+    std::map<Guid, LiveRange> ranges_;     // by writer
+    std::map<Guid, Gap> gaps_;             // by writer
+    std::map<Guid, MonoTime> unverified_;  // by source: since when the reader may lack its samples
     std::optional<MonoTime> silent_since_;
     std::map<Guid, SequenceRange> answers_;  // by writer
     Resends resends_;

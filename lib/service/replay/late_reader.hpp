@@ -37,8 +37,8 @@ struct LateReader {
     discovery::EndpointData data;
     discovery::Location location;
     std::optional<std::uint64_t> daemon_run;  // set for the ingest reader of another daemon
-    std::optional<MonoTime> away_since;  // that daemon has restarted, or the reader was found late
-    std::optional<Arrival> unconfirmed_after;  // from its record, until the samples are decided on
+    std::optional<MonoTime> away_since;   // that daemon has restarted, or the reader was found late
+    std::map<Guid, Arrival> unconfirmed;  // from its record, until these samples are decided on
     Entry entry{Entry::late};
     MonoTime appeared{};
     Arrival matched_at{0};        // the last arrival in the store when the reader was matched

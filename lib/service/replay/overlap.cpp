@@ -130,21 +130,20 @@ MonoTime Overlap::next_deadline() const {
     return due;
 }
 
-std::optional<MonoTime> Overlap::open_since() const {
-    std::optional<MonoTime> since;
-    const auto note = [&](MonoTime time) { since = std::min(since.value_or(time), time); };
+std::multimap<Guid, MonoTime> Overlap::unconfirmed() const {
+    std::multimap<Guid, MonoTime> sources;
     for (const auto& [writer, entry] : entries_) {
-        if (entry.due != MonoTime::max()) note(entry.window.since);
+        if (entry.due != MonoTime::max()) sources.emplace(entry.window.source, entry.window.since);
     }
     for (const auto& [writer, ahead] : ahead_)
-        note(ahead.entry.window.since);
+        sources.emplace(ahead.entry.window.source, ahead.entry.window.since);
     for (const auto& [source, dropped] : dropped_)
-        note(dropped.since);
-    return since;
+        sources.emplace(source, dropped.since);
+    return sources;
 }
 
 bool Overlap::is_open() const {
-    return open_since().has_value();
+    return has_dropped() || next_deadline() != MonoTime::max();
 }
 
 }  // namespace durability::service

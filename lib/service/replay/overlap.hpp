@@ -51,8 +51,8 @@ class Overlap {
     [[nodiscard]] std::vector<Guid> step(const Handover::Evidence& evidence, MonoTime now);
     [[nodiscard]] MonoTime next_deadline() const;
     [[nodiscard]] bool is_open() const;
-    // The start of the earliest window whose dropped samples are still to be sent.
-    [[nodiscard]] std::optional<MonoTime> open_since() const;
+    // The sources whose dropped samples are still to be sent, and the start of their windows.
+    [[nodiscard]] std::multimap<Guid, MonoTime> unconfirmed() const;
     [[nodiscard]] bool has_dropped() const { return !dropped_.empty(); }
     // By source.
     [[nodiscard]] std::map<Guid, Dropped> take_dropped() { return std::exchange(dropped_, {}); }

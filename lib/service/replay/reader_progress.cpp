@@ -96,14 +96,17 @@ bool ReaderProgress::on_ordered(const DeliveryKey& key, const Guid& reader) {
     return true;
 }
 
-bool ReaderProgress::set_unconfirmed(const DeliveryKey& key,
-                                     const Guid& reader,
-                                     std::optional<Arrival> after) {
-    const Covered* covered = find(key, reader);
-    if (covered == nullptr || !covered->is_there()) return false;
-    std::optional<Arrival>& known = processes_.at(key).readers.at(reader).unconfirmed_after;
-    if (after && known) after = std::min(*after, *known);
-    return std::exchange(known, after) != after;
+bool ReaderProgress::on_unconfirmed(const DeliveryKey& key,
+                                    const Guid& reader,
+                                    const Covered::Unconfirmed& sources,
+                                    bool replaces) {
+    const Covered* known = find(key, reader);
+    if (known == nullptr || !known->is_there()) return false;
+    Covered& covered = processes_.at(key).readers.at(reader);
+    const Covered::Unconfirmed before = covered.unconfirmed;
+    if (replaces) covered.unconfirmed.clear();
+    covered.add_unconfirmed(sources);
+    return covered.unconfirmed != before;
 }
 
 void ReaderProgress::set_missing(const DeliveryKey& key,

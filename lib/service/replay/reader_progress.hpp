@@ -57,9 +57,12 @@ class ReaderProgress {
     // Set and clear Covered::unordered_after. Both return whether it has changed.
     bool on_unordered(const DeliveryKey& key, const Guid& reader, Arrival after);
     bool on_ordered(const DeliveryKey& key, const Guid& reader);
-    // Sets Covered::unconfirmed_after of a present reader, which never rises until it is cleared.
-    // Returns whether it has changed.
-    bool set_unconfirmed(const DeliveryKey& key, const Guid& reader, std::optional<Arrival> after);
+    // Adds to Covered::unconfirmed of a present reader, or with `replaces` sets it. Returns whether
+    // it has changed.
+    bool on_unconfirmed(const DeliveryKey& key,
+                        const Guid& reader,
+                        const Covered::Unconfirmed& sources,
+                        bool replaces);
     void set_missing(const DeliveryKey& key, const Guid& reader, std::vector<ArrivalRange> ranges);
     void add_missing(const DeliveryKey& key, const Guid& reader, ArrivalRange range);
     // No reader of the replay writer has these samples, whenever it was present.

@@ -3,6 +3,7 @@
 #include "released.hpp"
 
 #include "control/client.hpp"
+#include "support/file_content.hpp"
 #include "support/places.hpp"
 #include "support/run_tool.hpp"
 
