@@ -641,7 +641,7 @@ void play(std::uint64_t usual, std::uint64_t most, const Choose& ingredients_of)
 }  // namespace
 
 TEST_CASE("whatever happens, every reader has what it is entitled to, once and in order") {
-    play(2'000, 940, [](std::uint64_t) { return Ingredients{}; });
+    play(2'000, 1'120, [](std::uint64_t) { return Ingredients{}; });
 }
 
 // Daemon and writer lost within one window; a living writer that was met too late after a restart;
@@ -654,46 +654,46 @@ TEST_CASE("schedules in which a reader once had too little or too much") {
 }
 
 TEST_CASE("and so it is while the topic is taken out of the rules and put back") {
-    play(500, 185, [](std::uint64_t) { return Ingredients{.reloads = true}; });
+    play(500, 245, [](std::uint64_t) { return Ingredients{.reloads = true}; });
 }
 
 TEST_CASE("and so it is while disks stall, the power fails and what is gone expires") {
-    play(500, 185, [](std::uint64_t seed) {
+    play(500, 265, [](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 2 == 0, .hardships = true};
     });
 }
 
 TEST_CASE("and so it is while the daemon has to become other participants") {
-    play(500, 175, [](std::uint64_t) { return Ingredients{.replacements = true}; });
+    play(500, 295, [](std::uint64_t) { return Ingredients{.replacements = true}; });
 }
 
 TEST_CASE("and so it is while the store has no room, and has room again") {
-    play(500, 230, [](std::uint64_t) { return Ingredients{.fills = true}; });
+    play(500, 255, [](std::uint64_t) { return Ingredients{.fills = true}; });
 }
 
 TEST_CASE("and so it is while readers are out of everybody's reach, and back") {
-    play(500, 390, [](std::uint64_t) { return Ingredients{.lifts = true}; });
+    play(500, 425, [](std::uint64_t) { return Ingredients{.lifts = true}; });
 }
 
 TEST_CASE("and so it is while the daemon has no time") {
-    play(500, 210, [](std::uint64_t seed) {
+    play(500, 240, [](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 4 == 0, .haste = true};
     });
 }
 
 TEST_CASE("and so it is while somebody forges messages") {
-    play(500, 230, [](std::uint64_t seed) {
+    play(500, 255, [](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 4 == 0, .forgeries = true};
     });
 }
 
 TEST_CASE("and so it is where writers are silent once everything is acknowledged") {
-    play(200, 75, [](std::uint64_t) { return Ingredients{.silence = true}; });
+    play(200, 80, [](std::uint64_t) { return Ingredients{.silence = true}; });
 }
 
 TEST_CASE("and so it is under DDS Security") {
     const Enclaves enclaves;
-    play(42, 16, [&](std::uint64_t seed) {
+    play(42, 18, [&](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 5 == 0,
                            .replacements = seed % 7 == 0,
                            .lifts = seed % 2 == 0,
@@ -703,7 +703,7 @@ TEST_CASE("and so it is under DDS Security") {
 }
 
 TEST_CASE("and so it is when several of these come together") {
-    play(500, 175, [](std::uint64_t seed) {
+    play(500, 265, [](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 2 == 0,
                            .replacements = seed % 3 != 0,
                            .fills = seed % 5 < 3,
