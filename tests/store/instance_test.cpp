@@ -280,6 +280,27 @@ TEST_CASE("samples that waited for their type find their instances when it becom
     CHECK(states(world, topic) == before);
 }
 
+TEST_CASE("instances that exceed their limit when the type becomes known are a reported loss") {
+    FaultyFileSystem files;
+    StoreWorld world(files);
+    world.options.key_finders = first_four_octets();
+    REQUIRE(world.open());
+    Contract contract = keep_last(1);
+    contract.max_instances = 2;
+    const GroupHandle topic = world.group(keyed_topic("t", contract));
+    for (std::uint32_t instance = 1; instance <= 5; ++instance)
+        append(world, {topic, w1, instance, Lifecycle::data, std::nullopt, value_of(instance, 1)});
+    world.out.clear();
+    world.store->execute(SetGroupType{topic, {1}, {{2}}}, world.out);
+    std::string losses;
+    for (const Completion& completion : world.out) {
+        if (const auto* dropped = std::get_if<SamplesDropped>(&completion))
+            losses += std::string(dropped->limit) + " " + std::to_string(dropped->samples);
+    }
+    CHECK(losses == "max_instances 3");
+    CHECK(numbers_of(world.kept(topic)) == Numbers{4, 5});
+}
+
 TEST_CASE("a payload that is not of the type is kept, and the operator is told once") {
     FaultyFileSystem files;
     StoreWorld world(files);

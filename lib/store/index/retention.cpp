@@ -107,6 +107,14 @@ void displace_oldest(SampleIndex& index,
     displaced = {limit, displaced.values + 1, std::min(displaced.fewest_left, left)};
 }
 
+void displace_oldest_instance(SampleIndex& index, Evicted& evicted, Displaced& displaced) {
+    const SampleIndex::InstanceId oldest = index.oldest_instance();
+    // A disposed or unregistered instance has no value that a writer still asks to keep.
+    if (!index.is_operation(index.at(index.instance(oldest).newest)))
+        displaced = {"max_instances", displaced.values + index.values_of(oldest), 0};
+    remove_instance(index, oldest, evicted);
+}
+
 }  // namespace
 
 std::string_view rejection(const SampleIndex& index,
@@ -168,13 +176,8 @@ Displaced retain(SampleIndex& index,
 
     // The order matters: one arriving sample can exceed several limits, and each eviction changes
     // what the next limit sees.
-    if (owner.is_new() && index.instance_count() >= bounds.instances) {
-        const SampleIndex::InstanceId oldest = index.oldest_instance();
-        // A disposed or unregistered instance has no value that a writer still asks to keep.
-        if (!index.is_operation(index.at(index.instance(oldest).newest)))
-            displaced = {"max_instances", index.values_of(oldest), 0};
-        remove_instance(index, oldest, evicted);
-    }
+    if (owner.is_new() && index.instance_count() >= bounds.instances)
+        displace_oldest_instance(index, evicted, displaced);
     if (owner.known && owner.count > 0) reduce_to(index, owner.id, bounds.depth - 1, evicted);
     while (has_too_many(index, bounds, 1))
         displace_oldest(index, "max_samples", owner.id, evicted, displaced);
@@ -239,12 +242,12 @@ Replaced replaced_by(SampleIndex& index, const Contract& contract, const Arrivin
     return replaced;
 }
 
-void trim(SampleIndex& index, const Contract& contract, Evicted& evicted) {
-    if (contract.history == ContractHistory::keep_all) return;
+Displaced trim(SampleIndex& index, const Contract& contract, Evicted& evicted) {
+    Displaced displaced;
+    if (contract.history == ContractHistory::keep_all) return displaced;
     const Bounds bounds(contract);
-    while (index.instance_count() > bounds.instances) {
-        remove_instance(index, index.oldest_instance(), evicted);
-    }
+    while (index.instance_count() > bounds.instances)
+        displace_oldest_instance(index, evicted, displaced);
     // Collected first: evicting moves entries.
     std::vector<SampleIndex::InstanceId> too_many;
     index.for_each([&](const SampleIndex::Entry& entry) {
@@ -254,8 +257,11 @@ void trim(SampleIndex& index, const Contract& contract, Evicted& evicted) {
     });
     for (const SampleIndex::InstanceId id : too_many)
         reduce_to(index, id, bounds.depth, evicted);
-    while (has_too_many(index, bounds) || index.payload_bytes() > bounds.bytes)
-        evicted.push_back(index.pop_oldest());
+    while (has_too_many(index, bounds))
+        displace_oldest(index, "max_samples", SampleIndex::none, evicted, displaced);
+    while (index.payload_bytes() > bounds.bytes)
+        displace_oldest(index, "max_bytes", SampleIndex::none, evicted, displaced);
+    return displaced;
 }
 
 void LastRejection::set(const Guid& writer, std::span<const Arriving> samples) {

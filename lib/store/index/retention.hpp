@@ -30,7 +30,8 @@ struct Arriving {
                                          const Contract& contract,
                                          std::span<const Arriving> samples);
 
-// The values that retain() evicted for a limit of the whole history, and not for the depth.
+// The values that retain() or trim() evicted for a limit of the whole history, and not for the
+// depth.
 struct Displaced {
     std::string_view limit;  // the last one that evicted; empty: none did
     std::uint64_t values{0};
@@ -78,7 +79,7 @@ void drop_before(SampleIndex& index, Arrival bound, Evicted& evicted);
 
 // Trims what is retained to a contract that has become smaller: whole instances first, then each
 // instance, then the total; oldest first. KEEP_ALL keeps what it has.
-void trim(SampleIndex& index, const Contract& contract, Evicted& evicted);
+Displaced trim(SampleIndex& index, const Contract& contract, Evicted& evicted);
 
 // The sample or coherent set that the contract of a history rejected last. The history is full for
 // as long as the contract would reject the same again.

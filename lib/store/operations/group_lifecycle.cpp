@@ -156,7 +156,7 @@ void GroupLifecycle::find_missing_keys(Group& group, Out& out) {
     const FoundKeys found = reader_.read_missing_keys(group, out);
     if (found.empty()) return;
     make_histories(segments_, group, found);
-    if (evictor_.trim_histories(group)) queue_.consider_group(group);
+    if (evictor_.trim_histories(group, &out)) queue_.consider_group(group);
     group.work.checkpoint = true;
 }
 

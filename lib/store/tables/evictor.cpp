@@ -4,6 +4,21 @@
 
 namespace durability::store {
 
+bool breaks_request(const GroupMeta& meta, const Displaced& displaced) {
+    if (displaced.values == 0) return false;
+    const DurabilityServiceQos asked = meta.qos.durability_service.value_or(DurabilityServiceQos{});
+    const auto is_announced = [&](std::int32_t limit, std::uint64_t in_force) {
+        return limit >= 0 && static_cast<std::uint64_t>(limit) <= in_force;
+    };
+    if ((displaced.limit == "max_instances" &&
+         is_announced(asked.limits.max_instances, meta.contract.max_instances)) ||
+        (displaced.limit == "max_samples" &&
+         is_announced(asked.limits.max_samples, meta.contract.max_samples)))
+        return false;
+    return asked.history.kind == HistoryKind::keep_all ||
+           displaced.fewest_left < static_cast<std::uint64_t>(std::max(1, asked.history.depth));
+}
+
 void Evictor::account(Group& group) {
     for (const SampleIndex::Entry& entry : pending_) {
         Segment& segment = segments_[entry.log];
@@ -47,7 +62,7 @@ void Evictor::evict_if(Group& group, const std::function<bool(const SampleIndex:
         segments_[entry.log].wanted = true;
 }
 
-bool Evictor::trim_histories(Group& group) {
+bool Evictor::trim_histories(Group& group, Out* losses) {
     const auto reach = [](const Contract& contract) {
         return std::pair(contract.history == ContractHistory::keep_all, contract.depth);
     };
@@ -58,8 +73,11 @@ bool Evictor::trim_histories(Group& group) {
         Contract& known = deepest.try_emplace(writer.history, own).first->second;
         if (reach(own) > reach(known)) known = own;
     }
-    for (const auto& [history, contract] : deepest)
-        trim(group.histories[history]->index, contract, pending_);
+    for (const auto& [history, contract] : deepest) {
+        const Displaced displaced = trim(group.histories[history]->index, contract, pending_);
+        if (losses != nullptr && breaks_request(group.meta, displaced))
+            losses->push_back(SamplesDropped{group.handle, displaced.limit, displaced.values});
+    }
     const bool trimmed = !pending_.empty();
     account(group);
     return trimmed;

@@ -1,12 +1,17 @@
 // Removes samples from histories, and subtracts them from the totals of writers and segments.
 #pragma once
 
+#include "store/index/retention.hpp"
 #include "store/tables/compaction_queue.hpp"
 
 #include <functional>
 #include <vector>
 
 namespace durability::store {
+
+// Whether the eviction takes what the DURABILITY_SERVICE of the group's writers asks to keep. A
+// limit that they have announced themselves does not.
+[[nodiscard]] bool breaks_request(const GroupMeta& meta, const Displaced& displaced);
 
 class Evictor {
   public:
@@ -20,8 +25,8 @@ class Evictor {
     // would be alive without them is evicted whole.
     void evict_if(Group& group, const std::function<bool(const SampleIndex::Entry&)>& goes);
     // Trims each history to its contract, and a shared one to the deepest among its writers. False
-    // if nothing was evicted.
-    bool trim_histories(Group& group);
+    // if nothing was evicted. `losses` gets SamplesDropped for what breaks_request().
+    bool trim_histories(Group& group, Out* losses = nullptr);
     void check_invariants() const {
         invariant(pending_.empty(), "evicted samples are accounted for");
     }

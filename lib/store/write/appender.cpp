@@ -15,22 +15,6 @@ bool is_first_hand(const Group& group, const AppendBatch::Entry& entry) {
     return live != group.live_writers.end() && live->second.is_matched;
 }
 
-// Whether the eviction takes what the DURABILITY_SERVICE of the group's writers asks to keep. A
-// limit that they have announced themselves does not.
-bool breaks_request(const GroupMeta& meta, const Displaced& displaced) {
-    const DurabilityServiceQos asked = meta.qos.durability_service.value_or(DurabilityServiceQos{});
-    const auto is_announced = [&](std::int32_t limit, std::uint64_t in_force) {
-        return limit >= 0 && static_cast<std::uint64_t>(limit) <= in_force;
-    };
-    if ((displaced.limit == "max_instances" &&
-         is_announced(asked.limits.max_instances, meta.contract.max_instances)) ||
-        (displaced.limit == "max_samples" &&
-         is_announced(asked.limits.max_samples, meta.contract.max_samples)))
-        return false;
-    return asked.history.kind == HistoryKind::keep_all ||
-           displaced.fewest_left < static_cast<std::uint64_t>(std::max(1, asked.history.depth));
-}
-
 }  // namespace
 
 struct Appender::Incoming {
@@ -411,7 +395,7 @@ void Appender::note_evictions(Group& group, const Incoming& sample, const Displa
         const WriterIndex author = segments_[entry.log].writer;
         if (author != sample.writer) group.writers[author].is_overwritten = true;
     }
-    if (displaced.values == 0 || !breaks_request(group.meta, displaced)) return;
+    if (!breaks_request(group.meta, displaced)) return;
     SamplesDropped& dropped = displaced_[group.handle];
     dropped = {group.handle, displaced.limit, dropped.samples + displaced.values};
 }
