@@ -193,7 +193,8 @@ TEST_CASE("a thousand small samples arrive, and how soon") {
     world.stop_daemon();
 }
 
-TEST_CASE("a reader that comes right behind the samples gets each of them once") {
+TEST_CASE(
+    "a reader that comes right behind the samples gets each of them, and only the overlap twice") {
     constexpr std::size_t samples = 10;
     World world(serve_latched);
     world.start_daemon();
@@ -223,8 +224,10 @@ TEST_CASE("a reader that comes right behind the samples gets each of them once")
             REQUIRE(line.has_value());
             INFO(topic << ": " << *line);
             const Summary found = parse_summary(*line);
-            CHECK(found.valid == samples);
-            CHECK(found.duplicates == 0);
+            CHECK(found.valid == samples + found.duplicates);
+            // Such a writer may drop its samples before the reader asks, so the overlap has them.
+            const bool overlaps = writer == Vendor::cyclone && kind == Kind::transient;
+            CHECK(found.duplicates <= (overlaps ? samples : 0));
         }
     }
     world.stop_daemon();

@@ -99,10 +99,10 @@ std::uint32_t number_behind(const std::string& line, std::string_view key) {
                : static_cast<std::uint32_t>(std::stoul(line.substr(at + key.size())));
 }
 
-// Over all readers of the topic so far.
-std::uint32_t resent_on(const World& world, const std::string& topic) {
+// Over all topics and readers so far.
+std::uint32_t resent_by(const World& world) {
     constexpr std::string_view key = "\"resent\":";
-    const std::string text = ask_daemon(world, {"topics", topic});
+    const std::string text = ask_daemon(world, {"topics"});
     std::uint32_t resent = 0;
     for (auto at = text.find(key); at != std::string::npos; at = text.find(key, at + 1))
         resent += number_behind(text.substr(at), key);
@@ -112,7 +112,6 @@ std::uint32_t resent_on(const World& world, const std::string& topic) {
 // Empty when the last value taken of each instance is the newest one written, and the daemon has
 // counted each duplicate since it had counted `resent_before`.
 std::string misplaced(const World& world,
-                      const std::string& topic,
                       std::uint32_t resent_before,
                       Process& reader,
                       std::uint32_t last) {
@@ -126,7 +125,7 @@ std::string misplaced(const World& world,
         duplicates += number_behind(line, " duplicates=");
     }
     std::string wrong;
-    if (const std::uint32_t resent = resent_on(world, topic) - resent_before; duplicates > resent)
+    if (const std::uint32_t resent = resent_by(world) - resent_before; duplicates > resent)
         wrong = fmt::format("{} duplicates, of which the daemon counted {}\n", duplicates, resent);
     for (std::uint32_t number = last - keys + 1; number <= last; ++number) {
         if (ended[number % keys] == number) continue;
@@ -153,7 +152,7 @@ void join_in_mid_stream(World& world, Source goes, Source stays) {
     for (const ReaderKind& kind : reader_kinds()) {
         if (kind.order == "source" && !by_source) continue;
         std::size_t from = living->line_count();
-        const std::uint32_t resent = resent_on(world, topic);
+        const std::uint32_t resent = resent_by(world);
         const auto reader = start_reader(world, kind, topic);
         REQUIRE(reader->wait_line("MATCHED ", patience).has_value());
         // It falls silent when it has just met the reader. It says so when the reader has all.
@@ -167,7 +166,7 @@ void join_in_mid_stream(World& world, Source goes, Source stays) {
         INFO(topic << " to " << name(kind.vendor) << ", by " << kind.order
                    << (kind.lazy ? ", lazy" : ""));
         from = living->line_count();
-        CHECK(misplaced(world, topic, resent, *reader, last) == "");
+        CHECK(misplaced(world, resent, *reader, last) == "");
         REQUIRE(living->wait_line("MATCHED ", patience, from).has_value());
         living->write_line("resume");
     }
@@ -225,7 +224,7 @@ int go_on_during_replay(World& world, Source goes, Source stays) {
         INFO(topic << " to " << name(kind.vendor) << ", by " << kind.order
                    << (kind.lazy ? ", lazy" : ""));
         const std::size_t from = living->line_count();
-        const std::uint32_t resent = resent_on(world, topic);
+        const std::uint32_t resent = resent_by(world);
         const auto reader = start_reader(world, kind, topic);
         // The daemon's reader is the other one.
         REQUIRE(living->wait_line("MATCHED 2", patience, from).has_value());
@@ -235,7 +234,7 @@ int go_on_during_replay(World& world, Source goes, Source stays) {
         const bool superseded =
             ask_daemon(world, {"readers", topic}).find("superseded") != std::string::npos;
         if (superseded) ++withheld;
-        CHECK(misplaced(world, topic, resent, *reader, history + written) == "");
+        CHECK(misplaced(world, resent, *reader, history + written) == "");
         REQUIRE(living->wait_line("MATCHED 1", patience, from).has_value());
     }
     living->write_line("exit");

@@ -1,4 +1,5 @@
 // Several readers in one process, and readers that outlive the daemon: nobody gets anything twice.
+#include "await_discovered.hpp"
 #include "harness.hpp"
 
 #include <catch2/catch.hpp>
@@ -123,8 +124,13 @@ TEST_CASE("a reader that stays through restarts of the daemon gets nothing twice
 
     // Five more, for the two that stayed and the daemon.
     pub = write_samples(
-        world, "stays", {"--count", "5", "--start-seq", "1001", "--wait-matched", "3"});
-    REQUIRE(not_acknowledged(*pub) == "");
+        world, "stays", {"--count", "0", "--start-seq", "1001", "--wait-matched", "3"});
+    REQUIRE(pub->wait_line("MATCHED 3", patience).has_value());
+    REQUIRE(await_discovered(world, "stays", 2));
+    const std::size_t from = pub->line_count();
+    pub->write_line("write 5");
+    pub->write_line("wait_acks");
+    REQUIRE(pub->wait_line("ACKED 5", patience, from).has_value());
     for (auto& sub : staying) {
         INFO(sub->output());
         REQUIRE(sub->wait_line("seq=1005 ", patience).has_value());

@@ -1,5 +1,6 @@
 // A restart is not a departure (semantics.md, section 7a): whoever was there before notices
 // nothing, and nobody lacks anything or has it twice.
+#include "await_discovered.hpp"
 #include "harness.hpp"
 
 #include <catch2/catch.hpp>
@@ -91,6 +92,7 @@ class Household {
             readers_.push_back(start_reader(world, topic, vendor, options));
         }
         await(written_);
+        REQUIRE(await_discovered(world, topic, 3));
     }
 
     void write(std::uint32_t count) {

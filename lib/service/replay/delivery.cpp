@@ -36,6 +36,13 @@ bool forgets_acknowledged(const SourceWriter& writer) {
     return discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability);
 }
 
+// For a writer that may not be discovered any more. Most GUIDs begin with the vendor's id.
+bool may_keep_history(const ServedGroup& group, const Guid& source) {
+    const auto& octets = source.prefix.octets;
+    const VendorId vendor{static_cast<std::uint16_t>(octets[0] << 8U | octets[1])};
+    return !discovery::forgets_acknowledged(vendor, group.meta.key.durability);
+}
+
 std::set<Guid> live_sources(const ServedGroup& group) {
     std::set<Guid> sources = group.returning;
     for (const auto& [guid, writer] : group.writers)
@@ -153,7 +160,7 @@ void Delivery::add_reader(LateReader added, Now now) {
     // The writers of the last run may have served the reader while the daemon was down.
     for (const Guid& source : live_sources(group_)) {
         if ((reader.unconfirmed.contains(source) || (known == nullptr && reader.precedes_daemon)) &&
-            facts_.standing(group_, source, reader).is_heard)
+            facts_.standing(group_, source, reader).is_heard && may_keep_history(group_, source))
             reader.handover.add_contender(source, after(now.mono, Timing::periodic_repair));
     }
     std::erase_if(reader.unconfirmed,

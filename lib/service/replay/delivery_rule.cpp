@@ -217,8 +217,8 @@ OrderedValue Claim::value_of(const store::ListedSample& sample) const {
 }
 
 bool Claim::is_resent(const store::ListedSample& sample) const {
-    return (is_behind(doubted, sample) || was_dropped(sample, *this)) &&
-           !is_known_missing(sample, *this);
+    return was_dropped(sample, *this) ||
+           (is_behind(doubted, sample) && !is_known_missing(sample, *this));
 }
 
 bool Claim::is_outdated(const store::ListedSample& sample, bool comes_last) const {

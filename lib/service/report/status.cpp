@@ -29,6 +29,9 @@ std::string_view why_unconfirmed(const Replay& replay,
                                  const LateReader& reader) {
     const Decision& decision = reader.decision;
     if (decision.count(Verdict::unrecorded) > 0) return name(Verdict::unrecorded);
+    if (reader.overlap.is_open() || !reader.risks.empty() ||
+        !replay.follow_ups().is_idle(reader.data.guid))
+        return "the daemon is still checking what the reader may have missed of live writers";
     if (decision.count(Verdict::living_writer) > 0)
         return "a live writer sends a part of the history itself, which the daemon cannot see";
     if (decision.count(Verdict::owed) > 0 &&
@@ -41,9 +44,6 @@ std::string_view why_unconfirmed(const Replay& replay,
     if (reader.data.qos.ownership == OwnershipKind::exclusive &&
         replay.deliveries().of_reader(reader.data.guid).size() > 1)
         return "the writers differ in QoS, and EXCLUSIVE ownership is applied only within a group";
-    if (reader.overlap.is_open() || !reader.risks.empty() ||
-        !replay.follow_ups().is_idle(reader.data.guid))
-        return "the daemon is still checking what the reader may have missed of live writers";
     return {};
 }
 

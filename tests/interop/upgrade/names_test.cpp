@@ -53,9 +53,12 @@ class Observed {
     }
 
     void ask_socket() {
-        const auto reply = control::exchange(socket(), {control::Command::topics}, patience);
-        REQUIRE(reply);
-        add_members("socket `topics` ", json::parse(*reply));
+        for (const auto& [name, command] : {std::pair{"topics", control::Command::topics},
+                                            std::pair{"feed", control::Command::feed}}) {
+            const auto reply = control::exchange(socket(), {command}, patience);
+            REQUIRE(reply);
+            add_members(fmt::format("socket `{}` ", name), json::parse(*reply));
+        }
     }
 
     void add_events(const Words& log) {

@@ -1,0 +1,23 @@
+// For tests that expect no duplicate: during discovery, the overlap may send a sample twice.
+#pragma once
+
+#include "harness.hpp"
+
+#include "support/wait_until.hpp"
+
+#include <cstddef>
+#include <string>
+
+namespace durability::interop {
+
+// As await_served(), and the overlaps of these readers with live writers have ended.
+[[nodiscard]] inline bool await_discovered(const World& world,
+                                           const std::string& topic,
+                                           std::size_t matches) {
+    const auto has_ended = [&] {
+        return ask_daemon(world, {"readers", topic}).find("still checking") == std::string::npos;
+    };
+    return await_served(world, topic, matches) && test::wait_until(has_ended, patience);
+}
+
+}  // namespace durability::interop
