@@ -108,8 +108,11 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
     parts_.gate.set_exhausted_limit(writer.data.guid, {});
     const bool is_relayed = parts_.relayed.contains(writer.source);
     writer.is_resumed = resumed.writer.last_safe.value > 0;
-    const bool is_checked = writer.is_resumed && writer.source != writer.data.guid &&
-                            parts_.publishers.of(writer.source).endpoint != writer.data.guid;
+    // If its last sample lost to another writer's, the check can only guess, and would take the
+    // same writer for a restarted one.
+    const bool is_same =
+        !resumed.is_exact && parts_.publishers.of(writer.source).endpoint == writer.data.guid;
+    const bool is_checked = writer.is_resumed && writer.source != writer.data.guid && !is_same;
     if (is_checked) checks_.insert_or_assign(writer.data.guid, IncarnationCheck(resumed));
     match(
         group, writer, is_relayed || is_checked ? SequenceNumber{} : resumed.writer.last_safe, now);

@@ -81,6 +81,23 @@ std::optional<action::CheckOrder> recognize(LateReader& reader,
     return action::CheckOrder{.reader = reader.data.guid, .unknown_after = *known.unordered_after};
 }
 
+// The writers of the last run may have sent the reader their histories while the daemon was down.
+void add_earlier_writers(LateReader& reader,
+                         bool is_new,
+                         const ServedGroup& group,
+                         const DeliveryFacts& facts,
+                         MonoTime now) {
+    const bool is_any = is_new && reader.precedes_daemon;
+    if (!is_any && reader.unconfirmed.empty()) return;
+    for (const Guid& source : live_sources(group)) {
+        if ((is_any || reader.unconfirmed.contains(source)) &&
+            facts.standing(group, source, reader).is_heard && may_keep_history(group, source))
+            reader.handover.add_contender(source, after(now, Timing::periodic_repair));
+    }
+    std::erase_if(reader.unconfirmed,
+                  [](const auto& entry) { return entry.second == store::max_arrival; });
+}
+
 }  // namespace
 
 void Delivery::enter(LateReader& reader, State state, std::string_view reason) {
@@ -157,14 +174,7 @@ void Delivery::add_reader(LateReader added, Now now) {
         if (auto check = recognize(reader, *known, group_))
             actions_.emplace_back(std::move(*check));
     }
-    // The writers of the last run may have served the reader while the daemon was down.
-    for (const Guid& source : live_sources(group_)) {
-        if ((reader.unconfirmed.contains(source) || (known == nullptr && reader.precedes_daemon)) &&
-            facts_.standing(group_, source, reader).is_heard && may_keep_history(group_, source))
-            reader.handover.add_contender(source, after(now.mono, Timing::periodic_repair));
-    }
-    std::erase_if(reader.unconfirmed,
-                  [](const auto& entry) { return entry.second == store::max_arrival; });
+    add_earlier_writers(reader, known == nullptr, group_, facts_, now.mono);
     for (const auto& [id, writer] : group_.writers)
         open_gap(reader, writer, now.mono);
     if (known != nullptr && known->is_everything()) {
@@ -433,6 +443,14 @@ void Delivery::on_writer_ended(const EndedWriter& ended, MonoTime now) {
         reader.overlap.on_end(ended.writer, ended.first_held);
         if (ended.group != &group_ || !reader.wants_history()) continue;
         reader.handover.await_reader(ended.source, now);
+        // Its last value may still be sent in the open tail.
+        if (const auto known = reader.claim.sources.find(ended.source);
+            known != reader.claim.sources.end()) {
+            known->second.autodisposed_at =
+                facts_.standing(group_, ended.source, reader).autodisposed_at;
+            reader.may_get_dispose =
+                reader.may_get_dispose || known->second.autodisposed_at.value != 0;
+        }
         // A reader disposes only the instances that it has from the deleted writer itself.
         if (ended.disposes_after && group_.meta.key.keyed &&
             (reader.has_replay || reader.state != State::done))

@@ -115,7 +115,7 @@ struct Claim {
         return id.number == standing(id.writer).autodisposed_at;
     }
     [[nodiscard]] bool is_missing(const store::ListedSample& sample) const;
-    // Whether the sample is missing only by `doubted` or `dropped`: the reader may have it.
+    // Whether the reader may have the sample, which is missing by `dropped` or only by `doubted`.
     [[nodiscard]] bool is_resent(const store::ListedSample& sample) const;
     // By `last_word`. `comes_last`: the sample is sent behind those that arrived later.
     [[nodiscard]] bool is_outdated(const store::ListedSample& sample,

@@ -116,7 +116,7 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     FollowUp* const follow_up =
         reader.needs_follow_up() ? &follow_ups_.for_sending(reader) : nullptr;
     for (store::ReadSample& sample : read.samples) {
-        if (reader.claim.is_autodisposed(sample.meta.id) &&
+        if (reader.may_get_dispose && reader.claim.is_autodisposed(sample.meta.id) &&
             sample.meta.lifecycle == Lifecycle::data)
             sample.meta.lifecycle = Lifecycle::dispose;
         const HashForm form{sample.meta.key && facts_.sends_key_hashes(sample.meta.id.writer),
