@@ -345,9 +345,14 @@ void RandomRun::judge_all() {
         const Readers& readers = readers_[i];
         std::vector<Written> written;
         for (const Writer& writer : writers_) {
-            if (writer.plan.topic == readers.plan.topic)
-                written.push_back(
-                    {writer.plan.kind, writer.first, writer.written, writer.plan.forgets()});
+            if (writer.plan.topic != readers.plan.topic) continue;
+            // Fast DDS announces no depth, so it may have dropped the older samples of a key.
+            const bool hides_depth =
+                writer.plan.vendor == Vendor::fastdds && plan_.keyed[writer.plan.topic];
+            written.push_back({writer.plan.kind,
+                               writer.first,
+                               writer.written,
+                               writer.plan.forgets() || hides_depth});
         }
         const Verdict verdict = judge(readers.process->lines(),
                                       readers.plan.readers,

@@ -16,8 +16,8 @@ struct Written {
     Kind kind{Kind::transient_local};
     std::uint32_t first{0};
     std::uint32_t count{0};
-    // The writer drops acknowledged samples. While it may be discovering a reader, the daemon sends
-    // its samples too, so a duplicate is counted but is no flaw.
+    // The writer may drop samples. While it may be discovering a reader, the daemon sends its
+    // samples too, so a duplicate is counted but is no flaw.
     bool overlaps{false};
 };
 
