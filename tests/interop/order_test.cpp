@@ -3,6 +3,7 @@
 // serves late readers itself: with a TRANSIENT writer of Cyclone DDS what it writes in that moment
 // may reach the reader from both or from nobody (fact sheet 5.5). Such a one begins once the reader
 // has been met.
+#include "await_discovered.hpp"
 #include "harness.hpp"
 
 #include <catch2/catch.hpp>
@@ -162,7 +163,7 @@ void join_in_mid_stream(World& world, Source goes, Source stays) {
         const auto paused = living->wait_line("PAUSED ", patience, from);
         REQUIRE(paused.has_value());
         const std::uint32_t last = history + number_behind(*paused, "PAUSED ");
-        REQUIRE(await_served(world, topic, goes.kind == stays.kind ? 1 : 2));
+        REQUIRE(await_discovered(world, topic, goes.kind == stays.kind ? 1 : 2));
         INFO(topic << " to " << name(kind.vendor) << ", by " << kind.order
                    << (kind.lazy ? ", lazy" : ""));
         from = living->line_count();
@@ -230,7 +231,7 @@ int go_on_during_replay(World& world, Source goes, Source stays) {
         REQUIRE(living->wait_line("MATCHED 2", patience, from).has_value());
         REQUIRE(await_replaying(world, topic));
         written = write_some(*living, written + 2 * keys);
-        REQUIRE(await_served(world, topic, goes.kind == stays.kind ? 1 : 2));
+        REQUIRE(await_discovered(world, topic, goes.kind == stays.kind ? 1 : 2));
         const bool superseded =
             ask_daemon(world, {"readers", topic}).find("superseded") != std::string::npos;
         if (superseded) ++withheld;
