@@ -1,6 +1,8 @@
 // Histories of every size, read by either vendor after their writer has gone.
 #include "harness.hpp"
 
+#include "support/run_seed.hpp"
+
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
@@ -114,7 +116,7 @@ TEST_CASE("two hundred late joins of each vendor, none short of a sample") {
     leave_history(world, Vendor::cyclone, "latched_joins", samples, {"--keys", "3"});
 
     // Two processes a vendor, joining at random moments of their own and of each other.
-    const std::uint32_t seed = Catch::rngSeed() != 0 ? Catch::rngSeed() : std::random_device{}();
+    const std::uint32_t seed = test::run_seed();
     fmt::print("late joins: seed {}\n", seed);
     std::vector<std::unique_ptr<test::Process>> joiners;
     for (std::uint32_t i = 0; i < 2; ++i) {

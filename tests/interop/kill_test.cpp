@@ -4,6 +4,8 @@
 // DURABILITYD_KILL_ROUNDS sets the number of rounds (300).
 #include "harness.hpp"
 
+#include "support/run_seed.hpp"
+
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
@@ -229,7 +231,7 @@ void besiege(const std::vector<Lane>& lanes, std::string_view sync, std::size_t 
     // For so long a late reader waits for what a killed writer might still have to say itself.
     const std::string configuration =
         fmt::format("store: {{ sync: {} }}\nreplay: {{ handover_window: 50ms }}\n", sync);
-    const std::uint32_t seed = Catch::rngSeed() != 0 ? Catch::rngSeed() : std::random_device{}();
+    const std::uint32_t seed = test::run_seed();
     const auto begun = std::chrono::steady_clock::now();
     std::vector<std::unique_ptr<World>> worlds;
     std::vector<Totals> totals(lanes.size());

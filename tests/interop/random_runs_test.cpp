@@ -8,6 +8,8 @@
 // DURABILITYD_RANDOM_CAPTURE  any value: a capture of every run that fails
 #include "random_run.hpp"
 
+#include "support/run_seed.hpp"
+
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
@@ -67,9 +69,7 @@ TEST_CASE(
     "twice",
     "[random]") {
     const auto given = from_environment("DURABILITYD_RANDOM_SEED");
-    const std::uint64_t fresh =
-        Catch::rngSeed() != 0 ? Catch::rngSeed() : std::random_device{}() % 1'000'000'000;
-    const std::uint64_t first = given.value_or(fresh);
+    const std::uint64_t first = given.value_or(test::run_seed() % 1'000'000'000);
     const std::uint64_t runs =
         from_environment("DURABILITYD_RANDOM_RUNS").value_or(given ? 1 : everyday_runs);
     const std::uint64_t lanes =

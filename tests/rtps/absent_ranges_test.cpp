@@ -1,5 +1,7 @@
 #include "rtps/absent_ranges.hpp"
 
+#include "support/run_seed.hpp"
+
 #include <catch2/catch.hpp>
 
 #include <random>
@@ -62,7 +64,7 @@ TEST_CASE("beyond the bound the highest ranges are forgotten") {
 }
 
 TEST_CASE("absent ranges agree with a set of numbers") {
-    const std::uint32_t seed = std::random_device{}();
+    const std::uint32_t seed = durability::test::run_seed();
     CAPTURE(seed);
     std::mt19937 random(seed);
     for (int round = 0; round < 200; ++round) {

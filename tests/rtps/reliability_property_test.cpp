@@ -2,6 +2,7 @@
 // sample once, in order, and nothing is acknowledged before it is committed.
 #include "fixture.hpp"
 
+#include "support/run_seed.hpp"
 #include "support/sim_network.hpp"
 #include "wire/message_reader.hpp"
 
@@ -147,7 +148,7 @@ class Pair {
 };
 
 void check_everything_arrives(const Scenario& scenario) {
-    const std::uint64_t seed = std::random_device{}();
+    const std::uint64_t seed = durability::test::run_seed();
     CAPTURE(seed, scenario.link.loss, scenario.max_size);
     Pair pair(seed, scenario);
     pair.run(10min);
