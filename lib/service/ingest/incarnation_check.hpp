@@ -7,22 +7,33 @@
 #include "rtps/received_sample.hpp"
 #include "store/api/commands.hpp"
 
+#include <map>
+
 namespace durability::service {
 
 class IncarnationCheck {
   public:
     explicit IncarnationCheck(const store::WriterResumed& stored)
-        : last_(stored.writer.last_safe), newest_(stored.newest), is_exact_(stored.is_exact) {}
+        : last_(stored.writer.last_safe),
+          newest_(stored.newest),
+          is_exact_(stored.is_exact),
+          written_(stored.written) {}
 
     // Whether the store knows the number. The check is over with the first that it does not.
     [[nodiscard]] bool knows(SequenceNumber number) const { return number <= last_; }
     [[nodiscard]] SequenceNumber last() const { return last_; }
     // Whether a sample under a known number is a new one. With nothing stored to compare it with,
     // it counts as new, because a duplicate ranks below a loss.
-    [[nodiscard]] bool is_new(const rtps::ReceivedSample& sample) const {
+    [[nodiscard]] bool is_new(const rtps::ReceivedSample& sample) {
         if (sample.irrelevant || !sample.source_timestamp.valid()) return false;
+        const WallTime written = to_wall_time(sample.source_timestamp);
+        // One stored sample that comes again proves the database. Later ones may have lost to a
+        // stronger writer, and so be newer than anything stored.
+        if (const auto stored = written_.find(sample.number); stored != written_.end())
+            has_database_ |= std::chrono::abs(written - to_wall_time(stored->second)) <= rounding;
+        if (has_database_) return false;
         if (!newest_.valid()) return true;
-        const Duration later = to_wall_time(sample.source_timestamp) - to_wall_time(newest_);
+        const Duration later = written - to_wall_time(newest_);
         return later > rounding || (is_exact_ && sample.number == last_ && later < -rounding);
     }
 
@@ -32,6 +43,8 @@ class IncarnationCheck {
     SequenceNumber last_;
     Timestamp newest_;
     bool is_exact_;
+    std::map<SequenceNumber, Timestamp> written_;
+    bool has_database_{false};
 };
 
 }  // namespace durability::service

@@ -182,7 +182,7 @@ bool WriterTable::is_unknown(const ServedGroup& group,
     const auto found = checks_.find(sample.writer);
     if (found == checks_.end()) return true;
     if (restarted.contains(sample.writer)) return false;
-    const IncarnationCheck& check = found->second;
+    IncarnationCheck& check = found->second;
     if (!check.knows(sample.number)) {
         sample.first = std::max(sample.first, next(check.last()));
         checks_.erase(found);

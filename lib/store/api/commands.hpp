@@ -374,6 +374,8 @@ struct WriterResumed {
     // No known sample of the writer was written later. Invalid: the group retains nothing.
     Timestamp newest{};
     bool is_exact{false};  // `newest` is the timestamp of the sample `writer.last_safe`
+    // Unless `is_exact`: the timestamps of the writer's retained samples.
+    std::map<SequenceNumber, Timestamp> written{};
     Arrival last_arrival{0};  // of the whole store, so far
 };
 // Values that a writer had asked to keep were evicted for a limit, or rejected at one.

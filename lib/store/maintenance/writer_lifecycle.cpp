@@ -32,6 +32,12 @@ void find_newest(const SegmentTable& segments,
             answer.is_exact = answer.is_exact || is_last;
         });
     }
+    if (answer.is_exact) return;
+    group.histories[group.writers[writer].history]->index.for_each(
+        [&](const SampleIndex::Entry& entry) {
+            if (entry.source_timestamp.valid() && segments[entry.log].writer == writer)
+                answer.written[entry.number] = entry.source_timestamp;
+        });
 }
 
 // Which writer replaced a sample before this run is not recorded.
