@@ -421,10 +421,11 @@ TEST_CASE("a reader that the better daemon does not know is served by the other"
 // Either daemon, with a process of its own robot, is out of reach of everybody for longer than all
 // leases.
 TEST_CASE("daemons that had lost each other serve nobody twice") {
+    const bool restarts = GENERATE(false, true);
     for (const VendorId vendor : both_vendors) {
         for (const std::size_t lost : {0U, 1U}) {
             for (std::uint64_t seed = 1; seed <= 10; ++seed) {
-                CAPTURE(vendor.value, lost, seed);
+                CAPTURE(vendor.value, lost, seed, restarts);
                 const std::size_t present = 1 - lost;
                 LinkConditions conditions;
                 conditions.max_delay = 3ms;
@@ -451,6 +452,11 @@ TEST_CASE("daemons that had lost each other serve nobody twice") {
                 world.run(30s);
                 CHECK(there.numbers_of(writer) == all);
                 CHECK(here.numbers_of(writer) == all);
+                if (restarts) {
+                    world.end_daemon(Ending::killed, 1);
+                    pair.start(1, 1);
+                    world.run(5s);
+                }
                 world.restore(0, 1);
                 world.restore(left_behind, lost);
                 world.restore(newcomer, lost);

@@ -39,14 +39,16 @@ bool PeerServices::outranks_us(const Peer& peer) const {
     return outranks(peer.rank(), own_rank());
 }
 
-bool PeerServices::is_any_missing() const {
-    return std::ranges::any_of(
-        peers_, [](const auto& entry) { return !entry.second.alive && entry.second.missed; });
+bool PeerServices::is_any_missing(bool counts_earlier_runs) const {
+    return std::ranges::any_of(peers_, [&](const auto& entry) {
+        const Peer& peer = entry.second;
+        return !peer.alive && peer.missed && (counts_earlier_runs || !peer.is_of_earlier_run);
+    });
 }
 
 discovery::Properties PeerServices::properties() const {
     ServiceAnnouncement own = own_;
-    bool is_alone = !is_any_missing();
+    bool is_alone = !is_any_missing(true);
     for (const auto& [prefix, peer] : peers_) {
         is_alone = is_alone && !peer.alive;
         if (peer.alive && peer.yielded_since) own.yields_to.push_back(prefix);
@@ -74,11 +76,17 @@ void PeerServices::start(Now now) {
     started_ = now.mono;
     for (const auto& [prefix, remote] : replay_.spdp().participants())
         on_participant(remote.data, now);
-    // Whoever is not remembered as a peer was lost before.
+    // A daemon that is not remembered as a participant was lost without a goodbye.
     for (const GuidPrefix& prefix : restored_) {
         const auto peer = peers_.find(prefix);
-        if (peer == peers_.end() || !peer->second.yielded_since)
+        if (peer == peers_.end() && peers_.size() < max_peer_services) {
+            Peer& lost = peers_[prefix];
+            lost.prefix = prefix;
+            lost.alive = false;
+            lost.missed = lost.is_of_earlier_run = true;
+        } else if (peer == peers_.end() || !peer->second.yielded_since) {
             forget(Standpoint::yields_to, prefix);
+        }
     }
     restored_.clear();
     std::erase_if(taken_, [this](const GuidPrefix& prefix) {
@@ -93,6 +101,9 @@ void PeerServices::start(Now now) {
 // Every daemon takes notice of the same ones: those that go first.
 bool PeerServices::make_room(const ServiceRank& newcomer) {
     if (peers_.size() < max_peer_services) return true;
+    for (const auto& [prefix, peer] : peers_) {
+        if (!peer.alive && peer.missed) forget(Standpoint::yields_to, prefix);
+    }
     if (std::erase_if(peers_, [](const auto& entry) { return !entry.second.alive; }) != 0)
         return true;
     const auto last = std::ranges::max_element(peers_, [](const auto& one, const auto& other) {
@@ -196,6 +207,8 @@ void PeerServices::on_participant_lost(const GuidPrefix& prefix,
     // Up to its good-bye it was there.
     if (reason != discovery::LossReason::lease_expired) peer.heard = now.mono;
     stop_yielding(peer);
+    // It goes on serving behind a partition, which may outlast this run.
+    if (peer.missed && outranks_us(peer)) remember(Standpoint::yields_to, prefix);
     // Readers that it was to serve are the next one's from now on.
     for (auto& [other, next] : peers_) {
         if (next.alive) next.turn_since = now.mono;
@@ -327,8 +340,9 @@ Precedence PeerServices::judge(const ServedGroup& group,
     question.is_taken = taken_.contains(reader.guid.prefix);
     question.window = window();
     question.acquainted_at = acquainted_at();
-    // A daemon that we miss may be back, and have served the reader.
-    if (is_any_missing() && !is_local_matter)
+    // A missing daemon may be back, and have served the reader. One that an earlier run lost may
+    // be gone for good, so it does not delay this host's readers.
+    if (is_any_missing(!location.is_local) && !is_local_matter)
         question.acquainted_at =
             std::max(question.acquainted_at, after(appeared, Timing::peer_rediscovery));
     std::vector<PeerClaim> claims;
@@ -353,9 +367,13 @@ Precedence PeerServices::judge(const ServedGroup& group,
             claim.is_silent = !remote->confirmed || remote->heard <= appeared;
             claim.is_unreachable = is_unreachable(prefix);
         }
+        // One that was out of reach at the start repeats its writers only periodically.
+        const bool is_late = peer.writers.empty() && peer.yielded_since == MonoTime::min() &&
+                             peer.confirmed_at > after(started_, Timing::peer_rediscovery);
+        const Duration announces = is_late ? Timing::periodic_repair : Timing::peer_announcement;
         // Of a topic that is new here, its writer may be on the way.
-        claim.settled_at = std::max(after(peer.confirmed_at, Timing::peer_announcement),
-                                    after(group.opened, window()));
+        claim.settled_at =
+            std::max(after(peer.confirmed_at, announces), after(group.opened, window()));
         claim.yielded_since = peer.yielded_since;
         claim.yields_to = peer.yields_seen;
     }

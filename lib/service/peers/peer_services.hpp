@@ -82,6 +82,7 @@ class PeerServices {
         bool alive{true};
         bool is_local{false};  // on this host
         bool missed{false};    // lost without a good-bye, and perhaps back
+        bool is_of_earlier_run{false};  // that run missed it, and this one has not heard it
         bool confirmed{false};
         MonoTime heard{MonoTime::min()};  // to announce itself, last
         MonoTime confirmed_at{MonoTime::max()};
@@ -101,7 +102,7 @@ class PeerServices {
     [[nodiscard]] Duration window() const { return context_.timing().peer_decision; }
     [[nodiscard]] bool outranks_us(const Peer& peer) const;
     // One was lost without a good-bye, and is not back.
-    [[nodiscard]] bool is_any_missing() const;
+    [[nodiscard]] bool is_any_missing(bool counts_earlier_runs) const;
     [[nodiscard]] bool make_room(const ServiceRank& newcomer);
     [[nodiscard]] bool matches(const Peer& peer, const discovery::EndpointData& reader) const;
     [[nodiscard]] MonoTime acquainted_at() const;
