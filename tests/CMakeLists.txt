@@ -32,10 +32,10 @@ target_precompile_headers(durability_test_processes PRIVATE ${durabilityd_common
 # The target tests_LABEL builds the programs of a label, and what they start.
 # BY_CASE: each test case is an entry of CTest and runs in a process of its own, beside others: for cases that wait.
 # SHARDS: the test cases are split over N entries of CTest: for cases that compute. These run at low priority, so that
-# they do not delay tests with real timers. ENVIRONMENT sets variables for them.
+# they do not delay tests with real timers. ENVIRONMENT sets variables for them, and FILTER selects the cases of one shard.
 # How long any test may take says CMakePresets.json: it only ends what hangs, also with sanitizers on a busy machine.
 function(durabilityd_add_test name)
-    cmake_parse_arguments(ARG "PRIVATE_NETWORK;BY_CASE" "SHARDS" "LABELS;SOURCES;LIBS;ENVIRONMENT" ${ARGN})
+    cmake_parse_arguments(ARG "PRIVATE_NETWORK;BY_CASE" "SHARDS;FILTER" "LABELS;SOURCES;LIBS;ENVIRONMENT" ${ARGN})
     set(main ${CMAKE_SOURCE_DIR}/tests/support/catch_main.cpp)
     if(ARG_PRIVATE_NETWORK)
         set(main ${CMAKE_SOURCE_DIR}/tests/support/private_network_main.cpp)
@@ -57,7 +57,8 @@ function(durabilityd_add_test name)
     elseif(ARG_SHARDS)
         foreach(shard RANGE 1 ${ARG_SHARDS})
             set(entry "${name}: shard ${shard}")
-            add_test(NAME ${entry} COMMAND nice -n 19 $<TARGET_FILE:${name}> --shards ${ARG_SHARDS} --shard ${shard})
+            add_test(NAME ${entry} COMMAND nice -n 19 $<TARGET_FILE:${name}> --shards ${ARG_SHARDS} --shard ${shard}
+                ${ARG_FILTER})
             set_tests_properties(${entry} PROPERTIES
                 SKIP_RETURN_CODE 77 LABELS "${ARG_LABELS}" ENVIRONMENT "${ARG_ENVIRONMENT}")
         endforeach()

@@ -7,6 +7,7 @@
 #include "model/guid.hpp"
 #include "model/locator.hpp"
 #include "model/qos.hpp"
+#include "model/rtps_time.hpp"
 #include "wire/decode_error.hpp"
 #include "wire/qos_parameters.hpp"
 
@@ -39,6 +40,9 @@ struct EndpointData {
     SecurityInfo security_info{};
     // A Cyclone DDS writer whose deletion disposes its instances (0x8003; true when absent).
     bool autodispose{false};
+    // The source timestamp of its first announcement, which is not in the payload. Cyclone DDS and
+    // Fast DDS send the time of the endpoint's creation, also when they repeat it.
+    Timestamp created{invalid_timestamp};
     friend bool operator==(const EndpointData&, const EndpointData&) = default;
 
     [[nodiscard]] bool is_writer() const { return guid.entity.is_writer(); }

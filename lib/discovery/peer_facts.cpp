@@ -28,8 +28,12 @@ bool is_fastdds_3(const ParticipantData& participant) {
     return participant.vendor == vendor::eprosima && participant.major_release >= 3;
 }
 
+VendorId vendor_of(const GuidPrefix& participant) {
+    return {static_cast<std::uint16_t>(participant.octets[0] << 8U | participant.octets[1])};
+}
+
 bool is_fastdds(const GuidPrefix& participant) {
-    return (participant.octets[0] << 8U | participant.octets[1]) == vendor::eprosima.value;
+    return vendor_of(participant) == vendor::eprosima;
 }
 
 GuidPrefix process_of(const ParticipantData& participant) {

@@ -43,6 +43,8 @@ struct PeerFacts {
 // Also of a participant that is gone, or was never met: prefixes of Fast DDS begin with the id of
 // the vendor.
 [[nodiscard]] bool is_fastdds(const GuidPrefix& participant);
+// The vendor whose id the prefix begins with, as those of most vendors do without DDS Security.
+[[nodiscard]] VendorId vendor_of(const GuidPrefix& participant);
 
 // Names the process of a participant, as far as that matters: participants whose readers share one
 // view of a remote writer have the same. The participants of a Cyclone DDS process receive at one

@@ -212,6 +212,7 @@ SequenceNumber Sedp::announce(const EndpointData& data, Audience audience, bool 
     change.payload = encode_endpoint(data);
     change.instance = to_octets(data.guid);
     change.stays_on_host = stays_on_host;
+    change.source_timestamp = data.created;
     // Fast DDS before 2.14 sends key hashes to no other reader; Cyclone DDS ignores a reader that
     // says so altogether (fact sheet 6.6).
     if (data.is_reader() && !data.expects_inline_qos) {
@@ -388,6 +389,8 @@ void Sedp::take_announcement(const rtps::ReceivedSample& sample, const Remote& r
         table_.note_unusable(*std::move(denied));
         return;
     }
+    const EndpointData* known = find(data->guid);
+    data->created = known == nullptr ? sample.source_timestamp : known->created;
     table_.put(std::move(*data), events_);
 }
 

@@ -115,7 +115,7 @@ void DomainService::announce(Now now) {
     phase_ = Phase::announced;
     announce_due_ = MonoTime::max();
     topics_->on_announced(now);
-    replay_->facts().start(now.mono);
+    replay_->facts().start(now);
     peers_.start(now.mono);
     services_->start(now);
     for (const auto& participant : participants_)

@@ -326,12 +326,21 @@ class ReaderJudge {
         }
     }
 
+    // The reader started during a downtime of the daemon, which had not seen the writer end before.
+    [[nodiscard]] bool may_have_met_unseen(const WriterRecord& writer) const {
+        const Time noticed = writer.life.to + (writer.has_crashed ? owner_lease : delivery_time);
+        return std::ranges::any_of(model_.outcome.daemon_down, [&](const Period& down) {
+            return down.overlaps({record_.started, record_.started}) && noticed > down.from;
+        });
+    }
+
     // Whether a later operation can have reached the reader first, so that the older must not.
     [[nodiscard]] bool may_have_newer(const History& history, std::size_t operation) const {
         if (model_.is_overtaken(operation) || model_.is_followed_by_older(operation)) return true;
         return std::ranges::any_of(history, [&](std::size_t other) {
             const WriterRecord& writer = model_.record_of_writer(other);
-            const bool may_live = writer.life.to + 2 * owner_lease > record_.started;
+            const bool may_live =
+                writer.life.to + 2 * owner_lease > record_.started || may_have_met_unseen(writer);
             // Each group of a topic has a replay writer of its own.
             const bool is_apart =
                 model_.writer_of(other).durability != model_.writer_of(operation).durability ||

@@ -24,6 +24,8 @@ list(FILTER scenarios EXCLUDE REGEX "/oracle_test.cpp$")
 if(DURABILITYD_SANITIZE)
     # Instrumented code is ten times slower; the schedules are the same, only fewer. `tools/test --all` plays more.
     set(fewer_runs DURABILITYD_SIM_RUNS=20)
+    # The injected faults test the oracle itself, which the release build does.
+    set(oracle_filter FILTER "~[injected]")
 endif()
 durabilityd_add_test(durability_sim_test LABELS sim SHARDS 4
     ENVIRONMENT ${fewer_runs}
@@ -31,7 +33,7 @@ durabilityd_add_test(durability_sim_test LABELS sim SHARDS 4
     LIBS durability_sim_world)
 
 # Generated scenarios, judged by the model of ../oracle.
-durabilityd_add_test(durability_oracle_test LABELS sim SHARDS 1
+durabilityd_add_test(durability_oracle_test LABELS sim SHARDS 1 ${oracle_filter}
     ENVIRONMENT ${fewer_runs}
     SOURCES oracle_player.cpp oracle_test.cpp
     LIBS durability_oracle durability_sim_world)

@@ -187,8 +187,11 @@ void Application::describe_types(Now now) {
     spdp_.set_own(std::move(data), now.mono);
 }
 
-discovery::EndpointData Application::announce(const EndpointChoice& choice, EntityId id) {
+discovery::EndpointData Application::announce(const EndpointChoice& choice,
+                                              EntityId id,
+                                              Timestamp created) {
     discovery::EndpointData data;
+    data.created = created;
     data.guid = {prefix_, id};
     data.participant = {prefix_, entity::participant};
     data.topic = choice.topic;
@@ -236,7 +239,7 @@ AppReader& Application::create_reader(const EndpointChoice& choice, Now now) {
     const EntityId id{(next_entity_++ << 8U) | static_cast<std::uint32_t>(kind)};
     readers_.push_back(std::make_unique<AppReader>());
     AppReader& reader = *readers_.back();
-    reader.data = announce(choice, id);
+    reader.data = announce(choice, id, to_timestamp(now.wall));
     reader.created = now.mono;
     if (!shares_proxies()) {
         rtps::ReaderOptions options;

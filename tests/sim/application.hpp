@@ -156,7 +156,9 @@ class Application {
     }
 
   private:
-    discovery::EndpointData announce(const EndpointChoice& choice, EntityId id);
+    discovery::EndpointData announce(const EndpointChoice& choice,
+                                     EntityId id,
+                                     Timestamp created = invalid_timestamp);
     void dispatch(const wire::Submessage& submessage,
                   const wire::ReceiverState& state,
                   const Locator& from,

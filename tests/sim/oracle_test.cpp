@@ -93,14 +93,15 @@ TEST_CASE("oracle: rare situations beyond the usual seeds", "[oracle][rare]") {
         {"the daemon restarts during discovery or an outage", {4020, 4140, 6033, 6276, 8125, 9393}},
         {"the daemon restarts before a follow-up", {4821, 6311, 9517}},
         {"a writer returns with its database to a reader that stayed", {5427}},
-        {"a reader starts while the daemon is down", {2268, 5718, 7791}},
+        {"a reader starts while the daemon is down", {2268, 3086, 5718, 7791}},
         {"a remembered writer returns late", {2765, 3934}},
         {"a writer drops what it promised before the daemon decides", {4383, 4451, 7599, 8120}},
         {"a keyed writer announces no depth", {3876, 4219}},
         {"a sample expires before its writer's end is noticed", {8786, 8870, 8981}},
-        {"a weaker writer has a persistence GUID", {3966, 9482, 9962, 9987}},
+        {"a weaker writer has a persistence GUID", {3966, 9482, 9894, 9962, 9987}},
         {"a writer still holds an unregistered instance", {4077}},
         {"an autodispose without a key follows another writer's value", {8041}},
+        {"an autodispose follows a newer value in another group", {3116}},
     };
     const Enclaves enclaves;
     for (const auto& [situation, some] : seeds) {
@@ -111,27 +112,29 @@ TEST_CASE("oracle: rare situations beyond the usual seeds", "[oracle][rare]") {
     }
 }
 
-TEST_CASE("oracle: catches a daemon that drops disposes", "[oracle]") {
+TEST_CASE("oracle: catches a daemon that drops disposes", "[oracle][injected]") {
     CHECK(is_caught(Flaw::stale, dropping([](const SampleMeta& sample) {
                         return sample.lifecycle == Lifecycle::dispose;
                     })));
 }
 
-TEST_CASE("oracle: catches a daemon that acknowledges a sample and does not store it", "[oracle]") {
+TEST_CASE("oracle: catches a daemon that acknowledges a sample and does not store it",
+          "[oracle][injected]") {
     const Tampering tampering =
         dropping([](const SampleMeta& sample) { return sample.id.number.value == 3; });
     CHECK(is_caught(Flaw::hole, tampering));
     CHECK(is_caught(Flaw::not_stored, tampering));
 }
 
-TEST_CASE("oracle: catches a daemon that sends an old value behind a newer one", "[oracle]") {
+TEST_CASE("oracle: catches a daemon that sends an old value behind a newer one",
+          "[oracle][injected]") {
     const Tampering tampering =
         listing([](store::ListedSample& sample) { sample.instance = 100 + sample.arrival; });
     CHECK(is_caught(Flaw::stale, tampering));
     CHECK(is_caught(Flaw::inversion, tampering));
 }
 
-TEST_CASE("oracle: catches a daemon that ignores ownership strength", "[oracle]") {
+TEST_CASE("oracle: catches a daemon that ignores ownership strength", "[oracle][injected]") {
     CHECK(is_caught(Flaw::forbidden, {.command = [](store::Command& command) {
                         auto* resume = std::get_if<store::ResumeWriter>(&command);
                         if (resume != nullptr && resume->qos)
@@ -139,7 +142,7 @@ TEST_CASE("oracle: catches a daemon that ignores ownership strength", "[oracle]"
                     }}));
 }
 
-TEST_CASE("oracle: catches a daemon that ignores autodispose", "[oracle]") {
+TEST_CASE("oracle: catches a daemon that ignores autodispose", "[oracle][injected]") {
     CHECK(is_caught(Flaw::stale,
                     {.command =
                          [](store::Command& command) {
@@ -153,7 +156,7 @@ TEST_CASE("oracle: catches a daemon that ignores autodispose", "[oracle]") {
                     }));
 }
 
-TEST_CASE("oracle: catches a daemon that loses its store at a restart", "[oracle]") {
+TEST_CASE("oracle: catches a daemon that loses its store at a restart", "[oracle][injected]") {
     CHECK(is_caught(Flaw::absent, {.before_start = [](World& world) {
                         for (const std::string& path : world.files().files())
                             REQUIRE(world.files().remove(path).has_value());

@@ -153,6 +153,60 @@ TEST_CASE("robot days: kept topics outlast every end, and the newest value comes
     CHECK(seeds_by_fault["unseen_newer"].size() <= 1 + played / 25);
     CHECK(seeds_by_fault["unseen_end"].size() <= 1 + played / 50);
     CHECK(seeds_by_fault["unverified_order"].size() <= 1 + played / 200);
+    CHECK(seeds_by_fault["concurrent"].size() <= 1 + played / 1'000);
+}
+
+TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "[days]") {
+    const std::map<std::string_view, std::uint64_t> seeds{
+        {"a reader meets a writer that ends, both while the daemon is down", 3396},
+        {"a purged writer returns from an outage with a delayed transform", 3724},
+        {"a daemon restarts during a network partition", 3808},
+        {"a remote reader meets a writer that crashes, both while the daemon is down", 6111},
+        {"a follow-up is due while a sibling reader waits for a live writer", 6954},
+        {"a reader meets a writer behind a link that is down", 7732},
+        {"a confined node publishes the frame of a remote one", 8418},
+        {"a publisher starts just before a follow-up", 9471},
+    };
+    for (const auto& [situation, seed] : seeds) {
+        INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);
+        const Plan plan = generate_day(seed);
+        const Trace without = play_without_daemons(plan);
+        const Trace with = play_with_daemons(plan, keeping_config());
+        std::vector<Finding> findings = judge(plan, without, with, Rules::keep);
+        std::erase_if(findings, [](const Finding& one) { return is_known_limit(one.fault); });
+        CHECK(report(plan, without, with, findings).empty());
+    }
+}
+
+TEST_CASE("robot days: a repeated transform outdates a delayed one after a restart", "[days]") {
+    Plan plan;
+    const std::size_t local = plan.start({"driver", vendor::eclipse, {0}});
+    const std::size_t remote = plan.start({"panel", vendor::eclipse, {1}});
+    const std::size_t on_robot = plan.advertise(local, "/tf_static");
+    const std::size_t on_laptop = plan.advertise(remote, "/tf_static");
+    const auto then = [&](Action action, std::size_t subject = 0) {
+        plan.wait(1s);
+        plan.add(action, subject);
+    };
+    plan.wait(1s);
+    plan.publish(on_robot, {"lidar"});
+    plan.publish(on_laptop, {"camera"});
+    then(Action::drop_link);
+    plan.publish(on_laptop, {"lidar"});
+    plan.wait(1s);
+    const std::size_t newest = plan.publish(on_robot, {"lidar"});
+    then(Action::exit, local);
+    then(Action::kill_daemon);
+    then(Action::start_daemon);
+    then(Action::restore_link);
+    plan.wait(10s);
+    then(Action::exit, remote);
+    plan.wait(1s);
+    plan.subscribe(plan.start({"viewer", vendor::eclipse, {0}}), "/tf_static", {true, 100});
+    plan.wait(5s);
+    const Trace with = play_with_daemons(plan, keeping_config());
+    REQUIRE(with.received.at(0).size() == 1);
+    CHECK(with.received.at(0).at(0).message.value == newest);
 }
 
 TEST_CASE("robot days: a day repeats exactly, also beside daemons that serve nothing", "[days]") {

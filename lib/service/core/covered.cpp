@@ -31,12 +31,15 @@ void Covered::miss_only(std::vector<ArrivalRange> ranges) {
     missing.resize(most_missing);
 }
 
+void note_unconfirmed(Covered::Unconfirmed& sources, const Guid& source, Arrival after) {
+    Arrival& known = sources.try_emplace(source, after).first->second;
+    known = std::min(known, after);
+}
+
 void Covered::add_unconfirmed(const Unconfirmed& more) {
     Arrival first = store::max_arrival;
-    for (const auto& [source, after] : more) {
-        Arrival& known = unconfirmed.try_emplace(source, after).first->second;
-        known = std::min(known, after);
-    }
+    for (const auto& [source, after] : more)
+        note_unconfirmed(unconfirmed, source, after);
     for (const auto& [source, after] : unconfirmed)
         first = std::min(first, after);
     if (unconfirmed.size() > most_unconfirmed) unconfirmed = {{Guid{}, first}};

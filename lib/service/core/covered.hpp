@@ -44,4 +44,7 @@ struct Covered {
     friend bool operator==(const Covered&, const Covered&) = default;
 };
 
+// Keeps the earliest arrival of each source.
+void note_unconfirmed(Covered::Unconfirmed& sources, const Guid& source, Arrival after);
+
 }  // namespace durability::service

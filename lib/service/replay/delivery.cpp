@@ -4,6 +4,7 @@
 #include "base/invariant.hpp"
 #include "base/text.hpp"
 #include "discovery/peer_facts.hpp"
+#include "service/replay/reader_record.hpp"
 #include "service/rules/crash_cover.hpp"
 
 #include <fmt/format.h>
@@ -34,68 +35,6 @@ bool all_ask(const std::map<Guid, LateReader>& readers) {
 
 bool forgets_acknowledged(const SourceWriter& writer) {
     return discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability);
-}
-
-// For a writer that may not be discovered any more. Most GUIDs begin with the vendor's id.
-bool may_keep_history(const ServedGroup& group, const Guid& source) {
-    const auto& octets = source.prefix.octets;
-    const VendorId vendor{static_cast<std::uint16_t>(octets[0] << 8U | octets[1])};
-    return !discovery::forgets_acknowledged(vendor, group.meta.key.durability);
-}
-
-std::set<Guid> live_sources(const ServedGroup& group) {
-    std::set<Guid> sources = group.returning;
-    for (const auto& [guid, writer] : group.writers)
-        sources.insert(writer.source);
-    return sources;
-}
-
-// A reader that stayed matched while the daemon lost it sends no new ACKNACK to show that its type
-// fits. A replay to an unmatched Cyclone DDS reader would affect its siblings, so that reader must
-// have made progress before.
-bool may_be_matched(const LateReader& reader, const Covered& progress) {
-    return !reader.shares_position() || progress.is_begun || progress.missing.empty() ||
-           progress.missing.front().first > 1;
-}
-
-// Applies the record of a reader that was served before. Returns what is in doubt by that record.
-std::optional<action::CheckOrder> recognize(LateReader& reader,
-                                            const Covered& known,
-                                            const ServedGroup& group) {
-    reader.entry = known.is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
-    if (may_be_matched(reader, known)) reader.types_may_differ = false;
-    reader.has_replay = true;
-    // A reader that the daemon finds late may have been out of the writers' reach as well.
-    if (known.is_there() && !reader.is_daemon() && !is_crash_cover(group) &&
-        reader.appeared > after(group.opened, Timing::unreachable))
-        reader.away_since = reader.present_since = group.opened;
-    reader.unconfirmed = known.unconfirmed;
-    if (const auto all = reader.unconfirmed.extract(Guid{})) {
-        for (const Guid& source : group.authors) {
-            Arrival& after = reader.unconfirmed.try_emplace(source, all.mapped()).first->second;
-            after = std::min(after, all.mapped());
-        }
-    }
-    if (!known.unordered_after) return std::nullopt;
-    reader.is_checked = false;
-    return action::CheckOrder{.reader = reader.data.guid, .unknown_after = *known.unordered_after};
-}
-
-// The writers of the last run may have sent the reader their histories while the daemon was down.
-void add_earlier_writers(LateReader& reader,
-                         bool is_new,
-                         const ServedGroup& group,
-                         const DeliveryFacts& facts,
-                         MonoTime now) {
-    const bool is_any = is_new && reader.precedes_daemon;
-    if (!is_any && reader.unconfirmed.empty()) return;
-    for (const Guid& source : live_sources(group)) {
-        if ((is_any || reader.unconfirmed.contains(source)) &&
-            facts.standing(group, source, reader).is_heard && may_keep_history(group, source))
-            reader.handover.add_contender(source, after(now, Timing::periodic_repair));
-    }
-    std::erase_if(reader.unconfirmed,
-                  [](const auto& entry) { return entry.second == store::max_arrival; });
 }
 
 }  // namespace
@@ -250,7 +189,7 @@ void Delivery::on_delivered(const Guid& reader, bool is_checked) {
     late.is_checked = is_checked;
     progress_.set_missing(key_, reader, late.tail());
     if (!late.is_open()) enter(late, State::done, "the reader has acknowledged everything");
-    record_pending(late);
+    record_pending(late, key_, group_, progress_);
     progress_.save(key_);
 }
 
@@ -262,31 +201,6 @@ void Delivery::on_checked(const Guid& reader,
     // A reader that gets nothing, or may never be served, would collect risks without end.
     if (risks && late.reason.empty() && !late.types_may_differ)
         late.risks.push_back(std::move(risks));
-}
-
-bool Delivery::record_pending(const LateReader& reader) {
-    const Guid& guid = reader.data.guid;
-    const bool is_settled = reader.state == State::done && reader.is_checked &&
-                            reader.risks.empty() && reader.unconfirmed.empty();
-    bool has_changed = is_settled && progress_.on_ordered(key_, guid);
-    // These wait for the end of a round, while the group that caused them may be settled.
-    for (const auto& risks : reader.risks) {
-        if (reader.has_decided && progress_.on_unordered(key_, guid, risks->unordered_after()))
-            has_changed = true;
-    }
-    if (is_crash_cover(group_) || reader.is_daemon()) return has_changed;
-    Covered::Unconfirmed sources;
-    const auto note = [&](const Guid& source, Arrival after) {
-        Arrival& known = sources.try_emplace(source, after).first->second;
-        known = std::min(known, after);
-    };
-    for (const auto& [source, since] : reader.handover.unconfirmed())
-        note(source,
-             since == MonoTime::max() ? store::max_arrival
-                                      : std::max(progress_.arrival_at(since), reader.matched_at));
-    for (const auto& [source, since] : reader.overlap.unconfirmed())
-        note(source, std::min(progress_.arrival_at(since), reader.first_live - 1));
-    return progress_.on_unconfirmed(key_, guid, sources, is_settled) || has_changed;
 }
 
 bool Delivery::has_several_sources(const LateReader& reader) const {

@@ -80,9 +80,6 @@ class Delivery {
     void serve_nothing(LateReader& reader, std::string reason);
     void note_progress(const LateReader& reader);
     void refuse(LateReader& reader, std::string_view reason, std::string_view cure, Now now);
-    // Keeps in the reader's record what the next run of the daemon has to make up for, if this one
-    // ends now. True: the record has changed.
-    bool record_pending(const LateReader& reader);
     // Whether the histories of several writers can leave the reader with an older value that
     // the daemon corrects. Crash cover does not.
     [[nodiscard]] bool has_several_sources(const LateReader& reader) const;

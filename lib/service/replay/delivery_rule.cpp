@@ -20,6 +20,17 @@ OrderedValue ranked(OrderedValue value, Arrival arrival, const Claim& claim) {
     return value;
 }
 
+// See WriteOrder::received.
+Arrival reception_of(const store::ListedSample& sample,
+                     const SourceStanding& source,
+                     const Claim& claim) {
+    if (source.is_copy) return 0;
+    if (source.autodisposes_after.value == 0 || sample.id.number <= source.autodisposes_after)
+        return sample.arrival;
+    const auto value = claim.autodisposed_values.find({sample.id.writer, sample.instance});
+    return value == claim.autodisposed_values.end() ? sample.arrival : value->second;
+}
+
 bool is_held(const store::ListedSample& sample, const Claim& claim, SequenceRange history) {
     const auto keyed = claim.held.find(sample.id.writer);
     return keyed == claim.held.end()
@@ -208,7 +219,7 @@ OrderedValue Claim::value_of(const store::ListedSample& sample) const {
     const SourceStanding source = standing(sample.id.writer);
     const OrderedValue value{
         .id = sample.id,
-        .order = {source.is_copy ? 0 : sample.arrival, sample.source_timestamp, source.clock},
+        .order = {reception_of(sample, source, *this), sample.source_timestamp, source.clock},
         .is_live = source.is_live,
         .is_dispose =
             sample.lifecycle != Lifecycle::data || sample.id.number == source.autodisposed_at,
@@ -254,6 +265,8 @@ void note_newer(std::span<const store::ListedSample> retained, Claim& claim, boo
             held->second.note(sample.instance, sample.id.number);
         if (notes_all && claim.risks.empty()) continue;
         const SourceStanding source = claim.standing(sample.id.writer);
+        if (source.autodisposes_after.value != 0 && sample.lifecycle == Lifecycle::data)
+            claim.autodisposed_values[{sample.id.writer, sample.instance}] = sample.arrival;
         if (is_value(sample, source) &&
             (notes_all || !is_own || may_come_first(sample, source, claim)))
             claim.last_word.note(sample.instance, claim.value_of(sample));

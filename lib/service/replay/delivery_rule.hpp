@@ -19,6 +19,7 @@
 #include <span>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 namespace durability::service {
@@ -76,6 +77,8 @@ struct SourceStanding {
     Arrival restarted_after{0};  // see Publisher
     // Without a key: the reader gets the value with this number as a write-dispose. 0: none.
     SequenceNumber autodisposed_at{0};
+    // With a key: later numbers are the disposes that the store added at the writer's deletion.
+    SequenceNumber autodisposes_after{0};
 };
 
 // What the verdicts on one reader's history rest on.
@@ -97,6 +100,9 @@ struct Claim {
     std::unordered_map<Guid, LivingShare> living;
     std::map<Guid, HeldSamples> held;  // of keyed writers that keep less than a log does
     std::set<Guid> overwritten;        // see store::SamplesListed
+    // Of writers with `autodisposes_after`, the arrival of the last value of each instance. Its
+    // dispose has the same rank among the values of other writers.
+    std::map<std::pair<Guid, std::uint64_t>, Arrival> autodisposed_values;
     OrderingRule rule;
     LastWord last_word;
     bool is_crash_cover{false};

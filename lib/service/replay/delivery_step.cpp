@@ -1,6 +1,7 @@
 // The way of a reader from waiting to done.
 #include "discovery/peer_facts.hpp"
 #include "service/replay/delivery.hpp"
+#include "service/replay/reader_record.hpp"
 #include "service/rules/crash_cover.hpp"
 
 #include <fmt/format.h>
@@ -20,6 +21,20 @@ constexpr std::uint64_t small_history = 64U << 10U;
 // is sent to a sibling reader would reach it again.
 bool blocks_siblings(const LateReader* monitoring) {
     return monitoring->shares_position() && monitoring->was_served_before();
+}
+
+// A monitoring reader also takes what is sent to its siblings meanwhile, and would get a resend
+// behind the newer values of live writers.
+bool would_reach_sibling(const std::map<Guid, LateReader>& readers) {
+    const bool has_resend = std::ranges::any_of(readers, [](const auto& entry) {
+        return entry.second.state == LateReader::State::decided &&
+               entry.second.claim.is_resend_only;
+    });
+    return std::ranges::any_of(readers, [&](const auto& entry) {
+        const LateReader& reader = entry.second;
+        return reader.state == LateReader::State::monitoring &&
+               (blocks_siblings(&reader) || (has_resend && reader.shares_position()));
+    });
 }
 
 std::string summary_of(const Decision& decision) {
@@ -46,11 +61,10 @@ MonoTime Delivery::step(Now now) {
         step_writers(reader, now.mono);
         due = std::min(due, monitor(reader, now.mono));
         if (reader.state == State::done && reader.wants_history()) reopen(reader, now.mono);
-        if (record_pending(reader)) progress_.save(key_);
+        if (record_pending(reader, key_, group_, progress_)) progress_.save(key_);
     }
     if (ticket_ == 0) due = std::min(due, start_ready(now));
-    if (ticket_ == 0 && std::ranges::none_of(readers_in(State::monitoring), blocks_siblings))
-        give_numbers();
+    if (ticket_ == 0 && !would_reach_sibling(readers_)) give_numbers();
     for (const auto& [guid, reader] : readers_)
         due =
             std::min({due, reader.handover.next_deadline(timing), reader.overlap.next_deadline()});
@@ -202,19 +216,23 @@ Circumstances Delivery::circumstances(const LateReader& reader) const {
         result.announcement_until = after(reader.appeared, Timing::server_relay);
     result.history_ends = known != nullptr && known->is_there();
     result.other_service_until = reader.left_until;
-    if (reader.claim.is_resend_only && reader.handover.resends().empty()) return result;
+    // A launch starts publishers beside the reader. A stream of them must not starve it.
+    const auto newcomers_until = [&] {
+        const MonoTime latest =
+            after(std::max(reader.waiting_since, reader.link_settles), Timing::newcomer_writers);
+        return after(std::min(facts_.last_newcomer(reader), latest), Timing::newcomer_writers);
+    };
+    if (reader.claim.is_resend_only && reader.handover.resends().empty()) {
+        if (newest_value_wins(group_) && !reader.risks.empty())
+            result.returning_until = newcomers_until();
+        return result;
+    }
     result.publisher_until = facts_.hold_until(group_, reader);
     result.company_until = reader.siblings_until;
     result.returning_until = facts_.returning_until(group_);
-    if (may_be_outdated) {
-        // A launch starts publishers beside the reader. A stream of them must not starve it.
-        const MonoTime newcomer = std::min(
-            facts_.last_newcomer(reader),
-            after(std::max(reader.waiting_since, reader.link_settles), Timing::newcomer_writers));
-        result.returning_until = std::max({result.returning_until,
-                                           reader.link_settles,
-                                           after(newcomer, Timing::newcomer_writers)});
-    }
+    if (may_be_outdated)
+        result.returning_until =
+            std::max({result.returning_until, reader.link_settles, newcomers_until()});
     for (const auto& [writer, range] : reader.handover.ranges()) {
         if (range.state == Handover::LiveRange::State::asked ||
             (may_be_outdated && is_ahead(range, facts_.evidence(writer, reader, range.since))))

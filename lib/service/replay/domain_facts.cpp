@@ -3,6 +3,7 @@
 #include "discovery/matching.hpp"
 #include "discovery/peer_facts.hpp"
 #include "service/replay/history_search.hpp"
+#include "service/replay/reader_record.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
 
@@ -68,15 +69,23 @@ LateReader DomainFacts::describe(const ServedGroup& group,
     if (const discovery::RemoteParticipant* owner = spdp.find(prefix)) {
         late.ignores_vendor_policies =
             reader.disable_positive_acks && discovery::is_fastdds_3(owner->data);
-        // Whoever answers the daemon's first announcements may have been there for long.
-        const bool was_there = now < after(started_, Timing::endpoint_discovery);
-        late.present_since = was_there ? started_ : std::max(late.present_since, owner->found);
-        late.precedes_daemon = was_there;
+        late.precedes_daemon = may_precede_daemon(late, now);
+        late.present_since =
+            late.precedes_daemon ? started_.mono : std::max(late.present_since, owner->found);
     }
     // A reader on another host hears the writers there before the daemon has discovered it.
     if (!late.location.is_local)
         late.present_since = std::min(late.present_since, now - Timing::endpoint_discovery);
     return late;
+}
+
+// Whoever answers the daemon's first announcements may have been there for long. On this host, the
+// timestamp of the reader's announcement tells.
+bool DomainFacts::may_precede_daemon(const LateReader& reader, MonoTime now) const {
+    if (!reader.location.is_local || !reader.data.created.valid())
+        return now < after(started_.mono, Timing::endpoint_discovery);
+    return to_wall_time(reader.data.created) < started_.wall &&
+           now < after(started_.mono, Timing::periodic_repair);
 }
 
 bool DomainFacts::is_being_discovered(const GuidPrefix& peer) const {
@@ -154,9 +163,13 @@ std::optional<Handover::Gap> DomainFacts::discovery_gap(const SourceWriter& writ
                          (writer.appeared > reader.appeared && group != nullptr &&
                           group->authors.contains(writer.source));
     gap.is_between_hosts = !writer.location.is_local || !reader.location.is_local;
+    // Of the endpoints that the daemon finds at its start, it cannot tell which came first.
+    const bool may_be_late =
+        reader.precedes_daemon && reader.entry != Entry::stayed
+            ? writer.appeared <= after(reader.appeared, Timing::unreachable)
+            : reader.entry == Entry::late && writer.appeared <= reader.appeared;
     gap.contends = range && range->serves_history &&
-                   (reader.entry == Entry::returned || is_back ||
-                    (reader.entry == Entry::late && writer.appeared <= reader.appeared)) &&
+                   (reader.entry == Entry::returned || is_back || may_be_late) &&
                    !discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability);
     if (reader.entry == Entry::returned) {
         gap.until = after(gap.since, Timing::rediscovery);
@@ -166,7 +179,7 @@ std::optional<Handover::Gap> DomainFacts::discovery_gap(const SourceWriter& writ
     // without a record gets the newest values in any case, which costs a duplicate for each
     // instance.
     gap.resends_at_end =
-        gap.since >= after(started_, context_.timing().returning_writers) ||
+        gap.since >= after(started_.mono, context_.timing().returning_writers) ||
         (reader.entry != Entry::stayed && reader.rule.drops_older() && !reader.is_daemon());
     const bool is_writer_new = reader.appeared <= writer.appeared || reader.entry != Entry::late;
     const VendorId present = is_writer_new ? reader.data.vendor : writer.data.vendor;
@@ -277,13 +290,14 @@ MonoTime DomainFacts::returning_until(const ServedGroup& group) const {
     MonoTime until = MonoTime::min();
     // A publisher with a newer value may have started while the daemon was down.
     if (newest_value_wins(group) && group.origin == ServedGroup::Origin::store)
-        until = after(started_, is_crash_cover(group) ? timeout : Timing::endpoint_discovery);
+        until = after(started_.mono, is_crash_cover(group) ? timeout : Timing::endpoint_discovery);
     for (const Guid& source : group.returning) {
         const discovery::RemoteParticipant* owner =
             from_.writers.participants().find(source.prefix);
         if (owner == nullptr) continue;
         // A server may list its client long after the start.
-        const MonoTime since = owner->is_listed ? std::max(started_, owner->found) : started_;
+        const MonoTime since =
+            owner->is_listed ? std::max(started_.mono, owner->found) : started_.mono;
         until = std::max(until, after(since, owner->confirmed ? 2 * timeout : timeout));
     }
     return until;
@@ -336,6 +350,23 @@ bool DomainFacts::has_unseen_writer(const LateReader& reader, bool counts_unhear
     });
 }
 
+bool DomainFacts::may_have_met_unseen(const PublisherLife& life, const LateReader& reader) const {
+    if (reader.was_served_before() || reader.is_daemon()) return false;
+    if (reader.precedes_daemon && life.was_live_before_start) return true;
+    // When all leases of the reader's host expired, only the link may have been down.
+    const Publisher& publisher = life.publisher;
+    if (publisher.end != Publisher::End::crash || reader.location.is_local ||
+        publisher.location.host != reader.location.host ||
+        after(from_.reachability.returned(reader.location.host), Timing::rediscovery) <
+            reader.appeared)
+        return false;
+    const WallTime found = started_.wall + (reader.appeared - started_.mono);
+    const bool is_new = publisher.seen_clock == WriterClock::synchronized &&
+                        reader.data.created.valid() &&
+                        found - to_wall_time(reader.data.created) < Timing::unreachable;
+    return !is_new;
+}
+
 SourceStanding DomainFacts::standing(const ServedGroup& group,
                                      const Guid& source,
                                      const LateReader& reader) const {
@@ -345,13 +376,21 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
     result.is_copy = publisher.origin == Publisher::Origin::copied;
     result.clock = publisher.clock();
     result.restarted_after = publisher.restarted_after;
-    // Fast DDS drops the data of a sample that also disposes.
-    if (!group.meta.key.keyed && reader.data.vendor != vendor::eprosima && !reader.is_daemon())
+    if (group.meta.key.keyed) {
+        result.autodisposes_after = publisher.autodisposed_at;
+    } else if (reader.data.vendor != vendor::eprosima && !reader.is_daemon()) {
+        // Fast DDS drops the data of a sample that also disposes.
         result.autodisposed_at = publisher.autodisposed_at;
+    }
     result.is_observed = is_observed(group);
     result.is_heard = publisher.origin == Publisher::Origin::discovered &&
                       (publisher.is_live() || reader.entry == LateReader::Entry::returned ||
                        from_.publishers.life_of(source).ended > reader.present_since);
+    if (!result.is_live && !is_crash_cover(group) && may_keep_history(group, source) &&
+        may_have_met_unseen(from_.publishers.life_of(source), reader)) {
+        result.is_heard = true;
+        result.heard_after = 0;
+    }
     if (const auto* owner = from_.writers.participants().find(source.prefix);
         owner != nullptr && result.is_live)
         result.has_successor = from_.publishers.has_successor(group, source, owner->heard);

@@ -29,7 +29,7 @@ class DomainFacts final : public DeliveryFacts {
         : context_(context), from_(sources) {}
 
     // The daemon's participants are announced from now on.
-    void start(MonoTime now) { started_ = now; }
+    void start(Now now) { started_ = now; }
 
     // Whether the group's replay writer matches the reader, or may by its type.
     [[nodiscard]] bool matches(const ServedGroup& group,
@@ -100,6 +100,11 @@ class DomainFacts final : public DeliveryFacts {
     // Whether the reader matches only the group's Fast DDS writers, which check fewer policies.
     [[nodiscard]] static bool matches_only_fastdds(const ServedGroup& group,
                                                    const discovery::EndpointData& reader);
+    [[nodiscard]] bool may_precede_daemon(const LateReader& reader, MonoTime now) const;
+    // Whether a writer that has ended, or seems to, may have sent the reader its history while the
+    // daemon was down or cut off.
+    [[nodiscard]] bool may_have_met_unseen(const PublisherLife& life,
+                                           const LateReader& reader) const;
     [[nodiscard]] bool have_stayed_matched(const SourceWriter& writer,
                                            const LateReader& reader) const;
     [[nodiscard]] bool match_at_once(const GuidPrefix& writer,
@@ -108,7 +113,7 @@ class DomainFacts final : public DeliveryFacts {
 
     const Context& context_;
     Sources from_;
-    MonoTime started_{MonoTime::min()};
+    Now started_{MonoTime::min(), {}};
 };
 
 }  // namespace durability::service

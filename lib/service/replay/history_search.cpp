@@ -112,7 +112,7 @@ void HistorySearch::add_sources(const ServedGroup& group,
         SourceStanding& standing = claim.sources[source] = facts.standing(group, source, reader);
         if (standing.autodisposed_at.value != 0) reader.may_get_dispose = true;
         if (!standing.is_heard) continue;
-        standing.heard_after = claim.heard_after;
+        standing.heard_after = std::min(standing.heard_after, claim.heard_after);
         claim.has_other_input = true;
     }
     for (const auto& [guid, writer] : group.writers) {

@@ -84,6 +84,11 @@ bool Reachability::was_cut_off(const std::string& host, MonoTime from, MonoTime 
            to < absence->second.second;
 }
 
+MonoTime Reachability::returned(const std::string& host) const {
+    const auto absence = absences_.find(host);
+    return absence == absences_.end() ? MonoTime::min() : absence->second.second;
+}
+
 Reachability::Peer Reachability::find(const GuidPrefix& participant) const {
     const auto found = peers_.find(participant);
     return found == peers_.end() ? Peer{} : found->second;

@@ -58,6 +58,7 @@ void PublisherTable::restore(const store::Record& record) {
         publisher.held_since = MonoTime::max();
         if (publisher.is_live()) publisher.end = Publisher::End::unknown;
     });
+    lives_.at(*source).was_live_before_start = of(*source).is_live();
     if (author) context_.erase(record.kind, record.key);
     for (const auto& [frame, order] : stored->frames)
         last_received_ = std::max(last_received_, order.received);
@@ -103,6 +104,8 @@ void PublisherTable::on_first_write(ServedGroup& group,
     life->second.first_write = now;
     changed_sources_.insert(writer.source);
     on_alive(group, writer, seen);
+    if (std::erase(synchronized_, writer.source) != 0)
+        on_clock(writer.source, WriterClock::synchronized);
     if (writer.source != writer.data.guid)
         update(writer.source, [&](Publisher& publisher) { publisher.endpoint = writer.data.guid; });
     // One broadcaster's transforms say nothing about those of the others.
@@ -152,7 +155,7 @@ void PublisherTable::on_sample(const ServedGroup& group, const SampleMeta& meta,
             }
         }
     });
-    record_contested_frames(group);
+    record_frames(group);
     changed_topics_.insert(topic);
 }
 
@@ -218,6 +221,12 @@ void PublisherTable::start_hold(const Guid& source, MonoTime now) {
 void PublisherTable::forget(const Guid& source) {
     const auto life = lives_.extract(source);
     if (life.empty()) return;
+    if (const Publisher& gone = life.mapped().publisher;
+        gone.seen_clock == WriterClock::synchronized && gone.end != Publisher::End::exit &&
+        !gone.location.is_local) {
+        if (synchronized_.size() == most_synchronized) synchronized_.pop_front();
+        synchronized_.push_back(source);
+    }
     context_.erase(store::RecordKind::identity, source_key(SourceRecord::publisher, source));
     if (life.mapped().publisher.location.scope != discovery::Scope{})
         context_.erase(store::RecordKind::identity, source_key(SourceRecord::scope, source));
@@ -273,7 +282,7 @@ void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
         pass_frames_on(group, life_of(source));
         forget(source);
     }
-    if (!succeeded.empty()) record_contested_frames(group);
+    if (!succeeded.empty()) record_frames(group);
 }
 
 // A purged transform still outdates the older ones of other publishers, which must not be served
@@ -296,18 +305,24 @@ void PublisherTable::pass_frames_on(const ServedGroup& group, const PublisherLif
     }
 }
 
-// The other publisher's frame may come much later, from another host or daemon.
-void PublisherTable::record_contested_frames(const ServedGroup& group) {
+// Another host's frame may come much later, even after a restart, so a kept topic records them all.
+// Crash cover spares the disk: its publishers are on this host, and are heard at once.
+void PublisherTable::record_frames(const ServedGroup& group) {
     const std::vector<const PublisherLife*> lives = lives_on(group.meta.key);
     for (const ServedGroup* other : context_.groups.of_topic(group.meta.key.topic)) {
         for (const Guid& source : other->authors) {
             const auto life = lives_.find(source);
-            if (life == lives_.end()) continue;
-            const auto contested = take_contested_frames(life->second, lives);
-            if (contested.empty()) continue;
+            if (life == lives_.end() || life->second.unrecorded_frames.empty()) continue;
+            const auto due = is_crash_cover(*other)
+                                 ? take_contested_frames(life->second, lives)
+                                 : std::exchange(life->second.unrecorded_frames, {});
+            if (due.empty()) continue;
             update(source, [&](Publisher& publisher) {
-                for (const auto& [frame, order] : contested)
-                    publisher.frames[frame] = {order.received, order.written};
+                for (const auto& [frame, order] : due) {
+                    if (publisher.frames.size() < 2 * max_transforms ||
+                        publisher.frames.contains(frame))
+                        publisher.frames[frame] = {order.received, order.written};
+                }
             });
         }
     }

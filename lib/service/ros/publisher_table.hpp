@@ -5,6 +5,7 @@
 #include "service/core/context.hpp"
 #include "service/ros/succession.hpp"
 
+#include <deque>
 #include <map>
 #include <set>
 #include <string>
@@ -85,7 +86,7 @@ class PublisherTable {
     void update(const Guid& source, const Change& change);
     void settle(ServedGroup& group, std::vector<Guid>& probes);
     void pass_frames_on(const ServedGroup& group, const PublisherLife& purged);
-    void record_contested_frames(const ServedGroup& group);
+    void record_frames(const ServedGroup& group);
     // The publishers of all groups with that topic, type and partitions.
     [[nodiscard]] std::vector<const PublisherLife*> lives_on(const GroupKey& key) const;
 
@@ -95,6 +96,10 @@ class PublisherTable {
     std::set<std::string> changed_topics_;  // both since the last settle()
     std::set<Guid> changed_sources_;
     std::uint64_t last_received_{0};  // the greatest WriteOrder::received of any frame
+    // Forgotten sources on other hosts whose clocks were synchronized, oldest first. After an
+    // outage one may return with delayed samples, which only its clock can order.
+    static constexpr std::size_t most_synchronized = 1'024;
+    std::deque<Guid> synchronized_;
 };
 
 }  // namespace durability::service

@@ -67,8 +67,10 @@ bool is_succeeded(const PublisherLife& earlier,
     const auto is_published_again = [&](const auto& frame) {
         return std::ranges::any_of(others, [&](const PublisherLife* other) {
             const auto same = other->publisher.order_of(frame.first);
+            // A confined publisher's frame does not reach the readers on other hosts.
             return same && same->is_newer_than(*old.order_of(frame.first)) &&
-                   serves_same_readers(old, other->publisher);
+                   serves_same_readers(old, other->publisher) &&
+                   (old.location.is_confined || !other->publisher.location.is_confined);
         });
     };
     if (!old.frames.empty() && std::ranges::all_of(old.frames, is_published_again)) return true;

@@ -15,8 +15,9 @@ struct PublisherLife {
     MonoTime appeared{MonoTime::min()};
     MonoTime ended{MonoTime::min()};  // when an ended publisher was last heard
     std::optional<MonoTime> first_write{};
-    // Frames that it has repeated, or taken over from a purged predecessor. They enter its record
-    // when they outdate another publisher's.
+    bool was_live_before_start{false};  // when the last run of the daemon in this boot ended
+    // Frames that it has repeated, or taken over from a purged predecessor. Under crash cover
+    // they enter its record only when they outdate another publisher's.
     std::map<std::string, WriteOrder> unrecorded_frames{};
 };
 

@@ -40,6 +40,34 @@ TEST_CASE("a rule that is deeper than a live writer puts no old value behind the
     world.stop_daemon();
 }
 
+TEST_CASE("a reader that met a writer while the daemon was down gets no older value") {
+    const Vendor vendor = GENERATE(Vendor::cyclone, Vendor::fastdds);
+    CAPTURE(name(vendor));
+    World world(
+        "  - {topic: level, serve: transient_local, storage: disk, contract: {depth: 5}}\n");
+    world.start_daemon();
+    const Words latched{"--durability", "transient_local", "--history", "keep_last:1"};
+    const Peer writer = publish(
+        world, vendor, latched + Words{"--topic", "level", "--autodispose", "no", "--ops", "w0"});
+    for (int value = 2; value <= 3; ++value)
+        operate(*writer, "w0");
+    REQUIRE(test::wait_until([&] { return kept_samples(world, "level") == 3; }, patience));
+    world.stop_daemon();
+
+    const Words deep{"--history", "keep_last:10"};
+    const Peer reader = join(world, vendor, "level", deep);
+    await_value(*reader, 0, 3);
+    meet(*writer, Fate::ended);
+    world.start_daemon();
+    const Values values = leave_when_served(world, *reader, "level").values.at(0);
+    CHECK(std::ranges::count(values, 3) == std::ssize(values));
+
+    const Peer later = join(world, vendor, "level", deep);
+    await_value(*later, 0, 3);
+    CHECK(leave_when_served(world, *later, "level").values.at(0) == Values{1, 2, 3});
+    world.stop_daemon();
+}
+
 TEST_CASE("a live TRANSIENT_LOCAL writer without a rule outdates what an ended writer left") {
     const Vendor vendor = GENERATE(Vendor::cyclone, Vendor::fastdds);
     CAPTURE(name(vendor));

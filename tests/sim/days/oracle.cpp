@@ -15,6 +15,8 @@ constexpr Duration time_in_flight = 2ms;
 constexpr Duration time_to_rediscover = 4s;
 // A late subscriber gets a due value within this time, which includes any packaged `hold`.
 constexpr Duration time_to_serve = 4s;
+// The clocks of two hosts that seem to agree can differ by this much.
+constexpr Duration clock_error = 100ms;
 
 // Messages without frames always concern the same thing.
 bool concern_the_same(const RosMessage& one, const RosMessage& other) {
@@ -110,6 +112,7 @@ class DayRules {
                 const std::uint32_t value = earlier.message.value;
                 if (!concerns(earlier) || published(value) <= published(part.value)) continue;
                 if (is_unverified(extra, value)) return Fault::unverified_order;
+                if (are_concurrent(part.value, value)) return Fault::concurrent;
                 return could_see(extra.daemon.value_or(0), value, end) ? Fault::stale_end
                                                                        : Fault::unseen_end;
             }
@@ -129,6 +132,7 @@ class DayRules {
         const std::size_t last = publisher.messages.back();
         if (published(last) + time_to_record > publisher.life.to) return {};
         if (!daemon_watched(publisher, wait.to)) return {};
+        if (is_kept_ && is_left_in_doubt(subscriber)) return {};
 
         std::vector<RosMessage> parts = split_by_frame(plan_.messages[last].content);
         for (const EndpointLife& other : timeline_.publishers) {
@@ -161,6 +165,16 @@ class DayRules {
     [[nodiscard]] bool daemon_watched(const EndpointLife& publisher, Duration until) const {
         return !any_overlaps(timeline_.daemon_down[publisher.node.placement.host],
                              {publisher.life.from - time_to_rediscover, until});
+    }
+
+    // The link drops just after the subscriber's start. Its host's daemon cannot tell whether the
+    // other one has served it, and waits, because a second replay would bring older values.
+    [[nodiscard]] bool is_left_in_doubt(const EndpointLife& subscriber) const {
+        const Period start{subscriber.life.from, subscriber.life.from + 1s};
+        return plan_.has_daemon[0] && plan_.has_daemon[1] &&
+               std::ranges::any_of(timeline_.link_down, [&](const Period& outage) {
+                   return start.contains({outage.from, outage.from});
+               });
     }
 
     [[nodiscard]] static bool could_discover(const EndpointLife& subscriber,
@@ -198,12 +212,11 @@ class DayRules {
                                      ? writer.life.to
                                      : published(later[writer.qos.depth - 1]);
         if (writer.node.placement.host != host &&
-            dropped < writer.node_started + 6 * plan_.link_delay)
+            std::min(dropped, reception) < writer.node_started + 6 * plan_.link_delay)
             return false;
         const auto hides = [&](const Period& outage) {
             return Period{outage.from - time_to_record, outage.to + time_to_rediscover}.contains(
-                {published(message),
-                 is_kept_ ? std::min(writer.life.to, reception) : writer.life.to});
+                {published(message), is_kept_ ? std::min(dropped, reception) : writer.life.to});
         };
         if (published(message) + time_in_flight + 2 * plan_.link_delay > reception ||
             std::ranges::any_of(timeline_.daemon_down[host], hides))
@@ -229,6 +242,16 @@ class DayRules {
                 std::ranges::any_of(timeline_.daemon_down[host], hides));
     }
 
+    // Whether two hosts published the messages at about the same time. Their timestamps then say
+    // nothing, and they can reach the daemon in either order.
+    [[nodiscard]] bool are_concurrent(std::size_t older, std::size_t newer) const {
+        const auto host_of = [this](std::size_t message) {
+            return timeline_.publishers[plan_.messages[message].publisher].node.placement.host;
+        };
+        return is_kept_ && host_of(older) != host_of(newer) &&
+               published(newer) - published(older) <= clock_error;
+    }
+
     [[nodiscard]] std::optional<Fault> check_order(const EndpointLife& subscriber,
                                                    const EndpointLife& publisher,
                                                    std::span<const Reception> received,
@@ -251,6 +274,8 @@ class DayRules {
                 fault = Fault::unseen_newer;
             } else if (is_unverified(received[index], message.value)) {
                 fault = Fault::unverified_order;
+            } else if (are_concurrent(extra.value, message.value)) {
+                fault = Fault::concurrent;
             } else {
                 return Fault::outdated;
             }

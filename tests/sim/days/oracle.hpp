@@ -43,7 +43,9 @@ enum class Fault : std::uint8_t {
     unseen_end,     // as `stale_end`, but the newer value never reached the daemon
     // As either, but an outage hid the older value and its writer's clock from the daemon until it
     // had the newer one, and the daemon has reported that.
-    unverified_order
+    unverified_order,
+    // As either, but two hosts published the two values within 100 ms.
+    concurrent
 };
 [[nodiscard]] constexpr bool is_known_limit(Fault fault) {
     return fault > Fault::missing;

@@ -131,6 +131,8 @@ std::string_view fault_name(Fault fault) {
             return "resent";
         case Fault::unverified_order:
             return "unverified_order";
+        case Fault::concurrent:
+            return "concurrent";
         case Fault::unseen_newer:
             return "unseen_newer";
     }
