@@ -43,6 +43,10 @@ std::vector<SequenceRange> ReplayReader::unacknowledged() const {
 }
 
 ReplayReader::Loaded* ReplayReader::find_loaded(SequenceNumber number) {
+    if (loaded_.empty() || number < loaded_.front().number) return nullptr;
+    // The numbers are usually consecutive.
+    const auto offset = static_cast<std::size_t>(number.value - loaded_.front().number.value);
+    if (offset < loaded_.size() && loaded_[offset].number == number) return &loaded_[offset];
     const auto found = std::ranges::lower_bound(loaded_, number, {}, &Loaded::number);
     return found != loaded_.end() && found->number == number ? &*found : nullptr;
 }

@@ -27,6 +27,13 @@ bool may_drop(const Delivery& delivery, const LateReader& reader) {
            });
 }
 
+// A live writer's operation, and what that writer was to send, follow the rest of the replay.
+bool comes_last(const store::ListedSample& sample, const Claim& claim) {
+    const auto share = claim.living.find(sample.id.writer);
+    return share != claim.living.end() && (sample.lifecycle != Lifecycle::data ||
+                                           share->second.history.contains(sample.id.number));
+}
+
 // Whether the reader will soon have numbers for its share, which may hold any arrival.
 bool is_about_to_send(const LateReader& reader) {
     using State = LateReader::State;
@@ -153,12 +160,8 @@ bool PayloadFetcher::screen(const Delivery& delivery,
     listed.source_timestamp = sample.meta.source_timestamp;
     listed.lifecycle = sample.meta.lifecycle;
     listed.instance = replay.instance;
-    // A live writer's operation, and what that writer was to send, follow the rest of the replay.
-    const auto share = claim.living.find(source);
-    const bool comes_last =
-        share != claim.living.end() &&
-        (listed.lifecycle != Lifecycle::data || share->second.history.contains(listed.id.number));
-    const bool is_outdated = claim.is_outdated(listed, comes_last);
+    const bool is_outdated =
+        claim.rule.drops_older() && claim.is_outdated(listed, comes_last(listed, claim));
     const bool drops = may_drop(delivery, reader);
     if (is_outdated && drops) return false;
     if (goes_by_frames(group) && !screen_frames(group, reader, sample, replay, follow_up))

@@ -246,9 +246,10 @@ void SampleReader::read_frames(Group& group,
                                std::vector<ReadSample>& samples,
                                std::vector<Buffer>& buffers,
                                Out& out) {
-    std::sort(wanted.begin(), wanted.end(), [](const Wanted& a, const Wanted& b) {
-        return std::pair(a.entry.log, a.entry.offset8) < std::pair(b.entry.log, b.entry.offset8);
-    });
+    const auto place = [](const Wanted& one) {
+        return std::pair(one.entry.log, one.entry.offset8);
+    };
+    if (!std::ranges::is_sorted(wanted, {}, place)) std::ranges::sort(wanted, {}, place);
 
     for (std::size_t begin = 0; begin < wanted.size();) {
         Segment& segment = segments_[wanted[begin].entry.log];
