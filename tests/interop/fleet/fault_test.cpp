@@ -137,7 +137,7 @@ TEST_CASE("a map survives a copied card, which sends only after adopt") {
 // Hidden, because it needs the server of newer_server.sh.
 TEST_CASE("a map survives a kill of the cluster's leader", "[.][cluster]") {
     NatsServers servers(3);
-    servers.set_up({"--replicas", "3"});
+    servers.set_up_cluster();
     Computer robot(servers, "r1");
     robot.start_link(slow_rate);
     robot.publish(new_map);

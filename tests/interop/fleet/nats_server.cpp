@@ -109,13 +109,33 @@ test::Ran NatsServers::run_with(const std::string& settings, Words words) const 
 void NatsServers::set_up(const Words& options) const {
     Words words{"setup"};
     words.insert(words.end(), options.begin(), options.end());
+    const test::Ran ran = run(words);
+    if (ran.status != 0) throw std::runtime_error("setup failed:\n" + ran.output);
+}
+
+// A new cluster of nats-server 2.10.27 can stay without a peer for good. Such a cluster has no data
+// yet, so it is started afresh.
+void NatsServers::set_up_cluster() {
+    constexpr std::chrono::seconds time_to_form{60};
     test::Ran ran;
     const auto is_made = [&] {
-        ran = run(words);
-        return ran.status == 0 || nodes_.size() == 1;
+        ran = run({"setup", "--replicas", std::to_string(nodes_.size())});
+        return ran.status == 0;
     };
-    if (!test::wait_until(is_made, patience) || ran.status != 0)
-        throw std::runtime_error("setup failed:\n" + ran.output);
+    for (int attempts = 3; !test::wait_until(is_made, time_to_form);) {
+        std::string text = "setup failed:\n" + ran.output;
+        for (const auto& node : nodes_)
+            text += node->output();
+        if (--attempts == 0 || ran.output.find("no suitable peers") == std::string::npos)
+            throw std::runtime_error(text);
+        fmt::print("{}The cluster is started afresh.\n", text);
+        for (std::size_t node = 0; node < nodes_.size(); ++node) {
+            kill(node);
+            erase_storage(node);
+        }
+        for (std::size_t node = 0; node < nodes_.size(); ++node)
+            start(node);
+    }
 }
 
 }  // namespace durability::interop

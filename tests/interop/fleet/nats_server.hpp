@@ -30,8 +30,10 @@ class NatsServers {
     // Runs durability-fleet with these settings, or with the site's.
     test::Ran run_with(const std::string& settings, Words words) const;
     test::Ran run(Words words) const { return run_with(settings_of("site"), std::move(words)); }
-    // Repeats `setup` until the servers are ready for it.
+    // Runs `setup` on a single server.
     void set_up(const Words& options = {}) const;
+    // Repeats `setup`, with a replica on each node, until the cluster has formed.
+    void set_up_cluster();
 
   private:
     test::ScratchFolder folder_;
