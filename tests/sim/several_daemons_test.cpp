@@ -517,7 +517,12 @@ TEST_CASE("three daemons: two that end within one lease leave the reader to the 
 }
 
 TEST_CASE("more daemons than each takes notice of: one serves") {
-    for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+#ifdef __SANITIZE_ADDRESS__
+    constexpr std::uint64_t seeds = 1;  // each takes minutes with instrumented code
+#else
+    constexpr std::uint64_t seeds = 4;
+#endif
+    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
         CAPTURE(seed);
         LinkConditions conditions;
         conditions.max_delay = 30ms;
