@@ -173,6 +173,14 @@ std::string rounded_size(std::uint64_t bytes) {
     }
 }
 
+std::string brief_duration(Duration duration) {
+    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(duration).count();
+    if (seconds < 60) return fmt::format("{} s", seconds);
+    if (seconds < 3'600) return fmt::format("{} min", seconds / 60);
+    if (seconds < 86'400) return fmt::format("{} h", seconds / 3'600);
+    return fmt::format("{} d", seconds / 86'400);
+}
+
 std::string counted(std::uint64_t count, std::string_view one) {
     return fmt::format("{} {}{}", count, one, count == 1 ? "" : "s");
 }

@@ -16,6 +16,8 @@ namespace durability {
 [[nodiscard]] std::optional<Duration> parse_duration(std::string_view text);
 // The shortest exact form that parse_duration reads back.
 [[nodiscard]] std::string format_duration(Duration duration);
+// Rounded down to one unit, for reading: "12 s", "5 min", "3 h", "4 d".
+[[nodiscard]] std::string brief_duration(Duration duration);
 
 // Bytes: "64KiB", "1MiB", "2GiB", a plain number; "unlimited" is UINT64_MAX.
 [[nodiscard]] std::optional<std::uint64_t> parse_size(std::string_view text);

@@ -5,6 +5,7 @@
 #include "base/text.hpp"
 #include "config/deprecated.hpp"
 #include "config/quantity.hpp"
+#include "model/cover_rule.hpp"
 #include "model/ros_names.hpp"
 
 #include <fmt/format.h>
@@ -389,7 +390,7 @@ void Interpreter::names(const Node& node, const std::string& shown, TopicRule& r
     if (!ros_topic_of_dds(rule.topic)) return;
     // ROS 2 knows no stronger one: whoever names one of its topics means the latched ones.
     if (!has("serve")) rule.serve = ServeKind::transient_local;
-    if (!has("hold") && rule.after == ServeAfter::any_end) rule.hold = std::chrono::seconds{10};
+    if (!has("hold") && !asks_for_cover(rule)) rule.hold = std::chrono::seconds{10};
     if (!rule.contract.scope) rule.contract.scope = ContractScope::node;
 }
 

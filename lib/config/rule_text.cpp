@@ -2,6 +2,7 @@
 
 #include "config/loader.hpp"
 #include "config/schema.hpp"
+#include "model/cover_rule.hpp"
 #include "model/ros_names.hpp"
 
 #include <fmt/format.h>
@@ -22,8 +23,8 @@ TopicRule plain_rule(std::string topic) {
 
 std::string other_options(const Config& config, TopicRule rule, const std::string& topic) {
     TopicRule plain = plain_rule(topic);
-    if (rule.after == ServeAfter::crash) {
-        rule.after = plain.after;
+    if (asks_for_cover(rule)) {
+        keep_instead_of_cover(rule);
         rule.hold = plain.hold;
     }
     // Topics of ROS have one of their own.

@@ -16,6 +16,9 @@ constexpr std::array<string_view, 3> storage_names{"auto", "disk", "memory"};
 constexpr std::array<string_view, 3> keyed_names{"auto", "yes", "no"};
 constexpr std::array<string_view, 2> cleanup_names{"ended", "disposed"};
 constexpr std::array<string_view, 2> after_names{"any_end", "crash"};
+constexpr std::array<string_view, 2> until_names{"auto", "launch_end"};
+constexpr std::array<string_view, 2> readers_names{"all", "local"};
+constexpr std::array<string_view, 2> node_name_styles{"hidden", "plain"};
 constexpr std::array<string_view, 2> shutdown_names{"stay", "goodbye"};
 constexpr std::array<string_view, 2> vendor_names{"own", "cyclonedds"};
 #ifdef DURABILITYD_RT
@@ -141,6 +144,12 @@ const std::array rows{
     Option{"topics[].after", Type::choice, {}, after_names,
            "Which end of a TRANSIENT_LOCAL publisher its samples outlive.",
            [](Target t) -> Slot { return &t.rule->after; }, Reload::live},
+    Option{"topics[].until", Type::choice, {}, until_names,
+           "For how long the samples of an ended TRANSIENT_LOCAL publisher are served.",
+           [](Target t) -> Slot { return &t.rule->until; }, Reload::live},
+    Option{"topics[].readers", Type::choice, {}, readers_names,
+           "Whether readers on all hosts are served, or only those on this host.",
+           [](Target t) -> Slot { return &t.rule->readers; }, Reload::live},
     Option{"topics[].hold", Type::duration, {0, hour}, {},
            "How long the first late reader waits for a new sample before it gets an old one.",
            [](Target t) -> Slot { return &t.rule->hold; }, Reload::live},
@@ -205,8 +214,15 @@ const std::array rows{
            "Vendor ID that the daemon announces in participant discovery.",
            [](Target t) -> Slot { return &t.config->compatibility.spdp_vendor; }},
     Option{"compatibility.ros_node", Type::flag, {}, {},
-           "Whether ROS 2 shows the daemon as its node /durabilityd.",
+           "Whether ROS 2 shows node names for the endpoints of the daemon.",
            [](Target t) -> Slot { return &t.config->compatibility.ros_node; }},
+    Option{"compatibility.ros_node_names", Type::choice, {}, node_name_styles,
+           "Whether those node names are hidden and unique, or /durabilityd and "
+           "/durabilityd/replay.",
+           [](Target t) -> Slot { return &t.config->compatibility.ros_node_names; }},
+    Option{"diagnostics", Type::flag, {}, {},
+           "Whether the daemon publishes its health on the ROS 2 topic /diagnostics.",
+           [](Target t) -> Slot { return &t.config->diagnostics; }},
 
     Option{"limits.remote_participants", Type::number, {1, million}, {},
            "Remote participants. Further ones are ignored, or replace one that never answered the "

@@ -12,6 +12,8 @@ Json group_json(std::uint32_t domain, const GroupExplanation& group) {
     Json json = topic_json(domain, group.topic);
     json["type_description"] = group.type_description;
     put_if_any(json, "key", group.key);
+    for (const WriterStatus& writer : group.ended_writers)
+        json["ended_writers"].push_back(writer_json(domain, writer));
     return json;
 }
 
@@ -35,7 +37,7 @@ Json endpoint_json(const EndpointExplanation& endpoint) {
     return json;
 }
 
-Json writer_json(const WriterExplanation& writer) {
+Json writer_explanation_json(const WriterExplanation& writer) {
     Json json = endpoint_json(writer);
     json["served"] = writer.group.has_value();
     if (writer.group) json["group"] = *writer.group;
@@ -76,7 +78,7 @@ Json topic_explanation_json(const TopicExplanation& topic) {
     json["groups"] = std::move(groups);
     Json writers = Json::array();
     for (const WriterExplanation& writer : topic.writers)
-        writers.push_back(writer_json(writer));
+        writers.push_back(writer_explanation_json(writer));
     json["writers"] = std::move(writers);
     Json readers = Json::array();
     for (const ReaderExplanation& reader : topic.readers)
@@ -91,6 +93,8 @@ GroupExplanation read_group(const Json& json) {
     group.topic = read_topic(json);
     group.type_description = json.value("type_description", std::string());
     group.key = get_name(json, "key");
+    for (const Json& row : json.value("ended_writers", Json::array()))
+        group.ended_writers.push_back(read_writer(row));
     return group;
 }
 

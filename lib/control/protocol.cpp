@@ -74,7 +74,9 @@ EndpointOwner read_owner(const Json& json) {
     return {get_name(json, "node"),
             get_name(json, "program"),
             get_name(json, "host"),
-            std::chrono::nanoseconds(json.value("silence_ns", std::int64_t{-1}))};
+            std::chrono::nanoseconds(json.value("silence_ns", std::int64_t{-1})),
+            get_name(json, "end"),
+            std::chrono::nanoseconds(json.value("ended_ns", std::int64_t{-1}))};
 }
 
 TopicStatus read_topic(const Json& json) {
@@ -121,14 +123,14 @@ TopicStatus read_topic(const Json& json) {
     topic.resent = json.value("resent", topic.resent);
     topic.crash_cover = json.value("crash_cover", topic.crash_cover);
     topic.is_protected = json.value("protected", false);
+    topic.until_launch_ends = json.value("until_launch_ends", false);
+    topic.local_readers = json.value("local_readers", false);
     topic.withheld = json.value("withheld", topic.withheld);
     const Json refused = json.value("refused", Json::object());
     for (const auto& [limit, samples] : refused.items())
         topic.refused.push_back({limit, samples.get<std::uint64_t>()});
     return topic;
 }
-
-namespace {
 
 WriterStatus read_writer(const Json& json) {
     WriterStatus writer;
@@ -146,10 +148,10 @@ WriterStatus read_writer(const Json& json) {
     writer.rejected = json.value("rejected", writer.rejected);
     writer.retained_samples = json.value("retained_samples", writer.retained_samples);
     writer.retained_bytes = json.value("retained_bytes", writer.retained_bytes);
+    writer.is_served = json.value("served", false);
+    writer.withheld = get_name(json, "withheld");
     return writer;
 }
-
-}  // namespace
 
 LimitStatus read_limit(const Json& json) {
     LimitStatus limit;

@@ -15,12 +15,14 @@ namespace durability::control {
 void put_if_any(Json& json, const char* key, const std::string& text);
 void put_owner(Json& json, const EndpointOwner& owner);
 [[nodiscard]] Json topic_json(std::uint32_t domain, const TopicStatus& topic);
+[[nodiscard]] Json writer_json(std::uint32_t domain, const WriterStatus& writer);
 [[nodiscard]] Json reader_json(std::uint32_t domain, const ReaderStatus& reader);
 
 // A member that is missing or of another type leaves the default.
 [[nodiscard]] DurabilityKind read_durability(const Json& json);
 [[nodiscard]] EndpointOwner read_owner(const Json& json);
 [[nodiscard]] TopicStatus read_topic(const Json& json);
+[[nodiscard]] WriterStatus read_writer(const Json& json);
 [[nodiscard]] ReaderStatus read_reader(const Json& json);
 // Of a reply to `explain`.
 [[nodiscard]] Explanation read_explanation(const Json& data);

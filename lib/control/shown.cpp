@@ -78,6 +78,8 @@ std::string encode_data(const std::vector<RuleForTopic>& rules) {
         if (rule.storage) row["storage"] = name(*rule.storage);
         row["partial"] = rule.is_partial;
         row["crash_cover"] = rule.crash_cover;
+        row["until_launch_ends"] = rule.until_launch_ends;
+        row["local_readers"] = rule.local_readers;
         put_name(row, "options", rule.options);
         rows.push_back(std::move(row));
     }
@@ -98,6 +100,8 @@ std::vector<RuleForTopic> read_rules(const Json& data) {
         }
         rule.is_partial = row.value("partial", false);
         rule.crash_cover = row.value("crash_cover", false);
+        rule.until_launch_ends = row.value("until_launch_ends", false);
+        rule.local_readers = row.value("local_readers", false);
         rule.options = get_name(row, "options");
     }
     return rules;

@@ -44,6 +44,8 @@ void put_owner(Json& json, const EndpointOwner& owner) {
     put_if_any(json, "program", owner.program);
     put_if_any(json, "host", owner.host);
     if (owner.silence.count() >= 0) json["silence_ns"] = owner.silence.count();
+    put_if_any(json, "end", owner.end);
+    if (owner.ended.count() >= 0) json["ended_ns"] = owner.ended.count();
 }
 
 Json topic_json(std::uint32_t domain, const TopicStatus& topic) {
@@ -89,14 +91,14 @@ Json topic_json(std::uint32_t domain, const TopicStatus& topic) {
     json["withheld"] = topic.withheld;
     json["degraded"] = topic.degraded;
     if (topic.is_protected) json["protected"] = true;
+    if (topic.until_launch_ends) json["until_launch_ends"] = true;
+    if (topic.local_readers) json["local_readers"] = true;
     Json refused = Json::object();
     for (const LimitCount& one : topic.refused)
         refused[one.limit] = one.samples;
     json["refused"] = std::move(refused);
     return json;
 }
-
-namespace {
 
 Json writer_json(std::uint32_t domain, const WriterStatus& writer) {
     Json json;
@@ -115,10 +117,10 @@ Json writer_json(std::uint32_t domain, const WriterStatus& writer) {
     json["rejected"] = writer.rejected;
     json["retained_samples"] = writer.retained_samples;
     json["retained_bytes"] = writer.retained_bytes;
+    if (writer.is_served) json["served"] = true;
+    put_if_any(json, "withheld", writer.withheld);
     return json;
 }
-
-}  // namespace
 
 Json reader_json(std::uint32_t domain, const ReaderStatus& reader) {
     Json json;

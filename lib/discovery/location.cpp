@@ -12,6 +12,7 @@ constexpr unsigned local_flag = 1;
 constexpr unsigned confined_flag = 2;
 constexpr unsigned loopback_flag = 4;
 constexpr unsigned unicast_flag = 8;
+constexpr unsigned container_flag = 16;
 
 void write_networks(ByteWriter& out, const std::vector<Network>& networks) {
     out.varint(networks.size());
@@ -59,7 +60,8 @@ Buffer encode(const Location& location) {
     ByteWriter out(bytes);
     out.varint((location.is_local ? local_flag : 0U) | (location.is_confined ? confined_flag : 0U) |
                (location.has_only_loopback ? loopback_flag : 0U) |
-               (location.is_unicast_peer ? unicast_flag : 0U));
+               (location.is_unicast_peer ? unicast_flag : 0U) |
+               (location.is_in_container ? container_flag : 0U));
     out.varint(location.host.size());
     for (const char character : location.host)
         out.u8(static_cast<std::uint8_t>(character));
@@ -76,6 +78,7 @@ std::optional<Location> decode_location(ByteView bytes) {
     location.is_confined = (flags & confined_flag) != 0;
     location.has_only_loopback = (flags & loopback_flag) != 0;
     location.is_unicast_peer = (flags & unicast_flag) != 0;
+    location.is_in_container = (flags & container_flag) != 0;
     const ByteView host = in.take(in.varint());
     location.host.assign(host.begin(), host.end());
     location.networks = read_networks(in);

@@ -40,6 +40,11 @@ struct Location {
     std::vector<Network> networks{};
     std::vector<Network> other_networks{};
     Scope scope{};  // not part of encode(): it is stored in a record of its own
+    // Not local, but in another network namespace of this machine, behind one of its bridges.
+    bool is_in_container{false};
+
+    // The participant shares the daemon's kernel, so no link between the two can fail.
+    [[nodiscard]] bool is_on_this_machine() const { return is_local || is_in_container; }
     friend bool operator==(const Location&, const Location&) = default;
 };
 

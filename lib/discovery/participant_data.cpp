@@ -22,7 +22,10 @@ bool names_host(std::string_view property) {
     return property == "__Hostname" || property == "fastdds.physical_data.host";
 }
 
-constexpr std::string_view process_id_property = "__Pid";
+bool names_process_id(std::string_view property) {
+    return property == "__Pid" || property == "fastdds.physical_data.process";
+}
+
 constexpr std::string_view server_role_property = "PARTICIPANT_TYPE";
 constexpr std::array<std::pair<std::string_view, ServerRole>, 4> server_roles{
     {{"CLIENT", ServerRole::client},
@@ -97,8 +100,6 @@ class ParticipantDecoder {
         if (data_.guid.entity != entity::participant || data_.guid.prefix == unknown_prefix) {
             return wire::decode_failure(wire::DecodeError::bad_parameter);
         }
-        if (data_.is_secured && !process_id_.empty())
-            data_.properties.emplace_back(process_id_property, std::move(process_id_));
         return std::move(data_);
     }
 
@@ -144,9 +145,9 @@ class ParticipantDecoder {
         for (auto& property : *list) {
             if (property.first == server_role_property)
                 data_.server_role = server_role_named(property.second);
-            if (property.first == process_id_property) process_id_ = property.second;
             if (!property.first.starts_with(own_property_prefix) &&
-                !names_program(property.first) && !names_host(property.first))
+                !names_program(property.first) && !names_host(property.first) &&
+                !names_process_id(property.first))
                 continue;
             if (data_.properties.size() >= max_own_properties) return;
             data_.properties.push_back(std::move(property));
@@ -156,7 +157,6 @@ class ParticipantDecoder {
     const wire::StringLimits& limits_;
     ParticipantData data_;
     Guid key_hash_;
-    std::string process_id_;
     SeenParameters seen_;
 };
 
@@ -189,8 +189,7 @@ std::string host_of(const ParticipantData& participant) {
 std::uint32_t process_id_of(const ParticipantData& participant) {
     std::uint32_t id = 0;
     for (const auto& [name, value] : participant.properties) {
-        if (name == process_id_property)
-            std::from_chars(value.data(), value.data() + value.size(), id);
+        if (names_process_id(name)) std::from_chars(value.data(), value.data() + value.size(), id);
     }
     return id;
 }

@@ -93,7 +93,7 @@ struct ParticipantData {
 [[nodiscard]] std::string program_of(const ParticipantData& participant);
 [[nodiscard]] std::string host_of(const ParticipantData& participant);
 
-// The process id that a secured Cyclone DDS participant announces; 0 for all others.
+// The process id that the participant announces, in its own PID namespace; 0: none.
 [[nodiscard]] std::uint32_t process_id_of(const ParticipantData& participant);
 
 // `payload` begins with the encapsulation header; PL_CDR in either byte order. `sender` is the

@@ -43,7 +43,7 @@ GuidPrefix process_of(const ParticipantData& participant) {
     if (at == participant.default_unicast.end()) return process;
     // Four octets of the prefix, the address, the port. A secured prefix begins with a hash of the
     // certificate's subject, so the process id takes the place of these four.
-    if (const std::uint32_t id = process_id_of(participant); id != 0) {
+    if (const std::uint32_t id = process_id_of(participant); participant.is_secured && id != 0) {
         for (std::size_t i = 0; i < 4; ++i)
             process.octets[i] = static_cast<std::uint8_t>(id >> (8 * i));
     }
@@ -52,6 +52,19 @@ GuidPrefix process_of(const ParticipantData& participant) {
     process.octets[9] = static_cast<std::uint8_t>(at->port);
     process.octets[10] = process.octets[11] = 0;
     return process;
+}
+
+std::vector<std::uint32_t> possible_process_ids(const ParticipantData& participant) {
+    if (const std::uint32_t id = process_id_of(participant); id != 0) return {id};
+    std::vector<std::uint32_t> ids;
+    const GuidPrefix& prefix = participant.guid.prefix;
+    if (participant.vendor != vendor::eprosima || !is_fastdds(prefix)) return ids;
+    constexpr std::uint32_t greatest_of_linux = 1U << 22U;
+    const std::uint32_t low = prefix.octets[4] | std::uint32_t{prefix.octets[5]} << 8U;
+    for (std::uint32_t id = low; id <= greatest_of_linux; id += 1U << 16U) {
+        if (id != 0) ids.push_back(id);
+    }
+    return ids;
 }
 
 Duration time_to_meet(VendorId there, VendorId starts, bool is_between_hosts) {

@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace durability::discovery {
 
@@ -51,6 +52,10 @@ struct PeerFacts {
 // address, and their prefixes begin alike (q_init.c; seen on the wire). Of other vendors each
 // participant counts as a process.
 [[nodiscard]] GuidPrefix process_of(const ParticipantData& participant);
+
+// The ids that the participant's process may have in its own PID namespace. Fast DDS 2 announces
+// none, but has the low 16 bits in its prefix (GuidUtils.hpp). Empty: nothing is known.
+[[nodiscard]] std::vector<std::uint32_t> possible_process_ids(const ParticipantData& participant);
 
 // How long a participant that starts may take to meet one that is there. Each tells the other of
 // itself when it first hears of it; the new one may not listen yet, and then waits for the next

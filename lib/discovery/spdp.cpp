@@ -349,7 +349,7 @@ bool Spdp::has_moved(RemoteParticipant& remote,
     return true;
 }
 
-void Spdp::remove(GuidPrefix prefix, LossReason reason) {
+void Spdp::remove(GuidPrefix prefix, LossReason reason, bool is_dropped) {
     const auto found = participants_.find(prefix);
     if (found == participants_.end()) return;
     if (found->second.admission == Admission::pending) reason = LossReason::lease_expired;
@@ -359,7 +359,8 @@ void Spdp::remove(GuidPrefix prefix, LossReason reason) {
     cancel_greeting(found->second);
     const MonoTime heard = found->second.heard;
     const GuidPrefix process = process_of(found->second.data);
-    const bool may_have_exited = found->second.is_client() && !found->second.is_listed;
+    const bool may_have_exited =
+        is_dropped || (found->second.is_client() && !found->second.is_listed);
     participants_.erase(found);
     events_.push_back(ParticipantLost{prefix, reason, heard, process, may_have_exited});
 }
@@ -373,7 +374,7 @@ bool Spdp::remove_silent_stranger() {
         if (oldest == nullptr || remote.heard < oldest->heard) oldest = &remote;
     }
     if (oldest == nullptr) return false;
-    remove(oldest->data.guid.prefix, LossReason::lease_expired);
+    remove(oldest->data.guid.prefix, LossReason::lease_expired, true);
     return true;
 }
 
@@ -385,7 +386,7 @@ void Spdp::drop_refused() {
         if (is_refused) refused.push_back(prefix);
     }
     for (const GuidPrefix& prefix : refused)
-        remove(prefix, LossReason::lease_expired);
+        remove(prefix, LossReason::lease_expired, true);
 }
 
 bool Spdp::can_reach(const RemoteParticipant& from, const RemoteParticipant& to) const {

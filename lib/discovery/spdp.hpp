@@ -86,7 +86,8 @@ struct ParticipantLost {
     LossReason reason{};
     MonoTime heard{};      // last
     GuidPrefix process{};  // see process_of()
-    // A client whose server was away, so that its goodbye would not have arrived.
+    // Its goodbye would not have been heard: its server was away, or the daemon has dropped it
+    // within its lease.
     bool may_have_exited{false};
 };
 // A participant sent to an address of ours that it had not sent to before, or to us by name for the
@@ -227,7 +228,8 @@ class Spdp {
     void admit(const ParticipantData& proven, MonoTime now);
     void admit_unauthenticated(const GuidPrefix& prefix);
     // A participant that was never admitted counts as expired, whatever `reason` is.
-    void remove(GuidPrefix prefix, LossReason reason);
+    // `is_dropped`: by the daemon's own decision, so the participant may well be alive.
+    void remove(GuidPrefix prefix, LossReason reason, bool is_dropped = false);
     // The participant is reported as lost, but stays known, and waits for admission again.
     void suspend(const GuidPrefix& prefix);
     // The next tick() sends the participant a goodbye and an announcement, so that it begins anew.
@@ -261,8 +263,8 @@ class Spdp {
         options_.broadcasts = std::move(broadcasts);
     }
     // The addresses of this host, without loopback. While there are none, all participants count as
-    // being on one network.
-    void set_networks(std::vector<Network> networks);
+    // being on one network. `of_containers`: those that lead only to containers on this host.
+    void set_networks(std::vector<Network> networks, std::vector<Network> of_containers = {});
     // The discovery ports that other processes of this host have open; see LocalProbes.
     void set_local_sockets(std::span<const LocalSocket> sockets, MonoTime now) {
         local_probes_.set_sockets(sockets, now);
@@ -423,6 +425,7 @@ class Spdp {
     std::unordered_map<GuidPrefix, RemoteParticipant> participants_;
     std::map<GuidPrefix, Unreported> unreported_;
     std::vector<Network> networks_;
+    std::vector<Network> container_networks_;
     LocalProbes local_probes_;
     std::vector<HiddenParticipant> hidden_;
     std::deque<MissedParticipant> missed_;  // ascending times

@@ -59,8 +59,8 @@ void Spdp::suspend(const GuidPrefix& prefix) {
     if (found == participants_.end() || found->second.admission == Admission::pending) return;
     RemoteParticipant& remote = found->second;
     report_found(prefix);
-    events_.emplace_back(
-        ParticipantLost{prefix, LossReason::lease_expired, remote.heard, process_of(remote.data)});
+    events_.emplace_back(ParticipantLost{
+        prefix, LossReason::lease_expired, remote.heard, process_of(remote.data), true});
     remote.admission = Admission::pending;
     remote.knows_us = false;
     remote.data = unproven(std::move(remote.data));

@@ -59,8 +59,9 @@ void Spdp::set_announce_to(std::vector<Locator> locators, MonoTime now) {
     if (next_announcement_ != MonoTime::max()) announce_soon(now);
 }
 
-void Spdp::set_networks(std::vector<Network> networks) {
+void Spdp::set_networks(std::vector<Network> networks, std::vector<Network> of_containers) {
     networks_ = std::move(networks);
+    container_networks_ = std::move(of_containers);
     for (auto& [prefix, remote] : participants_)
         locate(remote);
 }
@@ -163,6 +164,11 @@ Location Spdp::location_of(const GuidPrefix& prefix) const {
                                                      ? ipv4_addresses(remote->metatraffic->locators)
                                                      : remote->sighting.sources;
     location.host = ipv4_text(addresses.front());
+    location.is_in_container =
+        !remote->sighting.sources.empty() &&
+        std::ranges::any_of(container_networks_, [&](const Network& network) {
+            return network.contains(addresses.front());
+        });
     location.is_unicast_peer =
         std::ranges::find_first_of(options_.announce_to, addresses, {}, &Locator::ipv4) !=
         options_.announce_to.end();

@@ -20,6 +20,7 @@ struct GroupExplanation {
     TopicStatus topic;
     std::string type_description;  // "known", "asked", "untold" or "unavailable"
     std::string key;               // what its instances are known by
+    std::vector<WriterStatus> ended_writers{};  // with retained samples; the latest few
 };
 
 struct EndpointExplanation {

@@ -32,7 +32,9 @@ struct RuleForTopic {
     std::optional<StorageKind> storage;  // nothing: they are not kept
     bool is_partial{false};              // it is for some types or partitions only
     std::string options{};               // see config::other_options()
-    bool crash_cover{false};             // the rule says `after: crash`
+    bool crash_cover{false};             // the rule says `after: crash` or `until: launch_end`
+    bool until_launch_ends{false};       // the latter
+    bool local_readers{false};           // it says `readers: local`
     friend bool operator==(const RuleForTopic&, const RuleForTopic&) = default;
 };
 

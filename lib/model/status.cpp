@@ -1,5 +1,7 @@
 #include "model/status.hpp"
 
+#include "base/text.hpp"
+
 namespace durability {
 
 std::string_view name(TopicState state) {
@@ -30,6 +32,21 @@ std::string_view name(TopicState state) {
             return "not kept";
     }
     return "?";
+}
+
+bool is_trouble(TopicState state) {
+    return state == TopicState::failed || state == TopicState::full ||
+           state == TopicState::degraded || state == TopicState::damaged ||
+           state == TopicState::stalled || state == TopicState::incomplete;
+}
+
+std::string describe_end(const EndpointOwner& owner) {
+    if (owner.end.empty()) return {};
+    std::string text = "ended unseen";
+    if (owner.end == "exit") text = "exited cleanly";
+    if (owner.end == "crash") text = "crashed";
+    if (owner.end == "lost") text = "lost";
+    return owner.ended.count() < 0 ? text : text + " " + brief_duration(owner.ended) + " ago";
 }
 
 }  // namespace durability

@@ -76,8 +76,15 @@ struct EndpointOwner {
     std::string program;                   // the name of its process
     std::string host;                      // its name, else an address
     std::chrono::nanoseconds silence{-1};  // since it was last heard; negative: it is not there
+    // How a writer ended: "exit", "crash", "lost" (on another host) or "unseen". Empty: it has not.
+    std::string end{};
+    std::chrono::nanoseconds ended{-1};  // since then; negative: not known
     friend bool operator==(const EndpointOwner&, const EndpointOwner&) = default;
 };
+// "crashed 40 s ago". Empty for an endpoint that has not ended.
+[[nodiscard]] std::string describe_end(const EndpointOwner& owner);
+// The states that need an operator's attention.
+[[nodiscard]] bool is_trouble(TopicState state);
 
 // One served group (semantics.md, section 2). Names are raw text from the network.
 struct TopicStatus {
@@ -119,6 +126,8 @@ struct TopicStatus {
     // The store cannot write the topic. Also true where `state` names another problem first.
     bool degraded{false};
     bool is_protected{false};  // recorded under DDS Security
+    bool until_launch_ends{false};  // with crash_cover: served after any end, within the launch
+    bool local_readers{false};      // readers on other hosts are not served
 };
 
 // One source writer of a served group.
@@ -140,6 +149,10 @@ struct WriterStatus {
     std::uint64_t retained_samples{0};
     std::uint64_t retained_bytes{0};
     std::uint64_t rejected{0};  // samples that the contract or a limit refused, since the start
+    // Of a writer that has ended: whether late readers get its samples, or why crash cover
+    // withholds them.
+    bool is_served{false};
+    std::string withheld{};
 };
 
 // Samples of the writer that a power cut would take: received and not yet on the medium. Numbers

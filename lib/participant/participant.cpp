@@ -528,7 +528,7 @@ SequenceNumber Participant::last_builtin_number() const {
     return std::max({sedp_.last_number(),
                      type_lookup_.last_number(),
                      announcer_.last_number(),
-                     own_writer_ ? own_writer_->last() : SequenceNumber{0},
+                     is_own_writer_durable_ ? own_writer_->last() : SequenceNumber{0},
                      security_ ? security_->last_number() : SequenceNumber{0}});
 }
 

@@ -84,8 +84,9 @@ class Participant {
         spdp_.set_broadcasts(std::move(broadcasts));
     }
     // See Spdp for both.
-    void set_networks(std::vector<discovery::Network> networks) {
-        spdp_.set_networks(std::move(networks));
+    void set_networks(std::vector<discovery::Network> networks,
+                      std::vector<discovery::Network> of_containers = {}) {
+        spdp_.set_networks(std::move(networks), std::move(of_containers));
     }
     void set_local_sockets(std::span<const discovery::LocalSocket> sockets, MonoTime now) {
         spdp_.set_local_sockets(sockets, now);
@@ -166,8 +167,8 @@ class Participant {
 
     // --- what we say ourselves
 
-    // A reliable writer of few words: late readers get the last change of each instance. There is
-    // one at most.
+    // A reliable writer of few words: late readers get the last change of each instance. A VOLATILE
+    // one counts from 1, so it needs another id in each run. There is one at most.
     void add_writer(const discovery::EndpointData& data);
     // See rtps::Change::alternative_payload.
     void match_own_writer(const discovery::EndpointData& reader,
@@ -207,6 +208,8 @@ class Participant {
     void probe_writer(const Guid& writer, MonoTime now);
     // Sends one HEARTBEAT that a live participant answers, which moves RemoteParticipant::heard.
     void probe_participant(const GuidPrefix& prefix) { sedp_.ask(prefix, outbox_); }
+    // Whether a younger process has the owner's port, so that no ICMP error reveals its end.
+    [[nodiscard]] bool replaced(const discovery::RemoteParticipant& owner) const;
     // NumberingRestarted was a mistake: the writer has dropped what it wrote last.
     void deny_restart(const Guid& writer, MonoTime now);
     // While paused, samples are dropped before they are received, and asked for afterwards.
@@ -376,7 +379,6 @@ class Participant {
     void note_deadlines();
     [[nodiscard]] rtps::DestinationPtr destination_of(
         const discovery::EndpointData& endpoint) const;
-    [[nodiscard]] bool replaced(const discovery::RemoteParticipant& owner) const;
     void end_probes_of_replaced();
     void collect_events();
 
@@ -398,6 +400,7 @@ class Participant {
     std::int32_t refused_count_{options_.first_count};  // of answers to writers that are refused
     std::unordered_map<EntityId, Replay> replays_;
     std::optional<rtps::StatefulWriter> own_writer_;
+    bool is_own_writer_durable_{false};
     std::deque<EntityId> payload_wishes_;  // replay writers that may want some, in turn
     Deadlines<EntityId> deadlines_;        // of readers_ and replays_
     std::vector<EntityId> touched_;        // of readers_

@@ -75,7 +75,9 @@ void Participant::add_reader(const discovery::EndpointData& data, discovery::Aud
 void Participant::add_writer(const discovery::EndpointData& data) {
     invariant(!own_writer_, "what we say ourselves has one writer");
     rtps::WriterOptions options;
-    options.first_number = options_.sedp.first_number;
+    is_own_writer_durable_ = data.qos.durability != DurabilityKind::volatile_;
+    options.volatile_history = !is_own_writer_durable_;
+    if (is_own_writer_durable_) options.first_number = options_.sedp.first_number;
     options.first_heartbeat_count = options_.first_count;
     own_writer_.emplace(data.guid.entity, options);
     announce(data);

@@ -2,6 +2,7 @@
 // change or somebody else claims to be them.
 #include "base/clock.hpp"
 #include "model/ipv4.hpp"
+#include "net/container_bridges.hpp"
 #include "runtime/domain_runtime.hpp"
 #include "runtime/machine_id.hpp"
 
@@ -197,12 +198,16 @@ std::vector<store::SaveRecord> DomainRuntime::identity_records(
 }
 
 void DomainRuntime::set_networks() {
+    const std::set<int> bridges = net::container_bridges(net::system_links());
     std::vector<discovery::Network> networks;
+    std::vector<discovery::Network> of_containers;
     for (const net::Interface& interface : host_interfaces_) {
-        if (!interface.loopback) networks.push_back({interface.address, interface.netmask});
+        if (interface.loopback) continue;
+        networks.push_back({interface.address, interface.netmask});
+        if (bridges.contains(interface.index)) of_containers.push_back(networks.back());
     }
     for (const service::Side side : {service::Side::ingest, service::Side::replay})
-        service_->participant_of(side).set_networks(networks);
+        service_->participant_of(side).set_networks(networks, of_containers);
 }
 
 void DomainRuntime::watch_local_sockets() {
@@ -242,7 +247,7 @@ void DomainRuntime::look_at_network() {
     const auto available = net::system_interfaces();
     // It will be asked again with the next change; what is in use stays.
     if (!available) return;
-    service_->set_own_addresses(net::addresses_of(*available));
+    service_->set_own_addresses(net::addresses_of(*available), system_now());
     host_interfaces_ = *available;
     set_networks();
     std::vector<net::Interface> chosen = net::select_interfaces(*available, wanted_interfaces_);

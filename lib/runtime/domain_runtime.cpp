@@ -3,6 +3,7 @@
 #include "base/clock.hpp"
 #include "runtime/boot_marker.hpp"
 #include "runtime/keystore.hpp"
+#include "runtime/process_group.hpp"
 #include "service/rules/key_finders.hpp"
 #include "store/fs/posix_file_system.hpp"
 
@@ -99,6 +100,7 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     options.credentials = *std::move(credentials);
     options.host_name = host_name();
     options.is_first_of_boot = is_first_of_boot;
+    options.process_group_of = find_process_group;
     store::Inventory inventory = (*store)->inventory();
     runtime->loading_ = !inventory.groups.empty();
     options.groups = std::move(inventory.groups);
@@ -349,7 +351,7 @@ void DomainRuntime::stop(bool goodbye) {
         transmit();
         transports_->poll_errors(service::Side::ingest);
     }
-    service_->end(system_now());
+    service_->stop(system_now());
     submit_last_commands();
     if (announced) {
         if (goodbye) {

@@ -3,6 +3,7 @@
 #include "types/type_check.hpp"
 
 #include "discovery/matching.hpp"
+#include "model/cover_rule.hpp"
 #include "service/rules/contract_resolver.hpp"
 
 #include <fmt/format.h>
@@ -73,11 +74,11 @@ std::vector<TopicRule> rules_for_covered(const Runtime& runtime,
             if (key.durability != DurabilityKind::transient_local) continue;
             const TopicRule* cover =
                 service::find_rule(runtime.config().topics, topic, key.type, key.partitions);
-            if (cover == nullptr || cover->after != ServeAfter::crash) continue;
+            if (cover == nullptr || !asks_for_cover(*cover)) continue;
             TopicRule& rule = rules.emplace_back(*cover);
             rule.topic = topic;
             rule.type = key.type;
-            rule.after = ServeAfter::any_end;
+            keep_instead_of_cover(rule);
             rule.hold = {};
             // A rule with the exact name would move the samples from disk to memory.
             if (group->meta.storage == StorageKind::disk && rule.storage == StorageChoice::memory)

@@ -79,6 +79,7 @@ bool StoreRequests::complete(store::Completion& completion) {
     } else {
         return false;
     }
+    if (ticket == 0) return false;  // the service has asked
     auto found = waiting_.extract(ticket);
     if (found) found.mapped()(completion);
     return true;

@@ -4,6 +4,8 @@
 #include "service/peers/deaf_peers.hpp"
 #include "service/peers/unusable_input.hpp"
 #include "service/replay/replay.hpp"
+#include "service/report/diagnose.hpp"
+#include "service/topics/space_reclaimer.hpp"
 #include "service/topics/stall_monitor.hpp"
 #include "service/topics/topic_manager.hpp"
 
@@ -28,6 +30,7 @@ void DomainService::unreachable(Side side, const Locator& locator, Now now) {
     if (side == Side::ingest) servers_->on_refused(locator);
     participants_[side]->unreachable(locator);
     drain_events(side, now);
+    launches_->on_port_closed(locator, now.mono);
 }
 
 std::optional<rtps::Transmit> DomainService::next_transmit(Side side) {
@@ -50,7 +53,7 @@ void DomainService::settle_publishers(Now now) {
     for (const Guid& writer : changes.probes)
         participants_[Side::ingest]->probe_writer(writer, now.mono);
     for (const std::string& topic : changes.topics)
-        replay_->on_publishers_changed(topic);
+        replay_->on_publishers_changed(topic, now);
 }
 
 void DomainService::send_probes(Now now) {
@@ -91,17 +94,38 @@ void DomainService::complete(store::Completion completion, Now now) {
         ingest_->on_backlog(*backlog, now);
     } else if (auto* room = std::get_if<store::WriterRoom>(&completion)) {
         ingest_->on_room(*room, now);
+        reclaimer_->on_room(*room);
+    } else if (const auto* answer = std::get_if<store::SamplesPurged>(&completion)) {
+        reclaimer_->on_purged();
+        topics_->on_purged(answer->group, now);
+    } else if (const auto* report = std::get_if<store::StatusReport>(&completion)) {
+        diagnostics_->publish(
+            diagnose(domain_status({view(), report->status, now}), options_.host_name), now);
     } else if (const auto* dropped = std::get_if<store::SamplesDropped>(&completion)) {
         ingest_->on_dropped(*dropped, now);
     } else if (const auto* purged = std::get_if<store::GroupPurged>(&completion)) {
-        topics_->on_emptied(purged->group);
+        on_purged(*purged);
     } else if (auto* event = std::get_if<store::StoreEvent>(&completion)) {
-        const EventKind kind = event->event.kind;
-        ++store_events_;
-        // What is found wrong with the files at the start is named file by file.
-        if (!serving()) return context_.events.report_always(std::move(event->event), now);
-        context_.report(std::move(event->event), name(kind), now);
+        on_store_event(std::move(event->event), now);
     }
+}
+
+void DomainService::on_purged(const store::GroupPurged& purged) {
+    topics_->on_emptied(purged.group);
+    const ServedGroup* const group = groups_.find(purged.group);
+    if (group == nullptr || !group->policy.is_cover()) return;
+    for (const Guid& source : group->authors) {
+        if (!publishers_->of(source).is_live())
+            publishers_->end_cover(source, Publisher::CoverEnd::replaced);
+    }
+}
+
+void DomainService::on_store_event(Event event, Now now) {
+    ++store_events_;
+    // What is found wrong with the files at the start is named file by file.
+    if (!serving()) return context_.events.report_always(std::move(event), now);
+    const std::string subject = subject_of(event);
+    context_.report(std::move(event), subject, now);
 }
 
 void DomainService::drain_events(Side side, Now now) {
@@ -156,15 +180,20 @@ void DomainService::on_ingest_event(const participant::ParticipantEvent& event, 
         ingest_->writers().on_answered(answered->writer);
         replay_->on_writer_answered(answered->writer, answered->held, now);
     } else if (const auto* silent = std::get_if<participant::WriterSilent>(&event)) {
-        if (const auto ended = ingest_->writers().on_port_closed(silent->writer))
+        if (const auto ended = ingest_->writers().on_port_closed(silent->writer)) {
+            launches_->on_gone(silent->writer.prefix, ended->last_heard, now.mono);
             replay_->on_writer_ended(*ended, now);
+        }
     } else if (const auto* restarted = std::get_if<participant::NumberingRestarted>(&event)) {
         take_samples(now);
         ingest_->writers().on_numbering_restarted(restarted->writer, now);
+    } else if (const auto* peer = std::get_if<discovery::ParticipantFound>(&event)) {
+        launches_->on_found(peer->data.guid.prefix, now.mono);
     } else if (const auto* moved = std::get_if<discovery::ParticipantChanged>(&event)) {
         ingest_->on_participant_changed(moved->data.guid.prefix, now);
     } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
         ingest_->on_participant_lost(*gone);
+        launches_->on_gone(gone->prefix, gone->heard, now.mono);
         replay_->wake_waiting();
         graph_->on_participant_lost(gone->prefix);
     }
@@ -173,6 +202,9 @@ void DomainService::on_ingest_event(const participant::ParticipantEvent& event, 
 void DomainService::on_replay_event(const participant::ParticipantEvent& event, Now now) {
     if (const auto* found = std::get_if<discovery::ReaderFound>(&event)) {
         topics_->note_reader_type(found->data, now);
+        diagnostics_->on_reader_found(found->data, now.mono);
+    } else if (const auto* lost = std::get_if<discovery::ReaderLost>(&event)) {
+        diagnostics_->on_reader_lost(lost->guid);
     } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
         services_->on_participant_lost(gone->prefix, gone->reason, now);
     } else if (const auto* peer = std::get_if<discovery::ParticipantFound>(&event)) {
@@ -193,6 +225,7 @@ void DomainService::on_replay_event(const participant::ParticipantEvent& event, 
 void DomainService::turn(Now now) {
     if (phase_ == Phase::ended || phase_ == Phase::offline) return;
     secured_->tick(now);
+    if (announced()) ingest_->begin_turn(now);
     if ((phase_ == Phase::loading || phase_ == Phase::announced) && !topics_->is_loading()) {
         topics_->retract_unowned(now);
         if (phase_ == Phase::loading) announce(now);
@@ -209,6 +242,8 @@ void DomainService::turn(Now now) {
         drain_events(side, now);
     }
     take_samples(now);
+    for (const discovery::EndpointData& stream : ingest_->take_streams())
+        topics_->on_stream(stream.topic, now);
     topics_->on_writers_admitted(ingest_->admit_waiting(now), now);
     for (const auto& [group, writer] : ingest_->recorder().take_keyless())
         types_->on_keyless_sample(*group, writer, now);
@@ -225,6 +260,9 @@ void DomainService::turn(Now now) {
     topics_->announce_settled(now);
     ingest_->send_delayed_acknowledgements(now);
     topics_->tick(now);
+    if (announced()) launches_->tick(now);
+    reclaimer_->tick(now);
+    diagnostics_->tick(now.mono);
     settle_publishers(now);
     if (services_->tick(now)) replay_->wake_waiting();
     replay_->tick(now);
@@ -244,6 +282,8 @@ MonoTime DomainService::next_deadline() const {
     if (publishers_->is_unsettled() && !context_.store_blocked) return MonoTime::min();
     MonoTime due = std::min({ingest_->next_deadline(),
                              graph_->next_deadline(),
+                             launches_->next_deadline(),
+                             diagnostics_->next_deadline(),
                              replay_->next_deadline(),
                              types_->next_deadline(),
                              services_->next_deadline(),

@@ -4,10 +4,13 @@
 #include "service/ingest/ingest.hpp"
 #include "service/peers/deaf_peers.hpp"
 #include "service/replay/replay.hpp"
+#include "service/ros/diagnostics_writer.hpp"
 #include "service/topics/put_handler.hpp"
+#include "service/topics/space_reclaimer.hpp"
 #include "service/topics/stall_monitor.hpp"
 #include "service/topics/topic_manager.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace durability::service {
@@ -61,18 +64,23 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
     types_ = std::make_unique<GroupTypes>(context_, ingest, replay);
     secured_ = std::make_unique<SecuredPeers>(context_, participants_);
     servers_ = std::make_unique<DiscoveryServers>(context_, participants_, options_);
-    graph_ = std::make_unique<RosGraph>(context_, ingest, replay);
+    graph_ = std::make_unique<RosGraph>(context_, ingest, replay, options_.host_name);
     publishers_ = std::make_unique<PublisherTable>(context_, options_.is_first_of_boot);
+    launches_ = std::make_unique<LaunchTable>(
+        context_, LaunchTable::Parts{options_, ingest, *graph_, *publishers_});
+    cover_ = std::make_unique<CoverJudge>(*publishers_, *launches_);
     ingest_ = std::make_unique<Ingest>(context_, ingest, *graph_, *publishers_);
     services_ = std::make_unique<PeerServices>(
         context_, replay, announcement(options_, Side::replay, numbers_.of(Side::replay)));
     replay_ = std::make_unique<Replay>(
-        context_, replay, WriterView(ingest), *publishers_, *services_, rate);
+        context_, replay, WriterView(ingest), *publishers_, *launches_, *cover_, *services_, rate);
     topics_ = std::make_unique<TopicManager>(
         context_, options_, phase_, replay, *ingest_, *replay_, *types_);
     stalls_ = std::make_unique<StallMonitor>(
         context_, StallMonitor::Observed{ingest, replay, ingest_->gate(), replay_->deliveries()});
     deaf_ = std::make_unique<DeafPeers>(context_, ingest);
+    reclaimer_ = std::make_unique<SpaceReclaimer>(context_, *publishers_, *cover_, ingest_->gate());
+    diagnostics_ = std::make_unique<DiagnosticsWriter>(context_, replay);
 }
 
 DomainService::~DomainService() = default;
@@ -86,6 +94,7 @@ void DomainService::start(Now now) {
         context_.access.restore(record);
         ingest_->restore(record);
         publishers_->restore(record);
+        launches_->restore(record);
         services_->restore(record.kind, record.key);
         peers_.restore(record, options_.sides[Side::ingest].is_new);
     }
@@ -106,7 +115,10 @@ void DomainService::start_offline(Now now) {
     topics_->start(std::exchange(options_.groups, {}), false, now);
 }
 
-void DomainService::set_own_addresses(std::vector<std::uint32_t> addresses) {
+void DomainService::set_own_addresses(std::vector<std::uint32_t> addresses, Now now) {
+    // A local node may announce itself, and say goodbye, only on an interface that has gone.
+    const auto is_gone = [&](std::uint32_t old) { return std::ranges::count(addresses, old) == 0; };
+    if (std::ranges::any_of(own_addresses(), is_gone)) ingest_->on_deaf(now);
     gate_.set_own_addresses(std::move(addresses));
 }
 
@@ -118,6 +130,8 @@ void DomainService::announce(Now now) {
     replay_->facts().start(now);
     peers_.start(now.mono);
     services_->start(now);
+    launches_->start(now.mono);
+    diagnostics_->start();
     for (const auto& participant : participants_)
         participant->start(now.mono);
 }
@@ -144,6 +158,7 @@ std::vector<TopicEffect> DomainService::reload(Config next, Now now) {
     const Config before = std::exchange(options_.config, std::move(next));
     services_->set_priority(config().replay.priority);
     std::vector<TopicEffect> effects = topics_->reload(before, now);
+    if (announced()) launches_->start(now.mono);
     if (access_of(before, options_.domain) != access_of(config(), options_.domain)) {
         gate_.follow();
         for (const auto& participant : participants_)
@@ -182,6 +197,15 @@ void DomainService::end(Now now) {
     announce_due_ = MonoTime::max();
 }
 
+void DomainService::stop(Now now) {
+    const bool was_announced = announced();
+    end(now);
+    if (!was_announced) return;
+    ingest_->readers().withdraw_cover();
+    participants_[Side::ingest]->tick(now.mono);
+    numbers_.extend(participants_);
+}
+
 DomainOptions DomainService::successor() const {
     DomainOptions options;
     options.domain = options_.domain;
@@ -192,6 +216,7 @@ DomainOptions DomainService::successor() const {
     options.random_seed = options_.random_seed;
     options.own_addresses = gate_.own_addresses();
     options.host_name = options_.host_name;
+    options.process_group_of = options_.process_group_of;
     options.last_ticket = context_.last_ticket;
     options.given_types = topics_->given_types();
     options.limits = context_.limits;
@@ -200,6 +225,7 @@ DomainOptions DomainService::successor() const {
 
 void DomainService::check_invariants() const {
     ingest_->gate().check_invariants();
+    launches_->check_invariants();
     replay_->deliveries().check_invariants();
     topics_->check_invariants();
     if (announced()) numbers_.check_invariants(participants_);
@@ -238,7 +264,8 @@ DomainView DomainService::view() const {
             *replay_,
             *stalls_,
             *deaf_,
-            context_.access};
+            context_.access,
+            *cover_};
 }
 
 }  // namespace durability::service

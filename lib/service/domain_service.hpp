@@ -32,7 +32,10 @@
 namespace durability::service {
 
 class DeafPeers;
+class DiagnosticsWriter;
+class LaunchTable;
 class PutHandler;
+class SpaceReclaimer;
 class StallMonitor;
 class TopicManager;
 
@@ -60,7 +63,7 @@ class DomainService {
     // the topics that are served otherwise than before; what is asked of the store for that is on
     // its way.
     [[nodiscard]] std::vector<TopicEffect> reload(Config next, Now now);
-    void set_own_addresses(std::vector<std::uint32_t> addresses);
+    void set_own_addresses(std::vector<std::uint32_t> addresses, Now now);
     [[nodiscard]] const std::vector<std::uint32_t>& own_addresses() const {
         return gate_.own_addresses();
     }
@@ -73,6 +76,8 @@ class DomainService {
     // The end of both participants: what was received is handed over, and how far late readers have
     // come is recorded. Commands and a good-bye can still be taken out; nothing else happens.
     void end(Now now);
+    // As end(), when no participants take their place. Disposes the readers of crash cover.
+    void stop(Now now);
     // For participants that take the place of these; identity, addresses and what the store holds
     // are to be filled in.
     [[nodiscard]] DomainOptions successor() const;
@@ -136,6 +141,8 @@ class DomainService {
     void on_common_event(const participant::ParticipantEvent& event, Side side, Now now);
     void take_samples(Now now);
     void settle_publishers(Now now);
+    void on_store_event(Event event, Now now);
+    void on_purged(const store::GroupPurged& purged);
     void send_probes(Now now);
 
     DomainOptions options_;
@@ -150,6 +157,8 @@ class DomainService {
     PeerRecords peers_;
     std::unique_ptr<RosGraph> graph_;
     std::unique_ptr<PublisherTable> publishers_;
+    std::unique_ptr<LaunchTable> launches_;
+    std::unique_ptr<CoverJudge> cover_;
     std::unique_ptr<GroupTypes> types_;
     std::unique_ptr<Ingest> ingest_;
     std::unique_ptr<PeerServices> services_;
@@ -159,6 +168,8 @@ class DomainService {
     std::unique_ptr<TopicManager> topics_;
     std::unique_ptr<StallMonitor> stalls_;
     std::unique_ptr<DeafPeers> deaf_;
+    std::unique_ptr<SpaceReclaimer> reclaimer_;
+    std::unique_ptr<DiagnosticsWriter> diagnostics_;
     std::optional<Locator> twin_;
     std::uint64_t store_events_{0};
     MonoTime announce_due_{MonoTime::max()};

@@ -28,6 +28,14 @@ std::string read_text(ByteReader& in) {
     return in.ok() ? std::string(bytes.begin(), bytes.end() - 1) : std::string();
 }
 
+void write_text(ByteWriter& out, std::string_view text) {
+    out.align(4);
+    out.u32(static_cast<std::uint32_t>(text.size() + 1));
+    for (const char c : text)
+        out.u8(static_cast<std::uint8_t>(c));
+    out.u8(0);
+}
+
 std::optional<std::int16_t> representation_of(std::uint16_t kind) {
     if (kind <= encapsulation::pl_cdr_le) return representation_xcdr1;
     if (kind >= encapsulation::cdr2_be && kind <= encapsulation::pl_cdr2_le) {

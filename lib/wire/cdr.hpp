@@ -2,6 +2,7 @@
 #pragma once
 
 #include "base/byte_reader.hpp"
+#include "base/byte_writer.hpp"
 #include "base/bytes.hpp"
 #include "wire/decode_error.hpp"
 
@@ -10,6 +11,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace durability::wire {
 
@@ -48,6 +50,7 @@ void encode_encapsulation(Buffer& out, const Encapsulation& value);
 
 // A string, with the padding before it. What is none makes `in` fail.
 std::string read_text(ByteReader& in);
+void write_text(ByteWriter& out, std::string_view text);
 
 // The data representation a payload of this kind has to be announced with: 0 (XCDR1) or 2 (XCDR2);
 // nothing for kinds that are neither.

@@ -113,7 +113,7 @@ TEST_CASE("every option outside of the rules is either applied or kept") {
         const std::string before = format_value(option, option.slot(Target{&wanted, nullptr}));
         // The first of these that the option takes and has not.
         for (const std::string text :
-             {"19", "1999", "64MiB", "96MiB", "7s", "/elsewhere", "false"}) {
+             {"19", "1999", "64MiB", "96MiB", "7s", "/elsewhere", "false", "true"}) {
             if (!assign(option, option.slot(Target{&wanted, nullptr}), Scalar{text, false}) &&
                 format_value(option, option.slot(Target{&wanted, nullptr})) != before)
                 break;

@@ -128,7 +128,7 @@ TEST_CASE("the shipped file has the options of the main page, each at its defaul
     AccessRule access;
     const std::set<std::string> described = described_in(main_page);
     CHECK(described.size() >= 20);
-    CHECK(described.size() <= 25);
+    CHECK(described.size() <= 30);
     for (const Option& option : options()) {
         CAPTURE(option.path);
         std::string path(option.path);
@@ -220,7 +220,8 @@ TEST_CASE("the packaged rules give crash cover, except to topics that are comput
     const std::string space = GENERATE("rt/", "rt/r1/", "rt/fleet/r2/");
     const auto rule_for = [&](const std::string& name) {
         const auto found = std::ranges::find_if(loaded->config.topics, [&](const TopicRule& rule) {
-            return ::fnmatch(rule.topic.c_str(), (space + name).c_str(), 0) == 0;
+            return rule.type == "*" &&
+                   ::fnmatch(rule.topic.c_str(), (space + name).c_str(), 0) == 0;
         });
         REQUIRE(found != loaded->config.topics.end());
         return *found;
@@ -241,6 +242,10 @@ TEST_CASE("the packaged rules give crash cover, except to topics that are comput
         CHECK(rule.after == ServeAfter::crash);
         CHECK(rule.hold == std::chrono::seconds{name == "robot_description" ? 3 : 0});
     }
+    for (const std::string name : {"map", "map_metadata", "tf_static", "robot_description"})
+        CHECK(rule_for(name).readers == ReaderHosts::all);
+    for (const std::string name : {"enable", "cmd_vel", "save_map"})
+        CHECK(rule_for(name).readers == ReaderHosts::local);
     for (const std::string name : {"global_costmap/costmap",
                                    "local_costmap/voxel_layer_raw",
                                    "costmap/costmap_raw_updates",

@@ -264,9 +264,11 @@ TEST_CASE("of the properties only those of our own kind are kept, and damaged on
     };
     const Properties own{{"durabilityd.role", "ingest"}, {"durabilityd.odd", "abcde"}};
     CHECK(read(own) == own);
-    CHECK(read({{"__Pid", "17"}, own[0], {"PARTICIPANT_TYPE", "SIMPLE"}, own[1]}) == own);
-    // A secured GUID is a hash, so only the process id tells which participants share a process.
-    CHECK(read({{"__Pid", "17"}, own[0]}, true) == Properties{own[0], {"__Pid", "17"}});
+    CHECK(read({{"__Other", "17"}, own[0], {"PARTICIPANT_TYPE", "SIMPLE"}, own[1]}) == own);
+    for (const bool is_secured : {false, true}) {
+        const Properties process{{"__Pid", "17"}, {"fastdds.physical_data.process", "17"}};
+        CHECK(read(process, is_secured) == process);
+    }
     CHECK(read({}).empty());
     CHECK(read(Properties(100, own[0])).size() == max_own_properties);
     // Too many, too long, cut off: as if there were none.

@@ -79,12 +79,16 @@ std::unique_ptr<Process> late_node(const World& world,
 void check_late_nodes(const World& world, int round) {
     for (const Vendor vendor : both_vendors) {
         CAPTURE(name(vendor), round);
+        const auto listener = late_node(world, vendor, transforms, round);
         std::vector<std::unique_ptr<Process>> nodes;
-        nodes.push_back(late_node(world, vendor, transforms, round));
+        nodes.reserve(newest_only.size());
         for (const RosTopic& of : newest_only)
-            nodes.push_back(late_node(world, vendor, of, round));
-        for (const auto& one : nodes)
-            CHECK(flaws(*one, static_cast<std::uint64_t>(round)) == "");
+            nodes.push_back(late_node(world, vendor, of, 1));
+        CHECK(flaws(*listener, static_cast<std::uint64_t>(round)) == "");
+        for (const auto& one : nodes) {
+            CHECK(flaws(*one, 1) == "");
+            CHECK(summaries(*one).at(0).lowest == static_cast<std::uint64_t>(round));
+        }
     }
 }
 
@@ -102,7 +106,7 @@ TEST_CASE("latched topics of a ROS 2 robot outlive their nodes by the rules that
             nodes.push_back(node(world, vendor, of, round));
         for (const auto& one : nodes)
             meet(*one, Fate::killed);
-        // Nobody says that the nodes are one: each counts.
+        // Each broadcaster's transforms count, but only the newest map and description.
         check_late_nodes(world, round);
     }
     world.kill_daemon();

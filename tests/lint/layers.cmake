@@ -39,7 +39,7 @@ function(order_folders layer)
 endfunction()
 order_folders(store "fs api" log index tables "write read" "recovery maintenance" "operations repair" .)
 order_folders(security crypto access_control authentication transform link .)
-order_folders(service core rules "peers ros" "ingest replay" topics report .)
+order_folders(service core rules "peers ros" cover "ingest replay" topics report .)
 order_folders(fleet protocol settings "nats local" commands .)
 order_folders(durabilityctl "cli formats" "sources views" "bag web" commands .)
 

@@ -3,6 +3,8 @@
 # subscriber of each vendor about as fast as from the live server, and a clean exit is withheld until `keep`.
 #   unshare -n crash_cover.sh BUILD_DIRECTORY ROOT
 set -euo pipefail
+# Each server gets a process group of its own, as from a terminal. It would otherwise form a launch with its subscriber.
+set -m
 build=$1 root=$2
 allowed_delay_ms=300
 tries=5

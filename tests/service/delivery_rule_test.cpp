@@ -442,7 +442,7 @@ TEST_CASE("a newer value has the last word") {
         CAPTURE(row.what);
         Reader reader = new_reader().with(1, {}).with(2, row.writer);
         reader.rule = {.kind = Kind::newest_only, .live_overrides = row.is_crash_cover};
-        reader.is_crash_cover = row.is_crash_cover;
+        reader.policy.defers_to_live_writers = row.is_crash_cover;
         const std::vector<store::ListedSample> other{row.other};
         Decision decision;
         note_newer(other, reader);

@@ -41,6 +41,11 @@ struct Facts : DeliveryFacts {
         return {&group};
     }
     MonoTime hold_until(const ServedGroup&, const LateReader&) const override { return hold; }
+    std::vector<Guid> awaited_launches(const ServedGroup&,
+                                       const LateReader&,
+                                       MonoTime) const override {
+        return {};
+    }
     MonoTime returning_until(const ServedGroup&) const override { return MonoTime::min(); }
     MonoTime last_newcomer(const LateReader&) const override { return MonoTime::min(); }
     Precedence precedence(const ServedGroup&, const LateReader&, MonoTime) const override {

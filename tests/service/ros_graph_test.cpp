@@ -92,7 +92,7 @@ struct RosSystem : ServiceContext {
 
     participant::Participant ingest{options_of(0)};
     participant::Participant replay{options_of(9)};
-    service::RosGraph graph{context, ingest, replay};
+    service::RosGraph graph{context, ingest, replay, "robot"};
     std::map<std::uint8_t, participant::Participant> peers;
     std::map<std::uint8_t, std::set<std::size_t>> sizes;  // of the Gids that each peer received
 };

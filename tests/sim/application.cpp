@@ -164,6 +164,11 @@ std::optional<rtps::Transmit> Application::next_transmit() {
     return security_->next_transmit();
 }
 
+std::size_t Application::known_writers(const std::string& topic) const {
+    return static_cast<std::size_t>(std::ranges::count_if(
+        sedp_.of_topic(topic), [](const Guid& guid) { return guid.entity.is_writer(); }));
+}
+
 void Application::announce_shared_memory_only(Now now) {
     Locator shared_memory;
     shared_memory.kind = static_cast<std::int32_t>(LocatorKind::shared_memory);

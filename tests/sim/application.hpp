@@ -148,6 +148,8 @@ class Application {
     [[nodiscard]] const GuidPrefix& prefix() const { return prefix_; }
     [[nodiscard]] VendorId vendor() const { return vendor_; }
     [[nodiscard]] bool knows(const GuidPrefix& other) const { return spdp_.find(other) != nullptr; }
+    // The writers of other participants that it has discovered on the topic.
+    [[nodiscard]] std::size_t known_writers(const std::string& topic) const;
     [[nodiscard]] const std::vector<std::unique_ptr<AppReader>>& readers() const {
         return readers_;
     }

@@ -16,9 +16,15 @@ struct Robot {
     explicit Robot(ServeAfter after) {
         world.use_hosts(2);
         world.config = packaged_config();
-        world.config.topics.back().after = after;
+        serve_after(after);
         world.start_daemon();
         world.run(5s);
+    }
+    void serve_after(ServeAfter after) {
+        for (TopicRule& rule : world.config.topics) {
+            rule.after = after;
+            if (after == ServeAfter::any_end) rule.readers = ReaderHosts::all;
+        }
     }
     RosProcess latch(const std::string& node, const std::string& topic, const RosMessage& message) {
         RosProcess process(world, {node, vendor});
@@ -102,7 +108,7 @@ TEST_CASE("a new rule serves a withheld message to the subscriber that lacks it,
     const AppReader& waiting = robot.subscribe("/map");
     CHECK(heard_by(waiting).empty());
     CHECK(robot.world.daemon().status().topics.at(0).withheld);
-    robot.world.config.topics.back().after = ServeAfter::any_end;
+    robot.serve_after(ServeAfter::any_end);
     robot.world.reload();
     robot.world.run(1s);
     CHECK(heard_by(waiting) == "1");

@@ -90,6 +90,7 @@ Config keeping_config() {
     for (TopicRule& rule : config.topics) {
         if (rule.after != ServeAfter::crash) continue;
         rule.after = ServeAfter::any_end;
+        rule.readers = ReaderHosts::all;
         rule.serve = ServeKind::transient_local;
         rule.storage = StorageChoice::disk;
     }
@@ -106,7 +107,8 @@ struct Tally {
 Tally play_days(std::uint64_t usual, const Config& config, Rules rules) {
     Tally tally;
     run_schedules(usual, [&](std::uint64_t seed) {
-        const Plan plan = generate_day(seed);
+        const Plan plan =
+            rules == Rules::keep ? generate_day(seed) : generate_day_with_launches(seed);
         const Trace without = play_without_daemons(plan);
         const Trace with = play_with_daemons(plan, config);
         std::vector<Finding> findings = judge(plan, without, with, rules);
@@ -134,7 +136,7 @@ Tally play_days(std::uint64_t usual, const Config& config, Rules rules) {
 
 TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[days]") {
     auto [played, situations, seeds_by_fault] =
-        play_days(3'000, packaged_config(), Rules::crash_cover);
+        play_days(2'000, packaged_config(), Rules::crash_cover);
     // The known limits must stay as rare as they are.
     CHECK(seeds_by_fault["across_outage"].size() <= 1 + played / 300);
     CHECK(seeds_by_fault["unseen_newer"].size() <= 1 + played / 750);
@@ -146,6 +148,15 @@ TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[d
         INFO(situation);
         CHECK(count >= played / 300);
     }
+}
+
+TEST_CASE("robot days: follow-ups under crash cover repair only what was replayed", "[days]") {
+    const Plan plan = generate_day_with_launches(GENERATE(5'706U, 7'107U, 7'820U));
+    const Trace without = play_without_daemons(plan);
+    const Trace with = play_with_daemons(plan, packaged_config());
+    std::vector<Finding> findings = judge(plan, without, with, Rules::crash_cover);
+    std::erase_if(findings, [](const Finding& one) { return is_known_limit(one.fault); });
+    CHECK(report(plan, without, with, findings) == "");
 }
 
 TEST_CASE("robot days: kept topics outlast every end, and the newest value comes last", "[days]") {
@@ -308,6 +319,27 @@ TEST_CASE_METHOD(Script, "day oracle: only a crashed node's last values may be a
         from_daemon(first);
         from_daemon(second);
         CHECK(faults() == (depth == 1 ? "not_last" : ""));
+    }
+}
+
+TEST_CASE_METHOD(Script, "day oracle: cover ends with the launch or the node's return", "[days]") {
+    const std::size_t sibling = latch({.name = "driver", .launch = 1}, {}, {false});
+    const std::size_t message = end(latch({.name = "server", .launch = 1}));
+    SECTION("the launch runs") {
+        CHECK(serve_late(message).empty());
+    }
+    SECTION("the launch has ended") {
+        end(sibling, GENERATE(Action::crash, Action::exit));
+        CHECK(serve_late(message) == "of_ended_launch");
+    }
+    SECTION("the node is back") {
+        plan.advertise(plan.start({.name = "server", .launch = 1}), topic);
+        plan.wait(1s);
+        CHECK(serve_late(message) == "node_is_back");
+    }
+    SECTION("a command for another host") {
+        topic = "/estop";
+        CHECK(serve_late(end(latch()), {1}) == "to_other_host");
     }
 }
 

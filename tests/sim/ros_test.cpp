@@ -368,6 +368,8 @@ TEST_CASE("ROS 2 sees the daemon as a node with its endpoints") {
     world.use_hosts(1);
     world.config.topics = {rule(StorageChoice::memory)};
     world.config.compatibility.ros_node = GENERATE(true, false);
+    const bool is_plain = GENERATE(true, false);
+    if (is_plain) world.config.compatibility.ros_node_names = RosNodeNames::plain;
     world.start_daemon();
     Application& tool = *start_node(world, vendor, "tool", 0).process;
     const AppReader& listener = world.create_reader(tool, graph);
@@ -388,8 +390,12 @@ TEST_CASE("ROS 2 sees the daemon as a node with its endpoints") {
     const DaemonAddresses& daemon = world.daemon().addresses();
     const bool speaks = world.config.compatibility.ros_node;
     CHECK(node_of(lidar.process->prefix()) == "/lidar");
-    CHECK(node_of(daemon.prefixes[service::Side::ingest]) == (speaks ? "/durabilityd" : ""));
-    CHECK(node_of(daemon.prefixes[service::Side::replay]) == (speaks ? "/durabilityd/replay" : ""));
+    const std::string hidden =
+        "/_durabilityd_host0_" + to_string(daemon.prefixes[service::Side::ingest]).substr(18);
+    const std::string ingest = is_plain ? "/durabilityd" : hidden;
+    const std::string replay = is_plain ? "/durabilityd/replay" : hidden + "_replay";
+    CHECK(node_of(daemon.prefixes[service::Side::ingest]) == (speaks ? ingest : ""));
+    CHECK(node_of(daemon.prefixes[service::Side::replay]) == (speaks ? replay : ""));
     // A tool that comes later hears the same, also of the next run.
     if (!speaks) return;
     world.end_daemon(Ending::killed);

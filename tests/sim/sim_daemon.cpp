@@ -53,6 +53,7 @@ void SimDaemon::begin_service(service::DomainOptions options, store::Inventory i
         events_.on_trace("the service starts");
     }
     options.credentials = addresses_.credentials;
+    options.process_group_of = addresses_.process_group_of;
     options.groups = std::move(inventory.groups);
     options.records = std::move(inventory.records);
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
@@ -66,6 +67,10 @@ void SimDaemon::begin_service(service::DomainOptions options, store::Inventory i
         options.sides[side].metatraffic = {addresses_.locators[side]};
         options.sides[side].user = {addresses_.locators[side]};
         options.own_addresses.push_back(addresses_.locators[side].ipv4());
+        if (addresses_.has_bridge) {
+            options.sides[side].metatraffic.push_back(Locator::udp_v4(bridge_address, port));
+            options.sides[side].user.push_back(Locator::udp_v4(bridge_address, port));
+        }
         if (!addresses_.has_loopback) continue;
         options.sides[side].metatraffic.push_back(Locator::udp_v4(loopback_address, port));
         options.sides[side].user.push_back(Locator::udp_v4(loopback_address, port));
@@ -73,6 +78,12 @@ void SimDaemon::begin_service(service::DomainOptions options, store::Inventory i
     if (addresses_.has_loopback) options.own_addresses.push_back(loopback_address);
     replacing_ = false;
     service_ = std::make_unique<service::DomainService>(std::move(options), events_, rate_);
+    const discovery::Network bridge{bridge_address, 0xffff0000U};
+    for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
+        const discovery::Network external{addresses_.locators[side].ipv4(), 0xffffff00U};
+        if (addresses_.has_bridge)
+            service_->participant_of(side).set_networks({external, bridge}, {bridge});
+    }
     service_->start(now);
 }
 
@@ -216,7 +227,7 @@ std::vector<TopicEffect> SimDaemon::reload(const Config& config, Now now) {
 }
 
 void SimDaemon::stop(Now now, bool goodbye) {
-    service_->end(now);
+    service_->stop(now);
     take_commands(now);
     if (goodbye) service_->goodbye();
     take_leave();

@@ -28,6 +28,8 @@ struct DaemonAddresses {
     CredentialsPtr credentials{};  // null: without DDS Security
     // What the runtime directory holds; nothing: the participant must be a new one.
     service::PerSide<std::optional<security::StoredKeys>> keys{};
+    bool has_bridge{false};  // for containers; the ports are announced there too
+    std::function<std::uint32_t(const discovery::ParticipantData&)> process_group_of{};
 };
 
 class SimDaemon {

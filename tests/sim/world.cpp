@@ -96,6 +96,9 @@ void World::use_hosts(std::size_t count) {
         host.address = 0x0a010001U + static_cast<std::uint32_t>(which);
         host.addresses.has_loopback = true;
         host.addresses.host_name = "host" + std::to_string(which);
+        host.addresses.process_group_of = [this](const discovery::ParticipantData& participant) {
+            return process_groups_[participant.guid.prefix];
+        };
         give_addresses(host);
     }
 }
@@ -126,7 +129,10 @@ SimDaemon& World::start_daemon(std::size_t which) {
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
         const Locator& own = host.addresses.locators[side];
         if (host.address != 0) {
-            network.bind(host.sides[side], {host.address, static_cast<std::uint16_t>(own.port)});
+            network.bind(host.sides[side],
+                         {.host = host.address,
+                          .port = static_cast<std::uint16_t>(own.port),
+                          .bridged_address = host.addresses.has_bridge ? bridge_address : 0});
         } else {
             network.set_locators(host.sides[side], {own, group_});
         }
@@ -225,12 +231,16 @@ Application& World::start_application(VendorId vendor, std::uint32_t network_add
     return *processes_.back()->application;
 }
 
-Application& World::start_application(VendorId vendor, const Placement& placement) {
+Application& World::start_application(VendorId vendor,
+                                      const Placement& placement,
+                                      std::uint32_t launch) {
     Host& host = *hosts_.at(placement.host);
     if (host.address == 0) FAIL("a Placement needs use_hosts()");
     const std::uint16_t port = host.take_port();
     const bool is_on_loopback = placement.confinement == Confinement::localhost_only;
-    const Locator own = Locator::udp_v4(is_on_loopback ? loopback_address : host.address, port);
+    const std::uint32_t group = launch != 0 ? launch : port;
+    const std::uint32_t address = placement.is_in_container ? bridge_address + group : host.address;
+    const Locator own = Locator::udp_v4(is_on_loopback ? loopback_address : address, port);
     const bool has_multicast = uses_multicast(vendor, placement.confinement);
 
     auto process = std::make_unique<Process>();
@@ -240,7 +250,8 @@ Application& World::start_application(VendorId vendor, const Placement& placemen
                  {.host = host.address,
                   .port = port,
                   .hears_loopback_multicast = has_multicast && vendor == vendor::eprosima,
-                  .hears_external_multicast = has_multicast && !is_on_loopback});
+                  .hears_external_multicast = has_multicast && !is_on_loopback,
+                  .bridged_address = placement.is_in_container ? address : 0});
     for (const SimNetwork::Machine isolated : isolated_) {
         network.cut(process->machine, isolated);
         network.cut(isolated, process->machine);
@@ -260,7 +271,8 @@ Application& World::start_application(VendorId vendor, const Placement& placemen
                                       0,
                                       choice);
     if (applications_describe_types) process->application->describe_types(now_);
-    locators_.push_back(Locator::udp_v4(host.address, port));
+    if (reveals_process_groups) process_groups_[process->application->prefix()] = group;
+    locators_.push_back(Locator::udp_v4(address, port));
     processes_.push_back(std::move(process));
     turn_all();
     return *processes_.back()->application;
@@ -449,7 +461,9 @@ void World::route(Host& host, service::Side side, const rtps::Transmit& transmit
     for (const Locator& to : transmit.to) {
         const bool is_loopback = to.ipv4() == loopback_address;
         if (is_loopback || to.is_multicast()) send_from(loopback_address, to);
-        if (!is_loopback) send_from(host.address, to);
+        if (!is_loopback && !is_on_bridge(to.ipv4())) send_from(host.address, to);
+        if (host.addresses.has_bridge && (to.is_multicast() || is_on_bridge(to.ipv4())))
+            send_from(bridge_address, to);
         if (to.is_multicast()) continue;
         const Locator socket = Locator::udp_v4(is_loopback ? host.address : to.ipv4(),
                                                static_cast<std::uint16_t>(to.port));

@@ -43,6 +43,9 @@ enum class Confinement : std::uint8_t {
 struct Placement {
     std::size_t host{0};
     Confinement confinement{Confinement::none};
+    // On the host's bridge, where it meets only the daemon and other containers. Needs
+    // use_bridge().
+    bool is_in_container{false};
     friend bool operator==(const Placement&, const Placement&) = default;
 };
 
@@ -61,7 +64,13 @@ class World {
     // daemon. `network.host_link` connects the hosts. Applications without a Placement cannot reach
     // them.
     void use_hosts(std::size_t count);
-    Application& start_application(VendorId vendor, const Placement& placement);
+    // After use_hosts(): gives the first host a bridge for containers.
+    void use_bridge() { hosts_.front()->addresses.has_bridge = true; }
+    // The processes of one `launch` share a process group, or else a container. 0: it is alone.
+    Application& start_application(VendorId vendor,
+                                   const Placement& placement,
+                                   std::uint32_t launch = 0);
+    bool reveals_process_groups{true};  // of the applications that start from now on
 
     // --- DDS Security, for those that start from now on; null: off. Not with a Placement.
     CredentialsPtr daemon_credentials;
@@ -209,6 +218,7 @@ class World {
     std::vector<std::unique_ptr<Host>> hosts_;
     std::vector<std::unique_ptr<Process>> processes_;
     std::set<SimNetwork::Machine> isolated_;
+    std::map<GuidPrefix, std::uint32_t> process_groups_;
     std::vector<Locator> locators_;  // unicast, by machine
     std::map<Locator, Traffic> replayed_;
     std::map<Locator, Traffic> sent_;

@@ -103,6 +103,7 @@ Process::Process(const Launch& launch) {
     pid_ = ::fork();
     if (pid_ < 0) refuse("fork");
     if (pid_ == 0) {
+        ::setpgid(0, launch.process_group);
         become(arguments.data(),
                environment.data(),
                parent,

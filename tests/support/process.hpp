@@ -26,6 +26,7 @@ struct Launch {
     std::string program;  // a path, or a name to look up in PATH
     std::vector<std::string> arguments;
     std::vector<std::string> environment;  // NAME=value, added to or replacing the inherited ones
+    pid_t process_group{0};                // 0: a new one, as a shell gives each command
 };
 
 struct Ended {

@@ -87,13 +87,42 @@ std::vector<std::uint16_t> SimNetwork::open_ports(std::uint32_t host) const {
     return ports;
 }
 
+constexpr Duration local_delay = std::chrono::microseconds{50};
+
+// A container reports a closed port for as long as any of its processes is left.
+bool SimNetwork::route_on_bridge(Machine from,
+                                 const Locator& to,
+                                 const Buffer& datagram,
+                                 MonoTime now) {
+    const Socket& own = sockets_.at(from);
+    bool has_listener = false;
+    bool has_host = false;
+    for (const auto& [machine, socket] : sockets_) {
+        if (socket.host != own.host || socket.bridged_address == 0) continue;
+        has_host = has_host || socket.bridged_address == to.ipv4();
+        if (!to.is_multicast() && (socket.bridged_address != to.ipv4() || socket.port != to.port))
+            continue;
+        has_listener = true;
+        if (cut_.contains({from, machine})) continue;
+        ++counters_.sent;
+        under_way_.emplace(std::pair{now + local_delay, serial_++},
+                           Arrival{machine,
+                                   from,
+                                   datagram,
+                                   Locator::udp_v4(own.bridged_address, own.port),
+                                   to.is_multicast() ? 0 : to.ipv4()});
+    }
+    return has_listener || !has_host;
+}
+
 bool SimNetwork::route(
     Machine from, std::uint32_t source, const Locator& to, const Buffer& datagram, MonoTime now) {
-    constexpr Duration local_delay = std::chrono::microseconds{50};
+    if (is_on_bridge(source)) return route_on_bridge(from, to, datagram, now);
     const Socket& own = sockets_.at(from);
     const bool via_loopback = source == loopback_address;
     const std::uint32_t host = to.ipv4() == loopback_address ? own.host : to.ipv4();
     const auto listens = [&](const Socket& socket) {
+        if (socket.bridged_address > bridge_address) return false;
         if (!to.is_multicast()) return socket.host == host && socket.port == to.port;
         return via_loopback ? socket.hears_loopback_multicast : socket.hears_external_multicast;
     };

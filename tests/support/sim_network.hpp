@@ -28,6 +28,11 @@ struct LinkConditions {
 };
 
 inline constexpr std::uint32_t loopback_address = 0x7f000001U;
+// A host's address on the bridge for its containers, whose network has 16 bits.
+inline constexpr std::uint32_t bridge_address = 0xac110001U;
+[[nodiscard]] constexpr bool is_on_bridge(std::uint32_t address) {
+    return address >> 16U == bridge_address >> 16U;
+}
 
 class SimNetwork {
   public:
@@ -46,6 +51,8 @@ class SimNetwork {
         std::uint16_t port{0};
         bool hears_loopback_multicast{true};
         bool hears_external_multicast{true};
+        // On the bridge of `host`. A socket with another one than the host's is in a container.
+        std::uint32_t bridged_address{0};
     };
     struct Counters {
         std::uint64_t sent{0};
@@ -95,6 +102,7 @@ class SimNetwork {
     } host_link;
 
   private:
+    bool route_on_bridge(Machine from, const Locator& to, const Buffer& datagram, MonoTime now);
     void carry(Machine from, Machine to, const Buffer& datagram, MonoTime now);
     [[nodiscard]] const LinkConditions& conditions(Machine from, Machine to) const;
     [[nodiscard]] bool happens(double probability);

@@ -112,6 +112,21 @@ enum class ServeAfter : std::uint8_t {
     any_end,
     crash  // crash cover: see durabilityd-ros2(7)
 };
+// For how long the samples of an ended TRANSIENT_LOCAL publisher are served.
+enum class ServeUntil : std::uint8_t {
+    automatic,  // as ServeAfter says
+    launch_end  // after any end, while the publisher's launch runs; overrides ServeAfter
+};
+// The hosts whose readers are served. Containers on a bridge of this host count as local.
+enum class ReaderHosts : std::uint8_t {
+    all,
+    local
+};
+// The names of the daemon's two ROS 2 nodes.
+enum class RosNodeNames : std::uint8_t {
+    hidden,  // begin with an underscore, and differ between hosts
+    plain    // /durabilityd and /durabilityd/replay
+};
 enum class KeyedChoice : std::uint8_t {
     automatic,
     yes,
@@ -171,6 +186,8 @@ struct TopicRule {
     [[deprecated]] std::optional<std::string> ros_type{};
     // Whether deleting a writer that announces autodispose disposes its stored instances.
     bool autodispose{true};
+    ServeUntil until{ServeUntil::automatic};
+    ReaderHosts readers{ReaderHosts::all};
     friend bool operator==(const TopicRule&, const TopicRule&) = default;
 };
 
@@ -211,6 +228,7 @@ struct Config {
     struct Compatibility {
         SpdpVendor spdp_vendor{SpdpVendor::own};
         bool ros_node{true};  // where ROS 2 is, the daemon appears among its nodes
+        RosNodeNames ros_node_names{RosNodeNames::hidden};
     } compatibility;
     Limits limits;
     struct Threads {
@@ -236,6 +254,7 @@ struct Config {
         std::string keystore;  // of SROS 2; empty: DDS Security is off
         std::string enclave{"/durabilityd"};
     } security{};
+    bool diagnostics{false};  // publish on the ROS 2 topic /diagnostics
 };
 
 }  // namespace durability

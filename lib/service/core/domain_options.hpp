@@ -9,6 +9,7 @@
 #include "service/core/limit_book.hpp"
 #include "store/store.hpp"
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -48,6 +49,8 @@ struct DomainOptions {
     std::string host_name;
     // What is on disk is from before the machine was started.
     bool is_first_of_boot{false};
+    // The process group of a participant on this host; 0, or no function: not known.
+    std::function<std::uint32_t(const discovery::ParticipantData&)> process_group_of;
     // What the store holds.
     std::vector<store::OpenedGroup> groups;
     std::vector<store::Record> records;  // of all kinds

@@ -20,6 +20,18 @@ void report(EventLog& events, const BrokenInvariant& broken, Now now) {
                   now);
 }
 
+std::string subject_of(const Event& event) {
+    const bool has_node =
+        std::ranges::any_of(event.fields, [](const auto& field) { return field.first == "node"; });
+    std::string subject;
+    for (const auto& [key, value] : event.fields) {
+        if (key == "topic" || key == "file" || key == "folder" || key == "limit" || key == "end" ||
+            key == (has_node ? "node" : "writer"))
+            subject += value + "\x1f";
+    }
+    return subject;
+}
+
 void EventLog::count(EventKind kind) {
     ++counts_[static_cast<std::size_t>(kind)];
     if (kind == EventKind::ConfigReloaded) config_rejected_ = false;

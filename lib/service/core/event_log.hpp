@@ -73,6 +73,10 @@ class EventLog {
 // As the event InvariantBroken.
 void report(EventLog& events, const BrokenInvariant& broken, Now now);
 
+// For EventLog::report(): the fields that say what an event is about. A node stands for its
+// writers, so that one that respawns in a loop is one subject.
+[[nodiscard]] std::string subject_of(const Event& event);
+
 using EventFields = decltype(Event::fields);
 // key=value fields of an event in one expression: make_event(EventKind::X, {{"topic", t}, ...}).
 [[nodiscard]] Event make_event(EventKind kind, EventFields fields);

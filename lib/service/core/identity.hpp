@@ -96,6 +96,7 @@ enum class SourceRecord : std::uint8_t {
     author = 'n',     // its ROS 2 node, in store format 2
     publisher = 'P',  // see Publisher
     scope = 'S',      // the publisher's discovery::Scope, unless it is the default
+    launch = 'G',     // the GUID is a participant's: see LaunchMember
 };
 [[nodiscard]] Buffer source_key(SourceRecord kind, const Guid& source);
 // Nothing for a key of another kind.

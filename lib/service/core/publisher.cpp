@@ -35,6 +35,13 @@ std::optional<WriteOrder> Publisher::order_of(const std::string& frame) const {
     return with_clock(found->second);
 }
 
+std::string_view name_of_end(const Publisher& publisher) {
+    if (publisher.is_live() || publisher.origin != Publisher::Origin::discovered) return {};
+    if (publisher.end == Publisher::End::exit) return "exit";
+    if (publisher.end == Publisher::End::unknown) return "unseen";
+    return publisher.location.is_on_this_machine() ? "crash" : "lost";
+}
+
 Buffer encode(const Publisher& publisher) {
     Buffer value;
     ByteWriter out(value);
@@ -53,7 +60,9 @@ Buffer encode(const Publisher& publisher) {
         out.i32(order.written.seconds);
         out.u32(order.written.fraction);
     }
-    const bool has_endpoint = publisher.endpoint != Guid{};
+    const bool needs_format_6 =
+        publisher.cover_end != Publisher::CoverEnd::none || publisher.ended_at != MonoTime::min();
+    const bool has_endpoint = needs_format_6 || publisher.endpoint != Guid{};
     const bool needs_format_5 = publisher.seen_clock != WriterClock::unknown ||
                                 publisher.autodisposed_at.value != 0 ||
                                 publisher.restarted_after != 0 || has_endpoint;
@@ -65,6 +74,9 @@ Buffer encode(const Publisher& publisher) {
     if (!has_endpoint) return value;
     out.bytes(publisher.endpoint.prefix.octets);
     out.u32(publisher.endpoint.entity.value);
+    if (!needs_format_6) return value;
+    out.u8(static_cast<std::uint8_t>(publisher.cover_end));
+    out.i64(publisher.ended_at.time_since_epoch().count());
     return value;
 }
 
@@ -95,9 +107,14 @@ std::optional<Publisher> decode_publisher(ByteView value) {
         publisher.endpoint.prefix.octets = in.octets<12>();
         publisher.endpoint.entity.value = in.u32();
     }
+    if (in.remaining() > 0) {
+        publisher.cover_end = static_cast<Publisher::CoverEnd>(in.u8());
+        publisher.ended_at = MonoTime{Duration{in.i64()}};
+    }
     if (!in.ok() || !location || publisher.origin > Publisher::Origin::put ||
         publisher.end > Publisher::End::crash || publisher.outdated_for > Publisher::Readers::all ||
-        publisher.seen_clock > WriterClock::not_ahead)
+        publisher.seen_clock > WriterClock::not_ahead ||
+        publisher.cover_end > Publisher::CoverEnd::replaced)
         return std::nullopt;
     publisher.location = std::move(*location);
     return publisher;

@@ -13,6 +13,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace durability::service {
 
@@ -63,6 +64,13 @@ struct Publisher {
         unconfined = 1,
         all = 2
     };
+    // Why crash cover no longer stands in for the publisher.
+    enum class CoverEnd : std::uint8_t {
+        none = 0,
+        launch_ended = 1,
+        node_returned = 2,
+        replaced = 3,  // by another publisher's newer value, or by a purge
+    };
     Origin origin{Origin::old_store};
     End end{End::unknown};
     discovery::Location location{};
@@ -84,6 +92,8 @@ struct Publisher {
     std::uint64_t restarted_after{0};
     // Of a persistence GUID: the writer whose samples were last taken under it.
     Guid endpoint{};
+    CoverEnd cover_end{CoverEnd::none};
+    MonoTime ended_at{MonoTime::min()};  // for display, within one boot; min(): not known
 
     [[nodiscard]] bool is_live() const { return end == End::none; }
     [[nodiscard]] WriterClock clock() const {
@@ -97,6 +107,9 @@ struct Publisher {
     [[nodiscard]] std::optional<WriteOrder> order_of(const std::string& frame) const;
     friend bool operator==(const Publisher&, const Publisher&) = default;
 };
+
+// See EndpointOwner::end. Empty also for a publisher that the daemon has not discovered itself.
+[[nodiscard]] std::string_view name_of_end(const Publisher& publisher);
 
 [[nodiscard]] Buffer encode(const Publisher& publisher);
 // These return nothing for bytes of another kind.

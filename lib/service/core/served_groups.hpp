@@ -13,6 +13,8 @@
 #include "service/core/coherent_sets.hpp"
 #include "service/core/publisher.hpp"
 #include "service/core/relayed_samples.hpp"
+#include "service/core/sample_pace.hpp"
+#include "service/core/serve_policy.hpp"
 #include "store/api/commands.hpp"
 
 #include <cstdint>
@@ -49,6 +51,7 @@ struct SourceWriter {
     RelayedSamples relayed;            // in this run
     WriterSets sets;
     std::uint64_t lost_in_sets{0};  // samples of sets that were not whole
+    SamplePace pace;
 };
 
 // What is known of a group's type, and what that is good for.
@@ -101,6 +104,7 @@ struct ServedGroup {
 
     GroupMeta meta;
     const TopicRule* rule{nullptr};  // lives as long as the configuration in force
+    ServePolicy policy;              // follows from the rule: see set_rule()
     // In force on the wire. It differs from that of the key for samples of an earlier governance.
     Protection protection;
     State state{State::opening};
@@ -113,6 +117,7 @@ struct ServedGroup {
     MonoTime opened{};
     // What the replay writer is announced as; its entity id is data.guid.entity.
     discovery::EndpointData replay;
+    bool is_hidden{false};  // applications are not told of that writer; set by ReplayWriters
     std::map<Guid, SourceWriter> writers;  // by endpoint GUID
     // Source writers that lived when the daemon went, and are not back yet.
     std::set<Guid> returning;
@@ -140,6 +145,10 @@ struct ServedGroup {
     // The group has never had a sample, and gives way at limits.served_groups.
     [[nodiscard]] bool is_idle() const {
         return origin == Origin::writer && !has_data && authors.empty();
+    }
+    // The group has only withheld samples and no writer, so it gives way too.
+    [[nodiscard]] bool is_spent() const {
+        return is_hidden && writers.empty() && returning.empty();
     }
     // A writer of that source GUID is discovered and within its lease.
     [[nodiscard]] bool has_writer_of(const Guid& source) const;

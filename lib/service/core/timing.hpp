@@ -74,6 +74,16 @@ struct Timing {
     // For a process that vanished to return. Duplicates; absence_test.
     static constexpr Duration lost_process = std::chrono::hours{24};
 
+    // For the next process of a launch to start, where no process group tells. Cover that outlasts
+    // its launch; launch_test, as the next two.
+    static constexpr Duration launch_spread = Milliseconds{4'000};
+    // For a process to announce the endpoints that show whether it is one of ROS 2. A tool that
+    // keeps a launch alive.
+    static constexpr Duration graph_endpoints = Milliseconds{1'000};
+    // For the loop's next turn, which the announcements cause every 3 s at least. After a longer
+    // pause a goodbye may have been missed. No cover for a crash.
+    static constexpr Duration longest_turn = Milliseconds{5'000};
+
     // After a start, for another daemon to answer. Duplicates; several_daemons_test, as the rest.
     static constexpr Duration peer_discovery = Milliseconds{30};
     // For a daemon that is remembered or was lost to answer.

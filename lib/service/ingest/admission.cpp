@@ -89,14 +89,17 @@ Admission::Candidate Admission::judge(const discovery::EndpointData& writer) con
         result.verdict = ServeVerdict::confined_elsewhere;
     if (result.verdict == ServeVerdict::serve && context_.access.denial(key))
         result.verdict = ServeVerdict::access_denied;
-    if (result.verdict != ServeVerdict::serve || !is_crash_cover(rule, key.durability))
-        return result;
+    const ServePolicy policy = policy_of(rule, key.durability);
+    if (result.verdict != ServeVerdict::serve || !policy.is_cover()) return result;
     const RosGraph::Kind kind = graph_.kind_of(writer.guid.prefix);
     if (kind == RosGraph::Kind::tool) {
         result.verdict = ServeVerdict::command_line_tool;
     } else if (kind == RosGraph::Kind::pending) {
         result.verdict = ServeVerdict::unnamed_node;
-    } else if (!result.location.is_local && context_.groups.of_topic(key.topic).empty()) {
+    } else if (policy.skips_streams && streams_.contains(key.topic)) {
+        result.verdict = ServeVerdict::stream;
+    } else if (!result.location.is_on_this_machine() &&
+               context_.groups.of_topic(key.topic).empty()) {
         // Beside a local publisher a remote one is recorded, because its values outdate ours.
         result.verdict = ServeVerdict::other_host;
     }
@@ -106,7 +109,7 @@ Admission::Candidate Admission::judge(const discovery::EndpointData& writer) con
 void Admission::refuse(const Candidate& writer) {
     refused_.insert_or_assign(writer.data.guid, writer);
     if (writer.verdict == ServeVerdict::unnamed_node ||
-        writer.verdict == ServeVerdict::other_host ||
+        writer.verdict == ServeVerdict::other_host || writer.verdict == ServeVerdict::stream ||
         writer.verdict == ServeVerdict::confined_elsewhere)
         provisional_.insert(writer.data.guid);
 }
@@ -115,6 +118,11 @@ std::optional<Admission::Candidate> Admission::forget(const Guid& writer) {
     provisional_.erase(writer);
     auto refused = refused_.extract(writer);
     if (!refused) return std::nullopt;
+    if (const auto stream = streams_.find(refused.mapped().data.topic);
+        stream != streams_.end() && stream->second == writer) {
+        streams_.erase(stream);
+        invalidate();
+    }
     return std::move(refused.mapped());
 }
 

@@ -36,6 +36,8 @@ class Admission {
     void refuse(const Candidate& writer);
     // Nothing: the writer was not refused.
     std::optional<Candidate> forget(const Guid& writer);
+    // Crash cover leaves the topic alone for as long as this writer stays.
+    void on_stream(const discovery::EndpointData& writer) { streams_[writer.topic] = writer.guid; }
     // The writers that crash cover refused may be judged otherwise now.
     void invalidate() { is_stale_ = true; }
     // So may those of these writers that are too weak, because their topic is kept now.
@@ -51,7 +53,8 @@ class Admission {
     const discovery::Spdp& spdp_;
     const RosGraph& graph_;
     std::map<Guid, Candidate> refused_;
-    std::set<Guid> provisional_;  // of these, the verdict can change without a reload
+    std::set<Guid> provisional_;           // of these, the verdict can change without a reload
+    std::map<std::string, Guid> streams_;  // by topic
     bool is_stale_{false};
 };
 

@@ -1,5 +1,6 @@
 #include "service/ingest/group_opener.hpp"
 
+#include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
 
 #include <fmt/format.h>
@@ -51,7 +52,7 @@ void GroupOpener::open(GroupMeta meta, ServedGroup::Origin origin, Now now) {
         if (auto erase = context_.access.forget_adoption(group.meta.key))
             context_.commands.emplace_back(*std::move(erase));
     }
-    group.rule = find_rule(context_.config.topics, group.meta.key);
+    set_rule(group, find_rule(context_.config.topics, group.meta.key));
     ask_store(group, group.meta);
 }
 
@@ -67,9 +68,9 @@ ServedGroup* GroupOpener::open_for(const discovery::EndpointData& writer,
 ServedGroup GroupOpener::unopened(const discovery::EndpointData& writer,
                                   const GroupKey& key) const {
     ServedGroup group;
-    group.rule = find_rule(context_.config.topics, key);
     GroupMeta& meta = group.meta;
     meta.key = key;
+    set_rule(group, find_rule(context_.config.topics, key));
     meta.qos = writer.qos;
     meta.disable_positive_acks = writer.disable_positive_acks;
     resolve(group.rule, writer.qos.durability_service, context_.config.default_contract)
@@ -83,8 +84,9 @@ ServedGroup GroupOpener::unopened(const discovery::EndpointData& writer,
 }
 
 bool GroupOpener::has_idle_group() const {
-    return std::ranges::any_of(context_.groups.all(),
-                               [](const auto& entry) { return entry.second->is_idle(); });
+    return std::ranges::any_of(context_.groups.all(), [](const auto& entry) {
+        return entry.second->is_idle() || entry.second->is_spent();
+    });
 }
 
 void GroupOpener::change_contract(ServedGroup& group, const ResolvedContract& contract) {

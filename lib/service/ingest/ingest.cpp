@@ -1,7 +1,8 @@
 #include "service/ingest/ingest.hpp"
 
+#include "security/security.hpp"
+
 #include "service/peers/peer_services.hpp"
-#include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -98,17 +99,17 @@ std::optional<EndedWriter> Ingest::on_writer_lost(const discovery::WriterLost& l
     using discovery::LossReason;
     const bool has_exited =
         lost.reason == LossReason::disposed || lost.reason == LossReason::participant_disposed;
-    const bool has_expired =
-        lost.reason == LossReason::lease_expired && lost.guid.prefix == last_lost_.prefix;
+    const auto owner = lost_.find(lost.guid.prefix);
+    const bool has_expired = lost.reason == LossReason::lease_expired && owner != lost_.end();
+    const MonoTime last_heard = has_expired ? owner->second.heard : now.mono;
     auto end = has_exited ? Publisher::End::exit : Publisher::End::crash;
-    if (has_expired && last_lost_.may_have_exited) end = Publisher::End::unknown;
+    if (has_expired && owner->second.may_have_exited) end = Publisher::End::unknown;
     take_samples(now);
     standby_.remove(lost.guid);
     const auto refused = admission_.forget(lost.guid);
     if (refused && refused->data.qos.durability != DurabilityKind::volatile_)
         publishers_.on_unrecorded_writer(refused->data.topic, refused->location);
-    const auto ended =
-        writers_.remove(lost.guid, end, has_expired ? last_lost_.heard : now.mono, now);
+    const auto ended = writers_.remove(lost.guid, end, last_heard, now);
     if (ended) ++changes_;
     return ended;
 }
@@ -133,7 +134,8 @@ std::vector<discovery::EndpointData> Ingest::admit_waiting(Now now) {
 // Other daemons send what they recorded while this one was away. Crash cover has no use for that.
 void Ingest::read_daemon(const discovery::EndpointData& replay_writer, Now now) {
     const ServedGroup* const group = context_.groups.find(admission_.key_for(replay_writer));
-    if (group == nullptr || group->state != ServedGroup::State::open || is_crash_cover(*group))
+    if (group == nullptr || group->state != ServedGroup::State::open ||
+        !group->policy.is_shared_with_daemons)
         return readers_.attach_echoes(replay_writer);
     writers_.add_daemon_writer(*group, replay_writer, now);
 }
@@ -149,10 +151,36 @@ void Ingest::read_daemons(const std::string& topic, Now now) {
 void Ingest::probe_covered(Now now) {
     for (const auto& [key, group] : context_.groups.all()) {
         for (const auto& [guid, writer] : group->writers) {
-            if (is_crash_cover(*group) && writer.location.is_local)
+            if (group->policy.is_cover() && writer.location.is_on_this_machine())
                 participant_.probe_writer(guid, now.mono);
         }
     }
+}
+
+// What is read in the next moments has waited in the socket, and may precede a dropped goodbye.
+void Ingest::on_deaf(Now now) {
+    probe_due_ = after(now.mono, Timing::probe_answer);
+    publishers_.on_deaf(probe_due_);
+}
+
+void Ingest::begin_turn(Now now) {
+    lost_.clear();
+    const security::Security* const security = participant_.security();
+    if (now.mono > after(std::exchange(last_turn_, now.mono), Timing::longest_turn) ||
+        (security != nullptr && security->unavailable()))
+        on_deaf(now);
+    if (now.mono < probe_due_) return;
+    probe_due_ = MonoTime::max();
+    probe_covered(now);
+}
+
+std::vector<discovery::EndpointData> Ingest::take_streams() {
+    std::vector<discovery::EndpointData> streams;
+    for (const Guid& writer : recorder_.take_streams()) {
+        if (const ServedGroup* group = context_.groups.of_writer(writer))
+            admission_.on_stream(streams.emplace_back(group->writers.at(writer).data));
+    }
+    return streams;
 }
 
 // --- groups
@@ -245,12 +273,6 @@ void Ingest::on_room(const store::WriterRoom& room, Now now) {
     } else {
         gate_.set_exhausted_limit(room.writer, room.limit);
         participant_.receive_again(room.writer, previous(room.from), now.mono);
-        context_.report(context_.domain_event(EventKind::IngestStalled,
-                                              {{"topic", group->meta.key.topic},
-                                               {"writer", to_string(room.writer)},
-                                               {"limit", std::string(room.limit)}}),
-                        group->meta.key.topic,
-                        now);
     }
     recorder_.rewind_set(group->writers.at(room.writer));
     participant_.pause_writer(room.writer, gate_.is_paused(room.group, room.writer));
@@ -277,7 +299,7 @@ void Ingest::report_full_buffers(Now now) {
 }
 
 MonoTime Ingest::next_deadline() const {
-    return std::min(opener_.next_deadline(), gate_.next_deadline());
+    return std::min({opener_.next_deadline(), gate_.next_deadline(), probe_due_});
 }
 
 }  // namespace durability::service

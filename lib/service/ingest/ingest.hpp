@@ -7,6 +7,7 @@
 #include "service/ingest/writer_table.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -31,9 +32,16 @@ class Ingest {
     void on_participant_changed(const GuidPrefix& participant, Now now);
     // Nothing: the writer was not recorded.
     std::optional<EndedWriter> on_writer_lost(const discovery::WriterLost& lost, Now now);
-    void on_participant_lost(const discovery::ParticipantLost& lost) { last_lost_ = lost; }
+    void on_participant_lost(const discovery::ParticipantLost& lost) { lost_[lost.prefix] = lost; }
     // Probes the local writers under crash cover.
     void probe_covered(Now now);
+    // The daemon may have missed goodbyes until now, so a process must be heard again before its
+    // end counts as a crash.
+    void on_deaf(Now now);
+    // At the start of each turn of the loop.
+    void begin_turn(Now now);
+    // The recorded writers that have turned out to be streams. Admission refuses their topics.
+    [[nodiscard]] std::vector<discovery::EndpointData> take_streams();
     // Both judge refused writers again, and return those that are recorded now: all of them after
     // the rules have changed, or those that waited for a node name or a local publisher.
     std::vector<discovery::EndpointData> follow_rules(Now now);
@@ -89,8 +97,10 @@ class Ingest {
     Recorder recorder_;
     WriterTable writers_;
     std::uint64_t changes_{0};
-    std::uint64_t refused_by_buffers_{0};   // reported so far
-    discovery::ParticipantLost last_lost_;  // the losses of its writers follow
+    std::uint64_t refused_by_buffers_{0};                    // reported so far
+    std::map<GuidPrefix, discovery::ParticipantLost> lost_;  // the losses of their writers follow
+    MonoTime last_turn_{MonoTime::max()};
+    MonoTime probe_due_{MonoTime::max()};  // of the covered writers, after on_deaf()
 };
 
 }  // namespace durability::service

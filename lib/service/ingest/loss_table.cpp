@@ -6,7 +6,6 @@
 #include "base/md5.hpp"
 #include "base/text.hpp"
 #include "model/group_codec.hpp"
-#include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
 
 #include <fmt/format.h>
@@ -118,7 +117,7 @@ void LossTable::save(const GroupKey& key, const Loss& loss) {
 }
 
 void LossTable::add(const ServedGroup& group, Loss loss, std::uint64_t later, Now now) {
-    if (is_crash_cover(group) || is_observed(group)) return;
+    if (group.policy.is_cover() || is_observed(group)) return;
     const GroupKey& key = group.meta.key;
     const Contract& contract = group.meta.contract;
     if (!key.keyed && contract.history == ContractHistory::keep_last) {

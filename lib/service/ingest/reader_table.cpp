@@ -4,9 +4,10 @@
 #include "model/ros_names.hpp"
 #include "service/core/endpoint_names.hpp"
 #include "service/peers/peer_services.hpp"
-#include "service/rules/crash_cover.hpp"
+#include "service/rules/contract_resolver.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 namespace durability::service {
 namespace {
@@ -94,7 +95,7 @@ bool ReaderTable::is_announced_to(const std::string& topic, const GuidPrefix& pe
     // Without a group, the reader is that of a standby writer.
     return groups.empty() || std::ranges::any_of(groups, [&](const ServedGroup* group) {
                const auto writer = group->writers.lower_bound({peer, {}});
-               return !is_crash_cover(*group) ||
+               return !group->policy.is_cover() ||
                       (writer != group->writers.end() && writer->first.prefix == peer);
            });
 }
@@ -128,6 +129,23 @@ void ReaderTable::attach_echoes(const discovery::EndpointData& writer, EntityId 
         if (discovery::match(writer, reader) != discovery::MismatchReason::none) continue;
         participant_.match_echo(reader.guid.entity, writer);
     }
+}
+
+// The next run uses another id, because a discovery server does not match a disposed one again.
+void ReaderTable::withdraw_cover() {
+    std::erase_if(readers_, [this](const auto& entry) {
+        const auto& [name, reader] = entry;
+        const std::vector<ServedGroup*>& groups = context_.groups.of_topic(reader.topic);
+        const auto is_cover = [](const ServedGroup* group) { return group->policy.is_cover(); };
+        if (groups.empty() || !std::ranges::all_of(groups, is_cover)) return false;
+        participant_.retract(reader.guid.entity);
+        context_.entities.retire(Side::ingest, name);
+        std::ignore = context_.claim(
+            Side::ingest,
+            name,
+            reader.is_keyed() ? EntityKind::reader_with_key : EntityKind::reader_no_key);
+        return true;
+    });
 }
 
 void ReaderTable::retract(const std::string& name, EntityId id) {

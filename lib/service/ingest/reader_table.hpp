@@ -25,6 +25,8 @@ class ReaderTable {
     // The rules have changed, and with them who may know of the readers.
     void refresh_audiences();
     void retract(const std::string& name, EntityId id);
+    // At a stop: disposes the readers of crash cover, so that no publisher waits for them.
+    void withdraw_cover();
 
   private:
     struct ReaderName {

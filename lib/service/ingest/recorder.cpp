@@ -3,6 +3,7 @@
 #include "types/topic_keys.hpp"
 
 #include "service/ingest/lost_range.hpp"
+#include "service/ros/static_transforms.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -91,7 +92,8 @@ void Recorder::skip(ServedGroup& group,
                     static_cast<std::uint64_t>(range.number.value - range.first.value + 1),
                     "limits.sample_size"};
     } else {
-        if (range.lost) report_lost(group, range.writer, numbers, now);
+        // Crash cover needs only the last value.
+        if (range.lost && !group.policy.is_cover()) report_lost(group, range.writer, numbers, now);
         loss =
             loss_of(group.meta,
                     source,
@@ -210,6 +212,9 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
     }
     group.lacks_newest = false;
     publishers_.on_sample(group, sample.meta, sample.payload.view());
+    if (group.policy.skips_streams && source.pace.is_stream_after_sample(now.mono) &&
+        !group.meta.key.keyed && !is_static_transforms(group.meta.key.topic))
+        streams_.insert(source.data.guid);
     if (sample.meta.lifecycle == Lifecycle::unregister ||
         sample.meta.lifecycle == Lifecycle::dispose_unregister) {
         source.last_unregister = sample.number;

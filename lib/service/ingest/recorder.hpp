@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -58,6 +59,8 @@ class Recorder {
     }
     // Empty until the copies are submitted.
     [[nodiscard]] std::vector<CopiedSource> take_copied();
+    // The writers that have proved to be streams, where that keeps a topic from being recorded.
+    [[nodiscard]] std::set<Guid> take_streams() { return std::exchange(streams_, {}); }
 
     [[nodiscard]] std::size_t batch_bytes() const { return batch_.bytes(); }
     [[nodiscard]] const CoherentSets& sets() const { return sets_; }
@@ -98,6 +101,7 @@ class Recorder {
     std::vector<LiveSample> live_;
     std::vector<std::pair<ServedGroup*, Guid>> keyless_;
     std::vector<CopiedSource> copied_;
+    std::set<Guid> streams_;
     std::uint64_t samples_taken_{0};
 };
 

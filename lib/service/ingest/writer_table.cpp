@@ -1,5 +1,6 @@
 #include "service/ingest/writer_table.hpp"
 
+#include "base/invariant.hpp"
 #include "discovery/peer_facts.hpp"
 #include "service/core/timing.hpp"
 #include "service/core/writer_view.hpp"
@@ -207,13 +208,14 @@ void WriterTable::on_answered(const Guid& writer) {
     const SourceWriter& source = group->writers.at(writer);
     if (group->authors.contains(source.source) && !parts_.publishers.of(source.source).is_live())
         parts_.publishers.on_alive(*group, source, describe(source));
+    parts_.publishers.on_answered(*group, source.source);
 }
 
 void WriterTable::on_described(const Guid& writer) {
     const ServedGroup* group = context_.groups.of_writer(writer);
     if (group == nullptr) return;
     const SourceWriter& source = group->writers.at(writer);
-    if (parts_.publishers.of(source.source).is_live())
+    if (!group->authors.contains(source.source) || parts_.publishers.of(source.source).is_live())
         parts_.publishers.on_alive(*group, source, describe(source));
 }
 
@@ -224,8 +226,10 @@ std::optional<EndedWriter> WriterTable::on_port_closed(const Guid& writer) {
     const Guid& source = group->writers.at(writer).source;
     // A writer with a persistence GUID may be back as another endpoint.
     const auto is_of_source = [&](const auto& entry) { return entry.second.source == source; };
-    if (std::ranges::count_if(group->writers, is_of_source) == 1)
+    if (std::ranges::count_if(group->writers, is_of_source) == 1) {
         parts_.publishers.on_end(*group, source, Publisher::End::crash, owner->heard);
+        closed_.try_emplace(source, ending_of(source));
+    }
     EndedWriter ended{group, writer, source, owner->heard};
     ended.first_held = first_held(participant_, group->writers.at(writer));
     return ended;
@@ -321,6 +325,7 @@ void WriterTable::withdraw(ServedGroup& group, Now now) {
     for (auto& [guid, source] : group.writers) {
         detach(group, source, "its topic is not served any more", now);
         participant_.unmatch_writer(guid, true);
+        closed_.erase(source.source);
     }
     group.writers.clear();
     parts_.recorder.submit();
@@ -367,14 +372,32 @@ void WriterTable::restart(ServedGroup& group, SourceWriter& source, Now now) {
     attach(group, source, now);
 }
 
+WriterTable::Ending WriterTable::ending_of(const Guid& source) const {
+    const Publisher& publisher = parts_.publishers.of(source);
+    return {publisher.node.empty() ? publisher.program : publisher.node, name_of_end(publisher)};
+}
+
 void WriterTable::retire(const ServedGroup& group,
                          const Guid& source,
                          Now now,
                          std::optional<SequenceNumber> disposes_after) {
-    if (group.state != ServedGroup::State::open) return;
-    if (group.has_writer_of(source) || group.is_relayed(source)) return;
-    context_.commands.emplace_back(
-        store::WriterGone{group.handle, source, now.wall, disposes_after});
+    if (group.has_writer_of(source)) return;
+    const auto closed = closed_.extract(source);
+    if (group.state != ServedGroup::State::open || group.is_relayed(source)) return;
+    Ending ending = ending_of(source);
+    if (ending.how.empty() && closed) ending = closed.mapped();
+    context_.commands.emplace_back(store::WriterGone{
+        group.handle, source, now.wall, disposes_after, std::move(ending.node), ending.how});
+}
+
+void WriterTable::discard(ServedGroup& group, Now now) {
+    invariant(group.writers.empty(), "a group that is discarded is not recorded");
+    context_.commands.emplace_back(store::PurgeSamples{0, group.handle, {}, {}});
+    while (!group.authors.empty()) {
+        const Guid source = *group.authors.begin();
+        parts_.publishers.give_up(group, source);
+        retire(group, source, now);
+    }
 }
 
 void WriterTable::retire_absent(ServedGroup& group, Now now) {

@@ -55,6 +55,8 @@ class WriterTable {
                                       Now now);
     // Stops recording the group. Its stored samples stay.
     void withdraw(ServedGroup& group, Now now);
+    // Purges a withdrawn group, and retires its sources.
+    void discard(ServedGroup& group, Now now);
     void on_numbering_restarted(const Guid& writer, Now now);
 
     // Routes the participant's received samples. True: some were about the ROS graph.
@@ -79,6 +81,12 @@ class WriterTable {
     [[nodiscard]] store::WriterQos qos_of(const ServedGroup& group,
                                           const SourceWriter& writer,
                                           const Contract& contract) const;
+    // For the event WriterRetired.
+    struct Ending {
+        std::string node;
+        std::string_view how;
+    };
+    [[nodiscard]] Ending ending_of(const Guid& source) const;
     [[nodiscard]] bool has_dropped_its_last(const SourceWriter& source) const;
     // Whether the sample is to be recorded, and not one that the store knows already. Adds the
     // writer to `restarted` if it turns out to use its numbers again.
@@ -98,6 +106,8 @@ class WriterTable {
     std::unordered_map<std::uint64_t, Guid> resuming_;  // by ticket
     std::map<Guid, GroupHandle> daemon_writers_;
     std::map<Guid, IncarnationCheck> checks_;  // by writer
+    // Sources whose port is closed. A successor may purge the publisher before its lease expires.
+    std::map<Guid, Ending> closed_;
 };
 
 }  // namespace durability::service

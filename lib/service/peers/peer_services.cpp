@@ -1,7 +1,6 @@
 #include "service/peers/peer_services.hpp"
 
 #include "discovery/matching.hpp"
-#include "service/rules/crash_cover.hpp"
 
 #include <fmt/format.h>
 
@@ -331,8 +330,9 @@ Precedence PeerServices::judge(const ServedGroup& group,
                                MonoTime now) const {
     // No daemon on another host has these samples, or may send any to this reader.
     const discovery::Location location = replay_.spdp().location_of(reader.guid.prefix);
-    const bool is_local_matter =
-        is_crash_cover(group) || group.meta.key.stays_on_host || location.is_confined;
+    const bool is_local_matter = !group.policy.is_shared_with_daemons ||
+                                 group.policy.is_for_local_readers ||
+                                 group.meta.key.stays_on_host || location.is_confined;
     PrecedenceQuestion question;
     question.own = own_rank();
     question.appeared = appeared;

@@ -5,7 +5,6 @@
 #include "base/text.hpp"
 #include "discovery/peer_facts.hpp"
 #include "service/replay/reader_record.hpp"
-#include "service/rules/crash_cover.hpp"
 
 #include <fmt/format.h>
 
@@ -134,7 +133,7 @@ void Delivery::add_reader(LateReader added, Now now) {
         actions_.emplace_back(action::ExpectSingleReader{});
     // The link to another host may have come up just now.
     if (reader.entry == LateReader::Entry::returned ||
-        (is_crash_cover(group_) && !reader.location.is_local))
+        (!group_.policy.resends_in_doubt && !reader.location.is_on_this_machine()))
         reader.link_settles = after(now.mono, Timing::periodic_repair);
     begin_waiting(reader, true, now.mono);
     if (known != nullptr && known->is_there()) {
@@ -207,7 +206,7 @@ bool Delivery::has_several_sources(const LateReader& reader) const {
     std::size_t authors = 0;
     for (const ServedGroup* group : facts_.rivals(group_, reader))
         authors += group->authors.size();
-    return authors > 1 && reader.needs_follow_up() && !is_crash_cover(group_);
+    return authors > 1 && reader.needs_follow_up() && group_.policy.resends_in_doubt;
 }
 
 void Delivery::on_reader_silent(const Guid& reader, MonoTime since) {
@@ -225,7 +224,8 @@ bool Delivery::on_reader_answered(const Guid& reader,
     late.link_settles = after(now, Timing::periodic_repair);
     // Live writers repair the loss themselves, unless they end first. Crash cover resends only for
     // a writer that is not heard again.
-    const MonoTime until = is_crash_cover(group_) ? now - Timing::unreachable : late.link_settles;
+    const MonoTime until =
+        group_.policy.resends_in_doubt ? late.link_settles : now - Timing::unreachable;
     for (const auto& [guid, writer] : group_.writers) {
         late.handover.open_gap(guid,
                                {.source = writer.source,
@@ -257,7 +257,7 @@ void Delivery::save_progress() {
 void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
     const LateReader& late = readers_.at(reader);
     note_progress(late);
-    if (!is_crash_cover(group_)) {
+    if (group_.policy.resends_in_doubt) {
         // Writers had no time to repair the last samples, or to send a new reader their history.
         const bool was_new = late.entry != LateReader::Entry::stayed &&
                              last_heard < after(late.appeared, context_.timing().live_range);
@@ -282,7 +282,8 @@ void Delivery::begin_waiting(LateReader& reader, bool asks_writers, MonoTime now
     reader.waiting_since = now;
     reader.claim = {};
     reader.claim.rule = reader.rule = ordering_rule(group_, reader);
-    reader.claim.is_crash_cover = is_crash_cover(group_);
+    reader.claim.policy = group_.policy;
+    reader.launch_asked = MonoTime::min();
     if (!asks_writers) return;
     for (const ServedGroup* group : facts_.rivals(group_, reader)) {
         if (group != &group_ && !newest_value_wins(group_)) continue;
@@ -296,7 +297,7 @@ void Delivery::ask(LateReader& reader, const SourceWriter& writer, MonoTime now)
     if (!range) return;
     const Guid& guid = writer.data.guid;
     range->since = now;
-    range->is_trusted = is_crash_cover(group_);
+    range->is_trusted = group_.policy.defers_to_live_writers;
     // Crash cover probes every writer, because the probe is what reveals a crash.
     range->serves_history = range->serves_history || range->is_trusted;
     reader.handover.ask(guid, *range);
@@ -309,7 +310,7 @@ void Delivery::ask(LateReader& reader, const SourceWriter& writer, MonoTime now)
 
 void Delivery::open_gap(LateReader& reader, const SourceWriter& writer, MonoTime now) {
     // Another daemon discovers a writer as soon as this one does.
-    if (!reader.wants_history() || reader.is_daemon() || is_crash_cover(group_)) return;
+    if (!reader.wants_history() || reader.is_daemon() || !group_.policy.resends_in_doubt) return;
     const auto gap = facts_.discovery_gap(writer, reader);
     if (!gap || gap->until <= now) return;
     const Guid& guid = writer.data.guid;
@@ -391,7 +392,7 @@ void Delivery::on_put(std::span<const Guid> sources) {
         for (const Guid& source : sources) {
             resend(guid, source);
             // A search that is under way would find only some of the samples. The next finds all.
-            if (reader.state == State::deciding) reader.claim.sources[source].is_foreign = true;
+            if (reader.state == State::deciding) reader.claim.postponed.insert(source);
         }
     }
 }

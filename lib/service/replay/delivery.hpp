@@ -96,6 +96,10 @@ class Delivery {
     void reopen(LateReader& reader, MonoTime now);
     [[nodiscard]] bool is_left_to_other(LateReader& reader, MonoTime now);
     [[nodiscard]] Circumstances circumstances(const LateReader& reader) const;
+    [[nodiscard]] MonoTime launch_until(const LateReader& reader) const;
+    [[nodiscard]] Waiting wait_and_probe(LateReader& reader,
+                                         const Circumstances& known,
+                                         MonoTime now);
     [[nodiscard]] MonoTime start_ready(Now now);
     void start_deciding(LateReader& reader);
     void continue_search(Now now);

@@ -44,6 +44,11 @@ class DeliveryFacts {
     // Until when the rule's `hold` keeps samples from the reader. max(): it has not started.
     [[nodiscard]] virtual MonoTime hold_until(const ServedGroup& group,
                                               const LateReader& reader) const = 0;
+    // The sources that the reader gets if their launches answer, and whose launches have not been
+    // heard after `since`.
+    [[nodiscard]] virtual std::vector<Guid> awaited_launches(const ServedGroup& group,
+                                                             const LateReader& reader,
+                                                             MonoTime since) const = 0;
     // After a start, until when live writers of the group may be undiscovered.
     [[nodiscard]] virtual MonoTime returning_until(const ServedGroup& group) const = 0;
     // When the daemon last discovered a participant other than the reader's.
@@ -80,6 +85,9 @@ struct Monitor {
 struct StartHold {
     Guid reader;
 };
+struct ProbeLaunch {
+    GuidPrefix participant;
+};
 struct TakeParticipant {  // from the daemon that has precedence
     GuidPrefix participant;
 };
@@ -112,6 +120,7 @@ using DeliveryAction = std::variant<ProbeWriter,
                                     store::ListSamples,
                                     action::Monitor,
                                     action::StartHold,
+                                    action::ProbeLaunch,
                                     action::TakeParticipant,
                                     action::CheckOrder,
                                     action::Prepare,

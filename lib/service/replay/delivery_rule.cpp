@@ -75,7 +75,7 @@ bool is_known_missing(const store::ListedSample& sample, const Claim& claim) {
 }
 
 bool is_understood(const store::ListedSample& sample, const Claim& claim) {
-    return sample.lifecycle == Lifecycle::data || claim.is_crash_cover ||
+    return sample.lifecycle == Lifecycle::data || claim.policy.defers_to_live_writers ||
            claim.living.at(sample.id.writer).operations_understood;
 }
 
@@ -208,7 +208,8 @@ std::string_view name(Verdict verdict) {
 
 SourceStanding Claim::standing(const Guid& source) const {
     const auto found = sources.find(source);
-    return found == sources.end() ? SourceStanding{.is_withheld = is_crash_cover} : found->second;
+    return found == sources.end() ? SourceStanding{.is_withheld = policy.is_cover()}
+                                  : found->second;
 }
 
 bool Claim::is_missing(const store::ListedSample& sample) const {
@@ -263,7 +264,8 @@ void note_newer(std::span<const store::ListedSample> retained, Claim& claim, boo
         const auto held = claim.held.find(sample.id.writer);
         if (is_own && held != claim.held.end() && !precedes_restart(sample, claim))
             held->second.note(sample.instance, sample.id.number);
-        if (notes_all && claim.risks.empty()) continue;
+        if ((notes_all && claim.risks.empty()) || claim.postponed.contains(sample.id.writer))
+            continue;
         const SourceStanding source = claim.standing(sample.id.writer);
         if (source.autodisposes_after.value != 0 && sample.lifecycle == Lifecycle::data)
             claim.autodisposed_values[{sample.id.writer, sample.instance}] = sample.arrival;
@@ -275,6 +277,7 @@ void note_newer(std::span<const store::ListedSample> retained, Claim& claim, boo
 
 void decide(std::span<const store::ListedSample> retained, Claim& claim, Decision& decision) {
     for (const store::ListedSample& sample : retained) {
+        if (!claim.postponed.empty() && claim.postponed.contains(sample.id.writer)) continue;
         Verdict verdict = judge(sample, claim);
         if (verdict == Verdict::owed) {
             note_owed(sample, claim, decision);

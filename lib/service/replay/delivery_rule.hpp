@@ -5,6 +5,7 @@
 
 #include "base/time.hpp"
 #include "model/sample.hpp"
+#include "service/core/serve_policy.hpp"
 #include "service/replay/follow_up.hpp"
 #include "service/replay/held_samples.hpp"
 #include "service/replay/last_word.hpp"
@@ -105,7 +106,8 @@ struct Claim {
     std::map<std::pair<Guid, std::uint64_t>, Arrival> autodisposed_values;
     OrderingRule rule;
     LastWord last_word;
-    bool is_crash_cover{false};
+    ServePolicy policy;
+    std::set<Guid> postponed;  // sources that this search leaves to the next one
     bool has_rival_groups{false};
     bool has_unrecorded_writer{false};
     // The reader may have samples from their writers, or from an earlier decision.

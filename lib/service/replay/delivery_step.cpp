@@ -2,7 +2,6 @@
 #include "discovery/peer_facts.hpp"
 #include "service/replay/delivery.hpp"
 #include "service/replay/reader_record.hpp"
-#include "service/rules/crash_cover.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -208,7 +207,8 @@ Circumstances Delivery::circumstances(const LateReader& reader) const {
         std::ranges::any_of(facts_.rivals(group_, reader), [this](const ServedGroup* group) {
             return group->types.is_awaited() && (group == &group_ || group->meta.key.keyed);
         });
-    result.knows_us = reader.knows_us && !reader.types_may_differ;
+    // A hidden replay writer sends nothing, so the reader need not know it.
+    result.knows_us = group_.is_hidden || (reader.knows_us && !reader.types_may_differ);
     result.types_may_differ = reader.types_may_differ;
     // A client of a discovery server acknowledges no announcement. A reliable reader speaks once it
     // has matched, but not again after a restart of the daemon.
@@ -228,6 +228,7 @@ Circumstances Delivery::circumstances(const LateReader& reader) const {
         return result;
     }
     result.publisher_until = facts_.hold_until(group_, reader);
+    result.launch_until = launch_until(reader);
     result.company_until = reader.siblings_until;
     result.returning_until = facts_.returning_until(group_);
     if (may_be_outdated)
@@ -240,6 +241,29 @@ Circumstances Delivery::circumstances(const LateReader& reader) const {
                 std::max(result.answers_until, after(range.since, context_.timing().writer_answer));
     }
     return result;
+}
+
+// max(): the launches are still to be probed.
+MonoTime Delivery::launch_until(const LateReader& reader) const {
+    const bool is_asked = reader.launch_asked != MonoTime::min();
+    if (facts_.awaited_launches(group_, reader, is_asked ? reader.launch_asked : MonoTime::max())
+            .empty())
+        return MonoTime::min();
+    return is_asked ? after(reader.launch_asked, Timing::unreachable) : MonoTime::max();
+}
+
+// Launches are probed after all other waits, so that their answer is fresh when samples are sent.
+Waiting Delivery::wait_and_probe(LateReader& reader, const Circumstances& known, MonoTime now) {
+    const Waiting waiting = must_wait(known, now);
+    if (waiting.reason == Wait::launch && waiting.until == MonoTime::max()) {
+        for (const Guid& source : facts_.awaited_launches(group_, reader, MonoTime::max()))
+            actions_.emplace_back(action::ProbeLaunch{source.prefix});
+        reader.launch_asked = now;
+        return {Wait::launch, launch_until(reader)};
+    }
+    if (waiting.reason != Wait::launch && waiting.reason != Wait::nothing)
+        reader.launch_asked = MonoTime::min();
+    return waiting;
 }
 
 Wait Delivery::waits_for(const LateReader& reader, MonoTime now) const {
@@ -260,7 +284,8 @@ MonoTime Delivery::start_ready(Now now) {
         if (known.publisher_until == MonoTime::max() && !reader->is_daemon())
             actions_.emplace_back(action::StartHold{reader->data.guid});
         if (is_left) continue;
-        if (const Waiting waiting = must_wait(known, now.mono); waiting.reason != Wait::nothing) {
+        if (const Waiting waiting = wait_and_probe(*reader, known, now.mono);
+            waiting.reason != Wait::nothing) {
             any_waits = true;
             due = std::min(due, waiting.until);
             continue;
@@ -285,7 +310,7 @@ void Delivery::start_deciding(LateReader& reader) {
     progress_.on_begun(key_, reader.data.guid);
     Claim& claim = reader.claim;
     claim.rule = reader.rule = ordering_rule(group_, reader);
-    claim.is_crash_cover = is_crash_cover(group_);
+    claim.policy = group_.policy;
     claim.missing = progress_.find(key_, reader.data.guid)->missing;
     claim.samples_seen = context_.groups.samples_taken(group_.meta.key.topic);
     claim.heard_after = reader.entry == LateReader::Entry::returned

@@ -4,7 +4,6 @@
 #include "discovery/peer_facts.hpp"
 #include "service/replay/history_search.hpp"
 #include "service/replay/reader_record.hpp"
-#include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
 
 #include <algorithm>
@@ -24,10 +23,13 @@ bool is_newer_frame(const OrderingRule& rule, const OrderedValue& one, const Ord
 // --- readers
 
 bool DomainFacts::matches(const ServedGroup& group, const discovery::EndpointData& reader) const {
-    if (group.meta.key.stays_on_host &&
-        !from_.replay.spdp().location_of(reader.guid.prefix).is_local)
+    if (group.meta.key.stays_on_host || group.policy.is_for_local_readers) {
+        const discovery::Location location = from_.replay.spdp().location_of(reader.guid.prefix);
+        if (group.meta.key.stays_on_host ? !location.is_local : !location.is_on_this_machine())
+            return false;
+    }
+    if (!group.policy.is_shared_with_daemons && service_of(from_.replay, reader.guid.prefix))
         return false;
-    if (is_crash_cover(group) && service_of(from_.replay, reader.guid.prefix)) return false;
     if (discovery::match(group.replay, reader) == discovery::MismatchReason::none ||
         discovery::may_match(group.replay, reader))
         return true;
@@ -290,7 +292,8 @@ MonoTime DomainFacts::returning_until(const ServedGroup& group) const {
     MonoTime until = MonoTime::min();
     // A publisher with a newer value may have started while the daemon was down.
     if (newest_value_wins(group) && group.origin == ServedGroup::Origin::store)
-        until = after(started_.mono, is_crash_cover(group) ? timeout : Timing::endpoint_discovery);
+        until = after(started_.mono,
+                      group.policy.resends_in_doubt ? Timing::endpoint_discovery : timeout);
     for (const Guid& source : group.returning) {
         const discovery::RemoteParticipant* owner =
             from_.writers.participants().find(source.prefix);
@@ -355,7 +358,7 @@ bool DomainFacts::may_have_met_unseen(const PublisherLife& life, const LateReade
     if (reader.precedes_daemon && life.was_live_before_start) return true;
     // When all leases of the reader's host expired, only the link may have been down.
     const Publisher& publisher = life.publisher;
-    if (publisher.end != Publisher::End::crash || reader.location.is_local ||
+    if (publisher.is_live() || publisher.end == Publisher::End::exit || reader.location.is_local ||
         publisher.location.host != reader.location.host ||
         after(from_.reachability.returned(reader.location.host), Timing::rediscovery) <
             reader.appeared)
@@ -372,7 +375,8 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
                                      const LateReader& reader) const {
     const Publisher& publisher = from_.publishers.of(source);
     SourceStanding result;
-    result.is_live = publisher.is_live() && (group.has_writer_of(source) || is_crash_cover(group));
+    result.is_live =
+        publisher.is_live() && (group.has_writer_of(source) || group.policy.defers_to_live_writers);
     result.is_copy = publisher.origin == Publisher::Origin::copied;
     result.clock = publisher.clock();
     result.restarted_after = publisher.restarted_after;
@@ -386,7 +390,7 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
     result.is_heard = publisher.origin == Publisher::Origin::discovered &&
                       (publisher.is_live() || reader.entry == LateReader::Entry::returned ||
                        from_.publishers.life_of(source).ended > reader.present_since);
-    if (!result.is_live && !is_crash_cover(group) && may_keep_history(group, source) &&
+    if (!result.is_live && group.policy.resends_in_doubt && may_keep_history(group, source) &&
         may_have_met_unseen(from_.publishers.life_of(source), reader)) {
         result.is_heard = true;
         result.heard_after = 0;
@@ -396,13 +400,32 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
         result.has_successor = from_.publishers.has_successor(group, source, owner->heard);
     result.is_foreign = is_foreign(group, publisher, reader) ||
                         (!sends_key_hashes(source) && matches_only_fastdds(group, reader.data));
-    result.is_withheld = is_crash_cover(group) &&
-                         (!why_withheld(publisher, reader.location).empty() ||
-                          from_.reachability.was_cut_off(reader.location.host,
-                                                         from_.publishers.life_of(source).appeared,
-                                                         from_.publishers.life_of(source).ended) ||
-                          has_unseen_writer(reader, true));
+    result.is_withheld =
+        group.policy.is_cover() && (group.is_hidden || is_uncovered(group, source, reader) ||
+                                    from_.cover.awaits_launch(source, reader.launch_asked));
     return result;
+}
+
+bool DomainFacts::is_uncovered(const ServedGroup& group,
+                               const Guid& source,
+                               const LateReader& reader) const {
+    const PublisherLife& life = from_.publishers.life_of(source);
+    return !from_.cover.why_withheld(group, source, reader.location).empty() ||
+           (!reader.location.is_on_this_machine() &&
+            from_.reachability.was_cut_off(reader.location.host, life.appeared, life.ended)) ||
+           has_unseen_writer(reader, true);
+}
+
+std::vector<Guid> DomainFacts::awaited_launches(const ServedGroup& group,
+                                                const LateReader& reader,
+                                                MonoTime since) const {
+    std::vector<Guid> sources;
+    if (!group.policy.is_cover()) return sources;
+    for (const Guid& source : group.authors) {
+        if (!is_uncovered(group, source, reader) && from_.cover.awaits_launch(source, since))
+            sources.push_back(source);
+    }
+    return sources;
 }
 
 bool DomainFacts::is_rival(const ServedGroup& group,
@@ -430,10 +453,11 @@ std::map<std::string, Guid> DomainFacts::newer_frames(const ServedGroup& group,
     OrderingRule rule = reader.rule;
     rule.is_per_writer = false;
     const auto frame_of = [this](const Guid& author, const std::string& frame) {
-        const Publisher& publisher = from_.publishers.of(author);
-        return OrderedValue{.id = {author, {}},
-                            .order = publisher.order_of(frame).value_or(WriteOrder{}),
-                            .is_live = publisher.is_live()};
+        const PublisherLife& life = from_.publishers.life_of(author);
+        return OrderedValue{
+            .id = {author, {}},
+            .order = life.publisher.order_of(frame).value_or(WriteOrder{}),
+            .is_live = life.publisher.is_live() && !life.inherited_frames.contains(frame)};
     };
     std::map<std::string, Guid> newer;
     for (const ServedGroup* rival : rivals(group, reader)) {
@@ -474,7 +498,7 @@ std::vector<Guid> DomainFacts::held_sources(const ServedGroup& group,
     std::vector<Guid> held;
     if (hold_of(group.rule) == Duration{}) return held;
     for (const Guid& source : group.authors) {
-        if (!from_.publishers.of(source).is_of_earlier_boot && !is_crash_cover(group)) continue;
+        if (!from_.publishers.of(source).is_of_earlier_boot && !group.policy.is_cover()) continue;
         const SourceStanding known = standing(group, source, reader);
         if (!known.is_foreign && !known.is_withheld) held.push_back(source);
     }

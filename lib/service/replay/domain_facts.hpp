@@ -5,10 +5,10 @@
 #include "participant/participant.hpp"
 #include "service/core/writer_news.hpp"
 #include "service/core/writer_view.hpp"
+#include "service/cover/cover_judge.hpp"
 #include "service/peers/peer_services.hpp"
 #include "service/replay/delivery_facts.hpp"
 #include "service/replay/reachability.hpp"
-#include "service/ros/publisher_table.hpp"
 
 #include <set>
 #include <string>
@@ -22,6 +22,7 @@ class DomainFacts final : public DeliveryFacts {
         const participant::Participant& replay;
         WriterView writers;
         const PublisherTable& publishers;
+        const CoverJudge& cover;
         const PeerServices& peers;
         const Reachability& reachability;
     };
@@ -76,6 +77,9 @@ class DomainFacts final : public DeliveryFacts {
                                 const LateReader& reader) const;
     [[nodiscard]] MonoTime hold_until(const ServedGroup& group,
                                       const LateReader& reader) const override;
+    [[nodiscard]] std::vector<Guid> awaited_launches(const ServedGroup& group,
+                                                     const LateReader& reader,
+                                                     MonoTime since) const override;
     [[nodiscard]] MonoTime returning_until(const ServedGroup& group) const override;
     [[nodiscard]] MonoTime last_newcomer(const LateReader& reader) const override;
     [[nodiscard]] Precedence precedence(const ServedGroup& group,
@@ -95,6 +99,10 @@ class DomainFacts final : public DeliveryFacts {
     [[nodiscard]] static bool is_foreign(const ServedGroup& group,
                                          const Publisher& publisher,
                                          const LateReader& reader);
+    // Whether crash cover withholds the source from the reader, whatever its launch answers.
+    [[nodiscard]] bool is_uncovered(const ServedGroup& group,
+                                    const Guid& source,
+                                    const LateReader& reader) const;
     // `counts_unheard`: also a recorded writer that has not said yet whether it has samples.
     [[nodiscard]] bool has_unseen_writer(const LateReader& reader, bool counts_unheard) const;
     // Whether the reader matches only the group's Fast DDS writers, which check fewer policies.

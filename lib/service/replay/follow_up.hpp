@@ -77,6 +77,8 @@ class FollowUp {
     // Whether the last check of the writer timed out; true once.
     [[nodiscard]] bool take_silent(const Guid& writer) { return silent_.erase(writer) != 0; }
     [[nodiscard]] const std::set<Guid>& silent() const { return silent_; }
+    // Every frame of tf_static that the reader has had from this run of the daemon.
+    [[nodiscard]] std::set<std::string>& replayed_frames() { return replayed_frames_; }
     // When the reader last acknowledged values of the daemon.
     [[nodiscard]] const std::optional<Now>& served() const { return served_; }
 
@@ -86,6 +88,7 @@ class FollowUp {
     Fences fences_;
     MonoTime probed_{};
     std::set<Guid> silent_;
+    std::set<std::string> replayed_frames_;
     std::optional<Now> served_;
 };
 

@@ -1,7 +1,6 @@
 #include "service/replay/follow_up_table.hpp"
 
 #include "service/replay/history_search.hpp"
-#include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -18,6 +17,14 @@ bool may_precede(const SourceWriter& writer, MonoTime found, const Now& served) 
     return written < served.wall + clock_tolerance ||
            (writer.clock != WriterClock::synchronized &&
             found < after(served.mono, Timing::periodic_repair));
+}
+
+// A writer that was found during the check has a check of its own if it needs one. A needless
+// follow-up could come after a newer value that the daemon does not record.
+void leave_out_newcomers(const ServedGroup& group, MonoTime served, OrderRisks& risks) {
+    for (const auto& [guid, writer] : group.writers) {
+        if (writer.appeared > served) risks.fences.try_emplace(writer.source, SequenceNumber{0});
+    }
 }
 
 }  // namespace
@@ -104,7 +111,7 @@ void FollowUpTable::on_committed(const Guid& writer) {
             follow_up.take_silent(writer) || (served && may_precede(*source, found, *served));
         if (!is_unordered || !facts_.live_range(*source, reader)) return;
         action::CheckOrder check{.reader = reader.data.guid};
-        if (!is_crash_cover(*group)) check.contenders.insert(source->source);
+        if (group->policy.resends_in_doubt) check.contenders.insert(source->source);
         OrderRisks& risks = follow_up.pending();
         const auto was_sent = [&](const std::string& frame) {
             return risks.frames.contains(frame);
@@ -171,6 +178,10 @@ void FollowUpTable::end_check(const Delivery& delivery,
     for (const Guid& writer : follow_up.silent())
         unchecked_.try_emplace(writer, MonoTime::min());
     if (goes_by_frames(group)) resolve_frames(group, reader, *risks);
+    if (!group.policy.resends_in_doubt && !risks->sent.empty()) {
+        for (const ServedGroup* rival : context_.groups.of_topic(group.meta.key.topic))
+            leave_out_newcomers(*rival, follow_up.served().value().mono, *risks);
+    }
     // A publisher that the daemon finds later may outdate the remaining frames.
     follow_up.pending().frames.merge(risks->frames);
     const bool is_needed =

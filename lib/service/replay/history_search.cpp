@@ -2,7 +2,6 @@
 
 #include "discovery/peer_facts.hpp"
 #include "service/ros/static_transforms.hpp"
-#include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
 
 #include <algorithm>
@@ -36,8 +35,8 @@ ArrivalRange range_of(const Claim& claim, Arrival first_dropped) {
 
 bool newest_value_wins(const ServedGroup& group) {
     const Contract& contract = group.meta.contract;
-    return is_crash_cover(group) || (contract.history == ContractHistory::keep_last &&
-                                     contract.scope != ContractScope::writer);
+    return group.policy.defers_to_live_writers || (contract.history == ContractHistory::keep_last &&
+                                                   contract.scope != ContractScope::writer);
 }
 
 bool goes_by_frames(const ServedGroup& group) {
@@ -49,7 +48,7 @@ OrderingRule ordering_rule(const ServedGroup& group, const LateReader& reader) {
     const Contract& contract = group.meta.contract;
     const bool has_frames = is_static_transforms(group.meta.key.topic);
     OrderingRule rule;
-    rule.live_overrides = is_crash_cover(group);
+    rule.live_overrides = group.policy.defers_to_live_writers;
     rule.is_per_writer =
         has_frames || (contract.scope == ContractScope::writer && !rule.live_overrides);
     rule.by_source_timestamp =
@@ -83,7 +82,7 @@ void HistorySearch::add(LateReader& reader, const DeliveryFacts& facts, Arrival 
     const std::vector<const ServedGroup*> rivals = facts.rivals(*group_, reader);
     claim.has_rival_groups = rivals.size() > 1;
     claim.has_other_input = reader.has_decided || reader.was_served_before();
-    claim.has_unrecorded_writer = newest_value_wins(*group_) && !claim.is_crash_cover &&
+    claim.has_unrecorded_writer = newest_value_wins(*group_) && !claim.policy.is_cover() &&
                                   !reader.is_daemon() && facts.has_unrecorded_writer(reader);
     // A source that has moved between groups is judged by this one.
     for (const ServedGroup* group : rivals) {
@@ -119,8 +118,7 @@ void HistorySearch::add_sources(const ServedGroup& group,
         // The newest value was too large to be stored, and its writer sends it.
         if (const auto oversized = group.oversized.find(writer.source);
             group.lacks_newest && oversized != group.oversized.end())
-            claim.last_word.note(store::unkeyed_instance,
-                                 latest_value({writer.source, oversized->second.last}));
+            claim.last_word.note_unstored({writer.source, oversized->second.last});
         const std::optional<WriterDepth> depth = depth_of(writer.data);
         if (&group == group_ && depth && group.meta.key.keyed && !claim.rule.drops_older())
             claim.held.insert_or_assign(writer.source,
@@ -133,7 +131,8 @@ void HistorySearch::add_live_ranges(LateReader& reader, const DeliveryFacts& fac
     Claim& claim = reader.claim;
     claim.living.clear();
     for (const auto& [writer, range] : reader.handover.ranges()) {
-        if (!claim.is_crash_cover && reader.handover.state_of(range.source) == State::orphaned)
+        if (!claim.policy.defers_to_live_writers &&
+            reader.handover.state_of(range.source) == State::orphaned)
             claim.sources[range.source].is_live = false;
         if (range.state == State::orphaned) {
             // It may have sent its history before it ended.
@@ -144,12 +143,11 @@ void HistorySearch::add_live_ranges(LateReader& reader, const DeliveryFacts& fac
         LivingShare& share = claim.living[range.source];
         if (!range.serves_history) continue;
         const WriterEvidence known = facts.evidence(writer, reader, range.since);
-        if (is_ahead(range, known))
-            claim.last_word.note(store::unkeyed_instance,
-                                 latest_value({range.source, range.held.last}));
+        if (is_ahead(range, known)) claim.last_word.note_unstored({range.source, range.held.last});
         // What the writer has written since its answer is in its history too.
         share.history = {range.held.first, std::max(range.held.last, known.received)};
-        if (claim.is_crash_cover) share.history = {SequenceNumber{1}, max_sequence_number};
+        if (claim.policy.defers_to_live_writers)
+            share.history = {SequenceNumber{1}, max_sequence_number};
         share.is_sent = range.state == State::delivered;
         share.drops_unregistered = discovery::peer_facts(range.vendor).drops_unregistered;
         share.operations_understood =

@@ -4,20 +4,16 @@
 
 namespace durability::service {
 
-OrderedValue latest_value(const SampleId& id, Timestamp written) {
-    return {
-        .id = id, .order = {std::numeric_limits<std::uint64_t>::max(), written}, .is_live = true};
-}
-
+// The sample has been received after every stored one.
 OrderedValue value_of(const LiveSample& live) {
-    OrderedValue value = latest_value(live.id, live.source_timestamp);
-    if (live.is_late) value.order.received = 0;
-    return value;
+    const std::uint64_t received = live.is_late ? 0 : std::numeric_limits<std::uint64_t>::max();
+    return {.id = live.id, .order = {received, live.source_timestamp}, .is_live = true};
 }
 
 bool OrderingRule::outdates(const OrderedValue& one, const OrderedValue& other) const {
     if (one.id.writer == other.id.writer) return !is_for_daemon && one.id.number > other.id.number;
     if (is_per_writer || (is_for_daemon && other.is_live)) return false;
+    if (one.is_unstored || other.is_unstored) return !other.is_unstored;
     const bool overrides = live_overrides && one.is_live != other.is_live;
     const Timestamp written = one.order.written;
     const Timestamp other_written = other.order.written;
@@ -46,6 +42,10 @@ void LastWord::note(std::uint64_t instance, const OrderedValue& value) {
         values_.try_emplace({instance, value.id.writer, value.replayed_as != 0}, value)
             .first->second;
     if (value.id.number >= known.id.number) known = value;
+}
+
+void LastWord::note_unstored(const SampleId& id) {
+    note(store::unkeyed_instance, {.id = id, .is_live = true, .is_unstored = true});
 }
 
 bool LastWord::outdates(const OrderingRule& rule,

@@ -23,10 +23,10 @@ struct OrderedValue {
     bool is_observed{false};  // see rules/observed_groups.hpp
     // The value's arrival, when the same replay writer sends it in arrival order. Else 0.
     Arrival replayed_as{0};
+    // Its live writer has announced it, and the store lacks it. It is newer than all stored ones.
+    bool is_unstored{false};
 };
 
-// A value that a live writer has written after every stored one.
-[[nodiscard]] OrderedValue latest_value(const SampleId& id, Timestamp written = invalid_timestamp);
 [[nodiscard]] OrderedValue value_of(const LiveSample& live);
 
 struct OrderingRule {
@@ -55,6 +55,8 @@ class LastWord {
   public:
     // Keeps the newest value of each instance and writer. Instance 0, which is unknown, is ignored.
     void note(std::uint64_t instance, const OrderedValue& value);
+    // For a topic without a key; see OrderedValue::is_unstored.
+    void note_unstored(const SampleId& id);
     // Whether the reader may have a newer value when it gets the sample with that arrival.
     [[nodiscard]] bool outdates(const OrderingRule& rule,
                                 std::uint64_t instance,

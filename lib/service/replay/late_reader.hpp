@@ -62,6 +62,8 @@ struct LateReader {
     MonoTime link_settles{MonoTime::min()};  // writers behind the reader's link may be undiscovered
     GuidPrefix left_to{};                    // another daemon
     MonoTime left_until{MonoTime::min()};
+    // When the launches of the sources that it would get were probed. min(): not in this round.
+    MonoTime launch_asked{MonoTime::min()};
 
     Handover handover;
     Overlap overlap;

@@ -4,7 +4,6 @@
 #include "service/replay/history_search.hpp"
 #include "service/replay/replay_sample.hpp"
 #include "service/ros/static_transforms.hpp"
-#include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -13,7 +12,8 @@ namespace durability::service {
 namespace {
 
 bool is_log(const ServedGroup& group) {
-    return group.meta.contract.history == ContractHistory::keep_all && !is_crash_cover(group);
+    return group.meta.contract.history == ContractHistory::keep_all &&
+           !group.policy.defers_to_live_writers;
 }
 
 // A GAP for one reader of a Cyclone DDS process takes the sample from its siblings too. So a
@@ -150,7 +150,7 @@ bool PayloadFetcher::screen(const Delivery& delivery,
     const ServedGroup& group = delivery.group();
     const Claim& claim = reader.claim;
     const Guid& source = sample.meta.id.writer;
-    if (is_crash_cover(group) && !reader.decision.is_follow_up(sample.arrival) &&
+    if (claim.policy.is_cover() && !reader.decision.is_follow_up(sample.arrival) &&
         facts_.standing(group, source, reader).is_withheld)
         return false;
     // A member of a coherent set has instance 0, which nothing outdates: a set is sent whole.
@@ -185,11 +185,16 @@ bool PayloadFetcher::screen_frames(const ServedGroup& group,
     const std::set<std::string> frames = placed_frames(sample.payload);
     const std::map<std::string, Guid> newer = facts_.newer_frames(group, source, frames, reader);
     std::set<std::string> outdated;
+    // Under crash cover a follow-up repairs only what the daemon itself may have overwritten.
+    const bool is_repair = follow_up != nullptr && !group.policy.resends_in_doubt &&
+                           reader.decision.is_follow_up(sample.arrival) &&
+                           !follow_up->replayed_frames().empty();
     for (const std::string& frame : frames) {
-        if (newer.contains(frame)) {
+        if (newer.contains(frame) || (is_repair && !follow_up->replayed_frames().contains(frame))) {
             outdated.insert(frame);
         } else if (follow_up != nullptr) {
             follow_up->pending().frames[frame] = source;
+            follow_up->replayed_frames().insert(frame);
         }
     }
     if (outdated.empty()) return true;

@@ -1,7 +1,6 @@
 #include "service/replay/reader_record.hpp"
 
 #include "discovery/peer_facts.hpp"
-#include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
 #include <set>
@@ -38,7 +37,7 @@ std::optional<action::CheckOrder> recognize(LateReader& reader,
     if (may_be_matched(reader, known)) reader.types_may_differ = false;
     reader.has_replay = true;
     // A reader that the daemon finds late may have been out of the writers' reach as well.
-    if (known.is_there() && !reader.is_daemon() && !is_crash_cover(group) &&
+    if (known.is_there() && !reader.is_daemon() && group.policy.resends_in_doubt &&
         reader.appeared > after(group.opened, Timing::unreachable))
         reader.away_since = reader.present_since = group.opened;
     reader.unconfirmed = known.unconfirmed;
@@ -80,7 +79,7 @@ bool record_pending(const LateReader& reader,
         if (reader.has_decided && progress.on_unordered(key, guid, risks->unordered_after()))
             has_changed = true;
     }
-    if (is_crash_cover(group) || reader.is_daemon()) return has_changed;
+    if (!group.policy.resends_in_doubt || reader.is_daemon()) return has_changed;
     Covered::Unconfirmed sources;
     for (const auto& [source, since] : reader.handover.unconfirmed()) {
         const Arrival last = since == MonoTime::max()

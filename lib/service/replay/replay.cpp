@@ -9,13 +9,17 @@ Replay::Replay(Context& context,
                participant::Participant& participant,
                WriterView sources,
                PublisherTable& publishers,
+               LaunchTable& launches,
+               const CoverJudge& cover,
                PeerServices& peers,
                RateLimit& rate)
     : context_(context),
       participant_(participant),
       publishers_(publishers),
+      launches_(launches),
+      cover_(cover),
       peers_(peers),
-      facts_(context, {participant, sources, publishers, peers, reachability_}),
+      facts_(context, {participant, sources, publishers, cover, peers, reachability_}),
       progress_(context),
       writers_(context, participant, progress_),
       deliveries_(context, progress_, facts_),
@@ -52,7 +56,9 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
         for (const Guid& source :
              facts_.held_sources(delivery.group(), delivery.readers().at(hold->reader)))
             publishers_.start_hold(source, now.mono);
-        on_publishers_changed(delivery.group().meta.key.topic);
+        on_publishers_changed(delivery.group().meta.key.topic, now);
+    } else if (const auto* launch = std::get_if<action::ProbeLaunch>(&action)) {
+        launches_.ask(launch->participant, now.mono);
     } else if (const auto* take = std::get_if<action::TakeParticipant>(&action)) {
         peers_.take(take->participant);
     } else if (const auto* check = std::get_if<action::CheckOrder>(&action)) {
@@ -61,11 +67,15 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
         const bool is_any_owed = std::ranges::any_of(
             prepare->shares, [](const auto& share) { return !share.owed.empty(); });
         participant_.replay(key.writer)->prepare(std::move(prepare->shares));
-        if (is_any_owed) save_numbers();
+        if (is_any_owed) {
+            save_numbers();
+            show(delivery.group(), now);  // a follow-up may be owed although nothing is covered
+        }
         tickets_[prepare->ticket] = key;
         progress_.save(key, prepare->ticket);
     } else if (const auto* begin = std::get_if<action::Begin>(&action)) {
-        participant_.replay(key.writer)->begin(begin->reader, now.mono, begin->singly);
+        if (!delivery.group().is_hidden)
+            participant_.replay(key.writer)->begin(begin->reader, now.mono, begin->singly);
     } else if (const auto* resume = std::get_if<action::Resume>(&action)) {
         participant_.replay(key.writer)->go_on(resume->reader);
         if (delivery.readers().at(resume->reader).shares_position()) save_numbers();
@@ -120,7 +130,9 @@ void Replay::on_put(const ServedGroup& group, std::span<const Guid> sources) {
     }
 }
 
-void Replay::on_publishers_changed(const std::string& topic) {
+void Replay::on_publishers_changed(const std::string& topic, Now now) {
+    for (ServedGroup* group : context_.groups.of_topic(topic))
+        review_visibility(*group, now);
     for (const Delivery* delivery : deliveries_.of_topic(topic))
         deliveries_.wake(*delivery);
 }
@@ -226,6 +238,7 @@ void Replay::tick(Now now) {
     if (deliveries_.take_freed()) retry_refused(now);
     offer_copies();
     tick_probes(now);
+    hide_idle(now);
     follow_ups_.tick(now);
     for (const DeliveryKey& key : deliveries_.take_due(now.mono)) {
         Delivery& delivery = *deliveries_.find(key);
@@ -243,7 +256,8 @@ MonoTime Replay::next_deadline() const {
                      fetcher_.next_deadline(),
                      writers_.next_deadline(),
                      reachability_.next_deadline(),
-                     next_probe_.first()});
+                     next_probe_.first(),
+                     hide_due_.first()});
 }
 
 }  // namespace durability::service

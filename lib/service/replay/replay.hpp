@@ -19,14 +19,17 @@ class Replay {
            participant::Participant& participant,
            WriterView sources,
            PublisherTable& publishers,
+           LaunchTable& launches,
+           const CoverJudge& cover,
            PeerServices& peers,
            RateLimit& rate);
 
     // --- groups
     // Matches the known readers, so that their history ends here. Peers hear nothing yet.
     void open(ServedGroup& group, Now now);
-    // The group's type is settled, or its rule has changed.
+    // The group's type is settled.
     void announce(ServedGroup& group, Now now);
+    void on_policy_changed(ServedGroup& group, const ServePolicy& before, Now now);
     // Nothing refers to the group afterwards. The progress of its readers is remembered.
     void withdraw(ServedGroup& group, Now now);
     // Tries the readers that limits.matches has refused.
@@ -43,7 +46,7 @@ class Replay {
     void on_copied(const CopiedSource& copied) { copied_.push_back(copied); }
     // The group has got the samples of these writers by a put.
     void on_put(const ServedGroup& group, std::span<const Guid> sources);
-    void on_publishers_changed(const std::string& topic);
+    void on_publishers_changed(const std::string& topic, Now now);
     // A type, another daemon or a returning writer that readers may wait for has changed.
     void wake_waiting() { deliveries_.wake_active(); }
 
@@ -75,6 +78,14 @@ class Replay {
     void tick_probes(Now now);
     void offer_copies();
 
+    // replay_visibility.cpp
+    [[nodiscard]] bool should_hide(const ServedGroup& group) const;
+    void review_visibility(ServedGroup& group, Now now);
+    void show(ServedGroup& group, Now now);
+    void hide_idle(Now now);
+    // Disposes the group's replay writer, and goes on with one that nobody knows.
+    void replace_writer(ServedGroup& group, Now now);
+
     // replay_readers.cpp
     [[nodiscard]] GuidPrefix process_of(const GuidPrefix& participant) const;
     // Store format 1 keeps progress and sequence numbers by participant. They move to the
@@ -93,6 +104,8 @@ class Replay {
     Context& context_;
     participant::Participant& participant_;
     PublisherTable& publishers_;
+    LaunchTable& launches_;
+    const CoverJudge& cover_;
     PeerServices& peers_;
     Reachability reachability_;
     DomainFacts facts_;
@@ -107,6 +120,7 @@ class Replay {
     // The groups whose readers were probed a moment ago, and whether samples have come since.
     std::unordered_map<GroupHandle, bool> written_;
     Deadlines<GroupHandle> next_probe_;
+    Deadlines<GroupHandle> hide_due_;
 };
 
 }  // namespace durability::service

@@ -8,7 +8,10 @@
 namespace durability::service {
 
 void Replay::open(ServedGroup& group, Now now) {
-    writers_.open(group);
+    const bool is_hidden = should_hide(group);
+    // Applications may know the writer from an earlier run.
+    if (is_hidden) writers_.retract(group.meta.key);
+    writers_.open(group, is_hidden);
     group.opened = now.mono;
     match_all(group.meta.key.topic, &group, now);
 }
@@ -21,6 +24,7 @@ void Replay::announce(ServedGroup& group, Now now) {
 
 void Replay::withdraw(ServedGroup& group, Now now) {
     if (group.state != ServedGroup::State::open) return;
+    hide_due_.set(group.handle, MonoTime::max());
     std::vector<ReplayWriters::Unfinished> unfinished;
     std::vector<DeliveryTable::Match> matches;
     for (Delivery* delivery : deliveries_.of_group(group)) {

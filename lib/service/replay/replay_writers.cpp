@@ -2,7 +2,6 @@
 
 #include "service/core/endpoint_names.hpp"
 #include "service/peers/peer_services.hpp"
-#include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -31,7 +30,8 @@ void ReplayWriters::describe(ServedGroup& group, EntityId id) const {
     group.replay.guid = {group.replay.participant.prefix, id};
 }
 
-void ReplayWriters::open(ServedGroup& group) {
+void ReplayWriters::open(ServedGroup& group, bool is_hidden) {
+    group.is_hidden = is_hidden;
     const EntityId id = identify(group.meta.key);
     describe(group, id);
     const rtps::ReplayWriter* known = participant_.replay_writer(id);
@@ -48,15 +48,35 @@ void ReplayWriters::open(ServedGroup& group) {
     }
 }
 
-// A daemon on another host must not leave its readers to a writer that serves only after a crash.
+bool ReplayWriters::is_announced_to(const ServedGroup& group, const GuidPrefix& peer) const {
+    const ServePolicy& policy = group.policy;
+    // Daemons on one host agree on who serves a reader by their writers, hidden or not. One on
+    // another host must not leave its readers to a writer that serves only after a crash.
+    if (!policy.is_shared_with_daemons && service_of(participant_, peer))
+        return participant_.spdp().location_of(peer).is_local;
+    return !group.is_hidden && (!policy.is_for_local_readers ||
+                                participant_.spdp().location_of(peer).is_on_this_machine());
+}
+
 void ReplayWriters::announce(ServedGroup& group) {
     describe(group, group.replay.guid.entity);
     const auto audience = [this, key = group.meta.key](const GuidPrefix& peer) {
         const ServedGroup* served = context_.groups.find(key);
-        return served == nullptr || !is_crash_cover(*served) || !service_of(participant_, peer) ||
-               participant_.spdp().location_of(peer).is_local;
+        return served != nullptr && is_announced_to(*served, peer);
     };
     participant_.announce_replay_writer(group.replay, group.meta.key.stays_on_host, audience);
+}
+
+void ReplayWriters::show(ServedGroup& group) {
+    group.is_hidden = false;
+    participant_.refresh_audience(group.replay.guid.entity);
+}
+
+void ReplayWriters::retract(const GroupKey& key) {
+    const std::string name = writer_name(key);
+    const auto& known = context_.entities.all(Side::replay);
+    if (const auto id = known.find(name); id != known.end())
+        retract(name, id->second, MonoTime::max());
 }
 
 void ReplayWriters::withdraw(EntityId id, std::vector<Unfinished> readers, MonoTime now) {

@@ -18,8 +18,10 @@ class ReplayWriters {
         : context_(context), participant_(participant), progress_(progress) {}
 
     // Creates the group's writer, without announcing it.
-    void open(ServedGroup& group);
+    void open(ServedGroup& group, bool is_hidden);
     void announce(ServedGroup& group);
+    // Tells applications of a hidden writer. Hiding it again takes retract() and open().
+    void show(ServedGroup& group);
 
     // A reader whose history is on its way. `open`: see LateReader::tail().
     struct Unfinished {
@@ -32,6 +34,9 @@ class ReplayWriters {
     void withdraw(EntityId id, std::vector<Unfinished> readers, MonoTime now);
     // Disposes the writer. Its id stays reserved while the progress of any reader is known.
     void retract(const std::string& name, EntityId id, MonoTime now);
+    // The same for the group's writer, also one that only an earlier run has announced. Waits for
+    // no acknowledgement: the group's next writer sends again what is missing.
+    void retract(const GroupKey& key);
     // `may_return`: the numbers that the process was given are not used again.
     void forget_process(const GuidPrefix& process, bool may_return);
     void tick(MonoTime now);
@@ -45,6 +50,7 @@ class ReplayWriters {
     };
     [[nodiscard]] EntityId identify(const GroupKey& key);
     void describe(ServedGroup& group, EntityId id) const;
+    [[nodiscard]] bool is_announced_to(const ServedGroup& group, const GuidPrefix& peer) const;
     [[nodiscard]] bool awaits_acknowledgements(EntityId id, MonoTime now) const;
 
     Context& context_;

@@ -10,7 +10,7 @@ constexpr MonoTime over = MonoTime::min();
 constexpr MonoTime open = MonoTime::max();
 
 // All there is to wait for, in the order in which it is named.
-std::array<Waiting, 9> reasons_to_wait(const Circumstances& reader) {
+std::array<Waiting, 10> reasons_to_wait(const Circumstances& reader) {
     const bool unknown = !reader.knows_us;
     return {{{Wait::type, reader.type_is_asked_for ? open : over},
              {Wait::agreement, unknown && reader.types_may_differ ? open : over},
@@ -21,7 +21,8 @@ std::array<Waiting, 9> reasons_to_wait(const Circumstances& reader) {
              {Wait::company, reader.company_until},
              {Wait::returning_writers, reader.returning_until},
              {Wait::living_writers, reader.answers_until},
-             {Wait::store, reader.history_ends ? over : open}}};
+             {Wait::store, reader.history_ends ? over : open},
+             {Wait::launch, reader.launch_until}}};
 }
 
 }  // namespace
@@ -54,6 +55,8 @@ std::string_view name(Wait wait) {
             return "a living writer has yet to announce its samples";
         case Wait::other_service:
             return "another daemon may serve the reader";
+        case Wait::launch:
+            return "a process of the publisher's launch has yet to answer";
         case Wait::promised:
             return "living writers send everything; the daemon looks on for a moment";
         case Wait::store:

@@ -22,6 +22,7 @@ enum class Wait : std::uint8_t {
     living_writers,     // one was asked what it sends by itself, and has not answered
     store,              // the store looks for what is kept, or saves what was decided
     promised,           // living writers send it everything, unless they are lost soon
+    launch,             // crash cover: whether a process of the publisher's launch is left
 };
 
 [[nodiscard]] std::string_view name(Wait wait);
@@ -37,6 +38,7 @@ struct Circumstances {
     MonoTime company_until{MonoTime::min()};
     MonoTime returning_until{MonoTime::min()};
     MonoTime answers_until{MonoTime::min()};
+    MonoTime launch_until{MonoTime::min()};
     // When the reader counts as knowing the replay writer without evidence.
     MonoTime announcement_until{MonoTime::max()};
 };

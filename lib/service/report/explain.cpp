@@ -115,6 +115,7 @@ void explain_groups(const DomainSnapshot& domain, TopicExplanation& result) {
         if (group.served == nullptr) continue;
         explained.type_description = state_of(group.served->types);
         explained.key = key_source(*group.served);
+        explained.ended_writers = ended_writers(domain, *group.served);
     }
 }
 
@@ -169,6 +170,13 @@ void explain_unmatched(const DomainView& domain,
     if (fits && domain.replay.deliveries().refused().contains(data.guid)) {
         reader.reason = "limits.matches is reached";
         reader.cure = "raise the limit, or serve fewer topics";
+    }
+    if (fits && group.policy.is_for_local_readers &&
+        !domain.replay_side.spdp().location_of(data.guid.prefix).is_on_this_machine()) {
+        match.policy = "the rule's readers";
+        match.offered = "local";
+        match.requested = "another host";
+        match.cure = "give the topic a rule with readers: all, or use 'durabilityctl keep'";
     }
     if (fits) return;
     match.policy = discovery::name(mismatch.reason);

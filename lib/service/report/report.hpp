@@ -16,6 +16,7 @@
 namespace durability::service {
 
 class AccessGate;
+class CoverJudge;
 class DeafPeers;
 class Ingest;
 class PeerServices;
@@ -47,6 +48,7 @@ struct DomainView {
     const StallMonitor& stalls;
     const DeafPeers& deaf;
     const TopicAccess& access;
+    const CoverJudge& cover;
 };
 
 // The domain at one time, with the figures that the store gave.
@@ -83,6 +85,9 @@ inline constexpr std::string_view cure_of_autodispose =
                                          const Delivery& delivery,
                                          const LateReader& late);
 [[nodiscard]] EndpointOwner owner_of(const DomainSnapshot& domain, Side side, const Guid& endpoint);
+// The group's ended writers that have samples: the latest few, latest first.
+[[nodiscard]] std::vector<WriterStatus> ended_writers(const DomainSnapshot& domain,
+                                                      const ServedGroup& group);
 // Why a writer is not recorded, and the fix.
 [[nodiscard]] ServeReason why_not_recorded(const DomainView& domain,
                                            const discovery::EndpointData& writer,

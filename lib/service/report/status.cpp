@@ -143,8 +143,7 @@ void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus
                          "(WRITER_DATA_LIFECYCLE), which has disposed its instances",
                          std::string(cure_of_autodispose));
     }
-    const std::string_view reason =
-        topic.crash_cover ? domain.publishers.why_all_withheld(group) : "";
+    const std::string_view reason = topic.crash_cover ? domain.cover.why_all_withheld(group) : "";
     topic.withheld = !reason.empty();
     put_state(topic, TopicState::gone, std::string(reason));
 }
@@ -159,7 +158,9 @@ TopicStatus status_of(const DomainSnapshot& domain,
     topic.rule = origin_of(group.rule);
     topic.replayed = group.replayed;
     topic.resent = group.resent;
-    topic.crash_cover = is_crash_cover(group);
+    topic.crash_cover = group.policy.is_cover();
+    topic.until_launch_ends = group.policy.outlives == ServePolicy::Outlives::any_end_in_launch;
+    topic.local_readers = group.policy.is_for_local_readers;
     topic.publishers = group.writers.size();
     if (topic.publishers == 0 && group.unpublished_since)
         topic.unpublished = domain.now.mono - *group.unpublished_since;
@@ -190,6 +191,28 @@ TopicStatus status_of(const DomainView& domain, const store::GroupStatus& stored
     return topic;
 }
 
+void note_end(const DomainSnapshot& domain, const Publisher& publisher, EndpointOwner& owner) {
+    owner.end = name_of_end(publisher);
+    if (!owner.end.empty() && publisher.ended_at != MonoTime::min())
+        owner.ended = domain.now.mono - publisher.ended_at;
+}
+
+// Whether late readers get the samples of a writer that has ended.
+void judge_ended(const DomainView& domain, const ServedGroup& group, WriterStatus& writer) {
+    if (writer.owner.end.empty() || writer.retained_samples == 0) return;
+    if (group.policy.is_cover()) {
+        writer.withheld = domain.cover.why_withheld_now(group, writer.guid);
+        writer.is_served = writer.withheld.empty();
+        return;
+    }
+    const auto outdates = [&](const Guid& other) {
+        return domain.publishers.life_of(other).first_write >
+               domain.publishers.life_of(writer.guid).first_write;
+    };
+    writer.is_served = !is_observed(group) &&
+                       !(keeps_one_value(group) && std::ranges::any_of(group.authors, outdates));
+}
+
 WriterStatus status_of(const DomainSnapshot& domain,
                        const store::GroupStatus& stored,
                        const store::WriterStatus& known,
@@ -197,8 +220,10 @@ WriterStatus status_of(const DomainSnapshot& domain,
     WriterStatus writer = store::writer_status(stored, known);
     const Publisher& publisher = domain.publishers.of(known.source_writer);
     writer.owner.node = publisher.node;
-    if (publisher.origin == Publisher::Origin::put) writer.owner.program = publisher.program;
+    writer.owner.program = publisher.program;
+    note_end(domain, publisher, writer.owner);
     if (group == nullptr) return writer;
+    judge_ended(domain, *group, writer);
     if (const auto found = group->oversized.find(known.source_writer);
         found != group->oversized.end())
         writer.rejected += found->second.samples;
@@ -326,6 +351,7 @@ EndpointOwner owner_of(const DomainSnapshot& domain, Side side, const Guid& endp
     EndpointOwner owner;
     owner.node = domain.publishers.of(endpoint).node;
     if (owner.node.empty()) owner.node = domain.graph.node_of(endpoint);
+    note_end(domain, domain.publishers.of(endpoint), owner);
     const auto& own = side == Side::ingest ? domain.ingest_side : domain.replay_side;
     const discovery::RemoteParticipant* remote = own.spdp().find(endpoint.prefix);
     if (remote == nullptr) return owner;
@@ -335,6 +361,23 @@ EndpointOwner owner_of(const DomainSnapshot& domain, Side side, const Guid& endp
         owner.host = address_text(remote->user->locators.front());
     owner.silence = domain.now.mono - remote->heard;
     return owner;
+}
+
+std::vector<WriterStatus> ended_writers(const DomainSnapshot& domain, const ServedGroup& group) {
+    constexpr std::size_t most = 10;
+    std::vector<WriterStatus> writers;
+    const store::GroupStatus* stored = find(domain.store, group.meta.key);
+    if (stored == nullptr) return writers;
+    for (const store::WriterStatus& known : stored->writers) {
+        WriterStatus writer = status_of(domain, *stored, known, &group);
+        if (!writer.owner.end.empty() && writer.retained_samples > 0)
+            writers.push_back(std::move(writer));
+    }
+    std::ranges::stable_sort(writers, std::greater{}, [&](const WriterStatus& writer) {
+        return domain.publishers.of(writer.guid).ended_at;
+    });
+    writers.resize(std::min(writers.size(), most));
+    return writers;
 }
 
 ServeReason why_not_recorded(const DomainView& domain,

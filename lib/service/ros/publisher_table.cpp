@@ -2,20 +2,16 @@
 
 #include "service/core/identity.hpp"
 #include "service/ros/static_transforms.hpp"
-#include "service/rules/crash_cover.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace durability::service {
-namespace {
 
 bool keeps_one_value(const ServedGroup& group) {
     return group.meta.contract.history == ContractHistory::keep_last && !group.meta.key.keyed &&
            !is_static_transforms(group.meta.key.topic);
 }
-
-}  // namespace
 
 template <class Change>
 void PublisherTable::update(const Guid& source, const Change& change) {
@@ -55,6 +51,7 @@ void PublisherTable::restore(const store::Record& record) {
         publisher = *stored;
         if (!is_first_of_boot_) return;
         publisher.is_of_earlier_boot = true;
+        publisher.ended_at = MonoTime::min();
         publisher.held_since = MonoTime::max();
         if (publisher.is_live()) publisher.end = Publisher::End::unknown;
     });
@@ -72,6 +69,7 @@ void PublisherTable::on_group_opened(const ServedGroup& group) {
             if (is_new) publisher.is_of_earlier_boot = is_first_of_boot_;
             if (publisher.is_live() && !may_live) publisher.end = Publisher::End::unknown;
         });
+        lives_.at(source).topic = group.meta.key.topic;
     }
     changed_topics_.insert(group.meta.key.topic);
 }
@@ -80,9 +78,13 @@ void PublisherTable::on_alive(const ServedGroup& group,
                               const SourceWriter& writer,
                               const Publisher& seen) {
     changed_topics_.insert(group.meta.key.topic);
+    note_namesake(group, writer, seen);
     const auto life = lives_.find(writer.source);
     if (life == lives_.end()) return;
+    life->second.topic = group.meta.key.topic;
     update(writer.source, [&](Publisher& publisher) {
+        if (!publisher.is_live()) publisher.cover_end = Publisher::CoverEnd::none;
+        publisher.ended_at = MonoTime::min();
         publisher.origin = Publisher::Origin::discovered;
         publisher.end = Publisher::End::none;
         publisher.location = seen.location;
@@ -92,6 +94,30 @@ void PublisherTable::on_alive(const ServedGroup& group,
         publisher.is_of_earlier_boot = false;
         publisher.held_since = MonoTime::max();
     });
+}
+
+// A namesake that seems to live is probed: if it is never heard again, the writer is its return.
+void PublisherTable::note_namesake(const ServedGroup& group,
+                                   const SourceWriter& writer,
+                                   const Publisher& seen) {
+    for (const ServedGroup* other : context_.groups.of_topic(group.meta.key.topic)) {
+        if (!other->policy.is_cover() || other->meta.key.partitions != group.meta.key.partitions)
+            continue;
+        for (const Guid& source : other->authors) {
+            const auto found = lives_.find(source);
+            if (found == lives_.end() || source == writer.source) continue;
+            PublisherLife& old = found->second;
+            if (writer.appeared <= std::max(old.appeared, old.namesake_appeared) ||
+                !is_same_node(old.publisher, seen, keeps_one_value(*other)))
+                continue;
+            old.namesake_appeared = writer.appeared;
+            if (old.publisher.is_live()) {
+                probes_.push_back(source);
+            } else if (writer.appeared > old.ended) {
+                end_cover(source, Publisher::CoverEnd::node_returned);
+            }
+        }
+    }
 }
 
 void PublisherTable::on_first_write(ServedGroup& group,
@@ -143,10 +169,15 @@ void PublisherTable::on_sample(const ServedGroup& group, const SampleMeta& meta,
         update(source,
                [](Publisher& publisher) { publisher.outdated_for = Publisher::Readers::none; });
     const std::string& topic = group.meta.key.topic;
-    if (!is_static_transforms(topic)) return;
+    const bool has_frames = is_static_transforms(topic);
+    if (!has_frames && !group.policy.is_cover()) return;
     const WriteOrder order{of(source).is_live() ? ++last_received_ : 0, meta.source_timestamp};
+    if (const auto life = lives_.find(source); life != lives_.end())
+        life->second.last_write = order;
+    if (!has_frames) return;
     update(source, [&](Publisher& publisher) {
         for (const std::string& frame : placed_frames(payload)) {
+            lives_.at(source).inherited_frames.erase(frame);
             if (publisher.frames.contains(frame)) {
                 lives_.at(source).unrecorded_frames[frame] = publisher.with_clock(order);
             } else if (publisher.frames.size() < max_transforms) {
@@ -169,7 +200,52 @@ void PublisherTable::on_end(const ServedGroup& group,
     if (!life->second.publisher.is_live() && end != Publisher::End::exit) return;
     changed_topics_.insert(group.meta.key.topic);
     life->second.ended = last_heard;
-    update(source, [&](Publisher& publisher) { publisher.end = end; });
+    const bool may_have_exited = end == Publisher::End::crash && last_heard < deaf_until_ &&
+                                 of(source).location.is_on_this_machine();
+    update(source, [&](Publisher& publisher) {
+        publisher.end = may_have_exited ? Publisher::End::unknown : end;
+        publisher.ended_at = last_heard;
+    });
+    if (life->second.namesake_appeared > last_heard)
+        end_cover(source, Publisher::CoverEnd::node_returned);
+}
+
+// Late subscribers got a broadcaster's frames also after a tool had published others.
+void PublisherTable::on_answered(const ServedGroup& group, const Guid& source) {
+    if (!is_static_transforms(group.meta.key.topic) ||
+        of(source).outdated_for == Publisher::Readers::none)
+        return;
+    update(source, [](Publisher& publisher) { publisher.outdated_for = Publisher::Readers::none; });
+}
+
+void PublisherTable::end_cover(const Guid& source, Publisher::CoverEnd reason) {
+    if (!lives_.contains(source) || of(source).cover_end != Publisher::CoverEnd::none) return;
+    update(source, [&](Publisher& publisher) { publisher.cover_end = reason; });
+    changed_topics_.insert(life_of(source).topic);
+}
+
+void PublisherTable::on_launch_ended(const GuidPrefix& participant) {
+    for (const Guid& source : sources_of(participant))
+        end_cover(source, Publisher::CoverEnd::launch_ended);
+}
+
+void PublisherTable::on_launch_changed(const GuidPrefix& participant) {
+    for (const Guid& source : sources_of(participant)) {
+        if (!of(source).is_live()) changed_topics_.insert(life_of(source).topic);
+    }
+}
+
+std::vector<Guid> PublisherTable::sources_of(const GuidPrefix& participant) const {
+    std::vector<Guid> sources;
+    for (auto at = lives_.lower_bound({participant, {}});
+         at != lives_.end() && at->first.prefix == participant;
+         ++at)
+        sources.push_back(at->first);
+    return sources;
+}
+
+bool PublisherTable::has_samples_of(const GuidPrefix& participant) const {
+    return !sources_of(participant).empty();
 }
 
 void PublisherTable::on_clock(const Guid& source, WriterClock clock) {
@@ -209,6 +285,7 @@ void PublisherTable::on_unrecorded_writer(const std::string& topic,
             update(source, [&](Publisher& publisher) {
                 publisher.outdated_for = std::max(publisher.outdated_for, readers);
             });
+            if (is_static_transforms(topic) && of(source).is_live()) probes_.push_back(source);
         }
     }
 }
@@ -218,9 +295,29 @@ void PublisherTable::start_hold(const Guid& source, MonoTime now) {
         update(source, [&](Publisher& publisher) { publisher.held_since = now; });
 }
 
+void PublisherTable::give_up(ServedGroup& group, const Guid& source) {
+    group.authors.erase(source);
+    const PublisherLife& given_up = life_of(source);
+    const auto may_be_older = [&](const PublisherLife& other) {
+        if (!is_static_transforms(group.meta.key.topic))
+            return !keeps_one_value(group) || !wrote_after(other, given_up);
+        return std::ranges::any_of(given_up.publisher.frames, [&](const auto& frame) {
+            return other.publisher.frames.contains(frame.first);
+        });
+    };
+    for (const ServedGroup* other : context_.groups.of_topic(group.meta.key.topic)) {
+        for (const Guid& author : other->authors) {
+            if (!lives_.contains(author) || !may_be_older(life_of(author))) continue;
+            update(author, [](Publisher& older) { older.outdated_for = Publisher::Readers::all; });
+        }
+    }
+    forget(source);
+}
+
 void PublisherTable::forget(const Guid& source) {
     const auto life = lives_.extract(source);
     if (life.empty()) return;
+    changed_topics_.insert(life.mapped().topic);
     if (const Publisher& gone = life.mapped().publisher;
         gone.seen_clock == WriterClock::synchronized && gone.end != Publisher::End::exit &&
         !gone.location.is_local) {
@@ -240,12 +337,14 @@ void PublisherTable::forget_all_but(const std::set<Guid>& sources) {
 }
 
 PublisherTable::Changes PublisherTable::settle() {
-    Changes changes{std::exchange(changed_topics_, {}), {}};
+    Changes changes{std::exchange(changed_topics_, {}), std::exchange(probes_, {})};
     for (const std::string& topic : changes.topics) {
         for (ServedGroup* group : context_.groups.of_topic(topic)) {
             if (group->meta.contract.scope == ContractScope::node) settle(*group, changes.probes);
+            if (group->policy.is_cover() && keeps_one_value(*group)) end_cover_of_replaced(*group);
         }
     }
+    changed_topics_.clear();  // of the same topics
     changed_sources_.clear();
     return changes;
 }
@@ -285,6 +384,20 @@ void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
     if (!succeeded.empty()) record_frames(group);
 }
 
+void PublisherTable::end_cover_of_replaced(const ServedGroup& group) {
+    const PublisherLife* newest = nullptr;
+    for (const Guid& source : group.authors) {
+        const PublisherLife& life = life_of(source);
+        if (life.last_write && (newest == nullptr || wrote_after(life, *newest))) newest = &life;
+    }
+    for (const Guid& source : group.authors) {
+        const PublisherLife& life = life_of(source);
+        if (newest != nullptr && !life.publisher.is_live() && wrote_after(*newest, life) &&
+            reaches_readers_of(newest->publisher, life.publisher))
+            end_cover(source, Publisher::CoverEnd::replaced);
+    }
+}
+
 // A purged transform still outdates the older ones of other publishers, which must not be served
 // again. The successor takes its place.
 void PublisherTable::pass_frames_on(const ServedGroup& group, const PublisherLife& purged) {
@@ -298,8 +411,10 @@ void PublisherTable::pass_frames_on(const ServedGroup& group, const PublisherLif
             PublisherLife& successor = lives_.at(source);
             for (const auto& frame : frames) {
                 if (!successor.publisher.frames.contains(frame.first) &&
-                    successor.unrecorded_frames.size() < 2 * max_transforms)
+                    successor.unrecorded_frames.size() < 2 * max_transforms) {
                     successor.unrecorded_frames.insert(frame);
+                    successor.inherited_frames.insert(frame.first);
+                }
             }
         }
     }
@@ -313,7 +428,7 @@ void PublisherTable::record_frames(const ServedGroup& group) {
         for (const Guid& source : other->authors) {
             const auto life = lives_.find(source);
             if (life == lives_.end() || life->second.unrecorded_frames.empty()) continue;
-            const auto due = is_crash_cover(*other)
+            const auto due = other->policy.is_cover()
                                  ? take_contested_frames(life->second, lives)
                                  : std::exchange(life->second.unrecorded_frames, {});
             if (due.empty()) continue;
@@ -339,16 +454,6 @@ std::vector<const PublisherLife*> PublisherTable::lives_on(const GroupKey& key) 
         }
     }
     return lives;
-}
-
-std::string_view PublisherTable::why_all_withheld(const ServedGroup& group) const {
-    const PublisherLife* latest = nullptr;
-    for (const PublisherLife* life : lives_on(group.meta.key)) {
-        if (is_static_transforms(group.meta.key.topic) && why_withheld(life->publisher).empty())
-            return {};
-        if (latest == nullptr || life->first_write > latest->first_write) latest = life;
-    }
-    return why_withheld(latest == nullptr ? of({}) : latest->publisher);
 }
 
 const PublisherLife& PublisherTable::life_of(const Guid& source) const {

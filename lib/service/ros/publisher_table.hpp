@@ -13,6 +13,10 @@
 
 namespace durability::service {
 
+// Whether the group is KEEP_LAST and has neither keys nor frames, so any new sample outdates the
+// old ones.
+[[nodiscard]] bool keeps_one_value(const ServedGroup& group);
+
 class PublisherTable {
   public:
     // `is_first_of_boot`: everything in the store is from an earlier boot.
@@ -45,6 +49,14 @@ class PublisherTable {
                 const Guid& source,
                 Publisher::End end,
                 MonoTime last_heard);
+    // A participant that was last heard before `until` may have said a goodbye that went unheard.
+    void on_deaf(MonoTime until) { deaf_until_ = until; }
+    // The source has answered a probe.
+    void on_answered(const ServedGroup& group, const Guid& source);
+    void end_cover(const Guid& source, Publisher::CoverEnd reason);
+    void on_launch_ended(const GuidPrefix& participant);
+    // The participant's launch has answered or is over, which changes what is served.
+    void on_launch_changed(const GuidPrefix& participant);
     // What the arrival of the source's samples shows.
     void on_clock(const Guid& source, WriterClock clock);
     // The source was deleted with autodispose; `last` is its last number.
@@ -55,21 +67,21 @@ class PublisherTable {
     void on_unrecorded_writer(const std::string& topic, const discovery::Location& location);
     void start_hold(const Guid& source, MonoTime now);
 
+    // The caller purges the source's samples, which must not uncover older ones of other sources.
+    void give_up(ServedGroup& group, const Guid& source);
     // The store has no sample of these writers any more.
     void forget(const Guid& source);
     void forget_all_but(const std::set<Guid>& sources);
 
     struct Changes {
         std::set<std::string> topics;  // whose publishers have changed
-        std::vector<Guid> probes;      // writers that seem to live, although their node is back
+        std::vector<Guid> probes;      // writers whose end may have gone unnoticed
     };
     // Purges what has a successor. To be called when the store has the successors' samples.
     [[nodiscard]] Changes settle();
     [[nodiscard]] bool is_unsettled() const { return !changed_topics_.empty(); }
 
-    // Why crash cover serves nothing of a group without live publishers. Empty: it serves
-    // something.
-    [[nodiscard]] std::string_view why_all_withheld(const ServedGroup& group) const;
+    [[nodiscard]] bool has_samples_of(const GuidPrefix& participant) const;
     // Whether the source's node has started again and published since `last_heard`, although the
     // source's lease may last.
     [[nodiscard]] bool has_successor(const ServedGroup& group,
@@ -80,6 +92,8 @@ class PublisherTable {
         return life_of(source).publisher;
     }
     [[nodiscard]] const PublisherLife& life_of(const Guid& source) const;
+    // The publishers of all groups with that topic, type and partitions.
+    [[nodiscard]] std::vector<const PublisherLife*> lives_on(const GroupKey& key) const;
 
   private:
     template <class Change>
@@ -87,14 +101,17 @@ class PublisherTable {
     void settle(ServedGroup& group, std::vector<Guid>& probes);
     void pass_frames_on(const ServedGroup& group, const PublisherLife& purged);
     void record_frames(const ServedGroup& group);
-    // The publishers of all groups with that topic, type and partitions.
-    [[nodiscard]] std::vector<const PublisherLife*> lives_on(const GroupKey& key) const;
+    void note_namesake(const ServedGroup& group, const SourceWriter& writer, const Publisher& seen);
+    void end_cover_of_replaced(const ServedGroup& group);
+    [[nodiscard]] std::vector<Guid> sources_of(const GuidPrefix& participant) const;
 
     Context& context_;
     bool is_first_of_boot_;
     std::map<Guid, PublisherLife> lives_;   // by source writer
     std::set<std::string> changed_topics_;  // both since the last settle()
     std::set<Guid> changed_sources_;
+    std::vector<Guid> probes_;
+    MonoTime deaf_until_{MonoTime::min()};
     std::uint64_t last_received_{0};  // the greatest WriteOrder::received of any frame
     // Forgotten sources on other hosts whose clocks were synchronized, oldest first. After an
     // outage one may return with delayed samples, which only its clock can order.

@@ -33,6 +33,7 @@ std::optional<ParticipantNodes> decode(ByteView body, std::endian order, std::si
         const std::string space = wire::read_text(in);
         const std::string& name = result.names.emplace_back(wire::read_text(in));
         const std::string node = (space.ends_with('/') ? space : space + "/") + name;
+        if (i == 0) result.first_node = node;
         // Readers, then writers.
         for (int list = 0; list < 2; ++list) {
             in.align(4);
@@ -52,14 +53,6 @@ std::optional<ParticipantNodes> decode(ByteView body, std::endian order, std::si
 // Many topics may come at once.
 constexpr Duration pause_before_speaking = std::chrono::milliseconds{200};
 
-void write_text(ByteWriter& out, std::string_view text) {
-    out.align(4);
-    out.u32(static_cast<std::uint32_t>(text.size() + 1));
-    for (const char c : text)
-        out.u8(static_cast<std::uint8_t>(c));
-    out.u8(0);
-}
-
 void write_guids(ByteWriter& out, const std::vector<Guid>& guids, std::size_t size) {
     out.align(4);
     out.u32(static_cast<std::uint32_t>(guids.size()));
@@ -71,6 +64,15 @@ void write_guids(ByteWriter& out, const std::vector<Guid>& guids, std::size_t si
 
 }  // namespace
 
+std::string hidden_node_name(std::string_view host, const GuidPrefix& participant) {
+    std::string name(host);
+    const auto is_forbidden = [](char c) {
+        return (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9');
+    };
+    std::ranges::replace_if(name, is_forbidden, '_');
+    return "_durabilityd_" + name + "_" + to_hex(ByteView(participant.octets).last(3));
+}
+
 Buffer encode_own_node(const OwnNode& node, std::size_t size) {
     Buffer payload;
     wire::encode_encapsulation(payload, {wire::encapsulation::cdr_le});
@@ -78,8 +80,8 @@ Buffer encode_own_node(const OwnNode& node, std::size_t size) {
     out.bytes(to_octets(Guid{node.participant, entity::participant}));
     out.zeros(size - guid_size);
     out.u32(1);
-    write_text(out, node.space);
-    write_text(out, node.name);
+    wire::write_text(out, node.space);
+    wire::write_text(out, node.name);
     write_guids(out, node.readers, size);
     write_guids(out, node.writers, size);
     return payload;
@@ -172,6 +174,11 @@ RosGraph::Kind RosGraph::kind_of(const GuidPrefix& participant) const {
     return Kind::not_ros;
 }
 
+std::string RosGraph::first_node_of(const GuidPrefix& participant) const {
+    const auto known = nodes_.find(participant);
+    return known == nodes_.end() ? std::string() : known->second.first;
+}
+
 void RosGraph::tick(Now now) {
     if (writer_ == entity::unknown) return;
     const std::pair announced{participant_.sedp().last_number(), replay_.sedp().last_number()};
@@ -180,11 +187,13 @@ void RosGraph::tick(Now now) {
     if (now.mono < due_) return;
     due_ = MonoTime::max();
     said_behind_ = announced;
-    OwnNode ingest{participant_.spdp().own().guid.prefix, "/", "durabilityd"};
+    const bool is_hidden = context_.config.compatibility.ros_node_names == RosNodeNames::hidden;
+    OwnNode ingest{participant_.prefix(), "/", is_hidden ? hidden_name_ : "durabilityd"};
     for (const auto& [name, id] : context_.entities.all(Side::ingest))
         (id.is_writer() ? ingest.writers : ingest.readers).push_back({ingest.participant, id});
     say(ingest, now);
-    OwnNode replay{replay_.spdp().own().guid.prefix, "/durabilityd", "replay"};
+    OwnNode replay = is_hidden ? OwnNode{replay_.prefix(), "/", hidden_name_ + "_replay"}
+                               : OwnNode{replay_.prefix(), "/durabilityd", "replay"};
     for (const auto& [name, id] : context_.entities.all(Side::replay))
         replay.writers.push_back({replay.participant, id});
     say(replay, now);
@@ -224,6 +233,7 @@ void RosGraph::take(const rtps::ReceivedSample& sample, Now now) {
         const bool is_tool = std::ranges::all_of(
             told->names, [](const std::string& name) { return name.starts_with("_ros2cli_"); });
         nodes.kind = is_tool ? Kind::tool : Kind::node;
+        nodes.first = told->first_node;
     }
     auto& known = nodes.of_endpoint;
     for (const auto& [endpoint, node] : told->endpoints) {

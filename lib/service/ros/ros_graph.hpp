@@ -23,6 +23,7 @@ struct ParticipantNodes {
     std::map<Guid, std::string> endpoints;
     std::size_t guid_size{0};          // 16 octets, and 24 up to ROS 2 Humble
     std::vector<std::string> names{};  // of all nodes, without their namespaces
+    std::string first_node{};          // with its namespace
 };
 // Nothing for what is no such message. Pure.
 [[nodiscard]] std::optional<ParticipantNodes> decode_participant_nodes(ByteView payload);
@@ -40,6 +41,10 @@ struct OwnNode {
 };
 [[nodiscard]] Buffer encode_own_node(const OwnNode& node, std::size_t guid_size);
 
+// The name of the daemon's hidden node. The participant's prefix makes it unique also among robots
+// that were installed from one image. Pure.
+[[nodiscard]] std::string hidden_node_name(std::string_view host, const GuidPrefix& participant);
+
 class RosGraph {
   public:
     // The names under which the entity ids of its reader and its writer are kept.
@@ -55,8 +60,12 @@ class RosGraph {
 
     RosGraph(Context& context,
              participant::Participant& ingest,
-             const participant::Participant& replay)
-        : context_(context), participant_(ingest), replay_(replay) {}
+             const participant::Participant& replay,
+             std::string_view host)
+        : context_(context),
+          participant_(ingest),
+          replay_(replay),
+          hidden_name_(hidden_node_name(host, ingest.prefix())) {}
 
     // Any writer; those of the topic are listened to.
     void on_writer_found(const discovery::EndpointData& writer, Now now);
@@ -70,6 +79,8 @@ class RosGraph {
     // Empty: not known.
     [[nodiscard]] const std::string& node_of(const Guid& endpoint) const;
     [[nodiscard]] Kind kind_of(const GuidPrefix& participant) const;
+    // Empty: not known.
+    [[nodiscard]] std::string first_node_of(const GuidPrefix& participant) const;
     // Endpoints whose node became known since the last call.
     [[nodiscard]] std::vector<Guid> take_news() { return std::exchange(news_, {}); }
 
@@ -77,6 +88,7 @@ class RosGraph {
     struct Nodes {
         std::map<Guid, std::string> of_endpoint;
         Kind kind{Kind::pending};
+        std::string first;
     };
 
     // A node can read only Gids of the size that it writes, so it is sent nothing before it writes.
@@ -87,6 +99,7 @@ class RosGraph {
     Context& context_;
     participant::Participant& participant_;
     const participant::Participant& replay_;
+    std::string hidden_name_;
     EntityId reader_{entity::unknown};  // until ROS 2 is there
     Buffer type_hash_;
     EntityId writer_{entity::unknown};  // until a node has written

@@ -27,6 +27,13 @@ bool may_have_moved(const Publisher& earlier, const Publisher& later) {
            before.scope == now.scope && before.is_unicast_peer == now.is_unicast_peer;
 }
 
+// The readers in a container may not reach the host's publishers, or those on another bridge.
+bool are_across_bridge(const Publisher& earlier, const Publisher& later) {
+    return earlier.origin == Publisher::Origin::discovered &&
+           (earlier.location.is_in_container || later.location.is_in_container) &&
+           !may_have_moved(earlier, later);
+}
+
 bool has_same_name(const Publisher& earlier, const Publisher& later) {
     if (!earlier.node.empty()) return without_process(earlier.node) == without_process(later.node);
     return earlier.origin != Publisher::Origin::put && !earlier.program.empty() &&
@@ -45,10 +52,10 @@ bool is_successor(const PublisherLife& earlier, const PublisherLife& later, bool
     if (old.node.empty() && !has_one_value) return false;
     if (old.node.empty() && (old.program.empty() || old.origin == Publisher::Origin::put))
         return true;
-    const bool is_same_node = has_same_identity(old, later.publisher) ||
-                              (has_one_value && has_same_name(old, later.publisher) &&
-                               may_have_moved(old, later.publisher));
-    return is_same_node && later.appeared >= earlier.ended;
+    const bool is_return = has_same_identity(old, later.publisher) ||
+                           (has_one_value && has_same_name(old, later.publisher) &&
+                            may_have_moved(old, later.publisher));
+    return is_return && later.appeared >= earlier.ended;
 }
 
 bool has_same_identity(const Publisher& earlier, const Publisher& later) {
@@ -70,6 +77,7 @@ bool is_succeeded(const PublisherLife& earlier,
             // A confined publisher's frame does not reach the readers on other hosts.
             return same && same->is_newer_than(*old.order_of(frame.first)) &&
                    serves_same_readers(old, other->publisher) &&
+                   !are_across_bridge(old, other->publisher) &&
                    (old.location.is_confined || !other->publisher.location.is_confined);
         });
     };
@@ -77,6 +85,30 @@ bool is_succeeded(const PublisherLife& earlier,
     return std::ranges::any_of(others, [&](const PublisherLife* other) {
         return is_successor(earlier, *other, has_one_value);
     });
+}
+
+bool is_same_node(const Publisher& earlier, const Publisher& later, bool has_one_value) {
+    if (earlier.node.empty() && !has_one_value) return false;
+    return has_same_identity(earlier, later) ||
+           (earlier.location.is_in_container && may_have_moved(earlier, later) &&
+            has_same_name(earlier, later));
+}
+
+bool reaches_readers_of(const Publisher& one, const Publisher& other) {
+    const discovery::Location& here = one.location;
+    const discovery::Location& there = other.location;
+    if (one.origin != Publisher::Origin::discovered) return false;
+    if (here.is_in_container && there.is_in_container) return may_have_moved(other, one);
+    return here == there ||
+           (here.is_local && there.is_local && !here.is_confined && here.scope == there.scope);
+}
+
+bool wrote_after(const PublisherLife& one, const PublisherLife& other) {
+    if (&one == &other || !one.last_write) return false;
+    // `other` wrote in an earlier run of the daemon.
+    if (!other.last_write) return !other.publisher.is_live() && one.appeared > other.ended;
+    return one.publisher.with_clock(*one.last_write)
+        .is_newer_than(other.publisher.with_clock(*other.last_write));
 }
 
 std::map<std::string, WriteOrder> take_contested_frames(

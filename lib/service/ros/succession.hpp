@@ -5,6 +5,7 @@
 #include "service/core/publisher.hpp"
 
 #include <optional>
+#include <set>
 #include <span>
 
 namespace durability::service {
@@ -19,6 +20,11 @@ struct PublisherLife {
     // Frames that it has repeated, or taken over from a purged predecessor. Under crash cover
     // they enter its record only when they outdate another publisher's.
     std::map<std::string, WriteOrder> unrecorded_frames{};
+    std::set<std::string> inherited_frames{};  // of a predecessor, and never published by this one
+    std::string topic{};
+    std::optional<WriteOrder> last_write{};  // of its last sample in this run
+    // When a writer of the same node last appeared on the topic.
+    MonoTime namesake_appeared{MonoTime::min()};
 };
 
 // Whether both are the same node, or else the same program, on the same host.
@@ -34,6 +40,17 @@ struct PublisherLife {
 [[nodiscard]] bool is_successor(const PublisherLife& earlier,
                                 const PublisherLife& later,
                                 bool has_one_value);
+
+// Whether `later` is the node of `earlier`, which may have started again in another container.
+[[nodiscard]] bool is_same_node(const Publisher& earlier,
+                                const Publisher& later,
+                                bool has_one_value);
+
+// Whether every reader that could get the samples of `other` could get those of `one`.
+[[nodiscard]] bool reaches_readers_of(const Publisher& one, const Publisher& other);
+
+// Whether the last sample of `one` is known to be newer than all of `other`.
+[[nodiscard]] bool wrote_after(const PublisherLife& one, const PublisherLife& other);
 
 // Removes and returns the unrecorded frames of `life` that outdate a frame of one of `others`.
 [[nodiscard]] std::map<std::string, WriteOrder> take_contested_frames(

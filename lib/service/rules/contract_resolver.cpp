@@ -5,6 +5,7 @@
 #include "base/text.hpp"
 #include "config/rule_text.hpp"
 #include "discovery/matching.hpp"
+#include "model/cover_rule.hpp"
 #include "model/ros_names.hpp"
 #include "model/rtps_time.hpp"
 
@@ -136,6 +137,10 @@ ServeReason explain(ServeVerdict verdict,
             return left_alone("a ROS 2 process that has not named its node yet");
         case ServeVerdict::other_host:
             return left_alone("a publisher on another host");
+        case ServeVerdict::stream:
+            return left_alone(
+                "a stream: the topic was published at more than 5 Hz for 2 s, so its last message "
+                "is no lasting state");
         case ServeVerdict::confined_elsewhere:
             return {"the writer is confined to another host",
                     "run a daemon on that host, or name the host in network.peers"};
@@ -185,7 +190,9 @@ std::vector<RuleForTopic> rules_for(const Config& config, const std::string& top
         found.is_exact = is_exact;
         if (judge(&rule, name, latched) == ServeVerdict::serve)
             found.storage = resolve_storage(&rule, latched);
-        found.crash_cover = rule.after == ServeAfter::crash;
+        found.crash_cover = asks_for_cover(rule);
+        found.until_launch_ends = rule.until == ServeUntil::launch_end;
+        found.local_readers = rule.readers == ReaderHosts::local;
         found.is_partial = rule.type != "*" || rule.partition != "*";
         found.options = config::other_options(config, rule, topic);
         if (!found.is_partial) break;

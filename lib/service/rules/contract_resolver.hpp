@@ -35,12 +35,13 @@ enum class ServeVerdict : std::uint8_t {
     denied,           // a rule says `never`
     internal_topic,   // of the middleware or of ROS 2 itself, and no rule names it
     no_room,          // to be served, but limits.served_groups is reached; judge() never says this
-    // Crash cover leaves these writers alone (core/crash_cover.hpp):
+    // Crash cover leaves these writers alone (rules/crash_cover.hpp):
     silence_is_signal,  // finite liveliness lease or deadline
     best_effort,
     command_line_tool,
     unnamed_node,  // not known yet to be a node or a tool
     other_host,
+    stream,  // a writer of the topic publishes continuously
     // Under any rule:
     confined_elsewhere,
     access_denied,  // by the daemon's own grant; TopicAccess::denial() has the details

@@ -1,40 +1,51 @@
 #include "service/rules/crash_cover.hpp"
 
-namespace durability::service {
+#include "model/cover_rule.hpp"
 
-bool is_crash_cover(const TopicRule* rule, DurabilityKind offered) {
-    return rule != nullptr && rule->after == ServeAfter::crash &&
-           offered == DurabilityKind::transient_local && offered >= weakest_served(rule);
+namespace durability::service {
+namespace {
+
+constexpr ServePolicy crash_cover{.outlives = ServePolicy::Outlives::crash,
+                                  .resends_in_doubt = false,
+                                  .defers_to_live_writers = true,
+                                  .is_shared_with_daemons = false,
+                                  .hides_when_idle = true,
+                                  .skips_streams = true};
+
+}  // namespace
+
+ServePolicy policy_of(const TopicRule* rule, DurabilityKind offered) {
+    ServePolicy policy;
+    if (rule == nullptr) return policy;
+    if (asks_for_cover(*rule) && offered == DurabilityKind::transient_local &&
+        offered >= weakest_served(rule)) {
+        policy = crash_cover;
+        if (rule->until == ServeUntil::launch_end) {
+            policy.outlives = ServePolicy::Outlives::any_end_in_launch;
+            policy.skips_streams = false;
+        }
+    }
+    policy.is_for_local_readers = rule->readers == ReaderHosts::local;
+    return policy;
 }
 
-bool is_crash_cover(const ServedGroup& group) {
-    return is_crash_cover(group.rule, group.meta.key.durability);
+void set_rule(ServedGroup& group, const TopicRule* rule) {
+    group.rule = rule;
+    group.policy = policy_of(rule, group.meta.key.durability);
 }
 
 bool applies_autodispose(const ServedGroup& group, const discovery::EndpointData& writer) {
     return writer.autodispose && (group.rule == nullptr || group.rule->autodispose) &&
-           !is_crash_cover(group);
+           !group.policy.is_cover();
 }
 
 ServeVerdict judge_qos(const TopicRule* rule, const GroupKey& key, const EndpointQos& qos) {
     const ServeVerdict verdict = judge(rule, key.topic, key.durability);
-    if (verdict != ServeVerdict::serve || !is_crash_cover(rule, key.durability)) return verdict;
+    if (verdict != ServeVerdict::serve || !policy_of(rule, key.durability).is_cover())
+        return verdict;
     if (!qos.liveliness.lease_duration.infinite() || !qos.deadline.infinite())
         return ServeVerdict::silence_is_signal;
     return qos.reliability == ReliabilityKind::reliable ? verdict : ServeVerdict::best_effort;
-}
-
-std::string_view why_withheld(const Publisher& publisher, const discovery::Location& reader) {
-    if (publisher.is_live()) return "its publisher is alive";
-    if (publisher.end == Publisher::End::exit) return "its publisher exited cleanly";
-    if (!publisher.location.is_local) return "its publisher ran on another host";
-    if (publisher.end == Publisher::End::unknown) return "the daemon did not see its publisher end";
-    if (publisher.outdated_for >=
-        (reader.is_confined ? Publisher::Readers::all : Publisher::Readers::unconfined))
-        return "a publisher that is not recorded came after it";
-    if (!discovery::could_reach(publisher.location, reader))
-        return "its publisher could not reach the host";
-    return {};
 }
 
 }  // namespace durability::service

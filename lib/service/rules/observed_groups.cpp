@@ -13,7 +13,7 @@ const ServedGroup* kept_beside(const ServedGroups& groups, const GroupKey& key) 
     for (const ServedGroup* group : groups.of_topic(key.topic)) {
         const GroupKey& kept = group->meta.key;
         if (kept == key || kept.type != key.type || kept.keyed != key.keyed ||
-            is_observed(*group) || is_crash_cover(*group))
+            is_observed(*group) || group->policy.is_cover())
             continue;
         if (found == nullptr || group->meta.storage == StorageKind::disk) found = group;
     }

@@ -52,7 +52,8 @@ std::set<Guid> PutHandler::live_sources(const std::string& topic) const {
             if (publishers_.of(source).is_live()) live.insert(source);
         }
         for (const auto& [guid, writer] : group->writers) {
-            if (publishers_.of(writer.source).end == Publisher::End::crash) continue;
+            if (group->authors.contains(writer.source) && !publishers_.of(writer.source).is_live())
+                continue;
             live.insert(writer.source);
             live.insert(writer.relayed.origins().begin(), writer.relayed.origins().end());
         }

@@ -51,7 +51,7 @@ bool can_be_announced(const GroupMeta& meta, const Limits& limits) {
 
 Status check_rule(const TopicRule* rule, const GroupKey& key) {
     const ServeVerdict verdict = judge(rule, key.topic, key.durability);
-    const bool is_cover = is_crash_cover(rule, key.durability);
+    const bool is_cover = policy_of(rule, key.durability).is_cover();
     if (verdict == ServeVerdict::serve && !is_cover) return {};
     ServeReason reason = explain(verdict, rule, key.topic, key.durability);
     if (verdict == ServeVerdict::serve || verdict == ServeVerdict::too_weak) {

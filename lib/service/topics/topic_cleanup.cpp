@@ -2,11 +2,13 @@
 #include "service/core/endpoint_names.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/replay/replay.hpp"
+#include "service/ros/diagnostics_writer.hpp"
 #include "service/rules/observed_groups.hpp"
 #include "service/topics/topic_manager.hpp"
 
 #include <algorithm>
 #include <iterator>
+#include <tuple>
 #include <unordered_set>
 
 namespace durability::service {
@@ -68,6 +70,8 @@ void TopicManager::retract_unowned(Now now) {
                 std::ranges::move(endpoint_names(side, key), std::inserter(owned, owned.end()));
             owned.insert(std::string(RosGraph::reader_name));
             owned.insert(std::string(RosGraph::writer_name));
+        } else if (context_.config.diagnostics) {
+            owned.insert(std::string(DiagnosticsWriter::entity_name));
         }
         std::map<std::string, EntityId> ids = context_.entities.all(side);
         std::erase_if(ids, [&](const auto& entry) {
@@ -137,13 +141,41 @@ void TopicManager::remove_empty(const GroupKey& key, ServeVerdict verdict, Now n
     context_.commands.emplace_back(store::RemoveGroup{key});
 }
 
+void TopicManager::discard(ServedGroup& group, ServeVerdict verdict, Now now) {
+    discarded_.insert_or_assign(group.meta.key, group.handle);
+    withdraw(group, verdict, now);
+}
+
+void TopicManager::on_purged(GroupHandle handle, Now now) {
+    const auto found = std::ranges::find_if(
+        discarded_, [handle](const auto& entry) { return entry.second == handle; });
+    if (found == discarded_.end()) return;
+    const GroupKey key = discarded_.extract(found).key();
+    // A new writer may have opened the group again.
+    if (context_.groups.find(key) == nullptr) remove_empty(key, ServeVerdict::serve, now);
+}
+
+// The writers are freed of the daemon only by the disposal of its reader.
+void TopicManager::on_stream(const std::string& topic, Now now) {
+    std::vector<discovery::EndpointData> refused;
+    for (ServedGroup* group : std::vector(context_.groups.of_topic(topic))) {
+        if (!group->policy.skips_streams || group->state != ServedGroup::State::open) continue;
+        for (const auto& [guid, writer] : group->writers)
+            refused.push_back(writer.data);
+        discard(*group, ServeVerdict::stream, now);
+    }
+    retract_unowned(now);
+    for (const discovery::EndpointData& writer : refused)
+        ingest_.readers().attach_echoes(writer);
+}
+
 bool TopicManager::displace_idle_group(Now now) {
-    const ServedGroup* oldest = nullptr;
+    ServedGroup* oldest = nullptr;
     const auto rank = [](const ServedGroup& group) {
-        return std::pair(!group.writers.empty(), group.opened);
+        return std::tuple(!group.writers.empty(), !group.is_idle(), group.opened);
     };
     for (const auto& [key, group] : context_.groups.all()) {
-        if (group->is_idle() && group->state == ServedGroup::State::open &&
+        if ((group->is_idle() || group->is_spent()) && group->state == ServedGroup::State::open &&
             (oldest == nullptr || rank(*group) < rank(*oldest)))
             oldest = group.get();
     }
@@ -152,7 +184,12 @@ bool TopicManager::displace_idle_group(Now now) {
         displaced_.push_back(guid);
     const std::string name = writer_name(oldest->meta.key);
     const EntityId replay_writer = oldest->replay.guid.entity;
-    remove_empty(GroupKey(oldest->meta.key), ServeVerdict::no_room, now);
+    if (oldest->is_idle()) {
+        const GroupKey key = oldest->meta.key;
+        remove_empty(key, ServeVerdict::no_room, now);
+    } else {
+        discard(*oldest, ServeVerdict::no_room, now);
+    }
     replay_.writers().retract(name, replay_writer, now.mono);
     retraction_due_ = std::min(retraction_due_, after(now.mono, Timing::progress));
     return true;

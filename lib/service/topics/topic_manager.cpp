@@ -71,7 +71,7 @@ void TopicManager::open_dormant(Now now) {
     std::stable_partition(
         keys.begin(), keys.end(), [this](const GroupKey& key) { return !is_too_weak(key); });
     for (const GroupKey& key : keys) {
-        if (withhold(key, now)) continue;
+        if (discarded_.contains(key) || withhold(key, now)) continue;
         const TopicRule* rule = find_rule(context_.config.topics, key);
         GroupMeta meta = dormant_.at(key);
         if (judge_beside(context_.groups, rule, key, meta.qos) != ServeVerdict::serve) continue;
@@ -193,7 +193,7 @@ std::vector<TopicEffect> TopicManager::reload(const Config& before, Now now) {
     std::set<GroupKey> known;
     for (const auto& [key, group] : context_.groups.all())
         known.insert(key);
-    std::vector<ServedGroup*> cover_changed;
+    std::vector<std::pair<ServedGroup*, ServePolicy>> policies_before;  // of those that change
     bool is_any_withdrawn = false;
     std::vector<discovery::EndpointData> not_served;
     std::vector<GroupKey> keys(known.begin(), known.end());
@@ -211,19 +211,18 @@ std::vector<TopicEffect> TopicManager::reload(const Config& before, Now now) {
             note(key, TopicEffect::Kind::not_served);
             continue;
         }
-        if (is_crash_cover(*group) != is_crash_cover(rule, key.durability))
-            cover_changed.push_back(group);
+        if (group->policy != policy_of(rule, key.durability))
+            policies_before.emplace_back(group, group->policy);
         for (const TopicEffect::Kind change : apply_rule(*group, rule))
             note(key, change);
     }
+    for (const auto& [group, policy] : policies_before)
+        replay_.on_policy_changed(*group, policy, now);
     open_dormant(now);
     if (is_any_withdrawn) retract_unowned(now);
     for (const discovery::EndpointData& writer : not_served)
         ingest_.readers().attach_echoes(writer);
     serve_all(now);
-    for (ServedGroup* group : cover_changed) {
-        if (group->types.settled) replay_.announce(*group, now);
-    }
     replay_.retry_refused(now);
     replay_.wake_waiting();
     for (const auto& [key, group] : context_.groups.all()) {
@@ -248,7 +247,7 @@ std::vector<TopicEffect::Kind> TopicManager::apply_rule(ServedGroup& group, cons
     std::vector<Kind> changes;
     if (is_too_weak(group.meta.key)) {
         if (!is_observed(group)) changes.push_back(Kind::not_served);
-        group.rule = rule;
+        set_rule(group, rule);
         return changes;
     }
     if (is_observed(group)) changes.push_back(Kind::served);
@@ -258,7 +257,7 @@ std::vector<TopicEffect::Kind> TopicManager::apply_rule(ServedGroup& group, cons
         storage = storage_of_stored(rule, group.meta);
     const bool moves = std::exchange(group.meta.storage, storage) != storage;
     if (moves) changes.push_back(storage == StorageKind::disk ? Kind::to_disk : Kind::to_memory);
-    group.rule = rule;
+    set_rule(group, rule);
     const ResolvedContract wanted =
         resolve(group.rule, group.meta.qos.durability_service, context_.config.default_contract);
     // A pending request to the store may carry another contract.
@@ -278,6 +277,7 @@ void TopicManager::withdraw(ServedGroup& group, ServeVerdict verdict, Now now) {
     replay_.withdraw(group, now);
     types_.forget(group);
     ingest_.withdraw(group, verdict, now);
+    if (discarded_.contains(group.meta.key)) ingest_.writers().discard(group, now);
     // What a writer brought and the store could not open is not stored.
     const bool is_stored =
         group.state != ServedGroup::State::failed || group.origin == ServedGroup::Origin::store;

@@ -55,6 +55,10 @@ class TopicManager {
     void remove_unneeded(const store::EmptyGroups& empty, Now now);
     // The group was purged or replaced, so it lacks nothing.
     void on_emptied(GroupHandle handle);
+    // Stops recording a topic that is no state, and discards its samples.
+    void on_stream(const std::string& topic, Now now);
+    // The store has answered a purge of the service.
+    void on_purged(GroupHandle handle, Now now);
     // The store has a group that is not served: it has refused a removal, or a put has made it.
     void on_group_kept(const store::GroupKept& kept, Now now);
     // Disposes the endpoints, also of an earlier run, that belong to no group.
@@ -72,7 +76,9 @@ class TopicManager {
     [[nodiscard]] bool is_too_weak(const GroupKey& key) const;
     // Stops serving a group that has no samples, and removes it from the store.
     void remove_empty(const GroupKey& key, ServeVerdict verdict, Now now);
-    // Frees a place under limits.served_groups. False: every open group has had a sample.
+    // Stops serving an open group, purges it, and then removes it from the store.
+    void discard(ServedGroup& group, ServeVerdict verdict, Now now);
+    // Frees a place under limits.served_groups. False: every open group is needed.
     bool displace_idle_group(Now now);
     void admit_standby_writers(Now now);
     // Returns whether DDS Security keeps the stored group from being served.
@@ -98,6 +104,7 @@ class TopicManager {
     bool is_successor_;                      // these participants replace others of the same run
     std::map<GroupKey, GroupMeta> dormant_;  // stored, but not served
     std::set<GroupKey> withheld_;            // of these, those that withhold() has reported
+    std::map<GroupKey, GroupHandle> discarded_;  // of these, those that are being purged
     std::map<std::string, std::vector<TypeGiven>> given_types_;  // by topic
     std::vector<Guid> displaced_;  // writers that are to stand by, once their place is taken
     MonoTime absent_due_{MonoTime::max()};      // stored writers that are not back count as ended

@@ -182,6 +182,9 @@ struct WriterGone {
     // Set: the writer was deleted with autodispose, and this was its last number. Its instances
     // are disposed under the numbers that follow.
     std::optional<SequenceNumber> disposes_after{};
+    // For the event WriterRetired: the writer's node, and how it ended. Empty: not known.
+    std::string node{};
+    std::string_view end{};
 };
 using durability::WriterQos;
 // Somebody is there who sends samples of that writer: what is kept of it has no date any more.

@@ -209,6 +209,8 @@ void WriterLifecycle::retire(Group& group, const WriterGone& command, Out& out) 
                                       {"writer", to_string(command.source_writer)},
                                       {"retained", std::to_string(writer.retained)},
                                       {"delay", delay_text}});
+    if (!command.node.empty()) event.fields.emplace_back("node", command.node);
+    if (!command.end.empty()) event.fields.emplace_back("end", command.end);
     if (writer.retained > 0 && delay != infinite_duration) {
         event.fields.emplace_back("effect", cleanup_effect);
         event.fields.emplace_back("cure", cleanup_cure);

@@ -90,7 +90,7 @@ TEST_CASE("two confined robots with a daemon each keep their own maps: requested
 void change_of_release(const Words& earlier, const Words& later) {
     for_each_vendor([&](Site& site, Vendor vendor) {
         const std::string graph = "ros_discovery_info";
-        site.robot.start_daemon();
+        site.robot.start_daemon("", "compatibility: {ros_node_names: plain}\n");
         Node visitor(site.robot, vendor, "visitor", earlier);
         visitor.await_value(graph, "durabilityd");
         visitor.end(Fate::ended);

@@ -36,11 +36,11 @@ Words Host::entry() const {
     return words;
 }
 
-std::unique_ptr<test::Process> Host::launch(const Words& command) const {
+std::unique_ptr<test::Process> Host::launch(const Words& command, pid_t process_group) const {
     Words words = entry();
     words.insert(words.end(), command.begin(), command.end());
     return std::make_unique<test::Process>(
-        test::Launch{words.front(), {words.begin() + 1, words.end()}, {}});
+        test::Launch{words.front(), {words.begin() + 1, words.end()}, {}, process_group});
 }
 
 void Host::shell(const std::string& script) const {
@@ -62,6 +62,25 @@ void Host::connect_to(const Host& other) const {
         await([&] { return host->network_.ip({"link"}).find("state UP") != std::string::npos; },
               "the link comes up");
     }
+}
+
+void Host::contain(const Host& container) const {
+    const std::string port = fmt::format("veth{}", container.number_);
+    connect(network_, port, container.network_, "eth0");
+    shell(
+        fmt::format("ip link show docker0 || ip link add docker0 type bridge;"
+                    "ip address replace 172.17.0.1/16 dev docker0; ip link set docker0 up;"
+                    "ip link set {} master docker0 up",
+                    port));
+    container.shell(
+        fmt::format("ip address add 172.17.0.{}/16 dev eth0; ip link set eth0 up;"
+                    "ip route add default via 172.17.0.1",
+                    container.number_));
+    const auto is_up = [](const Network& network, const std::string& device) {
+        return network.ip({"link", "show", device}).find("state UP") != std::string::npos;
+    };
+    await([&] { return is_up(container.network_, "eth0") && is_up(network_, "docker0"); },
+          "the bridge comes up");
 }
 
 void Host::renumber(int number) {

@@ -13,13 +13,16 @@ class Host {
 
     // Joins two hosts by a cable. As on a stock system, the loopbacks have no multicast.
     void connect_to(const Host& other) const;
+    // Makes the other host a container on this one's bridge, as Docker does by default.
+    void contain(const Host& container) const;
     // Gives the cable's end another address, and the host another name, as a new container has.
     void renumber(int number);
     // Silently drops the UDP datagrams that arrive by the cable.
     void drop_incoming() const;
     void accept_incoming() const;
 
-    [[nodiscard]] std::unique_ptr<test::Process> launch(const Words& command) const;
+    [[nodiscard]] std::unique_ptr<test::Process> launch(const Words& command,
+                                                        pid_t process_group = 0) const;
 
     // `rules` precede the packaged rules; `more` is other sections of the configuration.
     void start_daemon(std::string_view rules = "", std::string_view more = "");

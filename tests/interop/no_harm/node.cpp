@@ -9,15 +9,21 @@
 
 #include <algorithm>
 
+#include <unistd.h>
+
 namespace durability::interop::no_harm {
 
-Node::Node(const Host& host, Vendor vendor, const std::string& node_name, const Words& options)
+Node::Node(const Host& host,
+           Vendor vendor,
+           const std::string& node_name,
+           const Words& options,
+           const Node* sibling)
     : label_(fmt::format("{} ({})", node_name, name(vendor))) {
     Words command{test::program_path(fmt::format("ros_node_{}", name(vendor))),
                   node_name,
                   fmt::format("lease={}", node_lease.count())};
     command.insert(command.end(), options.begin(), options.end());
-    process_ = host.launch(command);
+    process_ = host.launch(command, sibling == nullptr ? 0 : ::getpgid(sibling->process_->pid()));
     if (!process_->wait_line("READY", longest_wait))
         throw std::runtime_error(label_ + " does not start:\n" + process_->output());
 }

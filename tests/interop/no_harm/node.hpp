@@ -10,7 +10,12 @@ inline constexpr std::chrono::milliseconds node_lease{4000};
 
 class Node {
   public:
-    Node(const Host& host, Vendor vendor, const std::string& node_name, const Words& options = {});
+    // The node is in the process group of `sibling`, as in one launch. Null: in one of its own.
+    Node(const Host& host,
+         Vendor vendor,
+         const std::string& node_name,
+         const Words& options = {},
+         const Node* sibling = nullptr);
 
     // Both return the endpoint's GUID.
     std::string advertise(const std::string& topic, const std::string& qos = "");

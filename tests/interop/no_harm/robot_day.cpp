@@ -103,11 +103,16 @@ class Day {
         }
     }
 
+    // The packaged rules serve other hosts only the map.
+    [[nodiscard]] bool may_be_served(const Listener& listener, const Role& talker) const {
+        return hears(listener, talker) && (listener.role.on_robot || talker.topic == "/map");
+    }
+
     // To the daemon, a reader that it discovers after a crash is a late reader.
     void await_discovery_of_listeners(const Role& talker) {
         if (!talker.on_robot || !site_.robot.world().has_daemon()) return;
         for (const Listener& listener : listeners_) {
-            if (listener.is_latched && hears(listener, talker))
+            if (listener.is_latched && may_be_served(listener, talker))
                 site_.robot.await_output({"readers", talker.topic, "--json"}, listener.reader);
         }
     }
@@ -152,7 +157,7 @@ class Day {
         }
         // A publisher that crashes later has delivered its last value itself.
         for (const auto& [talker, value] : crashed_) {
-            if (hears(listener, talker)) listener.allowed_extras.push_back(value);
+            if (may_be_served(listener, talker)) listener.allowed_extras.push_back(value);
         }
     }
 

@@ -72,6 +72,7 @@ std::string guid_text(const Gid& gid) {
 Words values_of(const std::string& topic, const Message& message, std::size_t gid_size) {
     try {
         if (topic == graph_topic) return decode_node_names(message, gid_size);
+        if (topic == "/diagnostics") return decode_diagnostics(message);
         return has_transforms(topic) ? decode_transforms(message) : Words{decode_string(message)};
     } catch (const std::out_of_range&) {
         return {"MALFORMED"};
@@ -129,6 +130,7 @@ class Node {
         settings.topic = topic == graph_topic ? topic : "rt" + topic;
         settings.type = "std_msgs::msg::dds_::String_";
         if (has_transforms(topic)) settings.type = "tf2_msgs::msg::dds_::TFMessage_";
+        if (topic == "/diagnostics") settings.type = "diagnostic_msgs::msg::dds_::DiagnosticArray_";
         if (topic == graph_topic)
             settings.type = "rmw_dds_common::msg::dds_::ParticipantEntitiesInfo_";
         if (is_iron_) {

@@ -122,6 +122,23 @@ std::vector<std::string> decode_transforms(const Message& message) {
     return transforms;
 }
 
+std::vector<std::string> decode_diagnostics(const Message& message) {
+    Decoder in(message);
+    in.take(8);  // the stamp
+    in.text();   // the frame
+    std::vector<std::string> statuses;
+    for (std::size_t left = in.count(); left > 0; --left) {
+        const int level = in.number<std::uint8_t>();
+        in.text();  // the name
+        statuses.push_back(fmt::format("{} {}", level, in.text()));
+        in.text();  // the hardware id
+        for (std::size_t texts = 2 * in.count(); texts > 0; --texts)
+            in.text();
+    }
+    in.finish();
+    return statuses;
+}
+
 Message encode_graph(const Gid& participant,
                      const std::vector<NodeEntities>& nodes,
                      std::size_t gid_size) {

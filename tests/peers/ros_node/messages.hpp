@@ -13,6 +13,9 @@ std::string decode_string(const Message& message);
 Message encode_transforms(const std::vector<std::string>& transforms);
 std::vector<std::string> decode_transforms(const Message& message);
 
+// diagnostic_msgs/DiagnosticArray. Each status is given as "LEVEL MESSAGE".
+std::vector<std::string> decode_diagnostics(const Message& message);
+
 struct NodeEntities {
     std::string name;
     std::vector<Gid> readers;

@@ -18,7 +18,8 @@ std::vector<Endpoint> of_node(std::vector<Endpoint> endpoints, std::size_t node)
 // that draw random numbers, because their order of evaluation is unspecified.
 class DayGenerator {
   public:
-    explicit DayGenerator(std::uint64_t seed) : random_(seed) {}
+    DayGenerator(std::uint64_t seed, bool has_launches)
+        : random_(seed), has_launches_(has_launches) {}
 
     Plan generate() && {
         choose_setting();
@@ -26,8 +27,12 @@ class DayGenerator {
         start_publisher();
         for (std::size_t left = 6 + below(8); left > 0; --left) {
             pause();
-            episode();
-            while (running_.size() > most_running)
+            if (has_launches_ && percent(30)) {
+                launch_episode();
+            } else {
+                episode();
+            }
+            while (running_.size() > (has_launches_ ? most_running + 2 : most_running))
                 end(pick(running_), Action::exit);
         }
         finish();
@@ -70,6 +75,7 @@ class DayGenerator {
                                                  "/robot_description",
                                                  "/tf_static",
                                                  "/r1/tf_static"}));
+        plan_.has_bridge = has_launches_ && percent(40);
     }
 
     void episode() {
@@ -231,9 +237,89 @@ class DayGenerator {
         plan_.steps.push_back({daemon_returns_, Action::start_daemon, host});
     }
 
+    // --- episodes with launches
+
+    void launch_episode() {
+        if (running_launch() == 0 || percent(20)) start_launch();
+        pause();
+        const std::vector<std::size_t> nodes = nodes_of(running_launch());
+        if (percent(50)) return stop_untidily(nodes);
+        const std::size_t node = pick(nodes);
+        end(node, Action::crash);
+        pause();
+        if (percent(30)) return start_again(node);
+        subscribe(start("viewer", plan_.nodes[node].placement), pick(topics_), true);
+        if (percent(70)) plan_.wait(4s);
+    }
+
+    void start_launch() {
+        const std::uint32_t launch = ++last_launch_;
+        const Placement where = placement();
+        for (std::size_t left = 2 + below(3); left > 0; --left) {
+            // Only a name tells the daemon which container has respawned a node.
+            const std::string name =
+                fmt::format("node{}_{}", left, where.is_in_container ? launch : 0);
+            const std::size_t node = running_.emplace_back(
+                start_process({name, pick(both_vendors), where, release_, launch}));
+            if (percent(25)) subscribe(node, pick(topics_), true);
+            if (left == 1 || percent(50)) publish(plan_.advertise(node, pick(topics_)));
+            if (percent(50)) short_pause();
+            if (!where.is_in_container && percent(10)) plan_.wait(6s);
+        }
+    }
+
+    // A closed terminal, or a segfault at exit. The next launch may start its subscriber first.
+    void stop_untidily(const std::vector<std::size_t>& nodes) {
+        const bool is_hangup = percent(60);
+        for (const std::size_t node : nodes) {
+            end(node, is_hangup || percent(50) ? Action::crash : Action::exit);
+            if (!is_hangup) short_pause();
+        }
+        plan_.wait(up_to(pick(std::array{50ms, 2000ms, 12000ms, 25000ms})));
+        const std::uint32_t launch = ++last_launch_;
+        const Placement where = plan_.nodes[nodes.front()].placement;
+        const std::string name = fmt::format("listener_{}", where.is_in_container ? launch : 0);
+        const std::size_t listener = running_.emplace_back(
+            start_process({name, pick(both_vendors), where, release_, launch}));
+        for (const std::string& topic : topics_)
+            subscribe(listener, topic, true);
+        if (percent(40)) return;
+        plan_.wait(1s);
+        for (const std::size_t node : nodes) {
+            if (percent(80)) start_again(node, launch);
+        }
+    }
+
+    // 0: there is none.
+    [[nodiscard]] std::uint32_t running_launch() const {
+        std::uint32_t launch = 0;
+        for (const std::size_t node : running_)
+            launch = std::max(launch, plan_.nodes[node].launch);
+        return launch;
+    }
+    [[nodiscard]] std::vector<std::size_t> nodes_of(std::uint32_t launch) const {
+        std::vector<std::size_t> nodes = running_;
+        std::erase_if(nodes, [&](std::size_t node) { return plan_.nodes[node].launch != launch; });
+        return nodes;
+    }
+
+    // A container hides its process groups, so only time tells what is started separately.
+    std::size_t start_process(const RosNodeChoice& node) {
+        for (const Step& step : plan_.steps) {
+            if (step.action != Action::start || node.is_tool()) continue;
+            const RosNodeChoice& other = plan_.nodes[step.subject];
+            const bool is_apart = node.launch == 0 || node.launch != other.launch;
+            if (is_apart && !other.is_tool() &&
+                (node.placement.is_in_container || other.placement.is_in_container))
+                plan_.length = std::max(plan_.length, step.at + 4500ms);
+        }
+        return plan_.start(node);
+    }
+
     // --- parts of episodes
 
     Placement placement() {
+        if (plan_.has_bridge && percent(45)) return {.is_in_container = true};
         const std::size_t host = percent(remote_percent_) ? 1 : 0;
         // Some processes are started from a shell that lacks the host's setting.
         return {host, percent(8) ? Confinement::none : confinement_[host]};
@@ -247,11 +333,15 @@ class DayGenerator {
     }
 
     std::size_t start(const std::string& name, const Placement& where) {
-        return running_.emplace_back(plan_.start({name, pick(both_vendors), where, release_}));
+        return running_.emplace_back(start_process({name, pick(both_vendors), where, release_}));
     }
 
-    void start_again(std::size_t ended) {
-        const std::size_t node = running_.emplace_back(plan_.start(plan_.nodes[ended]));
+    // `launch`: 0 for a respawn in the node's own one, if that still runs.
+    void start_again(std::size_t ended, std::uint32_t launch = 0) {
+        RosNodeChoice choice = plan_.nodes[ended];
+        if (launch != 0 || (choice.placement.is_in_container && nodes_of(choice.launch).empty()))
+            choice.launch = launch;
+        const std::size_t node = running_.emplace_back(start_process(choice));
         for (const Endpoint& old : of_node(plan_.subscribers, ended))
             plan_.subscribe(node, old.topic, old.qos);
         for (const Endpoint& old : of_node(plan_.publishers, ended)) {
@@ -303,6 +393,8 @@ class DayGenerator {
     }
 
     std::mt19937_64 random_;
+    bool has_launches_;
+    std::uint32_t last_launch_{0};
     Plan plan_;
     bool has_crashes_{false};
     std::size_t remote_percent_{0};  // the share of nodes on host 1
@@ -317,7 +409,11 @@ class DayGenerator {
 }  // namespace
 
 Plan generate_day(std::uint64_t seed) {
-    return DayGenerator(seed).generate();
+    return DayGenerator(seed, false).generate();
+}
+
+Plan generate_day_with_launches(std::uint64_t seed) {
+    return DayGenerator(seed, true).generate();
 }
 
 }  // namespace durability::test::days

@@ -8,5 +8,7 @@
 namespace durability::test::days {
 
 [[nodiscard]] Plan generate_day(std::uint64_t seed);
+// Also has launches, untidy stops and containers.
+[[nodiscard]] Plan generate_day_with_launches(std::uint64_t seed);
 
 }  // namespace durability::test::days

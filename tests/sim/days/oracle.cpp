@@ -1,5 +1,7 @@
 #include "sim/days/oracle.hpp"
 
+#include "sim/days/launches.hpp"
+
 #include <algorithm>
 #include <optional>
 #include <span>
@@ -11,6 +13,8 @@ namespace {
 constexpr Duration time_to_record = 200ms;
 // A sent message reaches the application on the same host within this time.
 constexpr Duration time_in_flight = 2ms;
+// A sample that the daemon has decided on is sent within this time.
+constexpr Duration time_to_send = 50ms;
 // A daemon that starts has heard every participant's periodic announcement after this time.
 constexpr Duration time_to_rediscover = 4s;
 // A late subscriber gets a due value within this time, which includes any packaged `hold`.
@@ -46,6 +50,20 @@ bool is_latched_node(const EndpointLife& endpoint) {
     return endpoint.qos.is_latched && !endpoint.node.is_tool();
 }
 
+// The packaged rules cannot tell any other topic from a command.
+bool is_descriptive(const std::string& topic) {
+    return topic == "/map" || topic == "/robot_description" || has_frames(topic);
+}
+
+// No limit excuses a stale command.
+void refuse_excuses_for_commands(const Plan& plan, std::vector<Finding>& findings) {
+    for (Finding& finding : findings) {
+        if (is_descriptive(plan.subscribers[finding.subscriber].topic)) continue;
+        if (finding.fault == Fault::unseen_newer) finding.fault = Fault::outdated;
+        if (finding.fault == Fault::unseen_end) finding.fault = Fault::stale_end;
+    }
+}
+
 // The rules of crash cover or of kept topics, applied to one day.
 class DayRules {
   public:
@@ -55,6 +73,7 @@ class DayRules {
              std::set<std::string> unverified_orders = {})
         : plan_(plan),
           timeline_(timeline),
+          launches_(plan, timeline),
           is_kept_(rules == Rules::keep),
           unverified_orders_(std::move(unverified_orders)) {}
 
@@ -76,13 +95,13 @@ class DayRules {
                                             : Fault::not_covered;
         }
         if (publisher.node.is_tool()) return Fault::of_tool;
+        if (!is_descriptive(subscriber.topic) && extra.daemon != subscriber.node.placement.host)
+            return Fault::to_other_host;
         if (is_follow_up(subscriber, publisher, received, index)) {
             const auto order = check_order(subscriber, publisher, received.first(index + 1), index);
             return order == Fault::outdated ? Fault::outdated : Fault::followed_up;
         }
-        if (!publisher.crashed || extra.at < publisher.life.to) return Fault::without_crash;
-        if (!publisher.qos.is_latched || !plan_.has_daemon[publisher.node.placement.host])
-            return Fault::not_covered;
+        if (const auto fault = check_cover(publisher, extra.at)) return fault;
         if (publisher.messages.end() - std::ranges::find(publisher.messages, value) >
             publisher.qos.depth)
             return Fault::not_last;
@@ -132,7 +151,7 @@ class DayRules {
         const std::size_t last = publisher.messages.back();
         if (published(last) + time_to_record > publisher.life.to) return {};
         if (!daemon_watched(publisher, wait.to)) return {};
-        if (is_kept_ && is_left_in_doubt(subscriber)) return {};
+        if (is_kept_ ? is_left_in_doubt(subscriber) : !is_covered(publisher, wait)) return {};
 
         std::vector<RosMessage> parts = split_by_frame(plan_.messages[last].content);
         for (const EndpointLife& other : timeline_.publishers) {
@@ -145,6 +164,43 @@ class DayRules {
     }
 
   private:
+    // Whether the daemon may stand in for the publisher at that time.
+    [[nodiscard]] std::optional<Fault> check_cover(const EndpointLife& publisher,
+                                                   Duration time) const {
+        if (!publisher.crashed || time < publisher.life.to) return Fault::without_crash;
+        if (!publisher.qos.is_latched || !plan_.has_daemon[publisher.node.placement.host])
+            return Fault::not_covered;
+        if (launches_.has_ended(publisher.process, time - time_to_send))
+            return Fault::of_ended_launch;
+        const auto is_seen_back = [&](const EndpointLife& other) {
+            const Duration seen = other.life.from + time_to_record;
+            return is_return(publisher, other) && other.qos.is_latched &&
+                   other.node.placement == publisher.node.placement &&
+                   other.node_started > publisher.life.to &&
+                   seen <= std::min(time, other.life.to) && daemon_watched(other, seen);
+        };
+        if (std::ranges::any_of(timeline_.publishers, is_seen_back)) return Fault::node_is_back;
+        return std::nullopt;
+    }
+
+    [[nodiscard]] static bool is_return(const EndpointLife& ended, const EndpointLife& other) {
+        return other.topic == ended.topic && other.node.name == ended.node.name &&
+               other.node.placement.host == ended.node.placement.host &&
+               other.life.from >= ended.life.to - time_to_record && &other != &ended;
+    }
+
+    // Whether the daemon must stand in for the crashed publisher throughout `wait`.
+    [[nodiscard]] bool is_covered(const EndpointLife& publisher, const Period& wait) const {
+        // A container that has gone reports no closed port.
+        if (publisher.node.placement.is_in_container && launches_.is_alone(publisher.process) &&
+            wait.from < publisher.life.to + default_lease(publisher.node.vendor))
+            return false;
+        return launches_.lasts(publisher.process, wait) &&
+               std::ranges::none_of(timeline_.publishers, [&](const EndpointLife& other) {
+                   return is_return(publisher, other) && other.life.from <= wait.to;
+               });
+    }
+
     [[nodiscard]] Duration published(std::size_t message) const {
         return message < timeline_.published.size() ? timeline_.published[message] : never;
     }
@@ -181,6 +237,7 @@ class DayRules {
                                              const EndpointLife& publisher) {
         const Placement& here = subscriber.node.placement;
         const Placement& there = publisher.node.placement;
+        if (here.is_in_container || there.is_in_container) return here == there;
         return here.host == there.host ||
                (here.confinement == Confinement::none && there.confinement == Confinement::none);
     }
@@ -201,6 +258,14 @@ class DayRules {
                 return down.contains({subscriber.life.from, subscriber.life.from}) &&
                        publisher.life.to < down.to + time_to_rediscover;
             });
+    }
+
+    // The daemon waits 30 ms for the multicast of a confined Fast DDS process before it probes.
+    [[nodiscard]] static bool ended_before_probe(const EndpointLife& subscriber,
+                                                 const EndpointLife& publisher) {
+        return subscriber.node.placement.confinement != Confinement::none &&
+               Period{subscriber.node_started, subscriber.node_started + 31ms}.contains(
+                   {publisher.life.to, publisher.life.to});
     }
 
     // Whether the daemon of `host` could know of the message before its own reached a subscriber.
@@ -265,7 +330,8 @@ class DayRules {
             // The publisher's own copy can still be on its way when the daemon's copy arrives.
             if (message.value == extra.value && (other < index || !received[other].daemon)) {
                 if (!is_kept_ && !is_cut_off(subscriber, publisher, {written, written}) &&
-                    !met_unobserved(subscriber, publisher))
+                    !met_unobserved(subscriber, publisher) &&
+                    !ended_before_probe(subscriber, publisher))
                     return Fault::duplicate;
                 fault = Fault::resent;
             }
@@ -307,7 +373,8 @@ class DayRules {
                                    const Period& wait) const {
         const Period later{published(part.value) - time_to_record, wait.to};
         const bool is_local = other.node.placement.host == crashed.node.placement.host;
-        const bool is_recorded = is_local && is_latched_node(other) &&
+        const bool may_seem_alive = other.crashed && other.node.placement.is_in_container;
+        const bool is_recorded = is_local && is_latched_node(other) && !may_seem_alive &&
                                  daemon_watched(other, wait.to) &&
                                  other.life.from + time_to_record <= other.life.to;
         // Any other publisher may have written for as long as it appeared to be alive.
@@ -345,6 +412,7 @@ class DayRules {
 
     const Plan& plan_;
     const Timeline& timeline_;
+    Launches launches_;
     bool is_kept_;
     std::set<std::string> unverified_orders_;
 };
@@ -393,6 +461,7 @@ std::vector<Finding> judge(const Plan& plan, const Trace& without, const Trace& 
                 findings.push_back({*fault, subscriber, received[index].message});
         }
     }
+    if (rules == Rules::crash_cover) refuse_excuses_for_commands(plan, findings);
     for (const DueValue& due : due_values(plan, timeline, rules)) {
         const bool arrived =
             std::ranges::any_of(with.received[due.subscriber], [&](const Reception& one) {

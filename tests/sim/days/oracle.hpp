@@ -26,6 +26,9 @@ enum class Fault : std::uint8_t {
     bridged,        // H3: the subscriber could not have discovered the publisher
     of_tool,        // a command-line tool published it
     without_crash,  // its publisher is alive, or exited cleanly
+    of_ended_launch,
+    node_is_back,   // with its publisher
+    to_other_host,  // on a topic that may be a command
     not_covered,    // its publisher was volatile, or had no daemon on its host
     not_last,       // its publisher had evicted it
     duplicate,

@@ -54,6 +54,7 @@ struct Step {
 struct Plan {
     std::array<bool, host_count> has_daemon{true, false};
     Duration link_delay{500us};
+    bool has_bridge{false};            // on host 0, for containers
     std::vector<RosNodeChoice> nodes;  // one for each process: a respawned node has a new entry
     std::vector<Endpoint> publishers;
     std::vector<Endpoint> subscribers;

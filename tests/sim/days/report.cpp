@@ -19,11 +19,13 @@ std::string node_text(const Plan& plan, std::size_t node) {
 
 std::string setting_text(const RosNodeChoice& node) {
     constexpr std::array confinements{"", ", localhost only", ", range LOCALHOST"};
-    return fmt::format("host {}, {}, {}{}",
+    return fmt::format("host {}, {}, {}{}{}{}",
                        node.placement.host,
                        discovery::vendor_name(node.vendor),
                        node.release == RosRelease::humble ? "Humble" : "Iron",
-                       confinements.at(static_cast<std::size_t>(node.placement.confinement)));
+                       confinements.at(static_cast<std::size_t>(node.placement.confinement)),
+                       node.placement.is_in_container ? ", container" : "",
+                       node.launch == 0 ? "" : fmt::format(", launch {}", node.launch));
 }
 
 std::string endpoint_text(const Plan& plan, const Endpoint& endpoint, std::string_view verb) {
@@ -105,6 +107,12 @@ std::string_view fault_name(Fault fault) {
             return "of_tool";
         case Fault::without_crash:
             return "without_crash";
+        case Fault::of_ended_launch:
+            return "of_ended_launch";
+        case Fault::node_is_back:
+            return "node_is_back";
+        case Fault::to_other_host:
+            return "to_other_host";
         case Fault::not_covered:
             return "not_covered";
         case Fault::not_last:

@@ -105,7 +105,7 @@ RosProcess::RosProcess(World& world, const RosNodeChoice& choice)
     : world_(world),
       release_(choice.release),
       node_{"/", choice.name},
-      application_(world.start_application(choice.vendor, choice.placement)),
+      application_(world.start_application(choice.vendor, choice.placement, choice.launch)),
       graph_writer_(world.create_writer(application_, graph_endpoint(1, release_))),
       graph_reader_(world.create_reader(application_, graph_endpoint(0, release_))) {
     publish_graph({node_});

@@ -45,6 +45,7 @@ struct RosNodeChoice {
     VendorId vendor{vendor::eprosima};
     Placement placement{};
     RosRelease release{RosRelease::iron};
+    std::uint32_t launch{0};  // see World::start_application()
     [[nodiscard]] bool is_tool() const { return name.starts_with("_ros2cli_"); }
 };
 

@@ -1,5 +1,6 @@
 #include "sim/days/situations.hpp"
 
+#include "sim/days/launches.hpp"
 #include "sim/days/oracle.hpp"
 
 #include <algorithm>
@@ -24,6 +25,8 @@ Situations due_situations(const Plan& plan, const Timeline& timeline) {
             {"value due on tf_static", is_due([](Life to) { return has_frames(to.topic); })},
             {"value due on robot_description",
              is_due([](Life to) { return to.topic == "/robot_description"; })},
+            {"value due in a container",
+             is_due([](Life to) { return to.node.placement.is_in_container; })},
             {"value due to a confined node",
              is_due([](Life to) { return to.node.placement.confinement != Confinement::none; })}};
 }
@@ -83,6 +86,30 @@ Situations ending_situations(const Timeline& timeline) {
              })}};
 }
 
+// A crashed publisher of a launch, and a late subscriber beside it.
+Situations launch_situations(const Plan& plan, const Timeline& timeline) {
+    const Launches launches(plan, timeline);
+    Situations found{{"late subscriber while the launch runs", false},
+                     {"late subscriber after an untidy stop", false},
+                     {"late subscriber after an untidy stop in a container", false}};
+    for (const EndpointLife& ended : timeline.publishers) {
+        if (!ended.crashed || ended.messages.empty() || launches.is_alone(ended.process)) continue;
+        for (const EndpointLife& late : timeline.subscribers) {
+            if (late.topic != ended.topic || !late.qos.is_latched ||
+                late.life.from <= ended.life.to || late.node.placement != ended.node.placement)
+                continue;
+            if (!launches.has_ended(ended.process, late.life.from)) {
+                found["late subscriber while the launch runs"] = true;
+            } else if (ended.node.placement.is_in_container) {
+                found["late subscriber after an untidy stop in a container"] = true;
+            } else {
+                found["late subscriber after an untidy stop"] = true;
+            }
+        }
+    }
+    return found;
+}
+
 }  // namespace
 
 Situations situations_of(const Plan& plan, const Trace& without) {
@@ -117,6 +144,7 @@ Situations situations_of(const Plan& plan, const Trace& without) {
         {"link down for longer than a lease", std::ranges::any_of(timeline.link_down, is_long)}};
     all.merge(due_situations(plan, timeline));
     all.merge(ending_situations(timeline));
+    all.merge(launch_situations(plan, timeline));
     return all;
 }
 

@@ -23,7 +23,9 @@ std::vector<EndpointLife> lives_of(const std::vector<Endpoint>& endpoints,
                          qos,
                          life,
                          time_of(steps, Action::start, node),
-                         crash != never});
+                         crash != never,
+                         {},
+                         node});
     }
     return lives;
 }
@@ -36,6 +38,11 @@ Timeline::Timeline(const Plan& plan, const std::vector<Step>& steps)
       published(plan.messages.size(), never) {
     for (std::size_t host = 0; host < host_count; ++host) {
         if (!plan.has_daemon[host]) daemon_down[host].push_back({0s, never});
+    }
+    for (std::size_t node = 0; node < plan.nodes.size(); ++node) {
+        const Duration end =
+            std::min(time_of(steps, Action::crash, node), time_of(steps, Action::exit, node));
+        processes.push_back({time_of(steps, Action::start, node), end});
     }
     for (const auto& [at, action, subject] : steps) {
         switch (action) {

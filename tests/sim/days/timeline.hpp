@@ -36,6 +36,7 @@ struct EndpointLife {
     Duration node_started{};
     bool crashed{false};                  // at life.to
     std::vector<std::size_t> messages{};  // that it published, in order
+    std::size_t process{0};               // an index of Plan::nodes
 };
 
 struct Timeline {
@@ -43,6 +44,7 @@ struct Timeline {
 
     std::vector<EndpointLife> publishers;
     std::vector<EndpointLife> subscribers;
+    std::vector<Period> processes;    // by node
     std::vector<Duration> published;  // by message; `never` if a tool gave up waiting
     std::vector<Period> link_down;
     std::array<std::vector<Period>, host_count> daemon_down;  // all day on a host without a daemon

@@ -46,6 +46,7 @@ enum class Takes : std::uint32_t {
     bag = 1U << 26U,             // --bag DIR
     force = 1U << 27U,           // --force
     show_protected = 1U << 28U,  // --show-protected
+    until_launch_ends = 1U << 29U,  // --until-launch-ends
 };
 [[nodiscard]] constexpr Takes operator|(Takes a, Takes b) {
     return static_cast<Takes>(static_cast<std::uint32_t>(a) | static_cast<std::uint32_t>(b));
@@ -88,6 +89,7 @@ struct Arguments {
     bool prometheus{false};
     bool utc{false};
     bool until_reboot{false};
+    bool until_launch_ends{false};
     bool full_length{false};
     bool help{false};
     bool version{false};

@@ -179,7 +179,7 @@ constexpr std::array all_commands{
             "Make a latched topic survive its node and a reboot.",
             1,
             1,
-            Takes::socket | Takes::until_reboot,
+            Takes::socket | Takes::until_reboot | Takes::until_launch_ends,
             run_keep},
     Command{"Control",
             "forget",
@@ -291,6 +291,9 @@ constexpr std::array named_options{
     NamedOption{"until-reboot",
                 Takes::until_reboot,
                 "--until-reboot    in memory: the topic survives its node, not a reboot"},
+    NamedOption{"until-launch-ends",
+                Takes::until_launch_ends,
+                "--until-launch-ends  the topic survives its node while the node's launch runs"},
     NamedOption{"full-length",
                 Takes::full_length,
                 "--full-length     long arrays and texts whole, not their beginning (-f)"},
@@ -333,6 +336,7 @@ po::options_description described() {
         ("wide", po::bool_switch(), "")
         ("utc", po::bool_switch(), "")
         ("until-reboot", po::bool_switch(), "")
+        ("until-launch-ends", po::bool_switch(), "")
         ("listen", po::value<std::string>(), "")
         ("full-length,f", po::bool_switch(), "")
         ("domain,d", po::value<std::uint32_t>(), "")
@@ -461,6 +465,9 @@ Result<Arguments> collect(const po::variables_map& map) {
     arguments.wide = map["wide"].as<bool>();
     arguments.utc = map["utc"].as<bool>();
     arguments.until_reboot = map["until-reboot"].as<bool>();
+    arguments.until_launch_ends = map["until-launch-ends"].as<bool>();
+    if (arguments.until_reboot && arguments.until_launch_ends)
+        return usage("give either --until-reboot or --until-launch-ends");
     arguments.full_length = map["full-length"].as<bool>();
     arguments.socket = text_of(map, "socket");
     arguments.state_dir = text_of(map, "state-dir");

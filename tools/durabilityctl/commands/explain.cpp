@@ -42,6 +42,13 @@ std::string type_text(const GroupExplanation& group) {
     return "no writer describes it";
 }
 
+std::string ended_text(const WriterStatus& writer) {
+    const std::string text =
+        people_name(writer.owner, to_string(writer.guid)) + " " + describe_end(writer.owner);
+    if (!writer.withheld.empty()) return text + "; withheld: " + printable(writer.withheld);
+    return writer.is_served ? text + "; the daemon stands in for it" : text;
+}
+
 std::string group_text(std::size_t number, const GroupExplanation& group) {
     const TopicStatus& topic = group.topic;
     std::string text = fmt::format("  {}  {}: {}, type {}{}, {}\n",
@@ -64,7 +71,14 @@ std::string group_text(std::size_t number, const GroupExplanation& group) {
             topic.keyed ? "Instances are told apart by: " + group.key : "It has no key";
         text += line(fmt::format("Type: {}. {}", type_text(group), key));
     }
-    if (topic.crash_cover) text += line("Crash cover: served only after a crash of its publisher");
+    if (topic.until_launch_ends) {
+        text += line("Served after any end of its publisher, until the launch ends");
+    } else if (topic.crash_cover) {
+        text += line("Crash cover: served only after a crash of its publisher");
+    }
+    if (topic.local_readers) text += line("Only readers on this host are served");
+    for (const WriterStatus& writer : group.ended_writers)
+        text += line(ended_text(writer));
     if (topic.resent > 0)
         text += line(counted(topic.resent, "sample") + " resent, possibly as duplicates");
     text += line(is_withheld(topic) ? "Withheld: " + topic.reason : topic.reason);
@@ -77,7 +91,11 @@ std::string endpoint_text(const EndpointExplanation& endpoint) {
     const std::string name = people_name(owner, guid);
     std::string text = "  " + name;
     if (!owner.host.empty()) text += " on " + printable(owner.host);
-    if (owner.silence.count() >= 0) text += ", last heard " + last_heard(owner);
+    if (!owner.end.empty()) {
+        text += ", " + describe_end(owner);
+    } else if (owner.silence.count() >= 0) {
+        text += ", last heard " + last_heard(owner);
+    }
     return text + fmt::format("\n    {}, {}, {}, type {}{}\n{}",
                               printable(endpoint.vendor),
                               durability::name(endpoint.durability),

@@ -31,30 +31,50 @@ RuleForTopic general_rule(const std::vector<RuleForTopic>& rules) {
     return rules.empty() || rules.back().is_partial ? RuleForTopic{} : rules.back();
 }
 
+bool is_packaged(const RuleForTopic& rule) {
+    return rule.where.find("/zz-ros2.yaml:") != std::string::npos;
+}
+
 // Whether the operator wrote a rule for this topic alone, which `keep` must not override. Crash
 // cover and the packaged exclusions are defaults, also where they have a topic's exact name.
 bool is_operators_choice(const RuleForTopic& rule) {
-    return rule.is_exact && !rule.crash_cover &&
-           rule.where.find("/zz-ros2.yaml:") == std::string::npos;
+    return rule.is_exact && !rule.crash_cover && !is_packaged(rule);
 }
 
-// The rules that decide for the topic now, with another storage.
+StorageKind storage_of(const Arguments& arguments) {
+    return arguments.until_reboot || arguments.until_launch_ends ? StorageKind::memory
+                                                                 : StorageKind::disk;
+}
+
+// Whether the rule serves its topic for as long as the arguments ask.
+bool lasts_as_asked(const RuleForTopic& rule, const Arguments& arguments) {
+    return arguments.until_launch_ends ? rule.until_launch_ends : !rule.crash_cover;
+}
+
+// The rules that decide for the topic now, with another storage and duration.
 std::string rule_text(const TopicSelector& topic,
-                      bool until_reboot,
+                      const Arguments& arguments,
                       std::vector<RuleForTopic> rules) {
+    std::string command = arguments.until_reboot ? "keep --until-reboot" : "keep";
+    if (arguments.until_launch_ends) command += " --until-launch-ends";
     std::string text = fmt::format("# Made by `{}`; `{}` takes it away.\ntopics:\n",
-                                   topic.command(until_reboot ? "keep --until-reboot" : "keep"),
+                                   topic.command(command),
                                    topic.command("forget"));
     if (general_rule(rules).where.empty()) rules.emplace_back();
     for (const RuleForTopic& rule : rules) {
+        // The packaged rules for single types only choose the readers, and a kept topic has all.
+        if (rule.is_partial && is_packaged(rule) && !arguments.until_launch_ends) continue;
         text += fmt::format(
             "  - topic: {}\n"
             "    serve: transient_local\n"
             "    storage: {}\n"
             "{}",
             topic.yaml(),
-            until_reboot ? "memory" : "disk",
+            name(storage_of(arguments)),
             rule.options);
+        if (!arguments.until_launch_ends) continue;
+        text += "    until: launch_end\n";
+        if (rule.crash_cover && rule.local_readers) text += "    readers: local\n";
     }
     return text;
 }
@@ -238,16 +258,19 @@ std::string_view place(StorageKind storage) {
 RuleForTopic rule_of(const TopicStatus& row) {
     return {.where = row.rule,
             .storage = is_served(row) ? std::optional(row.storage) : std::nullopt,
-            .crash_cover = row.crash_cover};
+            .crash_cover = row.crash_cover,
+            .until_launch_ends = row.until_launch_ends};
 }
 
 std::string effect_of(const RuleForTopic& rule) {
     if (!rule.storage) return "does not keep it";
+    if (rule.until_launch_ends) return "serves it only while its launch runs";
     if (rule.crash_cover) return "serves it only after a crash";
     return fmt::format("keeps it {}", place(*rule.storage));
 }
 
 std::string_view survival_text(const RuleForTopic& rule) {
+    if (rule.until_launch_ends) return "survives its node, until the launch ends";
     if (rule.storage == StorageKind::disk)
         return rule.crash_cover ? "is still kept on disk, but served only after a crash"
                                 : "is still kept on disk";
@@ -285,13 +308,15 @@ tl::unexpected<Error> held_up(const TopicStatus& row, StorageKind wanted, const 
 }
 
 // What has become of a topic that is to be kept there.
-Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule, StorageKind wanted) {
+Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
+    const StorageKind wanted = storage_of(arguments);
     const auto rules = rules_for(arguments, rule.topic);
     if (!rules) return tl::unexpected(rules.error());
     const auto status = all_topics(arguments);
     if (!status) return tl::unexpected(status.error());
     const RuleForTopic general = general_rule(*rules);
-    if (general.storage != wanted || general.crash_cover) return decided_by(general, rule.topic);
+    if (general.storage != wanted || !lasts_as_asked(general, arguments))
+        return decided_by(general, rule.topic);
     const std::string by =
         rule.is_at(general.where) ? "" : fmt::format("; the rule at {} says so", general.where);
     const auto is_ruled = [&](const TopicStatus& row) {
@@ -307,7 +332,7 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule, Sto
     bool is_kept = rows.empty();
     for (const TopicStatus& row : rows) {
         const bool is_held_up = is_store_trouble(row.state) && row.state != TopicState::damaged;
-        const bool is_requested = is_ruled(row) || !row.crash_cover;
+        const bool is_requested = is_ruled(row) || lasts_as_asked(rule_of(row), arguments);
         if (is_served(row) && is_requested && row.storage == wanted && !is_held_up) {
             samples += row.retained_samples;
             is_kept = true;
@@ -324,13 +349,12 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule, Sto
             rule.topic.label(),
             by);
     }
-    return fmt::format("{} survives {}; {} kept now{}",
-                       rule.topic.label(),
-                       wanted == StorageKind::memory
-                           ? "its node, until the machine is started again"
-                           : "its node and a reboot",
-                       counted(samples, "message"),
-                       by);
+    return fmt::format(
+        "{} {}; {} kept now{}",
+        rule.topic.label(),
+        wanted == StorageKind::memory ? survival_text(general) : "survives its node and a reboot",
+        counted(samples, "message"),
+        by);
 }
 
 }  // namespace
@@ -347,15 +371,14 @@ Outcome run_keep(const Arguments& arguments) {
     const bool has_rule = is_operators_choice(general) && !rule->is_at(general.where);
     const auto before = read(file);
     if (!has_rule) {
-        if (auto written = write(file, rule_text(topic, arguments.until_reboot, *rules)); !written)
+        if (auto written = write(file, rule_text(topic, arguments, *rules)); !written)
             return tl::unexpected(written.error());
         if (auto loaded = reload(arguments, topic); !loaded) {
             put_back(file, before);
             return tl::unexpected(loaded.error());
         }
     }
-    const auto outcome = outcome_of(
-        arguments, *rule, arguments.until_reboot ? StorageKind::memory : StorageKind::disk);
+    const auto outcome = outcome_of(arguments, *rule);
     if (outcome) {
         print(*outcome + "\n");
         return 0;

@@ -58,7 +58,7 @@ std::string headline_of(const std::vector<TopicLine>& topics) {
         return std::ranges::count_if(names, [&](const auto& one) { return one.second >= least; });
     };
     const auto reboot = count(Survival::reboot);
-    const auto node = count(Survival::node);
+    const auto node = count(Survival::launch);
     const auto crash = count(Survival::crash) - node;
     return fmt::format("{} of {} survive{} a reboot; {} survive{} the node{}.",
                        reboot,
@@ -142,7 +142,7 @@ Survival survival_of(const TopicStatus& topic) {
     const bool is_served = topic.state != TopicState::not_kept &&
                            topic.state != TopicState::stored && topic.state != TopicState::failed;
     if (!is_served || topic.retained_samples == 0) return Survival::nothing;
-    if (topic.crash_cover) return Survival::crash;
+    if (topic.crash_cover) return topic.until_launch_ends ? Survival::launch : Survival::crash;
     // What the disk refused waits in memory, and is served from there.
     const bool is_on_disk = topic.state != TopicState::degraded || topic.synced;
     return topic.storage == StorageKind::disk && is_on_disk ? Survival::reboot : Survival::node;
@@ -154,6 +154,8 @@ std::string_view name(Survival survival) {
             return "-";
         case Survival::crash:
             return "crash";
+        case Survival::launch:
+            return "launch";
         case Survival::node:
             return "node";
         case Survival::reboot:
@@ -182,12 +184,6 @@ std::string advice_for(const TopicStatus& topic) {
     return command.empty() ? "" : fmt::format("run {} to serve it anyway", cited(command));
 }
 
-bool is_trouble(TopicState state) {
-    return state == TopicState::failed || state == TopicState::full ||
-           state == TopicState::degraded || state == TopicState::damaged ||
-           state == TopicState::stalled || state == TopicState::incomplete;
-}
-
 std::string people_name(const std::string& topic) {
     return printable(ros_topic_of_dds(topic).value_or(topic));
 }
@@ -202,15 +198,8 @@ std::string people_name(const EndpointOwner& owner, const std::string& otherwise
 }
 
 std::string last_heard(const EndpointOwner& owner) {
+    if (!owner.end.empty()) return describe_end(owner);
     return owner.silence.count() < 0 ? "gone" : brief_duration(owner.silence) + " ago";
-}
-
-std::string brief_duration(std::chrono::nanoseconds duration) {
-    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(duration).count();
-    if (seconds < 60) return fmt::format("{} s", seconds);
-    if (seconds < 3'600) return fmt::format("{} min", seconds / 60);
-    if (seconds < 86'400) return fmt::format("{} h", seconds / 3'600);
-    return fmt::format("{} d", seconds / 86'400);
 }
 
 Overview overview_of(const ServiceStatus& status) {

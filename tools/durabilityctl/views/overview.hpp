@@ -23,11 +23,12 @@ struct Concern {
 enum class Survival : std::uint8_t {
     nothing,
     crash,  // something after a crash of the node that published it, but not after a clean exit
+    launch,  // something after any end of that node, while its launch runs
     node,   // something after the end of the node that published it
     reboot  // and after the machine was switched off
 };
 [[nodiscard]] Survival survival_of(const TopicStatus& topic);
-// "-", "crash", "node", "reboot"
+// "-", "crash", "launch", "node", "reboot"
 [[nodiscard]] std::string_view name(Survival survival);
 
 struct TopicLine {
@@ -64,8 +65,6 @@ struct Overview {
 [[nodiscard]] std::string keep_suggestion(const std::string& topic);
 // What the operator can do about the topic's state; may be empty.
 [[nodiscard]] std::string advice_for(const TopicStatus& topic);
-// Samples are kept out, were lost, or do not reach a reader.
-[[nodiscard]] bool is_trouble(TopicState state);
 // "/map" for "rt/map"; every other name as it is, made safe.
 [[nodiscard]] std::string people_name(const std::string& topic);
 // "nav_msgs/msg/OccupancyGrid"; likewise.
@@ -74,7 +73,5 @@ struct Overview {
 [[nodiscard]] std::string people_name(const EndpointOwner& owner, const std::string& otherwise);
 // "2 s ago", "gone"
 [[nodiscard]] std::string last_heard(const EndpointOwner& owner);
-// "12 s", "5 min", "3 h", "4 d"
-[[nodiscard]] std::string brief_duration(std::chrono::nanoseconds duration);
 
 }  // namespace durability::ctl

@@ -33,6 +33,8 @@ void Attendance::learn(const ServiceStatus& status,
             const Key key{false, domain.domain, writer.topic, writer.guid};
             Visit& visit = meet(key, writer.owner, writer.alive, now);
             visit.kept = writer.retained_samples;
+            visit.owner.end = writer.owner.end;
+            visit.owner.ended = writer.owner.ended;
             if (!visit.until && !since_) visit.until = retired_at(writer.guid, events);
         }
         for (const ReaderStatus& reader : domain.readers) {

@@ -42,7 +42,10 @@ std::string what_survives(const TopicStatus& topic, const ServiceStatus& status)
         return "The end of its node. Not a reboot: the disk has not taken it.";
     const std::string command = keep_suggestion(topic.topic);
     const std::string hint = command.empty() ? "" : " For that: " + command;
-    if (survival == Survival::crash) return "A crash of its node. Not a clean exit." + hint;
+    if (survival == Survival::crash)
+        return "A crash of its node. Not a clean exit, nor the end of its launch." + hint;
+    if (survival == Survival::launch)
+        return "The end of its node, while the launch runs. Not the end of the launch." + hint;
     if (survival == Survival::node)
         return "The end of its node. Not a reboot: it is kept in memory." + hint;
     return fmt::format("The end of its node, and a reboot: it is kept on disk, in {}.",
@@ -119,7 +122,8 @@ Json visit_json(const Guid& guid, const Visit& visit) {
 
 Json publisher_json(const Guid& guid, const Visit& visit) {
     Json json = visit_json(guid, visit);
-    json["text"] = counted(visit.kept, "message") + " kept";
+    const std::string end = describe_end(visit.owner);
+    json["text"] = (end.empty() ? "" : end + "; ") + counted(visit.kept, "message") + " kept";
     return json;
 }
 

@@ -1,0 +1,15 @@
+// The process group of a participant on this host. A shell gives each command a group of its own,
+// and `ros2 launch` leaves its nodes in that group.
+#pragma once
+
+#include "discovery/participant_data.hpp"
+
+#include <cstdint>
+
+namespace durability::runtime {
+
+// 0: no evidence, because the process is not found in this PID namespace, or because it is in the
+// daemon's own group, as everything is that one script starts.
+[[nodiscard]] std::uint32_t find_process_group(const discovery::ParticipantData& participant);
+
+}  // namespace durability::runtime

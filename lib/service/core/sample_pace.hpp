@@ -1,0 +1,25 @@
+// Tells a stream from state by the pace at which a writer's samples arrive. A burst, such as a
+// writer's history, is over too soon to count.
+#pragma once
+
+#include "base/time.hpp"
+
+#include <chrono>
+
+namespace durability::service {
+
+class SamplePace {
+  public:
+    // True once samples have arrived at more than 5 Hz for 2 s.
+    [[nodiscard]] bool is_stream_after_sample(MonoTime now) {
+        if (now >= after(last_, std::chrono::milliseconds{200})) steady_since_ = now;
+        last_ = now;
+        return now >= after(steady_since_, std::chrono::seconds{2});
+    }
+
+  private:
+    MonoTime last_{MonoTime::min()};
+    MonoTime steady_since_{};
+};
+
+}  // namespace durability::service

@@ -1,0 +1,164 @@
+// Crash cover belongs to a launch, and is invisible until it is needed.
+#include "scenario.hpp"
+
+#include <catch2/catch.hpp>
+
+#include <csignal>
+
+namespace durability::interop::no_harm::launch_test {
+namespace {
+
+// Longer than any wait of a scenario: no lease can be what ends a launch.
+const Words& long_lease() {
+    static const Words options{"lease=300000"};
+    return options;
+}
+
+TEST_CASE("a closed terminal ends the cover of its launch, although a viewer stays", "[launch]") {
+    for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.start_daemon();
+        // Only the process groups tell the viewer from the launch.
+        const Node viewer(site.robot, vendor, "rviz");
+        Node planner(site.robot, vendor, "planner", long_lease());
+        Node guard(site.robot, vendor, "guard", long_lease(), &planner);
+        Node mount(site.robot, vendor, "mount", long_lease(), &planner);
+        guard.latch("/enable", "true");
+        mount.latch("/tf_static", "removed=1");
+        site.robot.await_stored("/enable", "true");
+        site.robot.await_stored("/tf_static", "removed");
+        latch_and_end(site.robot,
+                      {site.robot, vendor, "map_server", long_lease(), &planner},
+                      "/map",
+                      "old",
+                      Fate::killed);
+        expect_late_subscribers(site.robot, {{"/map", {"old"}}});
+        site.robot.world().stop_daemon();
+        site.robot.start_daemon();
+        guard.await_acknowledged("/enable");
+        for (Node* node : {&planner, &guard, &mount})
+            node->signal(SIGHUP);
+
+        Node next(site.robot, vendor, "planner");
+        for (const char* topic : {"/map", "/enable", "/tf_static"})
+            next.subscribe(topic);
+        watch();
+        Node next_guard(site.robot, vendor, "guard", {}, &next);
+        next_guard.latch("/enable", "false");
+        next.await_value("/enable", "false");
+        next.expect_received("/enable", {"false"});
+        next.expect_received("/map", {});
+        next.expect_received("/tf_static", {});
+        site.robot.await_output({"explain", "/map"}, "withheld: its launch has ended");
+        site.robot.await_output({"writers", "/map"}, "crashed");
+    });
+}
+
+TEST_CASE("keep --until-launch-ends serves after a clean exit while the launch runs", "[launch]") {
+    for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.start_daemon();
+        site.robot.await_output({"keep", "--until-launch-ends", "/mode"}, "will be kept");
+        Node planner(site.robot, vendor, "planner");
+        Node script(site.robot, vendor, "script", {}, &planner);
+        script.latch("/other", "value");
+        site.robot.await_stored("/other", "value");
+        latch_and_end(site.robot, std::move(script), "/mode", "auto", Fate::ended);
+        expect_late_subscribers(site.robot, {{"/mode", {"auto"}}, {"/other", {}}});
+        site.robot.await_output({"keep", "--until-launch-ends", "/mode"},
+                                "survives its node, until the launch ends; 1 message");
+        site.robot.await_output({"explain", "/mode"}, "Only readers on this host");
+        planner.end(Fate::ended);
+        expect_late_subscribers(site.robot, {{"/mode", {}}});
+        site.robot.await_output({"keep", "/mode"}, "its node and a reboot; 1 message");
+        expect_late_subscribers(site.remote, {{"/mode", {"auto"}}});
+    });
+}
+
+TEST_CASE("a subscriber sees the daemon's publisher only while that has a value", "[launch]") {
+    for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.start_daemon();
+        latch_and_end(site.robot, {site.robot, vendor, "panel"}, "/mode", "manual", Fate::ended);
+        Node recorder(site.robot, vendor, "recorder");
+        site.robot.await_output({"explain", "/mode"}, recorder.subscribe("/mode"));
+        watch(1s);
+        expect(recorder.alive_count("/mode") == 0, "no publisher after a clean exit");
+        Node sibling(site.robot, vendor, "sibling");
+        Node panel(site.robot, vendor, "panel", {}, &sibling);
+        panel.latch("/mode", "auto");
+        recorder.await_value("/mode", "auto");
+        site.robot.await_stored("/mode", "auto");
+        panel.end(Fate::killed);
+        expect_late_subscribers(site.robot, {{"/mode", {"auto"}}});
+        sibling.end(Fate::ended);
+        await([&] { return recorder.alive_count("/mode") == 0; }, "no publisher after the launch");
+        recorder.expect_received("/mode", {"auto"});
+    });
+}
+
+TEST_CASE("nodes in containers on a bridge are covered, for that bridge alone", "[launch]") {
+    for_each_vendor([](Site& site, Vendor vendor) {
+        const Host first("first", 3);
+        const Host second("second", 4);
+        site.robot.contain(first);
+        site.robot.contain(second);
+        site.robot.start_daemon();
+        latch_and_end(site.robot, {first, vendor, "guard"}, "/enable", "true", Fate::killed);
+        expect_late_subscribers(second, {{"/enable", {"true"}}});
+        latch_and_end(site.robot, {first, vendor, "map_server"}, "/map", "floor", Fate::killed);
+        Node confined(site.robot, vendor, "confined", {"localhost_only"});
+        confined.subscribe("/map");
+        Node laptop(site.remote, vendor, "rviz");
+        laptop.subscribe("/map");
+        watch(6s);
+        confined.expect_received("/map", {});
+        laptop.expect_received("/map", {});
+        site.robot.await_output({"explain", "/map"}, "the daemon stands in for it");
+    });
+}
+
+TEST_CASE("a node does not wait for the acknowledgement of a stopped daemon", "[launch]") {
+    for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.start_daemon("", "network_lease: 10min\n");
+        Node server(site.robot, vendor, "map_server");
+        server.latch_acknowledged("/map", "first");
+        site.robot.world().stop_daemon();
+        await([&] { return server.matched("/map") == 0; }, "the daemon's reader is gone");
+        server.publish("/map", "second");
+        server.await_acknowledged("/map", 0);
+        site.robot.start_daemon();
+        site.robot.await_stored("/map", "second");
+        server.end(Fate::killed);
+        expect_late_subscribers(site.robot, {{"/map", {"second"}}});
+    });
+}
+
+TEST_CASE("the daemon lets go of a stream", "[launch]") {
+    for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.start_daemon();
+        Node controller(site.robot, vendor, "controller");
+        controller.latch_acknowledged("/odom", "pose");
+        const auto is_unmatched = [&] {
+            controller.publish("/odom", "pose");
+            return controller.matched("/odom") == 0;
+        };
+        await(is_unmatched, "the daemon's reader is gone");
+        site.robot.await_output({"explain", "/odom"}, "does not record a stream");
+    });
+}
+
+TEST_CASE("diagnostics warn of a crashed node's data", "[launch]") {
+    for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.start_daemon("", "diagnostics: true\n");
+        Node monitor(site.remote, vendor, "monitor");
+        monitor.subscribe("/diagnostics", "volatile depth=10");
+        monitor.await_value("/diagnostics", "0 standing in for no node");
+        latch_and_end(site.robot, {site.robot, vendor, "slam"}, "/map", "floor", Fate::killed);
+        const auto is_warning = [](const std::string& status) {
+            return status.starts_with("1 serving /map of /slam, crashed ");
+        };
+        await([&] { return std::ranges::any_of(monitor.received("/diagnostics"), is_warning); },
+              "a warning names the node");
+    });
+}
+
+}  // namespace
+}  // namespace durability::interop::no_harm::launch_test
