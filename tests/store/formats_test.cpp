@@ -3,6 +3,7 @@
 
 #include "base/sha256.hpp"
 #include "service/core/identity.hpp"
+#include "service/cover/launch_member.hpp"
 #include "service/ingest/loss_table.hpp"
 #include "service/ros/publisher_table.hpp"
 #include "store/fs/posix_file_system.hpp"
@@ -16,6 +17,7 @@
 #include <fmt/format.h>
 
 #include <fstream>
+#include <map>
 #include <set>
 
 namespace formats_test {
@@ -158,6 +160,34 @@ TEST_CASE("a store of format 5 opens with its disposes, its loss and its reader'
     const Guid lasting = world.kept(world.opened("lasting").handle).at(0).writer;
     CHECK(publishers.of(lasting).endpoint != Guid{});
     CHECK(publishers.of(lasting).endpoint != lasting);
+    CHECK(world.count(EventKind::CorruptLog) + world.count(EventKind::ForeignFile) == 0);
+}
+
+TEST_CASE("a store of format 6 opens with its launches, and with the ends of their cover") {
+    Unpacked stored("store/formats/format-6");
+    StoreWorld& world = stored.world;
+    ServiceContext daemon;
+    service::PublisherTable publishers(daemon.context, false);
+    std::map<std::string, service::LaunchMember> members;
+    for (const Record& record : world.store->records(RecordKind::identity)) {
+        publishers.restore(record);
+        if (!service::source_of_key(service::SourceRecord::launch, record.key)) continue;
+        const auto member = service::decode_launch_member(record.value).value();
+        members[member.node] = member;
+    }
+    const auto publisher_of = [&](const std::string& topic) {
+        return publishers.of(world.kept(world.opened(topic).handle).at(0).writer);
+    };
+    CHECK(publisher_of("rt/enable").cover_end == service::Publisher::CoverEnd::launch_ended);
+    CHECK(publisher_of("rt/map").cover_end == service::Publisher::CoverEnd::none);
+    CHECK(publisher_of("rt/map").ended_at != MonoTime::min());
+    CHECK(publisher_of("rt/mode").location.is_in_container);
+    REQUIRE(members.size() == 3);
+    CHECK(members.at("/slam").launch == members.at("/planner").launch);
+    CHECK(members.at("/slam").process_group != 0);
+    CHECK(members.at("/slam").is_gone);
+    CHECK_FALSE(members.at("/planner").is_gone);
+    CHECK(members.at("/boxed").launch != members.at("/planner").launch);
     CHECK(world.count(EventKind::CorruptLog) + world.count(EventKind::ForeignFile) == 0);
 }
 
