@@ -70,6 +70,7 @@ constexpr Row rows[] = {
     {EventKind::TopicIncomplete, "d8579239ee694f579133fa45eab2575d"},
     {EventKind::IgnoredByPeer, "8207327e300f4b5ab925263b52bfeb20"},
     {EventKind::OrderUnverified, "5f0c6a1be7d94c2e8b3a47d1c96e02f8"},
+    {EventKind::ClockUnverified, "c41d7e93a6b2405f9d08e5173fba62c9"},
 };
 static_assert(std::size(rows) == event_kind_count);
 

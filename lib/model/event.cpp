@@ -70,6 +70,7 @@ constexpr Row rows[] = {
     {EventKind::TopicIncomplete, "TopicIncomplete", Severity::warning},
     {EventKind::IgnoredByPeer, "IgnoredByPeer", Severity::warning},
     {EventKind::OrderUnverified, "OrderUnverified", Severity::notice},
+    {EventKind::ClockUnverified, "ClockUnverified", Severity::notice},
 };
 static_assert(std::size(rows) == event_kind_count);
 

@@ -128,6 +128,10 @@ struct TopicStatus {
     bool is_protected{false};  // recorded under DDS Security
     bool until_launch_ends{false};  // with crash_cover: served after any end, within the launch
     bool local_readers{false};      // readers on other hosts are not served
+    // Estimated bytes at the block device: since the start, and in a day at the present rate.
+    std::uint64_t disk_written{0};
+    std::uint64_t disk_written_per_day{0};
+    std::chrono::nanoseconds flush{0};  // the rule's `flush`, where it applies; else 0
 };
 
 // One source writer of a served group.

@@ -6,6 +6,7 @@
 #include "store/read/describe.hpp"
 #include "store/read/topic_state.hpp"
 #include "store/recovery/loaded_store.hpp"
+#include "store/recovery/record_salvage.hpp"
 
 #include <tuple>
 
@@ -27,14 +28,16 @@ struct Store::Impl : LoadedStore {
     using LoadedStore::LoadedStore;
 
     Quota quota{files, options, groups, segments};
+    StoreClock clock{records, arrivals};
     SampleReader reader{context, arrivals};
     GroupHealth health{{context, records, recent, lock}};
     SegmentWriter writer{{context, quota, queue, health}};
-    Committer committer{{context, records, recent, lock, arrivals, health, writer}};
-    Appender appender{{context, arrivals, quota, queue, evictor, writer, committer}};
+    Committer committer{{context, records, recent, lock, arrivals, health, writer, queue}};
+    WriteBuffer buffer{{context, lock, arrivals, quota, evictor, health, writer}};
+    Appender appender{{context, arrivals, quota, queue, evictor, writer, committer, buffer}};
     Compactor compactor{{context, quota, queue, writer}};
-    WriterLifecycle writers{{context, evictor, writer, committer, appender}};
-    Expiry expiry{{context, arrivals, evictor, writer, writers}};
+    WriterLifecycle writers{{context, evictor, writer, committer, appender, buffer, clock}};
+    Expiry expiry{{context, clock, queue, evictor, buffer, writers}};
     Migration migration{{context, lock, quota, health, writer, compactor}};
     GroupLifecycle lifecycle{{context,
                               records,
@@ -46,16 +49,27 @@ struct Store::Impl : LoadedStore {
                               writers,
                               migration,
                               recovery,
-                              reader}};
-    GroupFiles chores{{context, arrivals, quota, health, compactor, writers, lifecycle}};
-    WriteRetry retry{
-        {context, records, lock, quota, queue, health, writer, committer, compactor, chores}};
+                              reader,
+                              buffer}};
+    GroupFiles chores{{context, arrivals, quota, health, compactor, writers, lifecycle, buffer}};
+    WriteRetry retry{{context,
+                      records,
+                      lock,
+                      quota,
+                      queue,
+                      health,
+                      writer,
+                      committer,
+                      compactor,
+                      chores,
+                      evictor}};
     PutTable puts{{{context, arrivals, quota, queue, evictor, writers},
                    arrivals,
                    records,
                    health,
                    committer,
-                   lifecycle}};
+                   lifecycle,
+                   buffer}};
 
     void execute(const OpenGroup& command, Out& out) { lifecycle.open_group(command, out); }
     void execute(const RemoveGroup& command, Out& out) { lifecycle.remove_group(command, out); }
@@ -78,9 +92,7 @@ struct Store::Impl : LoadedStore {
     void execute(const QueryStatus& command, Out& out) {
         out.push_back(StatusReport{command.ticket, status(command.totals_only)});
     }
-    void execute(const QueryInventory& /*command*/, Out& out) {
-        out.push_back(inventory_of(context, records));
-    }
+    void execute(const QueryInventory& /*command*/, Out& out) { out.push_back(inventory()); }
     void execute(const ListTopics& command, Out& out) {
         out.push_back(list_topics(context, records, command.ticket));
     }
@@ -95,17 +107,20 @@ struct Store::Impl : LoadedStore {
         if (Group* const group = groups.find(command.key)) group->is_withheld = command.is_withheld;
     }
     void execute(SaveRecord& command, Out& out) { committer.save_record(std::move(command), out); }
+    void execute(const SyncRecords& command, Out& /*out*/) {
+        committer.sync_records(command.ticket);
+    }
     void execute(const EraseRecord& command, Out& /*out*/) {
         // What a failure leaves behind is erased by the rewrite that every later change then tries.
         std::ignore = records.erase(command.kind, command.key);
     }
     void execute(const Sweep& command, Out& out) {
         reporter.set_time(command.now);
-        expiry.follow_clock(command, out);
+        expiry.follow_clock(command);
         quota.poll(StorageKind::disk);
-        // Dates are judged by what all of the store says about the clock.
         if (recovery.is_loading()) return;
         expiry.sweep(command, out);
+        if (quota.free_space(StorageKind::disk) > 0) writer.write_all_commit_frames(out);
         queue.consider_all();
         review_limits(out);
         for (const auto& group : groups)
@@ -125,6 +140,12 @@ struct Store::Impl : LoadedStore {
         migration.consider_all();
         quota.offer_space(out);
     }
+    [[nodiscard]] Inventory inventory() const {
+        Inventory result = inventory_of(context, records);
+        result.has_unread_folders = recovery.has_unread_folders();
+        return result;
+    }
+
     [[nodiscard]] StoreStatus status(bool totals_only) const {
         StoreStatus result = status_of(context, queue, committer.is_disk_stuck(), totals_only);
         result.highest_use.raise_to(quota.highest_use());
@@ -140,6 +161,7 @@ struct Store::Impl : LoadedStore {
             segments.check_invariants();
             groups.check_invariants();
         }
+        buffer.flush_due(out);
         quota.note_use();
         if (!recovery.is_loading()) {
             compactor.bound_dead_frames(StorageKind::disk);
@@ -194,11 +216,13 @@ struct Store::Impl : LoadedStore {
     Status close(Out& out) {
         writer.flush(out);
         if (Group* const group = migration.stop()) retry.retry_group(*group, out);
+        buffer.close(out);
+        clock.save();
         committer.close_write_ahead_log();
         retry.request(out);
         writer.mark_all_dirty();
         // A job may leave work for the next.
-        constexpr int most_rounds = 4;
+        constexpr int most_rounds = 6;
         for (int round = 0; round < most_rounds; ++round) {
             auto job = begin_sync(out, true);
             if (!job) break;
@@ -220,17 +244,20 @@ struct Store::Impl : LoadedStore {
                 });
             },
             "each log is synced, or its topic is degraded");
-        writer.write_final_commit_frames(out);
+        writer.write_all_commit_frames(out);
         if (auto done = records.sync(); !done && result) result = done;
+        health.check_folders(out);
         return result;
     }
 
     void add_group_work(SyncWork& job, Out& out) {
         for (const GroupHandle handle : groups.with_work()) {
             Group& group = *groups[handle];
-            if (!group.is_degraded()) committer.add_files_of(job, group, out);
+            // WriteRetry plans the work of a group that is healing.
+            if (group.is_healing() || !segments.may_drop_frames(group)) continue;
+            committer.add_files_of(job, group, out);
             // A file that cannot be opened has degraded the group by now.
-            if (!group.is_degraded()) job.chores.push_back(chores.plan(group));
+            if (segments.may_drop_frames(group)) job.chores.push_back(chores.plan(group));
         }
     }
 
@@ -249,6 +276,7 @@ struct Store::Impl : LoadedStore {
         for (const GroupHandle handle : chores.take_removed_groups()) {
             invariant(groups[handle]->by_guid.empty(), "a group that goes has no writers");
             committer.forget_group(handle);
+            buffer.forget_group(handle);
             writer.forget_group(handle);
             quota.forget_group(handle);
             health.forget_group(handle);
@@ -284,6 +312,11 @@ Result<std::unique_ptr<Store>> Store::open(FileSystem& files,
         return tl::unexpected(std::move(done.error()));
     // On disk before the first of them is given out, unless the disk is full: then the next job
     // tries again.
+    const bool has_lost = has_lost_records(impl->records);
+    if (has_lost && impl->arrivals.ceiling() == 0) impl->arrivals.skip_lost(now);
+    impl->clock.begin_run(has_lost);
+    for (const auto& group : impl->groups)
+        impl->buffer.adopt(*group);
     impl->arrivals.reserve(0);
     ensure_store_id(impl->records);
     std::ignore = impl->records.sync();
@@ -303,7 +336,15 @@ std::vector<Record> Store::records(RecordKind kind) const {
 }
 
 Inventory Store::inventory() const {
-    return inventory_of(impl_->context, impl_->records);
+    return impl_->inventory();
+}
+
+void Store::set_time(MonoTime now) {
+    impl_->reporter.set_mono(now);
+}
+
+MonoTime Store::next_flush() const {
+    return impl_->buffer.next_flush();
 }
 
 StoreStatus Store::status() const {
@@ -349,8 +390,10 @@ void Store::do_slice(std::vector<Completion>& out) {
     if (!work_due()) return;
     impl_->puts.do_slice(out);
     if (!impl_->recovery.is_loading()) return impl_->compactor.do_slice(out);
-    if (Group* const loaded = impl_->recovery.load_slice(out))
-        impl_->lifecycle.answer_waiting(*loaded, out);
+    Group* const loaded = impl_->recovery.load_slice(out);
+    if (loaded == nullptr) return;
+    impl_->buffer.adopt(*loaded);
+    impl_->lifecycle.answer_waiting(*loaded, out);
 }
 void Store::idle(std::vector<Completion>& out) {
     impl_->writer.write_commit_frames(out);
@@ -374,6 +417,7 @@ void Store::check_invariants() const {
     impl_->health.check_invariants();
     impl_->writer.check_invariants();
     impl_->committer.check_invariants();
+    impl_->buffer.check_invariants();
     impl_->appender.check_invariants();
     impl_->compactor.check_invariants();
     impl_->migration.check_invariants();

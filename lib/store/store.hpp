@@ -70,6 +70,11 @@ class Store {
     [[nodiscard]] Inventory inventory() const;
     [[nodiscard]] StoreStatus status() const;
 
+    // The monotonic time for the calls that follow. Flush intervals and rates of writing go by it.
+    void set_time(MonoTime now);
+    // When settle() has a write buffer to flush; MonoTime::max(): there is none.
+    [[nodiscard]] MonoTime next_flush() const;
+
     void execute(Command command, std::vector<Completion>& out);
 
     // Commits what does not have to wait for the disk: memory folders, and every policy but commit.

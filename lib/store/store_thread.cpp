@@ -24,8 +24,14 @@ SteadyTime steady_now() {
     return std::chrono::steady_clock::now();
 }
 
+MonoTime to_mono(SteadyTime time) {
+    return MonoTime{time.time_since_epoch()};
+}
+
 // Idle for this long: pending commit frames are written.
 constexpr auto idle_after = std::chrono::milliseconds{200};
+// And so often while other topics keep the store busy.
+constexpr auto commit_frames_every = std::chrono::seconds{1};
 
 void name_thread(const char* name) {
     std::ignore = ::pthread_setname_np(::pthread_self(), name);
@@ -159,6 +165,7 @@ struct StoreThread::Impl {
     bool job_is_stuck{false};
     bool was_busy{false};  // appended to since the last idle moment
     SteadyTime last_append{};
+    SteadyTime last_idle{};
     SteadyTime next_interval{};
     SteadyTime next_retry{};
     bool came_round{false};    // the store thread did, since the job began
@@ -262,6 +269,8 @@ SteadyTime StoreThread::Impl::next_look() const {
     SteadyTime next = now + std::chrono::seconds{5};
     if (was_busy) next = std::min(next, last_append + idle_after);
     if (was_busy && options.sync == SyncPolicy::interval) next = std::min(next, next_interval);
+    if (const MonoTime flush = store->next_flush(); flush < to_mono(next))
+        next = SteadyTime{std::max(flush, to_mono(now)).time_since_epoch()};
     if (store->degraded()) next = std::min(next, next_retry);
     if (syncing && !job_is_slow) next = std::min(next, job_begun + options.slow_after);
     if (syncing && !job_is_stuck) next = std::min(next, job_begun + options.stuck_after);
@@ -270,11 +279,12 @@ SteadyTime StoreThread::Impl::next_look() const {
 
 void StoreThread::Impl::turn(std::vector<Message> messages) {
     came_round = true;
+    store->set_time(to_mono(steady_now()));
     merge_appends(messages);
     for (Message& message : messages) {
         if (!message) continue;
         if (std::holds_alternative<Append>(*message)) {
-            was_busy = true;
+            if (!std::exchange(was_busy, true)) last_idle = steady_now();
             last_append = steady_now();
         }
         const bool durable_at_once = !std::holds_alternative<Append>(*message);
@@ -291,8 +301,9 @@ void StoreThread::Impl::turn(std::vector<Message> messages) {
         store->retry(out);
         next_retry = now + options.retry_interval;
     }
-    if (was_busy && now >= last_append + idle_after) {
-        was_busy = false;
+    if (was_busy && (now >= last_append + idle_after || now >= last_idle + commit_frames_every)) {
+        was_busy = now < last_append + idle_after;
+        last_idle = now;
         store->idle(out);
     }
     start_job();
@@ -319,6 +330,8 @@ void StoreThread::Impl::take_job() {
 
 void StoreThread::Impl::end_job(SyncJob job) {
     syncing = false;
+    // A slow sync ends after the idle moment, and leaves more for the commit frames to cover.
+    if (!std::exchange(was_busy, true)) last_idle = last_append = steady_now();
     store->end_sync(std::move(job), out);
 }
 

@@ -4,3 +4,6 @@ durabilityd_add_test(durability_store_fault_test LABELS fault
 durabilityd_add_test(durability_crash_test LABELS fault exhaustive
     SOURCES crash_explorer_test.cpp ../support/recording_file_system.cpp
     LIBS durability_store_world)
+durabilityd_add_test(durability_recovery_test LABELS fault
+    SOURCES two_faults_test.cpp sample_ledger.cpp flush_model_test.cpp clock_model_test.cpp
+    LIBS durability_store_world)

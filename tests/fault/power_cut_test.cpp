@@ -161,7 +161,8 @@ TEST_CASE(
             small_files(world);
             INFO("cut " << static_cast<int>(cut) << " at call " << number << " of " << calls);
             REQUIRE(world.open(wall_at(t0 + 10)));
-            REQUIRE(world.count(EventKind::CorruptLog) == 0);
+            const Event* const damage = world.find(EventKind::CorruptLog);
+            REQUIRE((damage == nullptr ? "" : to_line(*damage)) == "");
             check_promise(world, promise, sent);
             // It goes on: new samples are stored and found again.
             const GroupHandle all = world.group(unkeyed_topic("all", keep_all()));

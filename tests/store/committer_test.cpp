@@ -14,7 +14,7 @@ using namespace durability::test;
 
 struct Commits : WritableTables {
     ArrivalCounter arrivals{records};
-    Committer committer{{context, records, recent, lock, arrivals, health, writer}};
+    Committer committer{{context, records, recent, lock, arrivals, health, writer, queue}};
 
     void append() {
         const Arrival arrival = arrivals.take();

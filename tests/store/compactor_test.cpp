@@ -65,7 +65,7 @@ TEST_CASE_METHOD(Compaction, "Compactor postpones an active segment until a swee
     options.compaction_floor = frame_bytes;
     queue.consider(id);
     work();
-    CHECK_FALSE(group.writers.front().has_active);
+    CHECK_FALSE(segments.active_of(group.writers.front().logs));
     CHECK(compactor.finished_rewrite(group) == nullptr);
     queue.consider_all();
     work();
@@ -85,12 +85,11 @@ TEST_CASE_METHOD(Compaction, "Compactor leaves the segment alone after an I/O er
 
 TEST_CASE_METHOD(Compaction, "Compactor ignores a new segment with a queued id", "[parts]") {
     queue.request(id);
-    group.writers.front().has_active = false;
     compactor.on_removed(id);
     REQUIRE(write_frame(4).log == id);
     CHECK_FALSE(queue.is_scheduled(id));
     work();
-    CHECK(group.writers.front().has_active);
+    CHECK(segments.active_of(group.writers.front().logs));
 }
 
 }  // namespace compactor_test

@@ -22,6 +22,11 @@ std::size_t count_of(const std::vector<Completion>& out) {
         out, [](const Completion& one) { return std::holds_alternative<Kind>(one); }));
 }
 
+// A run begins with a sweep, from which on the store knows how time passes.
+void start_clock(StoreWorld& world) {
+    world.tell(Sweep{wall_at(1'800'000'001), MonoTime{std::chrono::seconds{1}}});
+}
+
 // The keys that the last sweep named.
 std::vector<GroupKey> found_empty(StoreWorld& world) {
     world.out.clear();
@@ -46,6 +51,7 @@ TEST_CASE("a group is empty when its samples have expired, and goes when it is t
         FaultyFileSystem files;
         StoreWorld world(files);
         REQUIRE(world.open());
+        start_clock(world);
         const auto before = files.files();
         GroupMeta meta = passing_topic("session");
         meta.storage = storage;
@@ -150,6 +156,7 @@ TEST_CASE("a group whose folder cannot be changed stays, and is in order when th
     FaultyFileSystem files;
     StoreWorld world(files);
     REQUIRE(world.open());
+    start_clock(world);
     const GroupMeta meta = passing_topic("session");
     const GroupHandle passing = world.group(meta);
     world.append(passing, w1, 1, payload_of(1));

@@ -522,6 +522,7 @@ TEST_CASE("what is older than max_age goes with the next sweep, nothing before i
         contract.max_age = std::chrono::seconds{640};
         const GroupMeta meta = unkeyed_topic("t", contract);
         GroupHandle topic = world.group(meta);
+        world.tell(Sweep{wall_at(t0 + 1), mono_at(1)});  // a run begins with a sweep
         for (int i = 0; i < 1'000; ++i) {
             const WallTime received = wall_at(t0 + i);
             world.append(topic, w1, i + 1, payload_of(i), {}, Lifecycle::data, received);
@@ -568,17 +569,8 @@ TEST_CASE("the age of samples follows a clock that steps") {
     sweep(30, 1'030);
     sweep(t0, 1'060);
     CHECK(world.kept(topic).size() == 1);
-    if (GENERATE(false, true)) {
-        // The daemon begins anew; in the file the sample is from 1970.
-        REQUIRE(world.reopen());
-        const GroupHandle again = world.opened("t").handle;
-        sweep(t0 + 100, 1'160);
-        sweep(t0 + 600, 1'660);
-        CHECK(world.kept(again).size() == 1);
-        sweep(t0 + 700, 1'760);
-        CHECK(world.kept(again).empty());
-        return;
-    }
+    // In the file the sample is from 1970.
+    if (GENERATE(false, true)) REQUIRE(world.reopen());
     sweep(t0 + 500, 1'560);
     CHECK(world.kept(topic).size() == 1);
     sweep(t0 + 600, 1'660);

@@ -612,9 +612,6 @@ TEST_CASE("records that are whole come back, but for what the daemon has made an
     const auto at = std::search(content.begin(), content.end(), value.begin(), value.end());
     REQUIRE(at != content.end());
     flip(files, "disk/records.log", static_cast<std::size_t>(at - content.begin()));
-    // Without a commit frame nothing vouches for it, so it is made damage that something vouches
-    // for: the header's checksum.
-    flip(files, "disk/records.log", 61);
     {
         StoreWorld world(files);
         REQUIRE(world.open());
@@ -626,7 +623,8 @@ TEST_CASE("records that are whole come back, but for what the daemon has made an
     CHECK(report.files[0].added == 2);
     StoreWorld world(files);
     REQUIRE(world.open());
-    CHECK(world.store->records(RecordKind::identity).empty());
+    CHECK(world.store->records(RecordKind::identity) ==
+          std::vector<Record>{{RecordKind::identity, {records_lost_key}, {1}}});
     CHECK(world.store->records(RecordKind::peer).empty());
     const auto readers = world.store->records(RecordKind::readers);
     REQUIRE(readers.size() == 3);

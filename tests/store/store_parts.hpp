@@ -20,7 +20,7 @@ struct StoreTables {
     store::Out out;
 
     StoreTables() {
-        groups.set_folder(group, "disk/group");
+        groups.set_place(group, StorageKind::disk, "disk/group");
         group.histories.push_back(std::make_unique<store::History>(false));
     }
 
@@ -41,7 +41,7 @@ struct WritableTables : StoreTables {
     store::RecentFile recent;
     store::Reporter reporter;
     store::DirectoryLock lock{files, options};
-    store::CompactionQueue queue{options, groups, segments};
+    store::CompactionQueue queue{options, segments};
     store::StoreContext context{files, options, reporter, groups, segments};
     store::GroupHealth health{{context, records, recent, lock}};
     store::SegmentWriter writer{{context, quota, queue, health}};

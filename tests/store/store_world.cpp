@@ -90,8 +90,8 @@ bool StoreWorld::close() {
     return done.has_value();
 }
 
-GroupHandle StoreWorld::group(const GroupMeta& meta) {
-    store->execute(OpenGroup{1, meta}, out);
+GroupHandle StoreWorld::group(const GroupMeta& meta, Duration flush) {
+    store->execute(OpenGroup{1, meta, flush}, out);
     for (int rounds = 0; rounds < 20 && run_job(false); ++rounds) {
     }
     for (auto at = out.rbegin(); at != out.rend(); ++at) {

@@ -46,7 +46,7 @@ class StoreWorld {
     Error error;
     std::unique_ptr<store::Store> store;
 
-    GroupHandle group(const GroupMeta& meta);
+    GroupHandle group(const GroupMeta& meta, Duration flush = {});
     [[nodiscard]] store::OpenedGroup opened(const std::string& topic) const;
     void append(GroupHandle group,
                 const Guid& writer,

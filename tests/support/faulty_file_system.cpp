@@ -26,6 +26,10 @@ struct Node {
         return at < durable.size() ? durable[at] : std::uint8_t{0};
     }
     void sync() {
+        if (dropped.empty()) {
+            durable = live;
+            return;
+        }
         Buffer next = live;
         for (std::size_t at = 0; at < std::min(dropped.size(), next.size()); ++at) {
             if (dropped[at]) next[at] = on_disk(at);
@@ -60,6 +64,21 @@ struct FaultyFileSystem::State {
     std::set<std::string> durable_directories{""};
     std::set<std::string> locked;
     std::uint64_t free{1ULL << 40U};
+    std::map<std::string, std::uint64_t> capacities;  // by folder
+    [[nodiscard]] std::uint64_t bytes_in(const std::string& folder) const {
+        std::uint64_t bytes = 0;
+        for (const auto& [path, node] : live)
+            bytes += path.starts_with(folder + "/") ? node->live.size() : 0;
+        return bytes;
+    }
+    // Nothing: the path is below no folder with a capacity.
+    [[nodiscard]] std::optional<std::uint64_t> space_at(const std::string& path) const {
+        for (const auto& [folder, bytes] : capacities) {
+            if ((path + "/").starts_with(folder + "/"))
+                return bytes - std::min(bytes, bytes_in(folder));
+        }
+        return std::nullopt;
+    }
     std::map<std::string, std::pair<int, bool>> unreadable;
 
     [[nodiscard]] int refusal(const std::string& path, bool at_reading) const {
@@ -123,6 +142,12 @@ class FaultyFile final : public store::File {
         const std::lock_guard lock(state_->mutex);
         const int reason = next(Call::write);
         if (reason != 0 && (state_->off() || stale())) return refused("write", path_, reason);
+        const auto space = state_->space_at(path_);
+        if (const std::uint64_t end = node_->live.size() + space.value_or(0);
+            space && offset + bytes.size() > end) {
+            if (offset < end) node_->write(offset, bytes.first(end - offset));
+            return refused("write", path_, ENOSPC);
+        }
         // What does not work works half: the worst a short write can leave.
         const std::size_t count = reason != 0 ? bytes.size() / 2 : bytes.size();
         node_->write(offset, bytes.first(count));
@@ -285,6 +310,8 @@ Status FaultyFileSystem::rename(const std::string& from, const std::string& to) 
     auto node = found->second;
     state_->live.erase(found);
     state_->live[to] = std::move(node);
+    state_->unreadable.erase(to);
+    if (auto refusal = state_->unreadable.extract(from)) state_->unreadable[to] = refusal.mapped();
     return {};
 }
 
@@ -292,6 +319,7 @@ Status FaultyFileSystem::remove(const std::string& path) {
     const std::lock_guard lock(state_->mutex);
     if (const int reason = state_->next(Call::remove)) return refused("remove", path, reason);
     if (state_->live.erase(path) == 0) return refused("remove", path, ENOENT);
+    state_->unreadable.erase(path);
     return {};
 }
 
@@ -321,9 +349,29 @@ Status FaultyFileSystem::sync_directory(const std::string& directory) {
     return {};
 }
 
-Result<std::uint64_t> FaultyFileSystem::free_bytes(const std::string&) {
+Result<std::uint64_t> FaultyFileSystem::free_bytes(const std::string& path) {
     const std::lock_guard lock(state_->mutex);
-    return state_->free;
+    return state_->space_at(path).value_or(state_->free);
+}
+
+void FaultyFileSystem::set_capacity(const std::string& folder, std::uint64_t bytes) {
+    const std::lock_guard lock(state_->mutex);
+    state_->capacities[folder] = bytes;
+}
+
+std::uint64_t FaultyFileSystem::bytes_in(const std::string& folder) const {
+    const std::lock_guard lock(state_->mutex);
+    return state_->bytes_in(folder);
+}
+
+void FaultyFileSystem::wipe(const std::string& folder) {
+    const std::lock_guard lock(state_->mutex);
+    const auto is_below = [&](const std::string& path) { return path.starts_with(folder + "/"); };
+    for (Names* names : {&state_->live, &state_->durable})
+        std::erase_if(*names, [&](const auto& item) { return is_below(item.first); });
+    std::erase_if(state_->directories, is_below);
+    std::erase_if(state_->unreadable, [&](const auto& item) { return is_below(item.first); });
+    std::erase_if(state_->durable_directories, is_below);
 }
 
 void FaultyFileSystem::make_unreadable(const std::string& path, int reason, bool at_reading) {

@@ -64,6 +64,11 @@ class FaultyFileSystem final : public store::FileSystem {
     void fail_at(std::uint64_t number, int reason, bool onwards = false);
     // Octets that free_bytes() says there are; writes do not change it.
     void set_free_bytes(std::uint64_t free);
+    // The files below `folder` share `bytes`: free_bytes() follows them, and a write beyond fails.
+    void set_capacity(const std::string& folder, std::uint64_t bytes);
+    [[nodiscard]] std::uint64_t bytes_in(const std::string& folder) const;
+    // Removes all that is below `folder`, as a reboot does to a tmpfs.
+    void wipe(const std::string& folder);
     // This file cannot be opened or, where so told, not read; with 0 it can again.
     void make_unreadable(const std::string& path, int reason, bool at_reading);
     // With this call somebody moves the folders away underneath, as their leases see it.

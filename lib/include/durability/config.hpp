@@ -188,6 +188,9 @@ struct TopicRule {
     bool autodispose{true};
     ServeUntil until{ServeUntil::automatic};
     ReaderHosts readers{ReaderHosts::all};
+    // A KEEP_LAST topic on disk is acknowledged in memory, and written to the disk at most this
+    // often. Zero: each sample is written.
+    std::chrono::nanoseconds flush{0};
     friend bool operator==(const TopicRule&, const TopicRule&) = default;
 };
 

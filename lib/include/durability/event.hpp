@@ -77,9 +77,10 @@ enum class EventKind : std::uint8_t {
     TopicIncomplete,
     IgnoredByPeer,
     OrderUnverified,
+    ClockUnverified,
 };
 inline constexpr std::size_t event_kind_count =
-    static_cast<std::size_t>(EventKind::OrderUnverified) + 1;
+    static_cast<std::size_t>(EventKind::ClockUnverified) + 1;
 
 struct Event {
     EventKind kind{};

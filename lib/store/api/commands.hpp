@@ -121,6 +121,10 @@ enum class RecordKind : std::uint8_t {
     counter = 4,   // numbers that must continue above the old ones
     store = 15,    // the store's own; not to be used by others
 };
+// The key of a record of kind `identity` that the store sets when it has lost records. From then
+// on, a stored writer without a record need not be one of an older format.
+inline constexpr std::uint8_t records_lost_key = 'X';
+
 // A larger value is refused.
 inline constexpr std::size_t max_record_value = 1'000'000;
 
@@ -139,6 +143,9 @@ struct Record {
 struct OpenGroup {
     std::uint64_t ticket{0};
     GroupMeta meta;
+    // Samples of a KEEP_LAST group on disk are committed in the memory folder, and go to the disk
+    // at most this often (WriteBuffer). Zero: each sample goes there.
+    Duration flush{};
 };
 // The service needs the group no more (see EmptyGroups). When nothing has come to it meanwhile it
 // goes, and its folder with it; an OpenGroup behind this begins anew. Else the answer is GroupKept.
@@ -215,6 +222,11 @@ struct SaveRecord {
     Buffer value;
     bool sync{false};
 };
+// Answered with RecordSaved when all records that were set before are on disk.
+struct SyncRecords {
+    std::uint64_t ticket{0};
+};
+
 struct EraseRecord {
     RecordKind kind{RecordKind::identity};
     Buffer key;
@@ -225,6 +237,7 @@ struct EraseRecord {
 struct Sweep {
     WallTime now{};
     MonoTime mono{};
+    bool is_synchronized{true};  // a time service vouches for `now`
 };
 // On an operator's word: takes samples out of what is retained, of one writer, of one instance, of
 // both at once (only samples that are of both), or all. Their numbers stay known, so writers that
@@ -322,6 +335,7 @@ using Command = std::variant<OpenGroup,
                              ResumeWriter,
                              WriterRestarted,
                              SaveRecord,
+                             SyncRecords,
                              EraseRecord,
                              Sweep,
                              PurgeSamples,
@@ -352,6 +366,7 @@ struct OpenedGroup {
     GroupHandle handle{0};
     GroupMeta meta;  // as in force
     std::vector<KnownWriter> writers;
+    bool has_unread_files{false};  // which may hold samples of further writers
 };
 struct GroupOpened {
     std::uint64_t ticket{0};
@@ -423,7 +438,7 @@ struct ListedSample {
     bool is_held{false};
     // Its writer has unregistered the instance since, or with it.
     bool is_left{false};
-    bool is_expired{false};     // the LIFESPAN of the sample's writer is over
+    bool is_expired{false};     // by its LIFESPAN, or by a clock that may be wrong (Expiry)
     std::uint64_t instance{0};  // see number_of(); 0: not known
 };
 static_assert(sizeof(ListedSample) <= 64);
@@ -532,6 +547,7 @@ struct StatusReport {
 struct Inventory {
     std::vector<OpenedGroup> groups;
     std::vector<Record> records;  // of all kinds but the store's own
+    bool has_unread_folders{false};  // of further groups
 };
 struct TopicsListed {
     std::uint64_t ticket{0};

@@ -30,9 +30,13 @@ class Reporter {
     [[nodiscard]] WallTime now() const { return now_; }
     void set_time(WallTime now) { now_ = now; }
     void advance_to(WallTime now) { now_ = std::max(now_, now); }
+    // See Store::set_time().
+    [[nodiscard]] MonoTime mono() const { return mono_; }
+    void set_mono(MonoTime now) { mono_ = now; }
 
   private:
     WallTime now_{};
+    MonoTime mono_{};
 };
 
 }  // namespace durability::store

@@ -73,6 +73,9 @@ TopicStatus topic_status(const GroupStatus& group) {
     topic.evicted = group.evicted;
     topic.refused = group.refused;
     topic.degraded = group.degraded;
+    topic.disk_written = group.disk_written;
+    topic.disk_written_per_day = group.disk_written_per_day;
+    topic.flush = group.flush;
     return topic;
 }
 

@@ -47,6 +47,9 @@ struct GroupStatus {
     std::uint64_t damaged_files{0};  // set aside, or left alone where they cannot be read
     std::string forbidden;           // why one of these may not be read; empty: all may
     std::vector<WriterStatus> writers;
+    std::uint64_t disk_written{0};  // see TopicStatus, as for the next two
+    std::uint64_t disk_written_per_day{0};
+    Duration flush{};
 };
 
 // What the limits over all topics bound.

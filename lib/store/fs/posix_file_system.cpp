@@ -169,7 +169,7 @@ class PosixLease final : public Lease {
     bool is_in_place() override {
         const std::lock_guard lock(mutex_);
         // The way to the file leads through the folder.
-        if (leads_to(path_, fd_.get())) return true;
+        if (fd_ && leads_to(path_, fd_.get())) return true;
         if (!leads_to(folder_, folder_fd_.get())) return false;
         auto again = lock_file(path_);
         if (!again) return again.error().code != Errc::in_use;
@@ -291,6 +291,10 @@ Result<std::unique_ptr<Lease>> PosixFileSystem::lock(const std::string& path) {
                     fmt::format("lock {}: {}", path, holder_of(file ? file->get() : -1)));
     }
     auto fd = lock_file(path);
+    // The folder's lock suffices where only the file is unusable.
+    if (!fd && fd.error().code != Errc::in_use && locked &&
+        ::faccessat(folder_fd.get(), ".", W_OK, AT_EACCESS) == 0)
+        fd = UniqueFd{};
     if (!fd) return tl::unexpected(std::move(fd.error()));
     return std::unique_ptr<Lease>(std::make_unique<PosixLease>(
         std::move(folder), std::move(folder_fd), path, std::move(*fd)));

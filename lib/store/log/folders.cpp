@@ -15,6 +15,10 @@ std::string folder_of(const StoreOptions& options, const GroupHash& group, Stora
     return join(directory_of(options, storage), group_folder_name(group));
 }
 
+std::string buffer_folder_of(const StoreOptions& options, const GroupHash& group) {
+    return join(options.memory_directory, buffer_folder_name(group));
+}
+
 Status write_file(FileSystem& files, const std::string& path, ByteView content, bool sync) {
     const auto file = files.open(path, OpenMode::create);
     if (!file) return tl::unexpected(file.error());

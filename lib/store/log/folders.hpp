@@ -14,6 +14,8 @@ namespace durability::store {
                                     const GroupHash& group,
                                     StorageKind storage);
 
+[[nodiscard]] std::string buffer_folder_of(const StoreOptions& options, const GroupHash& group);
+
 // Creates or empties the file, and writes it as a whole.
 Status write_file(FileSystem& files, const std::string& path, ByteView content, bool sync);
 // Writes a temporary file beside `path`, and renames it (LOG-FORMAT.md, rule 2). `durable` is false

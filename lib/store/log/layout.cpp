@@ -11,6 +11,8 @@
 namespace durability::store {
 namespace {
 
+constexpr std::string_view buffer_prefix = "buffer-";
+
 bool is_lower_hex(std::string_view text) {
     return text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
 }
@@ -54,6 +56,15 @@ std::optional<GroupHash> parse_group_folder(std::string_view name) {
         std::from_chars(at, at + 2, octets[i], 16);
     }
     return octets;
+}
+
+std::string buffer_folder_name(const GroupHash& hash) {
+    return std::string(buffer_prefix) + group_folder_name(hash);
+}
+
+std::optional<GroupHash> parse_buffer_folder(std::string_view name) {
+    if (!name.starts_with(buffer_prefix)) return std::nullopt;
+    return parse_group_folder(name.substr(buffer_prefix.size()));
 }
 
 std::string log_name(const LogName& name) {

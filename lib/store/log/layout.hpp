@@ -41,6 +41,9 @@ inline constexpr std::string_view repaired_suffix = ".repaired";
 [[nodiscard]] std::string join(std::string_view directory, std::string_view name);
 [[nodiscard]] std::string group_folder_name(const GroupHash& hash);
 [[nodiscard]] std::optional<GroupHash> parse_group_folder(std::string_view name);
+// The write buffer of a disk group, in the memory folder.
+[[nodiscard]] std::string buffer_folder_name(const GroupHash& hash);
+[[nodiscard]] std::optional<GroupHash> parse_buffer_folder(std::string_view name);
 // 32 hex digits, a dash, 8 hex digits, ".log"
 [[nodiscard]] std::string log_name(const LogName& name);
 [[nodiscard]] std::optional<LogName> parse_log_name(std::string_view name);

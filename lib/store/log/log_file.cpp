@@ -35,7 +35,7 @@ LogFile::LogFile(std::string folder, LogName name, Safety safety)
 
 void LogFile::adopt(std::uint32_t salt, std::uint64_t size, std::uint64_t covered) {
     salt_ = salt;
-    written_ = size_ = safe_ = size;
+    written_ = size_ = safe_ = synced_ = size;
     backed_ = 0;
     covered_ = std::min(covered, size);
     exists_ = named_ = is_as_found_ = true;
@@ -43,6 +43,7 @@ void LogFile::adopt(std::uint32_t salt, std::uint64_t size, std::uint64_t covere
 
 void LogFile::adopt_synced(std::uint32_t salt, std::uint64_t size, std::uint64_t covered) {
     adopt(salt, size, covered);
+    patch.reset();
     was_synced_ = true;
     failed_ = unsynced_ = is_as_found_ = false;
     pending_.clear();
@@ -85,9 +86,11 @@ Buffer& LogFile::batch() {
 
 bool LogFile::add_commit_frame() {
     // A commit frame by itself needs no other to vouch for it.
-    if (failed_ || !batch_.empty() || safe_ <= covered_ + commit_frame_size) return false;
-    encode_commit({size_, safe_}, batch_);
-    covered_ = safe_;
+    const std::uint64_t durable = safety_ == Safety::none ? std::min(safe_, synced_) : safe_;
+    if (failed_ || patch || !batch_.empty() || durable <= covered_ + commit_frame_size)
+        return false;
+    encode_commit({size_, durable}, batch_);
+    covered_ = durable;
     return true;
 }
 
@@ -132,6 +135,7 @@ void LogFile::on_synced(std::uint64_t length) {
     was_synced_ = true;
     if (length == written_) unsynced_ = false;
     safe_ = std::max(safe_, length);
+    synced_ = std::max(synced_, length);
     const auto first_kept = std::find_if(
         pending_.begin(), pending_.end(), [this](const Pending& p) { return p.offset >= safe_; });
     for (auto at = pending_.begin(); at != first_kept; ++at)

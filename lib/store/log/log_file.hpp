@@ -6,6 +6,7 @@
 #include "durability/error.hpp"
 #include "store/fs/file_system.hpp"
 #include "store/log/log_format.hpp"
+#include "store/log/patched_file.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -78,6 +79,8 @@ class LogFile {
     // The open file; null while closed. Whoever opens it sets it (the store bounds open files).
     std::shared_ptr<File> file;
     std::uint64_t last_used{0};
+    // Set for a file that is only read: it cannot be written, or lacks the bytes of the patch.
+    std::shared_ptr<const Patch> patch;
 
     // Takes over a file whose first `size` bytes were found good, of which `covered` are vouched
     // for.
@@ -101,6 +104,10 @@ class LogFile {
     Status write_batch();
     // A commit frame for what is safe and not vouched for; true when there is one to write.
     bool add_commit_frame();
+    // A later sync will leave something for a commit frame to cover.
+    [[nodiscard]] bool awaits_commit_frame() const {
+        return waits_for_sync() && written_ > covered_ + commit_frame_size;
+    }
 
     // The outcome of an fdatasync that began when the file had `length` bytes; also when a write
     // has failed since.
@@ -129,6 +136,7 @@ class LogFile {
     std::uint64_t backed_{0};
     std::uint64_t size_{0};
     std::uint64_t covered_{0};  // what the last commit frame vouches for
+    std::uint64_t synced_{0};   // what a power cut leaves for certain
     Buffer batch_;
     std::size_t last_batch_{0};  // octets
     std::vector<Pending> pending_;

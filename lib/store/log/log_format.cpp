@@ -102,7 +102,8 @@ bool is_misplaced(const FileHeader& header, const GroupHash& group, const LogNam
 }
 
 std::uint32_t new_salt() {
-    std::random_device random;
+    // Making a device costs far more than a number from it.
+    thread_local std::random_device random;
     std::uint32_t salt = 0;
     while (salt == 0)
         salt = random();
@@ -316,6 +317,7 @@ void encode_expiry(const ExpiryFrame& expiry, Buffer& out) {
     writer.zeros(7);
     writer.i64(expiry.date.time_since_epoch().count());
     writer.i64(expiry.delay.count());
+    writer.u64(expiry.ended_in);
     encode_frame(FrameKind::expiry, 0, body, out);
 }
 
@@ -326,6 +328,7 @@ std::optional<ExpiryFrame> decode_expiry(ByteView body) {
     in.skip(7);
     expiry.date = WallTime{Duration{in.i64()}};
     expiry.delay = Duration{in.i64()};
+    if (in.remaining() > 0) expiry.ended_in = in.u64();
     if (!in.ok() || retired > 1 || expiry.delay < Duration::zero()) return std::nullopt;
     expiry.retired = retired == 1;
     return expiry;

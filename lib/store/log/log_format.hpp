@@ -80,6 +80,7 @@ enum class FrameKind : std::uint8_t {
     record_erased = 9,
     set = 10,         // the samples that follow are a coherent set: there as a whole, or not at all
     writer_qos = 11,  // see writer_policies.hpp
+    unread = 12,      // what a checkpoint says about files that were not read
 };
 
 // Bits of a sample frame's flags. The other kinds have none.
@@ -130,7 +131,7 @@ struct FrameHeader {
 // A kind, flag or reserved bit that only a newer version can have written.
 [[nodiscard]] constexpr bool is_from_newer_version(const FrameHeader& header) {
     return header.reserved != 0 || header.kind < FrameKind::sample ||
-           header.kind > FrameKind::writer_qos ||
+           header.kind > FrameKind::unread ||
            (header.kind != FrameKind::sample && header.flags != 0);
 }
 
@@ -201,6 +202,7 @@ struct ExpiryFrame {
     bool retired{false};  // false: the writer is back, the rest means nothing
     WallTime date{};
     Duration delay{};  // what the date was computed from
+    Arrival ended_in{0};  // Date::arrival of the writer's end; 0 in files before format 7
 };
 void encode_expiry(const ExpiryFrame& expiry, Buffer& out);
 [[nodiscard]] std::optional<ExpiryFrame> decode_expiry(ByteView body);

@@ -1,12 +1,15 @@
 #include "store/log/log_scan.hpp"
 
+#include "base/byte_reader.hpp"
 #include "base/crc32c.hpp"
 #include "store/log/file_window.hpp"
+#include "store/log/flipped_bit.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <optional>
 
 namespace durability::store {
@@ -32,6 +35,21 @@ bool is_vouched_for(FileWindow& window, std::uint64_t bad, const std::uint32_t* 
         if (crc32c(content) != header.body_crc) continue;
         const auto commit = decode_commit(content);
         if (commit && commit->offset == at && commit->length <= at && commit->length > bad)
+            return true;
+    }
+    return false;
+}
+
+// Before format 7, records.log had no commit frames. There any whole frame behind `bad` counts.
+bool has_frame_behind(FileWindow& window, std::uint64_t bad, const FileHeader& file) {
+    constexpr std::uint32_t first_with_commits = 7;
+    if (file.type != FileType::records || file.version >= first_with_commits) return false;
+    for (std::uint64_t at = window.next_place(bad); at + frame_header_size <= window.size();
+         at = window.next_place(at)) {
+        const std::uint8_t* const frame = window.bytes(at, frame_header_size);
+        FrameHeader header;
+        if (frame != nullptr && decode_frame_header(frame, file.salt, header) &&
+            header.kind == FrameKind::record)
             return true;
     }
     return false;
@@ -71,12 +89,49 @@ class Walk {
         }
         if (!ahead_.status()) return ahead_.status();
         const auto* const salt = result_.header_read ? &result_.header.salt : nullptr;
-        if (result_.verdict == TailVerdict::torn && is_vouched_for(window_, result_.good_end, salt))
+        const bool is_torn = result_.verdict == TailVerdict::torn;
+        if (is_torn && (is_vouched_for(window_, result_.good_end, salt) ||
+                        has_frame_behind(window_, result_.good_end, result_.header) ||
+                        (salt != nullptr && has_flipped_bit(window_, result_.good_end, *salt))))
             result_.verdict = TailVerdict::damaged;
+        if (result_.verdict == TailVerdict::foreign && has_damaged_magic()) {
+            result_.verdict = TailVerdict::damaged;
+            result_.reason = "file header magic";
+        }
+        if (result_.verdict == TailVerdict::damaged && !result_.header_read && is_torn_round())
+            result_.verdict = TailVerdict::torn;
         return window_.status();
     }
 
   private:
+    // The rest of the file header is sound with the right magic.
+    bool has_damaged_magic() {
+        const std::uint8_t* const front =
+            window_.size() < file_header_size ? nullptr : window_.bytes(0, file_header_size);
+        if (front == nullptr) return false;
+        constexpr std::size_t magic_size = 7;
+        Buffer mended;
+        encode_file_header({}, mended);
+        std::copy(front + magic_size, front + file_header_size, mended.data() + magic_size);
+        FileHeader header;
+        return decode_file_header(mended, header) == HeaderVerdict::good;
+    }
+
+    // The write-ahead log gets a new salt in place when its content is obsolete. A header that is
+    // sound but for salt and checksum is torn, unless its salt is that of the frames, or one bit
+    // off.
+    bool is_torn_round() {
+        constexpr std::size_t size = file_header_size + frame_header_size;
+        const std::uint8_t* const front = window_.size() < size ? nullptr : window_.bytes(0, size);
+        if (front == nullptr) return false;
+        constexpr std::size_t salt_at = 12;
+        const std::uint32_t salt = ByteReader(ByteView(front + salt_at, 4)).u32();
+        Buffer expected;
+        encode_file_header({.type = FileType::recent, .salt = salt}, expected);
+        return std::equal(expected.begin(), expected.end() - 4, front) &&
+               std::popcount(salt ^ salt_of(front + file_header_size)) > 1;
+    }
+
     // Finds the frame at `at`, which must not run past `end`; its body is not checked yet. Without
     // `may_read` the frames found before stay valid.
     Step look_at(FileWindow& window,

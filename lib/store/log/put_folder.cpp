@@ -167,12 +167,18 @@ Status PutFolders::move_files(FileSystem& files, const Place& place) {
     return done;
 }
 
-Status recover_puts(FileSystem& files, const StoreOptions& options) {
+Status recover_puts(FileSystem& files,
+                    const StoreOptions& options,
+                    const std::function<void(const Error&)>& on_unreadable) {
     const auto ids = found_puts(files, options);
     if (!ids) return tl::unexpected(ids.error());
     for (const std::uint64_t id : *ids) {
         const PutFolders folders(options, id);
         const auto is_committed = folders.is_committed(files);
+        if (!is_committed && is_committed.error().code == Errc::permission) {
+            on_unreadable(is_committed.error());
+            continue;
+        }
         if (!is_committed) return tl::unexpected(is_committed.error());
         if (!*is_committed) {
             folders.discard(files);

@@ -49,8 +49,11 @@ class PutFolders {
     Place memory_;
 };
 
-// At the start: finishes the committed puts, and discards the others.
-[[nodiscard]] Status recover_puts(FileSystem& files, const StoreOptions& options);
+// At the start: finishes the committed puts, and discards the others. A put whose folder may not be
+// read is passed to `on_unreadable`, and stays.
+[[nodiscard]] Status recover_puts(FileSystem& files,
+                                  const StoreOptions& options,
+                                  const std::function<void(const Error&)>& on_unreadable);
 // Whether the groups' folders may hold only a part of a committed put.
 [[nodiscard]] bool has_unfinished_put(FileSystem& files, const StoreOptions& options);
 

@@ -7,11 +7,10 @@
 #include "durability/error.hpp"
 #include "store/fs/file_system.hpp"
 #include "store/log/layout.hpp"
-#include "store/log/log_scan.hpp"
 
 #include <cstdint>
-#include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace durability::store {
@@ -25,20 +24,22 @@ class RecentFile {
         std::uint32_t salt{0};
         std::uint64_t offset{0};
     };
+    static constexpr std::size_t key_size = 48;  // of an encoded Place
     // What one job writes: the file does not change otherwise.
     struct Part {
         std::shared_ptr<File> file;
         std::uint64_t offset{0};
         Buffer frames;
         std::string new_in;  // the folder, where the file's name is not on disk yet
+        Buffer commit;       // covers the frames, and follows them once they are synced
     };
 
-    // Puts back what the logs in `folder` have lost of it, and removes the file. Before anything is
-    // appended to a log. A new one grows to `most` octets, and keeps what a log lacks that cannot
-    // be read.
-    Result<ScanResult> open(FileSystem& files, const std::string& folder, std::uint64_t most);
-    // Such a log is not to be used before a start has put back what it lacks. Null: it is another.
-    [[nodiscard]] const Error* why_waiting(const std::string& log) const;
+    // A new file grows to `most` bytes. With `is_kept`, the file of an earlier run is still needed,
+    // and this run does without one.
+    void open(FileSystem& files, const std::string& folder, std::uint64_t most, bool is_kept);
+    // Nothing for a key of another form.
+    [[nodiscard]] static std::optional<Place> place_of(ByteView key);
+
     // On the thread that waits for the disk.
     static Status write(FileSystem& files, const Part& part);
 
@@ -59,8 +60,6 @@ class RecentFile {
     void begin_anew();
 
   private:
-    Status keep(Buffer frames);
-    void begin(Buffer& content);
 
     static constexpr std::uint64_t least = 1U << 20U;
 
@@ -69,9 +68,8 @@ class RecentFile {
     std::uint64_t most_{0};
     std::shared_ptr<File> file_;
     std::uint32_t salt_{0};
-    std::uint64_t size_{0};                 // what counts of it
-    std::uint64_t kept_{0};                 // and of this, what waits for a log that cannot be read
-    std::map<std::string, Error> waiting_;  // such logs, and why
+    std::uint64_t size_{0};  // what counts of it
+    bool is_kept_{false};
     bool closed_{false};
 };
 

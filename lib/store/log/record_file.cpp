@@ -3,6 +3,7 @@
 #include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
 #include "store/log/folders.hpp"
+#include "store/log/log_file.hpp"
 
 #include <span>
 #include <tuple>
@@ -55,35 +56,45 @@ std::optional<Record> decode_record(const FrameHeader& header, ByteView body) {
     return Record{kind, Buffer(key.begin(), key.end()), Buffer(value.begin(), value.end())};
 }
 
-Status RecordFile::open(FileSystem& files, const std::string& folder, ScanResult& scan) {
+Result<ScanResult> RecordFile::open(FileSystem& files, const std::string& folder) {
     files_ = &files;
     folder_ = folder;
-    table_.clear();
-    live_ = 0;
-    auto file = files.open(path(), OpenMode::read_write);
-    if (!file) {
-        if (file.error().code != Errc::not_found) return tl::unexpected(std::move(file.error()));
-        return rewrite();
-    }
-    auto found = scan_file(**file, record_sink(table_));
-    if (!found) return tl::unexpected(std::move(found.error()));
-    scan = *found;
-    if (scan.file_size == 0) return rewrite();
-    if (scan.verdict == TailVerdict::torn && scan.header_read) {
-        if (auto cut = (*file)->truncate(scan.good_end); !cut) return cut;
-    } else if (scan.verdict != TailVerdict::clean) {
-        table_.clear();
-        return fail(Errc::corrupt, path());
-    }
-    file_ = *file;
-    salt_ = scan.header.salt;
-    size_ = scan.good_end;
+    broken_ = true;
+    Table table;
+    auto scan = scan_path(files, path(), record_sink(table));
+    if (!scan) return scan;
+    // The file gets its name only when it is complete.
+    if (scan->verdict == TailVerdict::torn && !scan->header_read)
+        scan->verdict = TailVerdict::damaged;
+    const bool is_torn = scan->verdict == TailVerdict::torn;
+    if (!is_torn && scan->verdict != TailVerdict::clean) return scan;
+    table_ = std::move(table);
     for (const auto& [key, value] : table_)
         live_ += size_of(key, value);
-    // A file without salt (version 1) does not grow any more.
-    broken_ = salt_ == 0;
+    salt_ = scan->header.salt;
+    size_ = scan->good_end;
+    // A file of an older format does not grow any more, and neither does one that takes no writes.
+    if (scan->header.version != store_format_version || salt_ == 0) return scan;
+    file_ = files.open(path(), OpenMode::read_write).value_or(nullptr);
+    if (!file_ || (is_torn && !file_->truncate(size_))) return scan;
     // What is read may lie in the page cache only, and others will rely on it.
-    return file_->sync();
+    std::ignore = write_again(*file_, scan->covered, size_);
+    broken_ = !file_->sync();
+    if (size_ > scan->covered + commit_frame_size) on_synced(size_);
+    return scan;
+}
+
+void RecordFile::on_synced(std::uint64_t size) {
+    dirty_ = dirty_ && size != size_;
+    if (broken_) return;
+    Buffer frame;
+    encode_commit({size_, size}, frame);
+    salt_frames(frame, salt_);
+    if (file_->write(size_, frame)) {
+        size_ += frame.size();
+    } else {
+        broken_ = !file_->truncate(size_);
+    }
 }
 
 Status RecordFile::set(RecordKind kind, Buffer key, Buffer value) {
@@ -142,6 +153,7 @@ Buffer RecordFile::begin_rewrite() {
     encode_file_header({.type = FileType::records, .salt = new_salt_}, content);
     for (const auto& [key, value] : table_)
         encode_record(key.first, key.second, ByteView(value), content);
+    encode_commit({content.size(), content.size()}, content);
     salt_frames(std::span(content).subspan(file_header_size), new_salt_);
     new_size_ = content.size();
     return content;
@@ -175,7 +187,7 @@ Status RecordFile::rewrite() {
 
 Status RecordFile::sync() {
     if (broken_ || (dirty_ && !file_->sync())) return rewrite();
-    dirty_ = false;
+    if (dirty_) on_synced(size_);
     return {};
 }
 

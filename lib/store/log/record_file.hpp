@@ -28,9 +28,9 @@ class RecordFile {
     using Key = std::pair<RecordKind, Buffer>;
     using Table = std::map<Key, Buffer>;
 
-    // Reads the file in `folder`, or begins a new one. A torn tail is cut; a damaged file gives
-    // Errc::corrupt with `scan` filled in, for the caller to set it aside and open again.
-    Status open(FileSystem& files, const std::string& folder, ScanResult& scan);
+    // Reads the file in `folder`, and cuts a torn tail. After an error, or any other verdict than
+    // clean and torn, the table is empty, and the next sync replaces the file.
+    Result<ScanResult> open(FileSystem& files, const std::string& folder);
 
     [[nodiscard]] const Table& table() const { return table_; }
     [[nodiscard]] std::string path() const { return join(folder_, layout::records); }
@@ -46,7 +46,8 @@ class RecordFile {
     [[nodiscard]] std::shared_ptr<File> file_to_sync() const {
         return dirty_ && !broken_ ? file_ : nullptr;
     }
-    void on_synced(std::uint64_t size) { dirty_ = dirty_ && size != size_; }
+    // Appends a commit frame for the first `size` bytes.
+    void on_synced(std::uint64_t size);
     void on_sync_failed() { broken_ = true; }
 
     // The file is mostly outdated, or is not to be trusted: somebody writes the content that

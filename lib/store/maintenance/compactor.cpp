@@ -27,7 +27,7 @@ CompactionBegun Compactor::compact(const CompactGroup& command) {
     for (const SourceWriter& writer : groups_[command.group]->writers) {
         for (const LogId id : writer.logs) {
             Segment& segment = segments_[id];
-            const bool empty = segment.live_frames == 0 && id != writer.logs.back();
+            const bool empty = segment.live_frames == 0 && !segments_.is_last_written(id);
             if (segment.obsolete || (segment.dead_bytes() == 0 && !empty)) continue;
             queue_.request(id);
             if (queue_.is_scheduled(id)) ++count;
@@ -92,6 +92,13 @@ void Compactor::swap_in() {
         if (invariant(index.at(at).log == job.log, "what is rewritten stands in its log still"))
             index.at(at).offset8 = static_cast<std::uint32_t>(offset / 8);
     }
+    for (ReplacedFrame& frame : segment.replaced) {
+        const auto moved = std::ranges::lower_bound(
+            job.moved, frame.entry.arrival, {}, [](const auto& one) { return one.first; });
+        if (invariant(moved != job.moved.end() && moved->first == frame.entry.arrival,
+                      "a rewrite keeps the frames whose replacements are not on disk"))
+            frame.entry.offset8 = static_cast<std::uint32_t>(moved->second / 8);
+    }
     segment.copies = {};  // the same job has synced the older segments
     ++compactions_;
     const LogId id = job.log;
@@ -108,7 +115,7 @@ void Compactor::on_removed(LogId id) {
 
 void Compactor::abandon_rewrite() {
     if (!rewrite_) return;
-    segments_[rewrite_->log].wanted = true;
+    queue_.want(rewrite_->log);
     std::ignore = files_.remove(rewrite_->target_path);  // else the next start does
     rewrite_.reset();
     segments_.unpin();
@@ -131,7 +138,7 @@ void Compactor::bound_dead_frames(StorageKind storage) {
     if (usage.dead <= std::max(bound, threshold_[storage])) return;
     std::vector<LogId> candidates;
     for (LogId id = 0; id < segments_.end_of_ids(); ++id) {
-        if (segments_.find(id) && groups_[segments_[id].group]->place == storage &&
+        if (segments_.find(id) && segments_[id].storage == storage && !segments_[id].is_buffer &&
             segments_[id].dead_bytes() > 0)
             candidates.push_back(id);
     }
@@ -151,17 +158,18 @@ void Compactor::begin_compaction(LogId id, Out& out) {
     Segment& segment = segments_[id];
     Group& group = *groups_[segment.group];
     // The next sweep considers it again.
-    if (group.is_degraded() || segment.obsolete || segment.file.failed()) return;
+    if (segment.obsolete || segment.file.failed() || !segments_.may_drop_frames(group)) return;
     SourceWriter& writer = group.writers[segment.writer];
-    const bool newest = writer.logs.back() == id;
-    if (newest && writer.has_active && !segment.wanted) {
+    const bool newest = segments_.is_last_written(id);
+    const bool is_active = segments_.active_of(writer.logs) == id;
+    if (is_active && !queue_.is_wanted(id)) {
         // What is appended from now on goes to a new segment. When only the newest samples are
         // kept, it replaces everything in this one before long, and there is nothing to copy.
         writer_.flush(out);
-        writer.has_active = false;
+        segments_.seal(writer.logs);
         return queue_.postpone(id);
     }
-    if (newest) writer.has_active = false;
+    if (is_active) segments_.seal(writer.logs);
     // Its numbers are in the marks of a newer segment.
     if (!newest && segment.live_frames == 0) return segments_.mark_obsolete(id);
     writer_.flush(out);
@@ -175,16 +183,41 @@ void Compactor::begin_compaction(LogId id, Out& out) {
     rewrite_ = {
         .log = id, .target = *target, .target_path = path, .salt = salt, .size = front.size()};
     segments_.pin(id);
-    segment.wanted = false;  // what is purged from now on may be copied before
+    queue_.on_rewrite_begun(id);  // what is purged from now on may be copied before
     if (auto done = rewrite_->target->write(0, front); !done) abandon_rewrite();
+}
+
+bool Compactor::take_slice(Rewrite& job, std::vector<SampleIndex::Entry>& frames) const {
+    const Segment& segment = segments_[job.log];
+    Group& group = *groups_[segment.group];
+    const SampleIndex& index = history_of(group, group.writers[segment.writer]).index;
+    const Arrival from = job.cursor;
+    std::uint64_t bytes = 0;
+    std::uint32_t seen = 0;
+    auto at = index.lower_bound(from);
+    for (; at != index.end_position() && bytes < slice_bytes && seen < slice_entries;
+         ++at, ++seen) {
+        const SampleIndex::Entry& entry = index.at(at);
+        job.cursor = entry.arrival + 1;
+        if (entry.dead || entry.log != job.log) continue;
+        frames.push_back(entry);
+        bytes += sample_frame_size(entry.flags, entry.payload_size);
+    }
+    const bool is_last = at == index.end_position();
+    for (const ReplacedFrame& held : segment.replaced) {
+        if (held.entry.arrival >= from && (is_last || held.entry.arrival < job.cursor))
+            frames.push_back(held.entry);
+    }
+    if (!segment.replaced.empty()) std::ranges::sort(frames, {}, &SampleIndex::Entry::arrival);
+    return is_last;
 }
 
 void Compactor::continue_rewrite(Out& out) {
     Rewrite& job = *rewrite_;
     Segment& segment = segments_[job.log];
     Group& group = *groups_[segment.group];
-    if (group.is_degraded() || segment.obsolete || segment.file.failed()) return abandon_rewrite();
-    const SampleIndex& index = history_of(group, group.writers[segment.writer]).index;
+    if (segment.obsolete || segment.file.failed() || !segments_.may_drop_frames(group))
+        return abandon_rewrite();
     if (auto opened = segments_.open(segment); !opened) return abandon_rewrite();
 
     std::string failure = "found while compacting";
@@ -192,13 +225,9 @@ void Compactor::continue_rewrite(Out& out) {
     bytes.reserve(slice_bytes);
     Buffer window;
     std::uint64_t window_at = 0;
-    std::uint32_t seen = 0;
-    auto at = index.lower_bound(job.cursor);
-    for (; at != index.end_position() && bytes.size() < slice_bytes && seen < slice_entries;
-         ++at, ++seen) {
-        const SampleIndex::Entry& entry = index.at(at);
-        job.cursor = entry.arrival + 1;
-        if (entry.dead || entry.log != job.log) continue;
+    std::vector<SampleIndex::Entry> frames;
+    const bool is_last = take_slice(job, frames);
+    for (const SampleIndex::Entry& entry : frames) {
         const std::uint64_t size = sample_frame_size(entry.flags, entry.payload_size);
         // Neighbours are mostly kept together, and a call for each would take most of the time.
         if (entry.offset() < window_at || entry.offset() + size > window_at + window.size()) {
@@ -226,11 +255,12 @@ void Compactor::continue_rewrite(Out& out) {
         bytes.insert(bytes.end(), begin, begin + static_cast<std::ptrdiff_t>(size));
     }
     salt_frames(bytes, segment.file.salt() ^ job.salt);
-    write_slice(group, bytes, at == index.end_position());
+    write_slice(group, bytes, is_last);
 }
 
-void Compactor::write_slice(const Group& group, const Buffer& bytes, bool complete) {
+void Compactor::write_slice(Group& group, const Buffer& bytes, bool complete) {
     Rewrite& job = *rewrite_;
+    if (group.on_disk()) group.wear.add(bytes.size(), reporter_.mono());
     if (!bytes.empty()) {
         if (auto done = job.target->write(job.size, bytes); !done) return abandon_rewrite();
         job.size += bytes.size();
@@ -249,11 +279,10 @@ Status Compactor::end_copying() {
     Group& group = *groups_[segment.group];
     SourceWriter& writer = group.writers[segment.writer];
     Buffer back;
-    if (writer.logs.back() == job.log) {
-        encode_marks(writer.known, back);
+    if (segments_.is_last_written(job.log)) {
+        encode_marks(segments_.written_numbers(writer), back);
         // An older segment may say otherwise.
-        if (writer.retired || writer.logs.size() > 1)
-            encode_expiry({writer.retired, writer.expires, writer.delay}, back);
+        if (writer.retired || writer.logs.size() > 1) encode_expiry(writer.expiry(), back);
     }
     // It vouches for what is synced together with it: both become the segment by one rename.
     encode_commit({job.size + back.size(), job.size + back.size()}, back);

@@ -66,8 +66,10 @@ class Compactor : private CompactorParts {
   private:
     [[nodiscard]] std::uint64_t dead_bound(StorageKind storage) const;
     void begin_compaction(LogId id, Out& out);
+    // The next frames that the rewrite keeps, in arrival order. Returns whether they are the last.
+    [[nodiscard]] bool take_slice(Rewrite& job, std::vector<SampleIndex::Entry>& frames) const;
     void continue_rewrite(Out& out);
-    void write_slice(const Group& group, const Buffer& bytes, bool complete);
+    void write_slice(Group& group, const Buffer& bytes, bool complete);
     Status end_copying();
 
     std::optional<Rewrite> rewrite_;

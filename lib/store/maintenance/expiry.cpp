@@ -7,47 +7,27 @@ namespace durability::store {
 
 namespace {
 
-// No store is older (2025-01-01). A date before that is of a machine that did not know the time
-// yet.
-constexpr WallTime earliest_date{std::chrono::seconds{1'735'689'600}};
-
-// Smaller differences are the clocks being disciplined, not a step.
-constexpr Duration step_threshold = std::chrono::seconds{2};
+bool has_overdue_samples(const Group& group) {
+    const auto is_overdue = [](const SourceWriter& writer) {
+        return writer.is_overdue && writer.retained > 0;
+    };
+    const auto is_too_old = [](const std::unique_ptr<History>& history) {
+        const SampleIndex& index = history->index;
+        return index.size() > 0 &&
+               index.at(index.begin_position()).arrival < history->overdue_before;
+    };
+    return std::ranges::any_of(group.writers, is_overdue) ||
+           std::ranges::any_of(group.histories, is_too_old);
+}
 
 }  // namespace
 
-void Expiry::follow_clock(const Sweep& command, Out& out) {
-    if (command.mono == MonoTime{}) return;
-    if (!last_sweep_) first_sweep_ = command.mono;
-    const std::optional<Now> before = std::exchange(last_sweep_, Now{command.mono, command.now});
-    if (!before) return;
-    const WallTime expected = saturating_add(before->wall, command.mono - before->mono);
-    const Duration step = command.now - expected;
-    if (step > -step_threshold && step < step_threshold) return;
-
-    const auto is_from_before = [&](WallTime time) {
-        return step > Duration::zero() ? time <= expected : time > command.now;
-    };
-    const auto move_along = [&](auto& dated) {
-        if (dated.this_run && is_from_before(dated.since))
-            dated.since = saturating_add(dated.since, step);
-    };
-    for (const auto& group : groups_) {
-        for (const auto& history : group->histories) {
-            std::ranges::for_each(history->endings, move_along);
-            std::ranges::for_each(history->ages, move_along);
-            move_along(history->newest);
-        }
-        for (WriterIndex index = 0; index < group->writers.size(); ++index) {
-            SourceWriter& writer = group->writers[index];
-            if (!writer.in_use || !writer.retired || !writer.expiry_this_run ||
-                writer.delay == infinite_duration || !is_from_before(writer.expires - writer.delay))
-                continue;
-            writer.expires = saturating_add(writer.expires, step);
-            writer_.write_expiry(*group, index, out);
-        }
-    }
-    writer_.flush(out);
+void Expiry::follow_clock(const Sweep& command) {
+    const bool has_periods = std::ranges::any_of(groups_, [](const auto& group) {
+        const Contract& contract = group->meta.contract;
+        return contract.max_age != infinite_duration || contract.cleanup_delay != infinite_duration;
+    });
+    clock_.observe(command, has_periods);
 }
 
 void Expiry::sweep(const Sweep& command, Out& out) {
@@ -56,53 +36,58 @@ void Expiry::sweep(const Sweep& command, Out& out) {
         writers_.update_expiry_dates(*group, out);
     for (const auto& owned : groups_) {
         Group& group = *owned;
-        if (group.is_degraded() || !group.is_loaded()) continue;
+        if (!group.is_loaded() || !segments_.may_drop_frames(group)) continue;
         if (group.is_withheld && !is_abandoned(group)) continue;
-        expire_due_writers(group, command);
-        Arbiter(group, segments_.slots()).prune();
-        purge_lifespan(group, command.now);
-        for (const auto& history : group.histories) {
-            purge_ended_instances(group, *history, command);
-            purge_aged(group, *history, command);
-        }
-        if (evictor_.pending().empty()) continue;
-        // What has expired leaves the disk too, however little it is.
-        for (const SampleIndex::Entry& entry : evictor_.pending())
-            segments_[entry.log].wanted = true;
-        evictor_.account(group);
-        groups_.schedule_work(group).checkpoint = true;
+        const bool was_overdue = has_overdue_samples(group);
+        sweep_group(group, command.now);
+        if (was_overdue || !has_overdue_samples(group)) continue;
+        reporter_.report(
+            out,
+            EventKind::ClockUnverified,
+            {{"topic", group.meta.key.topic},
+             {"effect", "samples that seem to have expired during a downtime are withheld"},
+             {"cure", "if the clock is wrong, set it; a time service avoids the doubt"}});
     }
 }
 
-void Expiry::expire_due_writers(Group& group, const Sweep& command) {
+void Expiry::sweep_group(Group& group, WallTime now) {
+    expire_due_writers(group);
+    Arbiter(group, segments_.slots()).prune();
+    purge_lifespan(group, now);
+    for (const auto& history : group.histories) {
+        // An unread segment may have values that only the ended instance keeps from returning.
+        if (!group.unread.has_segments()) purge_ended_instances(group, *history, now);
+        purge_aged(group, *history);
+    }
+    if (evictor_.pending().empty()) return;
+    if (WriteBuffer::takes(group)) buffer_.note_irregular_eviction(group);
+    if (group.is_buffered() && !group.is_degraded()) return evictor_.hold(group, true);
+    evictor_.account_removed(group);
+    groups_.schedule_work(group).checkpoint = true;
+}
+
+void Expiry::expire_due_writers(Group& group) {
     std::vector<WriterIndex> due;
     for (WriterIndex index = 0; index < group.writers.size(); ++index) {
         SourceWriter& writer = group.writers[index];
-        if (is_due(writer, command)) {
-            due.push_back(index);
-            continue;
+        writer.is_overdue = false;
+        if (!writer.in_use || !writer.retired) continue;
+        if (writer.delay != infinite_duration) {
+            const Age age = clock_.age_of(end_of(writer));
+            writer.is_overdue = age.apparent >= writer.delay;
+            // An unread segment may say that the writer has returned.
+            if (age.certain >= writer.delay && !group.unread.has_segment_of(writer.guid)) {
+                due.push_back(index);
+                continue;
+            }
         }
-        if (!writer.retired || writer.retained > 0) continue;
+        if (writer.retained > 0) continue;
         // Only its numbers stay.
-        for (const LogId id : writer.logs)
-            segments_[id].wanted = segments_[id].wanted || segments_[id].dead_bytes() > 0;
+        for (const LogId id : writer.logs) {
+            if (segments_[id].dead_bytes() > 0) queue_.want(id);
+        }
     }
     if (!due.empty()) writers_.expire_writers(group, due);
-}
-
-bool Expiry::is_due(SourceWriter& writer, const Sweep& command) {
-    if (!writer.in_use || !writer.retired || writer.delay == infinite_duration) return false;
-    if (!writer.expiry_this_run && command.now >= arrivals_.newest_recovered())
-        writer.expires = std::min(writer.expires, saturating_add(command.now, writer.delay));
-    const WallTime ended = saturating_add(writer.expires, -writer.delay);
-    return has_passed(ended, writer.delay, writer.expiry_this_run, command);
-}
-
-bool Expiry::has_passed(WallTime since, Duration delay, bool this_run, const Sweep& command) const {
-    const bool reached = command.now >= saturating_add(since, delay);
-    if (this_run) return reached;
-    return (since >= earliest_date && reached) ||
-           (last_sweep_ && command.mono - first_sweep_ >= delay);
 }
 
 bool Expiry::is_left_disposed(const Group& group,
@@ -112,11 +97,11 @@ bool Expiry::is_left_disposed(const Group& group,
     const auto samples = samples_of_instance(group, key);
     if (!is_disposed(samples)) return false;
     if (!holders_of(segments_, group, samples).is_held) return true;
-    ending = {ending.instance, ending.arrival, now, true};
+    ending = {ending.instance, ending.arrival, clock_.date_of(now)};
     return false;
 }
 
-void Expiry::purge_ended_instances(Group& group, History& history, const Sweep& command) {
+void Expiry::purge_ended_instances(Group& group, History& history, WallTime now) {
     const Duration delay = group.meta.contract.cleanup_delay;
     SampleIndex& index = history.index;
     const bool needs_dispose = group.meta.contract.cleanup == ContractCleanup::disposed;
@@ -126,9 +111,9 @@ void Expiry::purge_ended_instances(Group& group, History& history, const Sweep& 
         const SampleIndex::Entry& newest = index.at(index.instance(id).newest);
         if (newest.arrival != ending.arrival) return true;  // it lives again, or ended once more
         if (delay == infinite_duration) return false;
-        if (needs_dispose && !is_left_disposed(group, index.instance(id).key, ending, command.now))
+        if (needs_dispose && !is_left_disposed(group, index.instance(id).key, ending, now))
             return false;
-        if (!has_passed(ending.since, delay, ending.this_run, command)) return false;
+        if (clock_.age_of(ending.since).certain < delay) return false;
         const std::vector<SampleIndex::Entry> samples = samples_of(index, id);
         if (is_disposed(samples)) {
             // It ended what every writer had written of the instance, in whatever history.
@@ -156,22 +141,36 @@ void Expiry::purge_lifespan(Group& group, WallTime now) {
     };
     if (std::ranges::none_of(group.writers, can_expire)) return;
     evictor_.evict_if(group, [&](const SampleIndex::Entry& entry) {
-        return is_expired(segments_, group, entry, now);
+        if (!is_expired(segments_, group, entry, now)) return false;
+        // Readers go by the wall clock, which may have stepped.
+        const WallTime written = to_wall_time(entry.source_timestamp);
+        const Duration age = clock_.age_of({entry.arrival, written}).certain;
+        return is_expired(segments_, group, entry, saturating_add(written, age));
     });
 }
 
-void Expiry::purge_aged(Group& group, History& history, const Sweep& command) {
+void Expiry::purge_aged(Group& group, History& history) {
     const Duration max_age = group.meta.contract.max_age;
+    history.overdue_before = 0;
     if (max_age == infinite_duration) return history.ages.clear();
-    const auto is_over = [&](const History::AgeMark& mark) {
-        return has_passed(mark.since, max_age, mark.this_run, command);
-    };
     Arrival bound = 0;
-    while (!history.ages.empty() && is_over(history.ages.front())) {
-        bound = history.ages.front().arrival;
-        history.ages.pop_front();
+    const auto judge = [&](const History::AgeMark& mark) {
+        const Age age = clock_.age_of({mark.arrival - 1, mark.since});
+        if (age.certain >= max_age) bound = mark.arrival;
+        if (age.apparent >= max_age) history.overdue_before = mark.arrival;
+    };
+    std::ranges::for_each(history.ages, judge);
+    if (history.newest.arrival != 0) {
+        judge(history.newest);
+        // After a step of the clock, the next sample may seem to follow the newest one at once.
+        const bool is_marked =
+            !history.ages.empty() && history.ages.back().arrival == history.newest.arrival;
+        const Date newest{history.newest.arrival - 1, history.newest.since};
+        if (!is_marked && clock_.age_of(newest).certain >= max_age / History::age_divisions)
+            history.ages.push_back(history.newest);
     }
-    if (history.newest.arrival != 0 && is_over(history.newest)) bound = history.newest.arrival;
+    while (!history.ages.empty() && history.ages.front().arrival <= bound)
+        history.ages.pop_front();
     drop_before(history.index, bound, evictor_.pending());
 }
 

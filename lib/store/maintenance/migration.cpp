@@ -7,7 +7,7 @@ namespace durability::store {
 void Migration::consider_all() {
     if (move_) move_->waits = false;
     for (const auto& group : groups_) {
-        if (group->is_loaded() && group->place != group->meta.storage)
+        if (group->is_loaded() && group->place() != group->meta.storage)
             misplaced_.insert(group->handle);
     }
 }
@@ -17,7 +17,8 @@ void Migration::begin(Out& out) {
     writer_.flush(out);
     for (auto at = misplaced_.begin(); at != misplaced_.end() && !move_;) {
         Group* const group = groups_.contains(*at) ? groups_[*at].get() : nullptr;
-        if (group != nullptr && (group->is_degraded() || groups_.has_work(*group))) {
+        if (group != nullptr &&
+            (group->is_degraded() || groups_.has_work(*group) || !buffers_of(*group).empty())) {
             ++at;  // its files are not as they will be
             continue;
         }
@@ -49,6 +50,13 @@ std::optional<Chore> Migration::next_step() const {
             [marker = join(group.folder, layout::incomplete)](FileSystem& files) {
                 return write_file(files, marker, {}, false);
             });
+    } else {
+        // Status says "disk" from here on. The move has taken effect even if this sync fails; the
+        // next job repeats it.
+        chore.steps.emplace_back([folder = move_->target](FileSystem& files) {
+            std::ignore = files.sync_directory(folder);
+            return Status{};
+        });
     }
     return chore;
 }
@@ -78,7 +86,7 @@ Group* Migration::finish_step(const Status& outcome, Out& out) {
         return &group;
     }
     // It may belong here again, or its files may have failed meanwhile.
-    if (group.place == group.meta.storage || !group.trouble.empty()) return cancel(group);
+    if (group.place() == group.meta.storage || !group.trouble.empty()) return cancel(group);
     if (move_->copy->is_complete()) group.move_stage = MoveStage::deciding;
     return nullptr;
 }
@@ -99,7 +107,7 @@ void Migration::check_invariants() const {
 }
 
 void Migration::try_move(Group& group, Out& out) {
-    if (group.place == group.meta.storage) {
+    if (group.place() == group.meta.storage) {
         group.stays.clear();
         return;
     }
@@ -108,9 +116,14 @@ void Migration::try_move(Group& group, Out& out) {
         // It begins there. Where something lies in its way it goes with its first samples.
         const auto there = files_.list(target);
         if (there || there.error().code != Errc::not_found) return;
-        group.place = group.meta.storage;
-        groups_.set_folder(group, target);
+        groups_.set_place(group, group.meta.storage, target);
         return;
+    }
+    if (std::ranges::any_of(segments_of(group), [this](LogId id) {
+            return segments_[id].file.patch && !segments_[id].file.patch->empty();
+        })) {
+        const std::string reason = "recent.log has some of its samples until the next start";
+        return report_blocked(group, EventKind::StoreDegraded, reason, {{"reason", reason}}, out);
     }
     const std::string_view limit = quota_.exceeded_limit_after_move(group);
     if (!limit.empty()) {
@@ -122,8 +135,7 @@ void Migration::try_move(Group& group, Out& out) {
         return;
     }
     compactor_.abandon_rewrite_of(group);
-    for (SourceWriter& writer : group.writers)
-        writer.has_active = false;
+    segments_.seal_all(group);
     health_.suspend(group);
     group.move_stage = MoveStage::copying;
     move_ = Move{group.handle,
@@ -140,13 +152,14 @@ Group* Migration::cancel(Group& group) {
 
 void Migration::change_place(Group& group) {
     move_->not_needed = group.folder;
-    groups_.set_folder(group, move_->target);
+    groups_.set_place(
+        group, group.on_disk() ? StorageKind::memory : StorageKind::disk, move_->target);
     group.move_stage = MoveStage::clearing;
     group.stays.clear();
     segments_.switch_storage(group);
     for (SourceWriter& writer : group.writers)
         writer.synced = std::min(writer.known.greatest(), segments_.last_durable(writer));
-    if (group.place != group.meta.storage) misplaced_.insert(group.handle);
+    if (group.place() != group.meta.storage) misplaced_.insert(group.handle);
     // Its name is to last, and what its metadata say is to be true.
     GroupWork& work = groups_.schedule_work(group);
     work.make_folder = work.meta = true;

@@ -111,8 +111,16 @@ void WriterLifecycle::restarted(const WriterRestarted& command, Out& out) {
     committer_.cancel_watermarks(group, command.transport_writer);
     const auto index = find_index(group, command.source_writer);
     if (!index) return;
-    writer_.forget_numbers(group, *index, out);
+    forget_numbers(group, *index, out);
     writer_.flush(out);
+}
+
+void WriterLifecycle::forget_numbers(Group& group, WriterIndex index, Out& out) {
+    writer_.forget_numbers(group, index, out);
+    if (group.writers[index].buffers.empty()) return;
+    // At a start the marks of the write buffer count.
+    const LogId id = buffer_.segment_for(group, index, SequenceNumber{1}, 0, out);
+    encode_marks(group.writers[index].known, segments_[id].file.batch());
 }
 
 void WriterLifecycle::follow_rule(Group& group, const GroupMeta& next, Out& out) {
@@ -146,6 +154,7 @@ void WriterLifecycle::change_qos(Group& group, WriterIndex index, const WriterQo
     const WriterPolicies& policies = group.writers[index].policies;
     if (policies.qos() == qos) return;
     const Contract before = policies.contract(group.meta);
+    buffer_.flush(group, out);
     store_qos(group, index, qos, out);
     if (before == policies.contract(group.meta)) return;
     evictor_.trim_histories(group);
@@ -175,10 +184,11 @@ void WriterLifecycle::retire(Group& group, const WriterGone& command, Out& out) 
     const auto index = find_index(group, command.source_writer);
     if (!index) return;
     SourceWriter& writer = group.writers[*index];
+    if (!writer.buffers.empty()) buffer_.flush(group, out);
     if (writer.retired || segments_.is_leaving(writer)) return;
     const Duration delay = delay_of(group, writer);
     if (delay <= Duration::zero()) return expire_writers(group, {*index});
-    if (writer.logs.empty()) {
+    if (writer.logs.empty() && writer.buffers.empty()) {
         // Nothing of it was ever stored: there is nothing to keep.
         out.push_back(WriterForgotten{group.handle, writer.guid});
         return groups_.forget_writer(group, *index);
@@ -196,7 +206,7 @@ void WriterLifecycle::retire(Group& group, const WriterGone& command, Out& out) 
     // Nothing below is refused. The marker is written before the writer leaves any table, which it
     // does when its date has come; that it is retired is said when the marker is on disk.
     groups_.set_retired(writer, true);
-    writer.expiry_this_run = true;
+    writer.ended_in = clock_.date_of(command.now).arrival;
     writer.delay = delay;
     writer.expires = saturating_add(command.now, delay);
     writer_.write_expiry(group, *index, out);
@@ -222,8 +232,10 @@ void WriterLifecycle::reinstate(Group& group, WriterIndex index, Out& out) {
     SourceWriter& writer = group.writers[index];
     // Its time is over and its samples are gone, as after a crash amid their removal: its numbers
     // must not outlive them.
-    if (writer.retained == 0 && reporter_.now() >= writer.expires && !is_replaced(group, writer))
-        writer_.forget_numbers(group, index, out);
+    if (writer.retained == 0 && reporter_.now() >= writer.expires && !is_replaced(group, writer) &&
+        !group.unread.has_segment_of(writer.guid))
+        forget_numbers(group, index, out);
+    writer.is_overdue = false;
     groups_.set_retired(writer, false);
     writer.expires = WallTime::max();
     writer_.write_expiry(group, index, out);
@@ -236,12 +248,11 @@ void WriterLifecycle::update_expiry_dates(Group& group, Out& out) {
         if (!writer.retired) continue;
         const Duration delay = delay_of(group, writer);
         if (writer.delay == delay) continue;
-        const bool had_date = writer.delay != infinite_duration;
         // Without a date it is not known when the writer ended: the delay begins now.
-        const WallTime ended =
-            had_date ? saturating_add(writer.expires, -writer.delay) : reporter_.now();
-        writer.expiry_this_run = writer.expiry_this_run || !had_date;
-        writer.expires = saturating_add(ended, delay);
+        const Date ended =
+            writer.delay != infinite_duration ? end_of(writer) : clock_.date_of(reporter_.now());
+        writer.ended_in = ended.arrival;
+        writer.expires = saturating_add(ended.wall, delay);
         writer.delay = delay;
         writer_.write_expiry(group, index, out);
     }
@@ -259,7 +270,8 @@ void WriterLifecycle::expire_writers(Group& group, const std::vector<WriterIndex
         // Its slot is free at once. What it sends should it come back is new.
         groups_.set_retired(writer, false);
         writer.leaving = true;
-        writer.has_active = false;
+        writer.is_overdue = false;
+        segments_.seal(writer.logs);
         writer.known.clear();
         writer.synced = writer.last_unregister = writer.passed = {};
     }
@@ -268,13 +280,19 @@ void WriterLifecycle::expire_writers(Group& group, const std::vector<WriterIndex
             return obsolete[segments_[entry.log].writer];
         });
     }
-    evictor_.account(group);
+    evictor_.account_removed(group);
+    evictor_.release_if(group, [&](const ReplacedFrame& frame) {
+        return static_cast<bool>(obsolete[segments_[frame.entry.log].writer]);
+    });
     // Without the list of what is retained, what these samples had replaced could come back.
     groups_.schedule_work(group).checkpoint = true;
     for (const WriterIndex index : writers) {
         for (const LogId id : group.writers[index].logs) {
             if (!segments_[id].obsolete) segments_.mark_obsolete(id);
         }
+        if (group.writers[index].buffers.empty()) continue;
+        buffer_.remove(group, group.writers[index].buffers);
+        buffer_.note_irregular_eviction(group);
     }
 }
 
@@ -290,7 +308,7 @@ void WriterLifecycle::finish_expiry(Group& group, const GroupWork::Expired& expi
                           {"effect", std::string(cleanup_effect)},
                           {"cure", std::string(cleanup_cure)}});
     }
-    if (writer.logs.empty()) {
+    if (writer.logs.empty() && writer.buffers.empty()) {
         out.push_back(WriterForgotten{group.handle, writer.guid});
         groups_.forget_writer(group, expired.writer);
     } else {
@@ -319,7 +337,8 @@ bool WriterLifecycle::reclaim_retired_slot() {
         for (WriterIndex index = 0; index < group->writers.size() && empty.size() < needed;
              ++index) {
             const SourceWriter& writer = group->writers[index];
-            if (writer.in_use && writer.retired && writer.retained == 0)
+            if (writer.in_use && writer.retired && writer.retained == 0 &&
+                !group->unread.has_segment_of(writer.guid))
                 empty.emplace_back(group.get(), index);
         }
     }

@@ -9,12 +9,18 @@
 namespace durability::store {
 
 [[nodiscard]] WallTime saturating_add(WallTime time, Duration delay);
+// When a retired writer with a finite delay ended.
+[[nodiscard]] inline Date end_of(const SourceWriter& writer) {
+    return {writer.ended_in, saturating_add(writer.expires, -writer.delay)};
+}
 
 struct WriterLifecycleParts : StoreContext {
     Evictor& evictor_;
     SegmentWriter& writer_;
     Committer& committer_;
     Appender& appender_;
+    WriteBuffer& buffer_;
+    const StoreClock& clock_;
 };
 
 class WriterLifecycle : private WriterLifecycleParts {
@@ -40,6 +46,7 @@ class WriterLifecycle : private WriterLifecycleParts {
     void stop_deferring(Group& group, Out& out);
     void retry_deferred(Group& group, Out& out);
     void retire(Group& group, const WriterGone& command, Out& out);
+    void forget_numbers(Group& group, WriterIndex index, Out& out);
     // For a retired writer that is back.
     void reinstate(Group& group, WriterIndex index, Out& out);
     // How long what is known of a retired writer stays: its samples by the contract that is in

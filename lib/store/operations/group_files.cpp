@@ -22,7 +22,9 @@ Chore GroupFiles::plan(Group& group) {
     // a larger one. And before anything is removed: else what that had replaced could come back.
     const bool drops_frames = swap || !work.obsolete.empty();
     if (group.has_folder && (work.checkpoint || drops_frames)) {
-        chore.replace(join(group.folder, layout::checkpoint), checkpoint_of(group), durable);
+        Buffer checkpoint = checkpoint_of(group);
+        if (durable) group.wear.add(checkpoint.size(), reporter_.mono());
+        chore.replace(join(group.folder, layout::checkpoint), std::move(checkpoint), durable);
         // Not every file system keeps the order of two names.
         if (durable && (work.meta || drops_frames)) chore.sync_directory(group.folder);
     }
@@ -41,7 +43,21 @@ Chore GroupFiles::plan(Group& group) {
         });
     }
     add_removals(chore, group, work);
-    chore.done = [this, &group, work = std::move(work), swap](const Status& outcome, Out& out) {
+    // Each step ends in a commit of the file system's journal, or is part of one.
+    if (durable && !chore.steps.empty())
+        group.wear.add(chore.steps.size() * WearMeter::bytes_per_sync, reporter_.mono());
+    std::vector<std::pair<LogId, std::uint64_t>> drained;
+    for (const LogId id : buffer_.drained(group))
+        drained.emplace_back(id, segments_[id].generation);
+    chore.done = [this, &group, work = std::move(work), swap, drained](const Status& outcome,
+                                                                       Out& out) {
+        // The expiry of a writer removes its buffers at once.
+        std::vector<LogId> ids;
+        for (const auto& [id, generation] : drained) {
+            const Segment* const segment = segments_.find(id);
+            if (segment != nullptr && segment->generation == generation) ids.push_back(id);
+        }
+        if (outcome) buffer_.remove(group, std::move(ids));
         finish(group, work, swap, outcome, out);
     };
     return chore;
@@ -63,15 +79,19 @@ void GroupFiles::run_memory_work(Out& out) {
 }
 
 Buffer GroupFiles::checkpoint_of(const Group& group) const {
-    Checkpoint checkpoint;
-    checkpoint.as_of = arrivals_.next() - 1;
+    std::vector<Arrival> retained;
     visit_retained(group, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
-        checkpoint.retained.push_back(entry.arrival);
+        retained.push_back(entry.arrival);
     });
-    if (group.histories.size() > 1) {
-        std::sort(checkpoint.retained.begin(), checkpoint.retained.end());
+    for (const LogId id : segments_of(group)) {
+        for (const ReplacedFrame& frame : segments_[id].replaced)
+            retained.push_back(frame.entry.arrival);
     }
-    return encode_checkpoint(checkpoint, group.hash);
+    const Arrival newest = group.appended > 0 ? arrivals_.next() - 1 : group.unread.seen_through();
+    const Arrival as_of = std::min(newest, segments_.written_through(group));
+    invariant(!group.on_disk() || group.replacements.newest_released <= as_of,
+              "a checkpoint leaves out no sample whose replacement a power cut could take");
+    return encode_checkpoint(group.unread.checkpoint(as_of, std::move(retained)), group.hash);
 }
 
 void GroupFiles::add_removals(Chore& chore, const Group& group, const GroupWork& work) const {
@@ -100,7 +120,10 @@ void GroupFiles::finish(Group& group, GroupWork work, bool swap, const Status& o
     if (outcome) {
         if (work.remove) removed_groups_.push_back(group.handle);
         if (swap) compactor_.swap_in();
-        if (work.put_away) group.damaged_files -= std::exchange(group.set_aside, 0);
+        if (work.put_away) {
+            group.damaged_files -= std::exchange(group.set_aside, 0);
+            group.unread.forget_quarantined();
+        }
         for (const LogId id : work.obsolete) {
             compactor_.on_removed(id);
         }

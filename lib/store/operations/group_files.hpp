@@ -16,6 +16,7 @@ struct GroupFilesParts : StoreContext {
     Compactor& compactor_;
     WriterLifecycle& writers_;
     GroupLifecycle& lifecycle_;
+    WriteBuffer& buffer_;
 };
 
 class GroupFiles : private GroupFilesParts {

@@ -27,9 +27,12 @@ void GroupLifecycle::open_group(const OpenGroup& command, Out& out) {
     }
     group.meta.storage = command.meta.storage;
     migration_.consider(group.handle);
+    // Recovery would apply a new contract to all frames of the write buffer.
+    if (group.meta.contract != command.meta.contract) buffer_.flush(group, out);
     writers_.follow_rule(group, command.meta, out);
     const bool changed = known != nullptr && takes_effect(group.meta, command.meta) &&
                          apply_contract(group, command.meta);
+    buffer_.set_interval(group, command.flush);
     writers_.update_expiry_dates(group, out);
     if (!changed || !group.has_folder) return answer_opened(command.ticket, group, out);
     // It is served with a disk that does not take the new contract, too.
@@ -70,6 +73,8 @@ bool GroupLifecycle::apply_contract(Group& group, const GroupMeta& meta) {
     if (before == meta.contract && group.meta.contract_source == meta.contract_source) return false;
     group.meta.contract = meta.contract;
     group.meta.contract_source = meta.contract_source;
+    // Lost metadata is restored from the segment with the newest sample.
+    if (before != meta.contract) segments_.seal_all(group);
     if (before.scope != meta.contract.scope) make_histories(segments_, group);
     if (evictor_.trim_histories(group)) queue_.consider_group(group);
     group.work.checkpoint = group.work.checkpoint || before != meta.contract;
@@ -111,7 +116,8 @@ void GroupLifecycle::purge(const PurgeSamples& command, Out& out) {
     };
     if (!groups_.contains(command.group)) return answer(no_such_group(command.group));
     Group& group = *groups_[command.group];
-    if (group.is_degraded() || !group.is_loaded()) {
+    if (!command.dry_run) buffer_.flush(group, out);
+    if (!takes_purge(group, command)) {
         return answer(fail(Errc::unavailable,
                            fmt::format("purge {}: {} does not take changes at the moment",
                                        group.meta.key.topic,
@@ -147,14 +153,43 @@ void GroupLifecycle::purge(const PurgeSamples& command, Out& out) {
     const std::uint64_t count = evictor_.pending().size();
     // Else a repair would bring back what they hold.
     const bool put_away = !command.source_writer && !command.instance && group.set_aside > 0;
-    if (count == 0 && !put_away) return answer(count);
+    if (!account_purge(group, command) && count == 0 && !put_away) return answer(count);
     save_purge(group, {command.ticket, command.group, count, latched}, put_away, out);
+}
+
+bool GroupLifecycle::takes_purge(const Group& group, const PurgeSamples& command) const {
+    const bool empties = !command.source_writer && !command.instance && command.latched.empty();
+    return group.is_loaded() && (segments_.may_drop_frames(group) ||
+                                 (empties && group.lacks_space && !is_being_copied(group)));
+}
+
+bool GroupLifecycle::account_purge(Group& group, const PurgeSamples& command) {
+    const bool has_unseen = group.unread.has_segments() || group.unread.missing() > 0 ||
+                            group.replacements.held_bytes > 0;
+    if (evictor_.pending().empty() && !has_unseen) return false;
+    group.unread.note_purge({arrivals_.next() - 1, command.source_writer, command.instance},
+                            !command.latched.empty());
+    // The service purges what a successor has replaced, whose samples may not be on disk yet.
+    if (command.ticket == 0 && group.on_disk() && segments_.written_through(group) != max_arrival) {
+        evictor_.hold(group, true);
+        return true;
+    }
+    evictor_.account_removed(group);
+    evictor_.release_if(group, [&](const ReplacedFrame& frame) {
+        const Guid& writer = group.writers[segments_[frame.entry.log].writer].guid;
+        const bool is_meant = command.source_writer.value_or(writer) == writer &&
+                              (!command.instance || command.instance == frame.instance);
+        if (is_meant) queue_.want(frame.entry.log);
+        return is_meant;
+    });
+    return true;
 }
 
 void GroupLifecycle::find_missing_keys(Group& group, Out& out) {
     if (!group.meta.key.keyed || !group.keys) return;
     const FoundKeys found = reader_.read_missing_keys(group, out);
     if (found.empty()) return;
+    buffer_.flush(group, out);
     make_histories(segments_, group, found);
     if (evictor_.trim_histories(group, &out)) queue_.consider_group(group);
     group.work.checkpoint = true;
@@ -164,7 +199,6 @@ void GroupLifecycle::save_purge(Group& group,
                                 const SamplesPurged& answer,
                                 bool put_away,
                                 Out& out) {
-    evictor_.account(group);
     GroupWork& work = groups_.schedule_work(group);
     work.put_away = work.put_away || put_away;
     work.checkpoint = true;
@@ -179,11 +213,10 @@ void GroupLifecycle::save_purge(Group& group,
 }
 
 Result<GroupHandle> GroupLifecycle::add_group(const GroupMeta& meta, Out& out) {
-    auto group = std::make_unique<Group>();
+    auto group = std::make_unique<Group>(meta.storage);
     group->meta = meta;
     group->hash = hash_of(meta.key);
-    group->place = meta.storage;
-    group->folder = folder_of(options_, group->hash, group->place);
+    group->folder = folder_of(options_, group->hash, group->place());
     const auto refuse = [&](Errc code, const std::string& why) {
         return fail(code, fmt::format("open topic {}: {}", meta.key.topic, why));
     };
@@ -212,6 +245,7 @@ Result<GroupHandle> GroupLifecycle::add_group(const GroupMeta& meta, Out& out) {
         return tl::unexpected(recovered.error());
     }
     if (added.has_folder) groups_.schedule_work(added).meta = true;
+    buffer_.adopt(added);
     return added.handle;
 }
 

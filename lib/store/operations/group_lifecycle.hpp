@@ -20,6 +20,7 @@ struct GroupLifecycleParts : StoreContext {
     Migration& migration_;
     Recovery& recovery_;
     SampleReader& reader_;
+    WriteBuffer& buffer_;
 };
 
 class GroupLifecycle : private GroupLifecycleParts {
@@ -40,6 +41,9 @@ class GroupLifecycle : private GroupLifecycleParts {
     // False if the contract is unchanged, and nothing has to be saved.
     [[nodiscard]] bool apply_contract(Group& group, const GroupMeta& meta);
     void find_missing_keys(Group& group, Out& out);
+    [[nodiscard]] bool takes_purge(const Group& group, const PurgeSamples& command) const;
+    // Returns whether the purge concerns frames besides those in Evictor::pending().
+    [[nodiscard]] bool account_purge(Group& group, const PurgeSamples& command);
     void save_purge(Group& group, const SamplesPurged& answer, bool put_away, Out& out);
     Result<GroupHandle> add_group(const GroupMeta& meta, Out& out);
     void answer_opened(std::uint64_t ticket, const Group& group, Out& out) const;

@@ -174,7 +174,7 @@ Result<bool> PutTable::is_quiet(Put& put) const {
     for (const Group& staged : put.staged.groups()) {
         const Group* const group = groups_.find(staged.meta.key);
         const bool is_usable =
-            group != nullptr && !group->is_leaving() && group->place == staged.place;
+            group != nullptr && !group->is_leaving() && group->place() == staged.place();
         if (!is_abandoned(staged) && !is_usable)
             return fail(Errc::unavailable, "the topic was moved or removed meanwhile; try again");
     }
@@ -218,7 +218,13 @@ void PutTable::add_work(SyncWork& job, Out& out) {
 }
 
 void PutTable::add_commit(Put& put, SyncWork& job, Out& out) {
-    const auto quiet = put.outcome ? is_quiet(put) : tl::unexpected(put.outcome.error());
+    auto quiet = put.outcome ? is_quiet(put) : tl::unexpected(put.outcome.error());
+    if (quiet.value_or(false)) {
+        // The put's checkpoints list the samples that stay, so these must be on disk.
+        for (Group* const group : groups_of_topic(groups_, put.staged.request().description.topic))
+            buffer_.drain(*group, out);
+        quiet = is_quiet(put);
+    }
     if (!quiet) return finish(put, tl::unexpected(quiet.error()), out);
     if (!*quiet) return;
     TopicReplacement& change = put.replacement.emplace(
@@ -275,6 +281,9 @@ void PutTable::end_commit(Put& put, const Status& outcome, bool may_be_committed
 
 void PutTable::finish(Put& put, const Result<PutOutcome::Kind>& kind, Out& out) {
     if (put.stage != Stage::committing) put.staged.discard();
+    for (Group* const group : groups_of_topic(groups_, put.staged.request().description.topic)) {
+        if (!buffer_.drained(*group).empty()) groups_.schedule_work(*group);
+    }
     for (const GroupHandle handle : put.pinned) {
         --groups_[handle]->puts;
         groups_.note_possibly_empty(handle);

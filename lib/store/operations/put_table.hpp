@@ -17,6 +17,7 @@ struct PutTableParts : TopicReplacementParts {
     GroupHealth& health_;
     Committer& committer_;
     GroupLifecycle& lifecycle_;
+    WriteBuffer& buffer_;
 };
 
 class PutTable : private PutTableParts {

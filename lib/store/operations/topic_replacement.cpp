@@ -84,13 +84,13 @@ Status TopicReplacement::check_limits() {
             samples += writer.retained;
             retired += writer.retired ? 1U : 0U;
             for (const LogId id : writer.logs)
-                bytes[group->place] += segments_[id].live_bytes;
+                bytes[group->place()] += segments_[id].live_bytes;
         }
     }
     std::string_view limit;
     std::uint64_t writers = 0;
     for (const Group& staged : put_.groups()) {
-        const std::uint64_t octets = growth(put_.live_bytes(staged.place), bytes[staged.place]);
+        const std::uint64_t octets = growth(put_.live_bytes(staged.place()), bytes[staged.place()]);
         const Cost cost{growth(put_.samples(), samples), octets, octets > 0 ? 1U : 0U};
         if (limit.empty()) limit = quota_.exceeded_limit(staged, cost);
         for (const SourceWriter& writer : staged.writers)
@@ -106,6 +106,7 @@ Status TopicReplacement::check_limits() {
 
 Buffer TopicReplacement::checkpoint_of(const Group& group) const {
     Checkpoint checkpoint{as_of_, {}};
+    checkpoint.purges = {{as_of_}};
     if (const Group* const staged = staged_for(group)) {
         checkpoint.retained.reserve(put_.samples());
         visit_retained(*staged, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
@@ -121,7 +122,7 @@ Buffer TopicReplacement::checkpoint_of(const Group& group) const {
 
 Status TopicReplacement::stage_group_files(Chore& chore) {
     const auto stage = [&](const Group& group, std::string_view name, Buffer content) -> Status {
-        auto path = put_.folders().stage(files_, group.place, group.hash, name);
+        auto path = put_.folders().stage(files_, group.place(), group.hash, name);
         if (!path) return tl::unexpected(path.error());
         chore.steps.emplace_back(
             [path = *path, content = std::move(content), sync = group.on_disk()](
@@ -153,7 +154,10 @@ void TopicReplacement::apply() {
 // As after a purge, the numbers of a recorded writer stay known. A put writer never returns.
 void TopicReplacement::remove_replaced(Group& group) {
     evictor_.evict_if(group, [&](const SampleIndex::Entry& entry) { return !stays(group, entry); });
-    evictor_.account(group);
+    evictor_.account_removed(group);
+    evictor_.release_if(group,
+                        [&](const ReplacedFrame& frame) { return !stays(group, frame.entry); });
+    group.unread.note_purge({as_of_}, true);
     std::vector<WriterIndex> gone;
     for (WriterIndex index = 0; index < group.writers.size(); ++index) {
         const SourceWriter& writer = group.writers[index];
@@ -181,6 +185,8 @@ std::vector<LogId> TopicReplacement::add_segments(Group& group, const Group& sta
         LogFile file(group.folder, segment.name, segments_.safety_for(group));
         file.adopt_synced(segment.salt, segment.size, segment.size);
         ids[i] = segments_.add(group, index, std::move(file));
+        segments_.seal(group.writers[index].logs);
+        if (group.on_disk()) group.wear.add(segment.size, reporter_.mono());
         segments_.add_frames(segments_[ids[i]], segment.sample_bytes);
         segments_.add_retained(
             segments_[ids[i]], segment.live_frames, segment.payload_bytes, segment.live_bytes);
@@ -213,8 +219,7 @@ void TopicReplacement::add_histories(Group& group, Group& staged, const std::vec
     if (!must_merge) return;
     make_histories(segments_, group);
     for (const auto& history : group.histories)
-        history->note_received(
-            arrivals_.next() - 1, reporter_.now(), group.meta.contract.max_age, true);
+        history->note_received(arrivals_.next() - 1, reporter_.now(), group.meta.contract.max_age);
     evictor_.trim_histories(group);
     groups_.schedule_work(group).checkpoint = true;
 }

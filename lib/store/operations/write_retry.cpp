@@ -1,5 +1,6 @@
 #include "store/operations/write_retry.hpp"
 
+#include <cerrno>
 #include <tuple>
 
 namespace durability::store {
@@ -18,21 +19,33 @@ void WriteRetry::retry_disk_groups(Out& out) {
 void WriteRetry::retry_group(Group& group, Out& out) {
     if (lock_.is_lost() || is_being_copied(group)) return;
     writer_.flush(out);
-    const std::uint64_t room = quota_.free_space(group.place);
+    const std::uint64_t room = quota_.free_space(group.place());
     // What is dead gives back as much as soon as segments can be rewritten; the reserve is there to
     // do it.
-    if (group.unsafe_bytes > std::max(room, segments_.usage()[group.place].dead))
-        return health_.degrade(group, quota_.no_space_error(group), out);
+    const std::uint64_t dead =
+        segments_.usage()[group.place()].dead + group.replacements.held_bytes;
+    // After a purge, the frames that wait need no space at all.
+    const bool is_empty = group.lacks_space && group.replacements.held_bytes == 0 &&
+                          std::ranges::all_of(group.histories, [](const auto& one) {
+                              return one->index.size() == 0;
+                          });
+    if (!is_empty && group.unsafe_bytes > std::max(room, dead))
+        return health_.degrade_for_space(group, quota_.no_space_error(group), out);
+    if (is_empty) groups_.schedule_work(group).checkpoint = true;
     Moved moved;
     Status done{};
     for (WriterIndex index = 0; index < group.writers.size() && done; ++index) {
-        if (group.writers[index].in_use) done = move_pending(group, index, moved);
+        if (group.writers[index].in_use) done = move_pending(group, index, is_empty, moved);
     }
     finish_move(group, moved);
     if (!done && done.error().code == Errc::not_found)
         return health_.lose(group.folder, "the folder was removed while in use", out);
     // What is left is moved by the next attempt.
+    if (!done && done.error().sys_errno == ENOSPC)
+        return health_.degrade_for_space(group, done.error(), out);
     if (!done) return health_.degrade(group, done.error(), out);
+    if (group.flush.first_buffered == 0) evictor_.release(group);
+    if (!buffers_of(group).empty()) groups_.schedule_work(group);
     if (group.on_disk()) return GroupHealth::set_healing(group);
     if (groups_.has_work(group) && !chores_.run_now(group, out)) return;
     finish_retry(group, out);
@@ -60,26 +73,25 @@ void WriteRetry::finish_job(const SyncWork& work, Out& out) {
 void WriteRetry::retry_all(StorageKind storage, Out& out) {
     const std::vector<GroupHandle> degraded = health_.degraded_groups();
     for (const GroupHandle handle : degraded) {
-        if (groups_[handle]->place == storage) retry_group(*groups_[handle], out);
+        if (groups_[handle]->place() == storage) retry_group(*groups_[handle], out);
     }
 }
 
 void WriteRetry::finish_retry(Group& group, Out& out) {
-    const bool any_failed = std::ranges::any_of(
-        group.writers, [this](const SourceWriter& writer) { return segments_.has_failed(writer); });
-    if (!invariant(!any_failed, "the logs of a topic that is healed take what is written")) {
+    if (!invariant(!segments_.has_failed(group),
+                   "the logs of a topic that is healed take what is written")) {
         health_.suspend(group);  // the next attempt moves what is left
         return;
     }
     health_.set_healthy(group, out);
     for (const LogId id : segments_of(group)) {
-        if (segments_[id].wanted) queue_.consider(id);
+        if (queue_.is_wanted(id)) queue_.consider(id);
     }
     // Marks that waited for this are committed by the next begin_sync().
     committer_.resume_commits(group);
 }
 
-Status WriteRetry::move_pending(Group& group, WriterIndex index, Moved& moved) {
+Status WriteRetry::move_pending(Group& group, WriterIndex index, bool is_empty, Moved& moved) {
     if (!segments_.has_failed(group.writers[index])) return {};
     // One new segment for everything that is not durable, because its marks speak for all of the
     // writer's numbers.
@@ -95,8 +107,9 @@ Status WriteRetry::move_pending(Group& group, WriterIndex index, Moved& moved) {
             if (offset < segment.file.safe()) places.emplace(arrival, Place{id, offset});
         }
     }
-    std::erase_if(frames,
-                  [&](const PendingFrame& frame) { return places.contains(frame.arrival); });
+    std::erase_if(frames, [&](const PendingFrame& frame) {
+        return is_empty || places.contains(frame.arrival);
+    });
     const auto made = writer_.create_segment(group, index, frames);
     if (!made) return tl::unexpected(made.error());
 
@@ -113,6 +126,7 @@ Status WriteRetry::move_pending(Group& group, WriterIndex index, Moved& moved) {
 }
 
 void WriteRetry::finish_move(Group& group, const Moved& moved) {
+    if (moved.from.empty()) return;
     // It has copied what goes, or lacks what comes.
     compactor_.abandon_rewrite_of(group);
     relocate(group, moved);
@@ -138,27 +152,23 @@ void WriteRetry::relocate(Group& group, const Moved& moved) {
     std::vector<bool> has_moved(segments_.end_of_ids(), false);
     for (const LogId id : moved.from)
         has_moved[id] = true;
+    const auto follow = [&](SampleIndex::Entry& entry) {
+        if (!has_moved[entry.log] || entry.offset() < segments_[entry.log].file.pending_begin())
+            return;
+        const auto place = places.find(entry.arrival);
+        if (invariant(place != places.end(), "what a log gives up stands in another"))
+            segments_.relocate(entry, place->second.log, place->second.offset);
+    };
     for (const auto& history : group.histories) {
         SampleIndex& samples = history->index;
         for (auto at = samples.lower_bound(first); at != samples.end_position(); ++at) {
-            SampleIndex::Entry& entry = samples.at(at);
-            if (entry.dead || !has_moved[entry.log]) continue;
-            Segment& source = segments_[entry.log];
-            if (entry.offset() < source.file.pending_begin()) continue;
-            const auto place = places.find(entry.arrival);
-            if (!invariant(place != places.end(), "what a log gives up stands in another"))
-                continue;
-            Segment& target = segments_[place->second.log];
-            entry.log = place->second.log;
-            entry.offset8 = static_cast<std::uint32_t>(place->second.offset / 8);
-            const std::uint64_t size = sample_frame_size(entry.flags, entry.payload_size);
-            segments_.change_frames(source, [&] {
-                source.live_bytes -= size;
-                source.sample_bytes -= size;
-            });
-            --source.live_frames;
-            segments_.change_frames(target, [&] { target.live_bytes += size; });
-            ++target.live_frames;
+            if (!samples.at(at).dead) follow(samples.at(at));
+        }
+    }
+    for (const LogId id : moved.from) {
+        for (ReplacedFrame& frame : std::exchange(segments_[id].replaced, {})) {
+            follow(frame.entry);
+            segments_[frame.entry.log].replaced.push_back(frame);
         }
     }
 }

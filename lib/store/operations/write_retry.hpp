@@ -18,6 +18,7 @@ struct WriteRetryParts : StoreContext {
     Committer& committer_;
     Compactor& compactor_;
     GroupFiles& chores_;
+    Evictor& evictor_;
 };
 
 class WriteRetry : private WriteRetryParts {
@@ -46,8 +47,9 @@ class WriteRetry : private WriteRetryParts {
 
     void retry_all(StorageKind storage, Out& out);
     void finish_retry(Group& group, Out& out);
-    // Copies one writer's pending frames. An error changes nothing.
-    Status move_pending(Group& group, WriterIndex index, Moved& moved);
+    // Copies one writer's pending frames, or with `is_empty` only its marks. An error changes
+    // nothing.
+    Status move_pending(Group& group, WriterIndex index, bool is_empty, Moved& moved);
     // Updates the index, and truncates the old segments of all writers.
     void finish_move(Group& group, const Moved& moved);
     void relocate(Group& group, const Moved& moved);

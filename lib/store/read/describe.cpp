@@ -4,25 +4,15 @@ namespace durability::store {
 
 namespace {
 
-// The limit at which the history rejects samples now; empty when there is none.
-std::string_view limit_reached(const Group& group, const History& history) {
-    const auto index = find_index(group, history.rejection.writer());
-    const SourceWriter* const writer = index ? &group.writers[*index] : nullptr;
-    const bool has_ended = writer == nullptr || writer->retired;
-    if (has_ended && group.meta.contract.scope != ContractScope::topic) return {};
-    const Contract contract =
-        has_ended ? group.meta.contract : writer->policies.contract(group.meta);
-    return history.rejection.retry(history.index, contract, history.newest.arrival);
-}
-
-GroupStatus status_of(const SegmentTable& segments,
+GroupStatus status_of(const StoreContext& store,
                       const Group& group,
                       const CompactionQueue& queue,
                       bool disk_stuck) {
+    const SegmentTable& segments = store.segments_;
     GroupStatus one;
     one.handle = group.handle;
     one.meta = group.meta;
-    one.meta.storage = group.place;
+    one.meta.storage = group.place();
     one.stays = group.stays;
     for (const auto& history : group.histories) {
         one.retained += history->index.size();
@@ -58,6 +48,9 @@ GroupStatus status_of(const SegmentTable& segments,
     one.degraded = !one.trouble.empty();
     one.damaged_files += group.damaged_files;
     one.forbidden = group.forbidden;
+    one.disk_written = group.wear.total();
+    one.disk_written_per_day = group.on_disk() ? group.wear.per_day(store.reporter_.mono()) : 0;
+    if (group.is_buffered()) one.flush = group.flush.interval;
     return one;
 }
 
@@ -68,7 +61,8 @@ KnownWriter describe(const SegmentTable& segments, const SourceWriter& writer) {
 }
 
 OpenedGroup describe(const SegmentTable& segments, const Group& group) {
-    OpenedGroup opened{group.handle, group.meta, {}};
+    const bool has_unread = group.unread.has_segments() || group.unread.missing() > 0;
+    OpenedGroup opened{group.handle, group.meta, {}, has_unread};
     for (const SourceWriter& writer : group.writers) {
         if (!writer.in_use || segments.is_leaving(writer)) continue;
         opened.writers.push_back(describe(segments, writer));
@@ -96,7 +90,7 @@ StoreStatus status_of(const StoreContext& store,
     for (const auto& group : store.groups_) {
         if (totals_only) break;
         if (group->is_loaded())
-            result.groups.push_back(status_of(store.segments_, *group, queue, disk_stuck));
+            result.groups.push_back(status_of(store, *group, queue, disk_stuck));
     }
     result.highest_use = result.use = store.segments_.use();
     result.disk_bytes = store.segments_.usage().disk.files;

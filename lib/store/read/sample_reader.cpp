@@ -50,6 +50,10 @@ bool is_over(const SegmentTable& segments,
              const SampleIndex& index,
              const SampleIndex::Entry& entry,
              WallTime now) {
+    const SourceWriter& writer = group.writers[segments[entry.log].writer];
+    if (entry.arrival < group.histories[writer.history]->overdue_before) return true;
+    // A dispose keeps the values of other writers from returning.
+    if (writer.is_overdue && !disposes(entry.flags)) return true;
     return is_expired(segments, group, entry, now) &&
            !ends_lasting_value(segments, group, index, entry, now);
 }

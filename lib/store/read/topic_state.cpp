@@ -149,7 +149,7 @@ Result<std::shared_ptr<Snapshot>> take_snapshot(const StoreContext& store,
         }
         if (description.writers.size() == known) continue;
         description.groups.push_back(group->meta);
-        description.groups.back().storage = group->place;
+        description.groups.back().storage = group->place();
         for (const auto& history : group->histories)
             indexes.push_back(&history->index);
     }

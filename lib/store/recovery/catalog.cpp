@@ -71,11 +71,14 @@ class GroupLoader::Sink {
             }
             case FrameKind::group: {
                 const auto meta = decode_group_meta(body);
+                has_other_contract = meta && meta->contract != loader_.group_.meta.contract;
                 return meta && meta->key == loader_.group_.meta.key;
             }
             case FrameKind::writer_qos: {
                 auto policies = WriterPolicies::decode(body);
-                if (policies) writer_.policies = std::move(*policies);
+                // A change of QoS goes to the disk, and not to the write buffer.
+                if (policies && !(is_buffer() && writer_.policies.qos()))
+                    writer_.policies = std::move(*policies);
                 return policies.has_value();
             }
             case FrameKind::expiry: {
@@ -84,9 +87,12 @@ class GroupLoader::Sink {
                 writer_.retired = expiry->retired;
                 writer_.expires = expiry->date;
                 writer_.delay = expiry->delay;
+                writer_.ended_in = expiry->ended_in;
                 return true;
             }
             case FrameKind::checkpoint:
+                return is_buffer() && decode_arrivals(body, evicted);
+            case FrameKind::unread:
             case FrameKind::checkpoint_end:
             case FrameKind::record:
             case FrameKind::record_erased:
@@ -95,7 +101,12 @@ class GroupLoader::Sink {
         return false;
     }
 
+    bool has_other_contract{false};  // than the group has now
+    std::vector<Arrival> evicted;    // see WriteBuffer::compact()
+
   private:
+    [[nodiscard]] bool is_buffer() const { return loader_.segments_[log_].is_buffer; }
+
     bool on_sample(std::uint64_t offset, std::uint8_t flags, ByteView body) {
         if (!decode_sample(flags, body, frame_)) return false;
         Collected& collected = loader_.collected_;
@@ -136,8 +147,7 @@ Result<bool> GroupLoader::step(Out& out) {
         collected_.runs.push_back(collected_.entries.size());
         if (!collected_.entries.empty())
             collected_.waiting = std::max(collected_.waiting, collected_.entries.back().arrival);
-        if (auto done = load_log(found_[next_log_++].name); !done)
-            return tl::unexpected(done.error());
+        if (auto done = load_log(found_[next_log_++]); !done) return tl::unexpected(done.error());
         if (next_log_ < found_.size()) return false;
         // Setting a log aside changes what the others amount to, so everything is read again
         // without it; once, however many there are.
@@ -145,6 +155,7 @@ Result<bool> GroupLoader::step(Out& out) {
         if (!begun_) return false;
     }
     feed_collected();
+    finish_unread();
     finish_writers();
     group_.damaged_files = skipped_.size() + group_.set_aside;
     return true;
@@ -154,6 +165,8 @@ void GroupLoader::reset() {
     for (SourceWriter& writer : group_.writers) {
         while (!writer.logs.empty())
             segments_.release(writer.logs.front());
+        while (!writer.buffers.empty())
+            segments_.release(writer.buffers.front());
         groups_.remove_samples(writer.retained);
     }
     group_.writers.clear();
@@ -166,6 +179,8 @@ void GroupLoader::reset() {
     group_.taken_segments.clear();
     group_.set_aside = 0;
     found_.clear();
+    unread_.clear();
+    group_.replacements = {};
     next_segment_.clear();
     checkpoint_ = {};
     collected_ = {};
@@ -191,6 +206,7 @@ Status GroupLoader::list_folder() {
         // free.
         next_segment_[log->writer] = std::max(next_segment_[log->writer], log->segment + 1);
         if (aside || skipped_.contains(name)) {
+            if (!is_repaired(name)) unread_.push_back({*log, 0, aside});
             group_.taken_segments.try_emplace(log->writer);  // finish_writers() sets the number
         } else {
             found_.push_back({*log});
@@ -198,6 +214,31 @@ Status GroupLoader::list_folder() {
     }
     std::ranges::sort(found_, {}, &FoundLog::name);
     return {};
+}
+
+void GroupLoader::list_buffer() {
+    if (!group_.on_disk() || options_.memory_directory.empty()) return;
+    const std::string folder = buffer_folder_of(options_, group_.hash);
+    const auto entries = files_.list(folder);
+    if (!entries) {
+        if (entries.error().code == Errc::not_found || !told_.insert(folder).second) return;
+        return reporter_.report(*out_,
+                                EventKind::CorruptLog,
+                                {{"file", folder},
+                                 {"reason", entries.error().text()},
+                                 {"topic", group_.meta.key.topic}});
+    }
+    for (const auto& [name, kind] : *entries) {
+        const auto log = parse_log_name(name);
+        if (!log || kind != FileKind::regular) continue;
+        next_segment_[log->writer] = std::max(next_segment_[log->writer], log->segment + 1);
+        if (skipped_.contains(name)) {
+            unread_.push_back({*log});
+            group_.taken_segments.try_emplace(log->writer);
+        } else {
+            found_.push_back({*log, true});
+        }
+    }
 }
 
 Status GroupLoader::load_checkpoint() {
@@ -215,7 +256,10 @@ Status GroupLoader::load_checkpoint() {
     }
     if (file->scan.verdict == TailVerdict::newer)
         return fail(Errc::version, fmt::format("read {}: {}", path, file->scan.reason));
-    if (!file->checkpoint) return set_aside(std::string(layout::checkpoint), file->scan);
+    if (!file->checkpoint) {
+        set_aside(group_.folder, std::string(layout::checkpoint), file->scan);
+        return {};
+    }
     checkpoint_ = std::move(*file->checkpoint);
     arrivals_.note_recovered(checkpoint_.as_of);
     return {};
@@ -227,12 +271,14 @@ Status GroupLoader::begin() {
         if (auto done = list_folder(); !done) return done;
         if (auto done = load_checkpoint(); !done) return done;
     }
+    list_buffer();
     // Of one writer a segment begins where the last one ends, or repeats a little of it. Of several
     // everything is merged.
-    if (!found_.empty() && found_.front().name.writer == found_.back().name.writer) {
+    if (!found_.empty() && !found_.back().is_buffer &&
+        found_.front().name.writer == found_.back().name.writer) {
         found_.back().next = max_arrival;
         for (std::size_t i = found_.size() - 1; i > 0; --i)
-            found_[i - 1].next = std::min(found_[i].next, first_arrival(found_[i].name));
+            found_[i - 1].next = std::min(found_[i].next, first_arrival(found_[i]));
     }
     // The sink holds on to its writer, so the table must not move while logs are read.
     group_.writers.reserve(next_segment_.size());
@@ -243,7 +289,12 @@ Status GroupLoader::begin() {
     return {};
 }
 
-Arrival GroupLoader::first_arrival(const LogName& log) const {
+std::string GroupLoader::folder_of(const FoundLog& log) const {
+    return log.is_buffer ? buffer_folder_of(options_, group_.hash) : group_.folder;
+}
+
+Arrival GroupLoader::first_arrival(const FoundLog& log) const {
+    if (patches_.contains(path_of(log))) return 0;
     Arrival first = max_arrival;
     const auto on_frame = [&](std::uint64_t, const FrameHeader& header, ByteView body) {
         if (header.kind != FrameKind::sample) return true;
@@ -255,94 +306,126 @@ Arrival GroupLoader::first_arrival(const LogName& log) const {
 }
 
 // Somebody has taken away the right to read it, or the disk the sectors.
-Status GroupLoader::leave(const LogName& log, const Error& why) {
+Status GroupLoader::leave(const FoundLog& log, const Error& why) {
     if (!is_unreadable(why)) return tl::unexpected(why);
     if (why.code == Errc::permission) group_.forbidden = why.text();
     return leave(log, EventKind::CorruptLog, why.text());
 }
 
 // Left alone, and named.
-Status GroupLoader::leave(const LogName& log, EventKind kind, std::string reason) {
+Status GroupLoader::leave(const FoundLog& log, EventKind kind, std::string reason) {
     reporter_.report(*out_,
                      kind,
                      {{"file", path_of(log)},
                       {"reason", std::move(reason)},
                       {"topic", group_.meta.key.topic},
                       {"action", "left as it is"}});
-    skipped_.insert(log_name(log));
-    group_.taken_segments.try_emplace(log.writer);
+    skipped_.insert(log_name(log.name));
+    unread_.push_back({log.name});
+    group_.taken_segments.try_emplace(log.name.writer);
     return {};
 }
 
-Status GroupLoader::load_log(const LogName& log) {
+Result<std::shared_ptr<File>> GroupLoader::open_log(const FoundLog& log,
+                                                    std::shared_ptr<const Patch>& patch) const {
     const std::string path = path_of(log);
-    if (const Error* const why = recent_.why_waiting(path)) return leave(log, *why);
+    const auto patched = patches_.find(path);
+    if (patched == patches_.end() && !segments_.is_read_only()) {
+        auto file = files_.open(path, OpenMode::read_write);
+        if (file || file.error().code != Errc::permission) return file;
+        patch = std::make_shared<Patch>();
+    }
+    auto file = files_.open(path, OpenMode::read_only);
+    if (file && patched != patches_.end()) {
+        patch = patched->second;
+        if (!patch) return fail(Errc::io, "read " + path + " for recent.log", EIO);
+    }
+    return file && patch ? with_patch(std::move(*file), patch) : file;
+}
+
+Status GroupLoader::load_log(const FoundLog& log) {
     const bool read_only = segments_.is_read_only();
-    auto file = files_.open(path, read_only ? OpenMode::read_only : OpenMode::read_write);
+    LogFile log_file(
+        folder_of(log), log.name, log.is_buffer ? Safety::written : segments_.safety_for(group_));
+    auto file = open_log(log, log_file.patch);
     // Beside a daemon a file may go between listing and opening.
     if (!file && read_only && file.error().code == Errc::not_found) return {};
     if (!file) return leave(log, file.error());
     const auto front = read_header(**file);
     if (front && front->verdict == HeaderVerdict::good &&
-        is_misplaced(front->header, group_.hash, log))
+        is_misplaced(front->header, group_.hash, log.name))
         return leave(log,
                      EventKind::ForeignFile,
                      "the file header names another writer, segment or topic than the file name");
 
-    const WriterIndex index = obtain_writer(group_, log.writer);
-    const LogId id =
-        segments_.add(group_, index, LogFile(group_.folder, log, segments_.safety_for(group_)));
+    const WriterIndex index = obtain_writer(group_, log.name.writer);
+    const LogId id = log.is_buffer ? segments_.add_buffer(group_, index, std::move(log_file))
+                                   : segments_.add(group_, index, std::move(log_file));
     Sink sink(*this, id, index);
     const auto scan = scan_file(**file, std::ref(sink));
     sink.end_batch();
-    if (!scan || scan->verdict == TailVerdict::damaged) {
-        // What was read of it is in the tables: all again without it.
-        any_set_aside_ = true;
-        return scan ? set_aside(log_name(log), *scan) : leave(log, scan.error());
-    }
-    if (scan->verdict == TailVerdict::newer) return refuse_newer(path, *scan);
-    if (!scan->header_read) {
+    if (scan && scan->verdict == TailVerdict::newer) return refuse_newer(path_of(log), *scan);
+    const bool is_damaged = scan && scan->verdict == TailVerdict::damaged;
+    if (scan && !is_damaged && !scan->header_read) {
         segments_.release(id);
         return dismiss(log, *scan);
     }
-    if (auto done = finish_log(segments_[id], *scan, **file); !done) return done;
+    Status done = scan ? Status{} : tl::unexpected(scan.error());
+    if (done && !is_damaged) done = finish_log(segments_[id], *scan, **file);
+    if (!done || is_damaged) {
+        // What was read of it is in the tables: all again without it.
+        any_set_aside_ = true;
+        if (!done) return leave(log, done.error());
+        set_aside(folder_of(log), log_name(log.name), *scan);
+        return {};
+    }
+    std::ranges::copy(sink.evicted, std::back_inserter(collected_.evicted));
+    // Segments are read in order. One of an older format does not grow any more.
+    const SourceWriter& writer = group_.writers[index];
+    if (log.is_buffer || scan->header.version != store_format_version || scan->header.salt == 0 ||
+        sink.has_other_contract || segments_[id].file.patch)
+        segments_.seal(log.is_buffer ? writer.buffers : writer.logs);
     // Beside a daemon the name may soon lead to another file, or to none.
     if (read_only && segments_.open_count() < options_.limits.open_files / 2)
         segments_.keep_open(id, std::move(*file));
     return {};
 }
 
-Status GroupLoader::dismiss(const LogName& log, const ScanResult& scan) {
+Status GroupLoader::dismiss(const FoundLog& log, const ScanResult& scan) {
     const std::string path = path_of(log);
     if (scan.verdict == TailVerdict::foreign) {
         if (told_.insert(path).second)
             reporter_.report(*out_, EventKind::ForeignFile, {{"file", path}});
+        // Repair may still find samples behind a lost file header.
+        unread_.push_back({log.name});
+        group_.taken_segments.try_emplace(log.name.writer);
         return {};
     }
     if (scan.file_size > largest_unsynced_log())
         return leave(log, EventKind::ForeignFile, "no log, and too large for a new one");
     if (segments_.is_read_only()) return {};
     report_torn(*out_, path, scan);
-    if (auto done = files_.remove(path); !done) return done;
-    return group_.on_disk() ? files_.sync_directory(group_.folder) : Status{};
+    // After a failure the next start tries again.
+    if (files_.remove(path) && group_.on_disk())
+        std::ignore = files_.sync_directory(folder_of(log));
+    return {};
 }
 
 Status GroupLoader::finish_log(Segment& log, const ScanResult& scan, File& file) {
-    if (scan.verdict == TailVerdict::torn && !segments_.is_read_only()) {
+    const bool on_disk = log.storage == StorageKind::disk;
+    const bool may_write = !segments_.is_read_only() && !log.file.patch;
+    if (scan.verdict == TailVerdict::torn && may_write) {
         report_torn(*out_, log.file.path(), scan);
-        Status cut = file.truncate(scan.good_end);
-        if (cut && group_.on_disk()) cut = file.sync();
-        if (!cut) return cut;
+        // A tail that stays must not be followed by anything.
+        if (!file.truncate(scan.good_end) || (on_disk && !file.sync()))
+            log.file.patch = std::make_shared<Patch>();
     }
     segments_.change_file(log,
                           [&] { log.file.adopt(scan.header.salt, scan.good_end, scan.covered); });
-    // Segments are read in order. One of an older format does not grow any more.
-    group_.writers[log.writer].has_active =
-        scan.header.version == store_format_version && scan.header.salt != 0;
     // A process that was killed leaves frames in the page cache only, and the name of a new log.
     // They are acknowledged from now on, so they have to be on disk first.
     const bool vouched = scan.covered + commit_frame_size >= scan.good_end;
-    if (!group_.on_disk() || vouched || segments_.is_read_only()) return {};
+    if (!on_disk || vouched || !may_write) return {};
     // A disk that takes no writes at the moment is no reason not to start.
     if (log.file.safety() == Safety::synced)
         std::ignore = write_again(file, scan.covered, scan.good_end);
@@ -354,19 +437,44 @@ Status GroupLoader::finish_log(Segment& log, const ScanResult& scan, File& file)
     return std::exchange(folder_synced_, true) ? Status{} : files_.sync_directory(group_.folder);
 }
 
-Status GroupLoader::set_aside(const std::string& file_name, const ScanResult& scan) {
-    const std::string path = join(group_.folder, file_name);
-    const std::string target =
-        segments_.is_read_only()
-            ? ""
-            : join(group_.folder, free_name(file_name, layout::corrupt_suffix, listing_));
-    report_damage(*out_, path, scan, {{"topic", group_.meta.key.topic}, {"moved_to", target}});
-    if (segments_.is_read_only()) {
+void GroupLoader::set_aside(const std::string& folder,
+                            const std::string& file_name,
+                            const ScanResult& scan) {
+    const std::string path = join(folder, file_name);
+    std::string target =
+        join(group_.folder, free_name(file_name, layout::corrupt_suffix, listing_));
+    if (segments_.is_read_only() ||
+        !(folder == group_.folder ? files_.rename(path, target) : move_to_disk(path, target))) {
+        target.clear();
         skipped_.insert(file_name);
-        return {};
+    } else if (group_.on_disk()) {
+        // If a power cut undoes the rename, the next start repeats it.
+        std::ignore = files_.sync_directory(group_.folder);
     }
-    const Status moved = files_.rename(path, target);
-    return moved && group_.on_disk() ? files_.sync_directory(group_.folder) : moved;
+    report_damage(*out_, path, scan, {{"topic", group_.meta.key.topic}, {"moved_to", target}});
+}
+
+// Repair does not see the memory folder.
+Status GroupLoader::move_to_disk(const std::string& from, const std::string& to) {
+    const auto file = files_.open(from, OpenMode::read_only);
+    if (!file) return tl::unexpected(file.error());
+    Buffer content((*file)->size().value_or(0));
+    if (const auto got = (*file)->read(0, content); !got) return tl::unexpected(got.error());
+    const std::string temporary =
+        join(group_.folder, layout::checkpoint) + std::string(layout::temporary_suffix);
+    Status done = write_file(files_, temporary, content, true);
+    if (done) done = files_.rename(temporary, to);
+    return done ? files_.remove(from) : done;
+}
+
+bool GroupLoader::take_listed(Arrival arrival) {
+    const std::vector<Arrival>& kept = checkpoint_.retained;
+    std::size_t& next = collected_.checkpoint_at;
+    while (next < kept.size() && kept[next] < arrival)
+        collected_.unseen.push_back(kept[next++]);
+    const bool is_listed = next < kept.size() && kept[next] == arrival;
+    if (is_listed) ++next;
+    return is_listed;
 }
 
 void GroupLoader::feed(std::size_t at) {
@@ -375,17 +483,19 @@ void GroupLoader::feed(std::size_t at) {
     // After a failed write frames may stand in two files; the first one counts.
     if (entry.arrival <= collected_.last_fed) return;
     collected_.last_fed = entry.arrival;
-    arrivals_.note_recovered(entry.arrival, received);
+    arrivals_.note_recovered(entry.arrival);
     Segment& log = segments_[entry.log];
     History& history = history_of(group_, group_.writers[log.writer]);
     const bool keyed = group_.meta.key.keyed;
     const InstanceKey* const key = keyed ? usable(history.index, collected_.keys[at]) : nullptr;
-    if (entry.arrival <= checkpoint_.as_of) {
-        const std::vector<Arrival>& kept = checkpoint_.retained;
-        std::size_t& next = collected_.checkpoint_at;
-        while (next < kept.size() && kept[next] < entry.arrival)
-            ++next;
-        if (next == kept.size() || kept[next] != entry.arrival) return;
+    const bool is_listed = take_listed(entry.arrival);
+    const Arrival seen = checkpoint_.as_of_for(log.file.name(), false);
+    if (!is_listed && entry.arrival <= seen) return;
+    // The list does not tell what a purge has done to samples that it could not see.
+    if ((!is_listed || checkpoint_.has_unread(log.file.name())) &&
+        checkpoint_.is_purged(seen, entry.arrival, log.file.name().writer, key))
+        return;
+    if (is_listed && !checkpoint_.is_partial) {
         history.index.append(entry, key);
     } else {
         retain(history.index,
@@ -399,13 +509,13 @@ void GroupLoader::feed(std::size_t at) {
     if (is_exclusive(group_))
         Arbiter(group_, segments_.slots())
             .record({log.writer, &entry, key, received}, Ruling::accept);
-    history.note_received(entry.arrival, received, group_.meta.contract.max_age, false);
+    history.note_received(entry.arrival, received, group_.meta.contract.max_age);
     if ((entry.flags & sample_flag::lifecycle_mask) != 0 && key != nullptr) {
-        history.note_ending(*key, entry.arrival, received, false);
+        history.note_ending(*key, entry.arrival, {entry.arrival, received});
     }
     segments_.add_retained(
         log, 1, entry.payload_size, sample_frame_size(entry.flags, entry.payload_size));
-    if (!evictor_.pending().empty()) evictor_.account(group_);
+    if (!evictor_.pending().empty()) evictor_.account_replaced(group_, entry.arrival, log, key);
 }
 
 bool GroupLoader::feed_together(std::size_t begin, std::size_t end) {
@@ -413,7 +523,8 @@ bool GroupLoader::feed_together(std::size_t begin, std::size_t end) {
     Segment& log = segments_[row.front().log];
     const Contract contract = group_.writers[log.writer].policies.contract(group_.meta);
     if (group_.meta.key.keyed || is_exclusive(group_) || contract.max_age != infinite_duration ||
-        row.front().arrival <= checkpoint_.as_of)
+        row.front().arrival <= checkpoint_.as_of ||
+        (!checkpoint_.purges.empty() && row.front().arrival <= checkpoint_.purges.back().through))
         return false;
     Arrival last = collected_.last_fed;
     std::uint64_t payload = 0;
@@ -428,9 +539,9 @@ bool GroupLoader::feed_together(std::size_t begin, std::size_t end) {
     if (!has_room_for(history.index, contract, row.size(), payload)) return false;
     history.index.append(row);
     const auto received = std::span(collected_.received).subspan(begin, end - begin);
-    history.note_received(last, received.back(), contract.max_age, false);
+    history.note_received(last, received.back(), contract.max_age);
     collected_.last_fed = last;
-    arrivals_.note_recovered(last, std::ranges::max(received));
+    arrivals_.note_recovered(last);
     segments_.add_retained(log, row.size(), payload, frames);
     return true;
 }
@@ -471,6 +582,32 @@ void GroupLoader::feed_collected() {
     collected_.keys.clear();
     collected_.runs.assign(1, 0);
     collected_.waiting = 0;
+}
+
+void GroupLoader::finish_unread() {
+    if (std::vector<Arrival>& evicted = collected_.evicted; !evicted.empty()) {
+        std::ranges::sort(evicted);
+        evictor_.evict_if(group_, [&](const SampleIndex::Entry& entry) {
+            return std::ranges::binary_search(evicted, entry.arrival);
+        });
+        evictor_.hold(group_, false);
+    }
+    std::ignore = take_listed(max_arrival);
+    for (UnreadSegment& segment : unread_)
+        segment.as_of = checkpoint_.as_of_for(segment.name, segment.is_quarantined);
+    group_.unread = {std::move(unread_),
+                     std::move(collected_.unseen),
+                     checkpoint_.purges,
+                     std::max(checkpoint_.as_of, collected_.last_fed)};
+    // Beside a daemon, compaction removes files while they are listed.
+    if (group_.unread.missing() == 0 || segments_.is_read_only()) return;
+    reporter_.report(
+        *out_,
+        EventKind::CorruptLog,
+        {{"file", group_.folder},
+         {"reason", fmt::format("retained samples are in no file: {}", group_.unread.missing())},
+         {"topic", group_.meta.key.topic},
+         {"action", "put the missing files back, or run 'durabilityctl repair' to do without"}});
 }
 
 void GroupLoader::finish_writers() {

@@ -4,6 +4,7 @@
 
 #include "store/log/checkpoint.hpp"
 #include "store/log/recent_file.hpp"
+#include "store/recovery/write_ahead_replay.hpp"
 #include "store/tables/arrival_counter.hpp"
 #include "store/tables/evictor.hpp"
 
@@ -34,8 +35,11 @@ struct RecoveryParts : StoreContext {
 
 class GroupLoader : private RecoveryParts {
   public:
-    GroupLoader(const RecoveryParts& parts, bool& folders_synced, Group& group)
-        : RecoveryParts(parts), folders_synced_(folders_synced), group_(group) {}
+    GroupLoader(const RecoveryParts& parts,
+                const Patches& patches,
+                bool& folders_synced,
+                Group& group)
+        : RecoveryParts(parts), patches_(patches), folders_synced_(folders_synced), group_(group) {}
 
     [[nodiscard]] const Group& group() const { return group_; }
 
@@ -55,9 +59,12 @@ class GroupLoader : private RecoveryParts {
         Arrival waiting{0};                            // the greatest that older logs have here
         Arrival last_fed{0};
         std::size_t checkpoint_at{0};  // the checkpoint's first number that is not behind last_fed
+        std::vector<Arrival> unseen;   // the checkpoint's numbers before that which no file had
+        std::vector<Arrival> evicted;  // according to the write buffer
     };
     struct FoundLog {
         LogName name;
+        bool is_buffer{false};
         // The least arrival number that a log behind this one may have.
         Arrival next{0};
     };
@@ -67,29 +74,42 @@ class GroupLoader : private RecoveryParts {
     // for.
     [[nodiscard]] std::uint64_t largest_unsynced_log() const;
     Status list_folder();
+    void list_buffer();
     Status load_checkpoint();
     Status begin();
     // Zero where that cannot be said.
-    [[nodiscard]] Arrival first_arrival(const LogName& log) const;
+    [[nodiscard]] Arrival first_arrival(const FoundLog& log) const;
     // Both succeed if the file alone is unusable: the group is loaded without it.
-    Status leave(const LogName& log, const Error& why);
-    Status leave(const LogName& log, EventKind kind, std::string reason);
-    Status load_log(const LogName& log);
+    Status leave(const FoundLog& log, const Error& why);
+    Status leave(const FoundLog& log, EventKind kind, std::string reason);
+    // Sets `patch` for a file that can only be read; see LogFile::patch.
+    [[nodiscard]] Result<std::shared_ptr<File>> open_log(const FoundLog& log,
+                                                         std::shared_ptr<const Patch>& patch) const;
+    Status load_log(const FoundLog& log);
     // For a file that has no file header of the store, so no frame was read from it.
-    Status dismiss(const LogName& log, const ScanResult& scan);
+    Status dismiss(const FoundLog& log, const ScanResult& scan);
     Status finish_log(Segment& log, const ScanResult& scan, File& file);
-    Status set_aside(const std::string& file_name, const ScanResult& scan);
-    [[nodiscard]] std::string path_of(const LogName& log) const {
-        return join(group_.folder, log_name(log));
+    // Moves the file from `folder` to a quarantine name in the group's folder. If that fails, the
+    // file is skipped.
+    void set_aside(const std::string& folder, const std::string& file_name, const ScanResult& scan);
+    [[nodiscard]] Status move_to_disk(const std::string& from, const std::string& to);
+    [[nodiscard]] std::string folder_of(const FoundLog& log) const;
+    [[nodiscard]] std::string path_of(const FoundLog& log) const {
+        return join(folder_of(log), log_name(log.name));
     }
+
     // Merges the logs that were collected, in arrival order.
     void feed_collected();
+    // Whether the checkpoint lists the arrival number, which ascends from call to call.
+    [[nodiscard]] bool take_listed(Arrival arrival);
     void feed(std::size_t at);
     // From `begin` to `end` of what was collected; they stand in one log.
     // What feed() does with each of them, at once; false where they may differ: nothing was done.
     [[nodiscard]] bool feed_together(std::size_t begin, std::size_t end);
     void finish_writers();
+    void finish_unread();
 
+    const Patches& patches_;
     bool& folders_synced_;  // shared by the loaders of one store
     Group& group_;
     Out* out_{nullptr};          // of the step being done
@@ -101,6 +121,7 @@ class GroupLoader : private RecoveryParts {
     std::vector<FoundLog> found_;
     std::vector<DirectoryEntry> listing_;  // of the folder
     std::set<std::string> skipped_;  // left in place: unreadable, misplaced, or we only look on
+    std::vector<UnreadSegment> unread_;  // skipped or quarantined
     std::map<Guid, std::uint32_t> next_segment_;
     Checkpoint checkpoint_;  // covers nothing if the group has none
     Collected collected_;

@@ -23,7 +23,7 @@ struct LoadedStore {
     GroupTable groups;
     SegmentTable segments{files, options, groups};
     StoreContext context{files, options, reporter, groups, segments};
-    CompactionQueue queue{options, groups, segments};
+    CompactionQueue queue{options, segments};
     Evictor evictor{groups, segments, queue};
     Recovery recovery{{context, records, recent, arrivals, queue, evictor}};
 };

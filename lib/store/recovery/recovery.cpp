@@ -3,6 +3,7 @@
 #include "store/log/folders.hpp"
 #include "store/log/group_meta.hpp"
 #include "store/log/put_folder.hpp"
+#include "store/recovery/record_salvage.hpp"
 
 #include <fmt/format.h>
 
@@ -17,18 +18,21 @@ namespace {
 struct FoundMeta {
     std::optional<GroupMeta> meta;
     ScanResult scan;
+    Arrival newest{0};  // of its samples
 };
 
 Result<FoundMeta> read_meta(FileSystem& files, const std::string& path) {
     std::optional<GroupMeta> meta;
+    SampleFrame newest;
     const auto scan = scan_path(files, path, [&](auto, const FrameHeader& header, ByteView body) {
+        if (header.kind == FrameKind::sample) return decode_sample(header.flags, body, newest);
         if (header.kind != FrameKind::group) return true;
         const auto decoded = decode_group_meta(body);
         if (!meta) meta = decoded;
         return decoded.has_value();
     });
     if (!scan) return tl::unexpected(scan.error());
-    return FoundMeta{std::move(meta), *scan};
+    return FoundMeta{std::move(meta), *scan, newest.arrival};
 }
 
 bool is_meta_of(const std::optional<GroupMeta>& meta, const GroupHash& hash) {
@@ -47,22 +51,27 @@ struct MetaSearch {
     bool any_misplaced{false};  // a segment belongs elsewhere
 };
 
+// The segment with the newest sample has the contract under which that was stored.
 MetaSearch search_segments(const RecoveryParts& store,
-                           const Group& group,
+                           const std::string& folder,
+                           const GroupHash& hash,
                            const std::vector<DirectoryEntry>& entries) {
     MetaSearch found;
+    Arrival newest = 0;
     for (const auto& [name, kind] : entries) {
         if (kind != FileKind::regular) continue;
-        if (is_leftover(name)) store.remove_leftover(join(group.folder, name));
-        const auto log = parse_log_name(name);
-        if (!log || found.restored) continue;
-        const auto segment = read_meta(store.files_, join(group.folder, name));
+        if (is_leftover(name)) store.remove_leftover(join(folder, name));
+        const auto log = parse_log_name(awaits_repair(name) ? name_before(name) : name);
+        if (!log) continue;
+        const auto segment = read_meta(store.files_, join(folder, name));
         // A power cut can leave a piece of another file in the place of a first segment.
-        const bool is_of_another = segment && segment->scan.header_read &&
-                                   is_misplaced(segment->scan.header, group.hash, *log);
+        const bool is_of_another =
+            segment && segment->scan.header_read && is_misplaced(segment->scan.header, hash, *log);
         found.any_log = found.any_log || !(is_of_another || is_unborn(segment));
         found.any_misplaced = found.any_misplaced || is_of_another;
-        if (segment && is_meta_of(segment->meta, group.hash)) found.restored = segment->meta;
+        if (!segment || !is_meta_of(segment->meta, hash) || segment->newest < newest) continue;
+        found.restored = segment->meta;
+        newest = segment->newest;
     }
     return found;
 }
@@ -76,17 +85,20 @@ bool is_domain_file(std::string_view name) {
 }  // namespace
 
 Status Recovery::recover(const Progress& progress, Out& out) {
+    if (auto done = recover_recent(out); !done) return done;
     if (!segments_.is_read_only()) {
-        if (auto done = recover_recent(out); !done) return done;
         if (auto done = recover_records(out); !done) return done;
-        if (auto done = recover_puts(files_, options_); !done) return done;
+        const auto on_unreadable = [&](const Error& error) {
+            std::ignore = leave_folder(options_.disk_directory, error, out);
+        };
+        if (auto done = recover_puts(files_, options_, on_unreadable); !done) return done;
     }
     if (auto done = recover_folder(StorageKind::disk, progress, out); !done) return done;
     return recover_folder(StorageKind::memory, progress, out);
 }
 
 Status Recovery::recover_group(Group& group, Out& out) {
-    GroupLoader loader(*this, folders_synced_, group);
+    GroupLoader loader(*this, patches_, folders_synced_, group);
     Result<bool> complete = false;
     while (complete && !*complete)
         complete = loader.step(out);
@@ -97,7 +109,8 @@ Status Recovery::recover_group(Group& group, Out& out) {
 
 Group* Recovery::load_slice(Out& out) {
     Group& group = *groups_[loading_.front()];
-    if (!loader_) loader_.emplace(static_cast<const RecoveryParts&>(*this), folders_synced_, group);
+    if (!loader_)
+        loader_.emplace(static_cast<const RecoveryParts&>(*this), patches_, folders_synced_, group);
     invariant(&loader_->group() == &group, "the group that is being read is first in line");
     auto complete = loader_->step(out);
     if (!complete) {
@@ -132,35 +145,93 @@ void Recovery::check_invariants() const {
         invariant(!groups_[handle]->is_loaded(), "a group is loaded once");
 }
 
+std::string Recovery::set_aside(std::string_view name, const Result<ScanResult>& scan, Out& out) {
+    const std::string path = join(options_.disk_directory, name);
+    const auto moved = add_suffix(files_, options_.disk_directory, name, layout::corrupt_suffix);
+    if (moved) std::ignore = files_.sync_directory(options_.disk_directory);
+    const std::string reason = scan ? std::string(scan->reason) : scan.error().text();
+    ScanResult found = scan.value_or(ScanResult{});
+    found.reason = reason;
+    report_damage(out, path, found, {{"moved_to", moved.value_or("")}});
+    return moved.value_or(path);
+}
+
 Status Recovery::recover_recent(Out& out) {
+    const std::string& folder = options_.disk_directory;
+    if (folder.empty()) return {};
+    const bool read_only = segments_.is_read_only();
+    const std::string path = join(folder, layout::recent);
+    auto replay = replay_write_ahead_log(files_, folder, read_only);
+    if (replay && replay->scan.verdict == TailVerdict::newer)
+        return refuse_newer(path, replay->scan);
+    if (replay) patches_ = std::move(replay->patches);
+    if (read_only) return {};
+    bool is_kept = false;
+    if (!replay && replay.error().code != Errc::not_found) {
+        // Segments may grow from here on, so no later start may replay this file.
+        if (!is_unreadable(replay.error()) ||
+            set_aside(layout::recent, tl::unexpected(replay.error()), out) == path)
+            return tl::unexpected(replay.error());
+    } else if (replay && !replay->is_complete) {
+        is_kept = true;
+        if (replay->is_damaged())
+            report_damage(out, path, replay->scan, {{"action", "left as it is"}});
+    } else if (replay) {
+        // A torn one is what a power cut leaves of samples that were never acknowledged.
+        is_kept = replay->is_damaged() ? set_aside(layout::recent, replay->scan, out) == path
+                                       : !files_.remove(path) || !files_.sync_directory(folder);
+    }
     // A quarter: what the segments lack is kept in memory, and what is received has to find space
     // there.
     constexpr std::uint64_t most = 8U << 20U;
-    const auto scan = recent_.open(
-        files_, options_.disk_directory, std::min(most, options_.limits.uncommitted_bytes / 4));
-    if (!scan) return tl::unexpected(scan.error());
-    const std::string path = join(options_.disk_directory, layout::recent);
-    if (scan->verdict == TailVerdict::newer) return refuse_newer(path, *scan);
-    // A torn one is what a power cut leaves of samples that were never acknowledged.
-    if (scan->verdict != TailVerdict::clean && scan->verdict != TailVerdict::torn)
-        report_damage(
-            out, path, *scan, {{"action", "removed; each topic has what its own files have"}});
+    recent_.open(files_, folder, std::min(most, options_.limits.uncommitted_bytes / 4), is_kept);
     return {};
 }
 
 Status Recovery::recover_records(Out& out) {
-    ScanResult scan;
-    auto opened = records_.open(files_, options_.disk_directory, scan);
-    if (opened && scan.verdict == TailVerdict::torn) report_torn(out, records_.path(), scan);
-    if (!opened && opened.error().code == Errc::corrupt) {
-        if (scan.verdict == TailVerdict::newer) return refuse_newer(records_.path(), scan);
-        auto target = quarantine(files_, options_.disk_directory, layout::records);
-        if (!target) return tl::unexpected(std::move(target.error()));
-        report_damage(out, records_.path(), scan, {{"moved_to", *target}});
-        opened = records_.open(files_, options_.disk_directory, scan);
+    const auto scan = records_.open(files_, options_.disk_directory);
+    if (scan && scan->verdict == TailVerdict::newer) return refuse_newer(records_.path(), *scan);
+    // Each sync is followed by a commit frame, whose loss is not worth a warning.
+    if (scan && scan->verdict == TailVerdict::torn &&
+        scan->file_size - scan->good_end > commit_frame_size)
+        report_torn(out, records_.path(), *scan);
+    if (scan && (scan->verdict == TailVerdict::torn || scan->verdict == TailVerdict::clean)) {
+        arrivals_.restore_ceiling();
+        return {};
     }
-    if (!opened) return opened;
-    arrivals_.restore_ceiling();
+    if (scan || is_unreadable(scan.error())) {
+        salvage_records(files_, set_aside(layout::records, scan, out), records_);
+    } else if (scan.error().code != Errc::not_found) {
+        return tl::unexpected(scan.error());
+    } else {
+        const auto entries = files_.list(options_.disk_directory);
+        if (!entries) return tl::unexpected(entries.error());
+        // An earlier start may have quarantined the file, and found no space for a new one.
+        const auto last = std::find_if(entries->rbegin(), entries->rend(), [](const auto& entry) {
+            return awaits_repair(entry.name) && name_before(entry.name) == layout::records;
+        });
+        const auto is_group = [](const DirectoryEntry& entry) {
+            return parse_group_folder(entry.name).has_value();
+        };
+        if (last != entries->rend()) {
+            salvage_records(files_, join(options_.disk_directory, last->name), records_);
+        } else if (std::ranges::any_of(*entries, is_group)) {
+            report_damage(out, records_.path(), {.reason = "the file is missing"}, {});
+        } else {
+            return {};  // a new store
+        }
+    }
+    note_lost_records(records_);
+    return {};
+}
+
+Status Recovery::leave_folder(const std::string& folder, const Error& error, Out& out) {
+    if (!is_unreadable(error)) return tl::unexpected(error);
+    has_unread_folders_ = true;
+    reporter_.report(
+        out,
+        EventKind::CorruptLog,
+        {{"file", folder}, {"reason", error.text()}, {"action", "folder left as it is"}});
     return {};
 }
 
@@ -174,7 +245,9 @@ Status Recovery::recover_folder(StorageKind storage, const Progress& progress, O
         if (progress)
             progress(fmt::format("recovering {}: {} of {}", parent, ++done, entries->size()));
         const std::string path = join(parent, entry.name);
-        if (entry.kind == FileKind::directory && PutFolders::parse_name(entry.name)) continue;
+        if (entry.kind == FileKind::directory &&
+            (PutFolders::parse_name(entry.name) || parse_buffer_folder(entry.name)))
+            continue;
         const auto hash = parse_group_folder(entry.name);
         if (entry.kind == FileKind::directory && hash) {
             if (auto added = add_found_group(*hash, storage, out); !added) return added;
@@ -183,6 +256,11 @@ Status Recovery::recover_folder(StorageKind storage, const Progress& progress, O
         } else if (is_leftover(entry.name)) {
             remove_leftover(path);
         }
+    }
+    for (const DirectoryEntry& entry : *entries) {
+        const auto hash = parse_buffer_folder(entry.name);
+        if (!hash || storage != StorageKind::memory || options_.disk_directory.empty()) continue;
+        if (auto added = add_buffered_group(*hash, out); !added) return added;
     }
     return {};
 }
@@ -196,20 +274,45 @@ Status Recovery::add_found_group(const GroupHash& hash, StorageKind storage, Out
         if (!segments_.is_read_only()) std::ignore = remove_folder(files_, folder);
         return {};
     }
-    auto group = std::make_unique<Group>();
-    group->place = storage;
+    auto group = std::make_unique<Group>(storage);
     group->hash = hash;
     group->folder = folder;
     group->has_folder = true;
     const auto found = find_meta(*group, out);
     if (!found) return tl::unexpected(found.error());
     if (!*found) return {};
+    if (auto checked = options_.load_later ? check_versions(folder) : Status{}; !checked)
+        return leave_folder(folder, checked.error(), out);
+    return load(std::move(group), out);
+}
+
+Status Recovery::add_buffered_group(const GroupHash& hash, Out& out) {
+    auto group = std::make_unique<Group>();
+    group->hash = hash;
+    group->folder = folder_of(options_, hash, StorageKind::disk);
+    if (groups_.is_taken(group->folder) ||
+        groups_.is_taken(folder_of(options_, hash, StorageKind::memory)))
+        return {};
+    // A folder that is not served is read when its group is opened, and the buffer with it.
+    const auto on_disk = files_.list(group->folder);
+    if (on_disk || on_disk.error().code != Errc::not_found) return {};
+    const std::string folder = buffer_folder_of(options_, hash);
+    const auto entries = files_.list(folder);
+    if (!entries) return leave_folder(folder, entries.error(), out);
+    const MetaSearch found = search_segments(*this, folder, hash, *entries);
+    if (!found.restored) return {};
+    group->meta = *found.restored;
+    return load(std::move(group), out);
+}
+
+Status Recovery::load(std::unique_ptr<Group> group, Out& out) {
     Group& added = groups_.add(std::move(group));
+    if (added.work.meta) groups_.schedule_work(added);
     if (!options_.load_later) return recover_group(added, out);
     added.phase = Group::Phase::loading;
     loading_.push_back(added.handle);
     ++found_groups_;
-    return check_versions(folder);
+    return {};
 }
 
 Result<bool> Recovery::find_meta(Group& group, Out& out) {
@@ -222,7 +325,7 @@ Result<bool> Recovery::find_meta(Group& group, Out& out) {
         return fail(Errc::version, fmt::format("read {}: {}", path, scan.reason));
     if (own && scan.verdict == TailVerdict::clean && is_meta_of(own->meta, group.hash)) {
         group.meta = std::move(*own->meta);
-        group.meta.storage = group.place;
+        group.meta.storage = group.place();
         return true;
     }
     const std::string reason = own ? "metadata cannot be used" : own.error().text();
@@ -235,17 +338,10 @@ Result<bool> Recovery::find_meta(Group& group, Out& out) {
 Result<bool> Recovery::restore_meta(Group& group, const std::optional<ScanResult>& own, Out& out) {
     const std::string& folder = group.folder;
     const auto entries = files_.list(folder);
-    if (!entries) {
-        if (!is_unreadable(entries.error())) return tl::unexpected(entries.error());
-        reporter_.report(out,
-                         EventKind::CorruptLog,
-                         {{"file", folder},
-                          {"reason", entries.error().text()},
-                          {"action", "folder left as it is"}});
-        return false;
-    }
+    if (!entries) return leave_folder(folder, entries.error(), out).map([] { return false; });
     if (!own && remove_if_litter(folder, *entries)) return false;
-    const auto [restored, any_log, any_misplaced] = search_segments(*this, group, *entries);
+    const auto [restored, any_log, any_misplaced] =
+        search_segments(*this, folder, group.hash, *entries);
     // The metadata follows the first segment: after a kill in between the segment has all there is.
     if (own || (any_log && !restored)) {
         report_damage(out,
@@ -257,17 +353,15 @@ Result<bool> Recovery::restore_meta(Group& group, const std::optional<ScanResult
                          EventKind::ForeignFile,
                          {{"file", folder}, {"reason", "its logs are those of other topics"}});
     }
+    has_unread_folders_ = has_unread_folders_ || (any_log && !restored);
     if (!restored) return false;
     group.meta = *restored;
-    group.meta.storage = group.place;
+    group.meta.storage = group.place();
     if (segments_.is_read_only()) return true;
-    if (own) {
-        const auto moved = quarantine(files_, folder, layout::meta);
-        if (!moved) return tl::unexpected(moved.error());
-    }
+    if (own) std::ignore = quarantine(files_, folder, layout::meta);
     const Buffer content = encode_meta_file(group.meta, group.hash);
-    const Status saved = replace_file(files_, folder, layout::meta, content, group.on_disk());
-    if (!saved) return tl::unexpected(saved.error());
+    // On a full disk a job writes the file later.
+    group.work.meta = !replace_file(files_, folder, layout::meta, content, group.on_disk());
     return true;
 }
 

@@ -19,6 +19,8 @@ class Recovery : private RecoveryParts {
     Status recover_group(Group& group, Out& out);
     [[nodiscard]] bool is_loading() const { return !loading_.empty(); }
     [[nodiscard]] bool has_failed() const { return load_failed_; }
+    // The folder of a group may hold samples, and is not served.
+    [[nodiscard]] bool has_unread_folders() const { return has_unread_folders_; }
     // Reads one segment. Returns the group if that completed it, else null.
     [[nodiscard]] Group* load_slice(Out& out);
     void load_first(GroupHandle handle);
@@ -29,6 +31,13 @@ class Recovery : private RecoveryParts {
   private:
     Status recover_recent(Out& out);
     Status recover_records(Out& out);
+    // Quarantines a file beside the group folders, and reports it. Returns its path now.
+    std::string set_aside(std::string_view name, const Result<ScanResult>& scan, Out& out);
+    // Reports a folder that cannot be read. Other errors are returned.
+    Status leave_folder(const std::string& folder, const Error& error, Out& out);
+    // For a write buffer whose group has no folder on disk.
+    Status add_buffered_group(const GroupHash& hash, Out& out);
+    Status load(std::unique_ptr<Group> group, Out& out);
     Status recover_folder(StorageKind storage, const Progress& progress, Out& out);
     Status add_found_group(const GroupHash& hash, StorageKind storage, Out& out);
     // Sets Group::meta from the group's folder. False if the folder is not to be served.
@@ -40,6 +49,8 @@ class Recovery : private RecoveryParts {
     // Refuses files of a newer version by their headers, before anything is changed.
     Status check_versions(const std::string& folder);
 
+    Patches patches_;
+    bool has_unread_folders_{false};
     std::deque<GroupHandle> loading_;  // the first is being read
     std::optional<GroupLoader> loader_;
     std::size_t found_groups_{0};

@@ -218,14 +218,19 @@ void GroupRepair::judge(const WholeFrames& whole) {
             const auto other = whole.find(found.entry.arrival);
             return listed(found) && (other == whole.end() || other->second.first == source.log);
         });
+        source.as_of = source.exact ? checkpoint_.as_of_for(source.log, true) : 0;
         for (Found& found : source.samples) {
+            as_of_ = std::max(as_of_, found.entry.arrival);
             const std::pair id{source.log.writer, found.entry.number};
             const auto other = whole.find(found.entry.arrival);
             const bool elsewhere = other != whole.end();
             const bool another =
                 elsewhere && id != std::pair(other->second.first.writer, other->second.second);
-            const bool dead =
-                source.exact && found.entry.arrival <= checkpoint_.as_of && !listed(found);
+            const bool dead = (found.entry.arrival <= source.as_of && !listed(found)) ||
+                              checkpoint_.is_purged(source.as_of,
+                                                    found.entry.arrival,
+                                                    source.log.writer,
+                                                    found.key ? &*found.key : nullptr);
             if (another || dead || !taken.insert(found.entry.arrival).second || is_retained[id])
                 continue;
             found.fate = elsewhere ? Fate::listed : Fate::added;
@@ -296,7 +301,8 @@ void GroupRepair::retain_all() {
 }
 
 Status GroupRepair::read(const OnWork& on_work, WorkProgress& work) {
-    if (sources_.empty()) return {};
+    as_of_ = group_.unread.seen_through();
+    if (sources_.empty() && group_.unread.missing() == 0) return {};
     std::set<LogName> left_in_place;
     for (Source& source : sources_) {
         if (auto done = source.is_refused() ? Status{} : read_source(source, on_work, work); !done)
@@ -321,6 +327,13 @@ Status GroupRepair::read(const OnWork& on_work, WorkProgress& work) {
 }
 
 void GroupRepair::add_reports(std::vector<RepairedFile>& reports) const {
+    if (sources_.empty() && group_.unread.missing() > 0) {
+        RepairedFile& report = reports.emplace_back();
+        report.path = join(group_.folder, layout::checkpoint);
+        report.topic = group_.meta.key.topic;
+        report.action = RepairAction::replaced;
+        report.reason = fmt::format("listed samples in no file: {}", group_.unread.missing());
+    }
     for (const Source& source : sources_) {
         RepairedFile& report = reports.emplace_back(source.report);
         if (source.is_refused()) continue;

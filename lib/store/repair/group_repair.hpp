@@ -55,6 +55,7 @@ class GroupRepair {
         WriterPolicies policies;            // likewise
         bool in_place{false};  // damaged so that the daemon did not know it for its own
         bool exact{false};     // the checkpoint was written while the file was whole
+        Arrival as_of{0};      // up to which the checkpoint then speaks about its samples
         RepairedFile report;
         [[nodiscard]] bool is_refused() const { return !report.reason.empty(); }
     };
@@ -95,7 +96,10 @@ class GroupRepair {
     }
 
     Status write_history();
-    Status write_list(const std::set<Arrival>& arrivals);
+    // The list of the group as it is, which says that the damaged logs were not read.
+    Status write_interim_list();
+    Status write_final_list();
+    Status write_list(const Checkpoint& list);
     // Adds the logs that a writer needs; `entries` are those of the folder.
     void plan_logs(const Guid& guid,
                    const std::vector<DirectoryEntry>& entries,
@@ -115,6 +119,7 @@ class GroupRepair {
     Checkpoint checkpoint_;         // covers nothing if the group has none
     std::set<Arrival> retained_;    // before the repair
     std::set<Arrival> final_list_;  // after it
+    Arrival as_of_{0};              // the greatest arrival number in the group's files
 };
 
 }  // namespace durability::store

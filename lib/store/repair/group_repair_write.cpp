@@ -44,8 +44,37 @@ Status GroupRepair::copy_frames(const std::vector<Piece>& pieces,
     return {};
 }
 
-Status GroupRepair::write_list(const std::set<Arrival>& arrivals) {
-    const Checkpoint list{store_.arrivals.next() - 1, {arrivals.begin(), arrivals.end()}};
+Status GroupRepair::write_interim_list() {
+    Checkpoint list = group_.unread.checkpoint(as_of_, {retained_.begin(), retained_.end()});
+    for (UnreadSegment& segment : list.unread) {
+        for (const Source& source : sources_) {
+            if (source.log == segment.name && !source.is_refused()) segment.is_quarantined = true;
+        }
+    }
+    return write_list(list);
+}
+
+Status GroupRepair::write_final_list() {
+    Checkpoint list = group_.unread.checkpoint(as_of_, {});
+    std::erase_if(list.unread, [this](const UnreadSegment& segment) {
+        return std::ranges::none_of(sources_, [&](const Source& source) {
+            return source.log == segment.name && source.is_refused();
+        });
+    });
+    // What is listed and was not found may be in a file that is left.
+    std::set<Arrival> arrivals;
+    if (!list.unread.empty()) arrivals.insert(list.retained.begin(), list.retained.end());
+    for (const Source& source : sources_) {
+        for (const Found& found : source.samples)
+            arrivals.erase(found.entry.arrival);
+    }
+    arrivals.insert(final_list_.begin(), final_list_.end());
+    list.retained.assign(arrivals.begin(), arrivals.end());
+    list.is_partial = !list.unread.empty();
+    return write_list(list);
+}
+
+Status GroupRepair::write_list(const Checkpoint& list) {
     return replace_file(store_.files,
                         group_.folder,
                         layout::checkpoint,
@@ -97,8 +126,7 @@ Buffer GroupRepair::end_of_writer(const LogName& log, const NumberSet& known) co
         return back;
     }
     const SourceWriter* const writer = find_writer(group_, log.writer);
-    if (writer != nullptr && writer->retired)
-        encode_expiry({true, writer->expires, writer->delay}, back);
+    if (writer != nullptr && writer->retired) encode_expiry(writer->expiry(), back);
     return back;
 }
 
@@ -143,17 +171,17 @@ Status GroupRepair::write_log(NewLog log) {
 // Steps 1 to 3.
 Status GroupRepair::write_history() {
     std::set<Guid> writers;
-    std::set<Arrival> until_then = retained_;
     bool exact = true;
-    visit_returning([&](const Source& source, const Found& found) {
+    visit_returning([&](const Source& source, const Found& /*found*/) {
         writers.insert(source.log.writer);
-        store_.arrivals.note_recovered(found.entry.arrival);
         exact = exact && source.exact;
-        // Named by the list in force, it is retained as soon as it is there again.
-        if (source.exact && found.entry.arrival <= checkpoint_.as_of)
-            until_then.insert(found.entry.arrival);
     });
-    if (writers.empty()) return {};
+    if (writers.empty()) {
+        final_list_ = retained_;
+        const auto is_repaired = [](const Source& source) { return !source.is_refused(); };
+        const bool changes = sources_.empty() || std::ranges::any_of(sources_, is_repaired);
+        return changes ? write_final_list() : Status{};
+    }
     const auto entries = store_.files.list(group_.folder);
     if (!entries) return tl::unexpected(entries.error());
     std::vector<NewLog> logs;
@@ -162,15 +190,16 @@ Status GroupRepair::write_history() {
     // Logs that only hold marks come after all samples.
     std::stable_partition(
         logs.begin(), logs.end(), [](const NewLog& log) { return !log.pieces.empty(); });
-    if (auto done = exact ? Status{} : write_list(until_then); !done) return done;
+    if (auto done = exact ? Status{} : write_interim_list(); !done) return done;
     for (NewLog& log : logs) {
         if (auto done = write_log(std::move(log)); !done) return done;
     }
-    return write_list(final_list_);
+    return write_final_list();
 }
 
 Status GroupRepair::write() {
-    if (store_.segments.is_read_only() || sources_.empty()) return {};
+    if (store_.segments.is_read_only() || (sources_.empty() && group_.unread.missing() == 0))
+        return {};
     // A damaged file under its own name makes room first, as the daemon would have had it.
     for (Source& source : sources_) {
         if (!source.in_place || source.is_refused()) continue;

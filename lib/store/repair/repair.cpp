@@ -1,6 +1,7 @@
 #include "store/repair/repair.hpp"
 
 #include "store/log/folders.hpp"
+#include "store/recovery/record_salvage.hpp"
 #include "store/repair/group_repair.hpp"
 
 #include <algorithm>
@@ -15,13 +16,18 @@ class Repairer {
   public:
     explicit Repairer(LoadedStore& store) : store_(store) {}
 
+    // Before recovery, which then finds what the quarantined write-ahead logs held.
+    Status repair_write_ahead_logs();
     // `entries` are those of the disk folder, after recovery.
     Status repair_records(const Entries& entries);
     Status repair_groups(const Entries& entries, const OnWork& on_work);
+    // For the logs that recovery has quarantined; it has replayed them too.
+    Status put_away_write_ahead_logs(const Entries& entries);
     RepairReport report;
 
   private:
     Status repair_record_file(const std::string& name, const RecordFile::Table& present);
+    Status repair_write_ahead_log(const std::string& name, bool is_replayed);
     Status look_at_folder(const std::string& folder, bool served);
     Status leave(const std::string& path, const Error& why);
     Status put_away(const std::string& folder, const std::string& name, RepairedFile& file);
@@ -63,6 +69,45 @@ Status Repairer::repair_groups(const Entries& entries, const OnWork& on_work) {
         if (auto done = look_at_folder(path, false); !done) return done;
     }
     return {};
+}
+
+bool is_quarantined_write_ahead_log(const DirectoryEntry& entry) {
+    return entry.kind == FileKind::regular && awaits_repair(entry.name) &&
+           name_before(entry.name) == layout::recent;
+}
+
+Status Repairer::repair_write_ahead_logs() {
+    const auto entries = store_.files.list(directory_);
+    if (!entries) return tl::unexpected(entries.error());
+    for (const DirectoryEntry& entry : *entries) {
+        if (!is_quarantined_write_ahead_log(entry)) continue;
+        if (auto done = repair_write_ahead_log(entry.name, false); !done) return done;
+    }
+    return {};
+}
+
+Status Repairer::put_away_write_ahead_logs(const Entries& entries) {
+    for (const DirectoryEntry& entry : entries) {
+        const std::string path = join(directory_, entry.name);
+        if (!is_quarantined_write_ahead_log(entry) ||
+            std::ranges::count(report.files, path, &RepairedFile::path) > 0)
+            continue;
+        if (auto done = repair_write_ahead_log(entry.name, true); !done) return done;
+    }
+    return {};
+}
+
+Status Repairer::repair_write_ahead_log(const std::string& name, bool is_replayed) {
+    const std::string path = join(directory_, name);
+    const auto found =
+        salvage_write_ahead_log(store_.files, directory_, path, dry_run_ || is_replayed);
+    if (!found) return leave(path, found.error());
+    RepairedFile& file = report.files.emplace_back();
+    file.path = path;
+    file.found = *found;
+    file.action = RepairAction::replaced;
+    file.reason = "its intact records were returned to their topics";
+    return put_away(directory_, name, file);
 }
 
 // What cannot be read is named; the rest is repaired.
@@ -120,8 +165,9 @@ Status Repairer::repair_records(const Entries& entries) {
         if (kind != FileKind::regular) continue;
         if (dry_run_ && name == layout::records) {
             const auto scan = scan_path(store_.files, join(directory_, name), record_sink(scanned));
-            if (!scan) return tl::unexpected(scan.error());
-            if (scan->verdict == TailVerdict::clean || scan->verdict == TailVerdict::torn) continue;
+            if (!scan && !is_unreadable(scan.error())) return tl::unexpected(scan.error());
+            if (scan && (scan->verdict == TailVerdict::clean || scan->verdict == TailVerdict::torn))
+                continue;
             scanned.clear();
         } else if (!awaits_repair(name) || name_before(name) != layout::records) {
             continue;
@@ -147,11 +193,18 @@ Status Repairer::repair_record_file(const std::string& name, const RecordFile::T
         file.reason = "written by a newer version";
         return {};
     }
-    for (const auto& [key, value] : table) {
+    for (const auto& [found, value] : table) {
         // The daemon made itself another identity when it lost the old one; and the store's own
         // numbers are above the old ones already.
-        if (present.contains(key) || key.first == RecordKind::store ||
-            key.first == RecordKind::identity)
+        const bool is_daemons = found.first == RecordKind::store ||
+                                (found.first == RecordKind::identity && !stands_alone(found));
+        const auto now = present.find(found);
+        RecordFile::Key key = found;
+        // The service decides between a publisher's record and one that it has made since.
+        const bool is_publisher =
+            !is_daemons && key.first == RecordKind::identity && key.second.front() == 'P';
+        if (is_publisher) key.second.front() = 'Q';
+        if (is_daemons || (now != present.end() && (!is_publisher || now->second == value)))
             continue;
         ++file.added;
         if (dry_run_) continue;
@@ -195,12 +248,15 @@ Result<RepairReport> repair(FileSystem& files,
     store.options.key_finders = options.key_finders;
     if (options.dry_run) store.segments.set_read_only();
     Status done = options.dry_run ? Status{} : store.lock.lock(options.directory);
+    Repairer repairer(store);
+    if (done) done = repairer.repair_write_ahead_logs();
     if (done) done = store.recovery.recover({}, out);
+    if (done && !options.dry_run) done = store.records.sync();
     if (!done) return tl::unexpected(done.error());
     const auto entries = files.list(options.directory);
     if (!entries) return tl::unexpected(entries.error());
-    Repairer repairer(store);
-    done = repairer.repair_records(*entries);
+    done = repairer.put_away_write_ahead_logs(*entries);
+    if (done) done = repairer.repair_records(*entries);
     if (done) done = repairer.repair_groups(*entries, on_work);
     if (!done) return tl::unexpected(done.error());
     return std::move(repairer.report);

@@ -39,8 +39,10 @@ class CheckingSink final : public FrameSink {
             case FrameKind::commit:  // scan_file() has decoded commit and set frames
             case FrameKind::set:
             case FrameKind::checkpoint:
+            case FrameKind::unread:
                 return true;
             case FrameKind::checkpoint_end:
+                has_end = true;
                 return body.size() == 16;
             case FrameKind::record:
             case FrameKind::record_erased:
@@ -49,6 +51,7 @@ class CheckingSink final : public FrameSink {
         return false;
     }
     std::uint64_t samples{0};
+    bool has_end{false};  // of a checkpoint
     Arrival last_arrival{0};
     std::string topic;
 };
@@ -71,7 +74,9 @@ class Verifier {
     Status walk(const std::string& folder, unsigned depth) {
         auto entries = files_.list(folder);
         if (!entries) return tl::unexpected(std::move(entries.error()));
-        const auto group = parse_group_folder(folder.substr(folder.find_last_of('/') + 1));
+        const std::string own_name = folder.substr(folder.find_last_of('/') + 1);
+        auto group = parse_group_folder(own_name);
+        if (!group) group = parse_buffer_folder(own_name);
         for (const DirectoryEntry& entry : *entries) {
             FileReport one;
             one.path = join(folder, entry.name);
@@ -91,7 +96,7 @@ class Verifier {
     }
 
     static bool is_folder_of_ours(std::string_view name) {
-        if (parse_group_folder(name)) return true;
+        if (parse_group_folder(name) || parse_buffer_folder(name)) return true;
         unsigned domain = 0;
         const auto parsed = std::from_chars(name.data(), name.data() + name.size(), domain);
         return parsed.ec == std::errc{} && parsed.ptr == name.data() + name.size();
@@ -139,6 +144,17 @@ class Verifier {
         return {};
     }
 
+    // These files, and the header of records.log, are synced before they get their names.
+    static bool is_cut_short(const FileReport& one,
+                             const ScanResult& scan,
+                             const CheckingSink& sink) {
+        if (scan.verdict != TailVerdict::clean && scan.verdict != TailVerdict::torn) return false;
+        const bool is_torn = scan.verdict == TailVerdict::torn;
+        if (one.role == FileRole::meta) return is_torn || scan.frames == 0;
+        if (one.role == FileRole::checkpoint) return is_torn || !sink.has_end;
+        return one.role == FileRole::records && !scan.header_read;
+    }
+
     // `group` is what the name of the folder says, and `name` what that of the file says.
     Status scan(FileReport& one,
                 const std::optional<GroupHash>& group,
@@ -162,6 +178,10 @@ class Verifier {
         // Behind its last frame is what was there before.
         if (one.role == FileRole::recent && one.verdict == TailVerdict::torn)
             one.verdict = TailVerdict::clean;
+        if (is_cut_short(one, *scanned, sink)) {
+            one.verdict = TailVerdict::damaged;
+            if (one.reason.empty()) one.reason = "the file is incomplete";
+        }
         one.topic = sink.topic;
         if (!scanned->header_read) return {};
         if (scanned->header.type == FileType::log) one.writer = scanned->header.writer;

@@ -26,6 +26,13 @@ void ArrivalCounter::reserve(std::size_t count) {
     std::ignore = records_.set(RecordKind::store, Buffer{'a'}, std::move(value));
 }
 
+// A store uses less than a block in a second, so the date also exceeds an earlier such leap.
+void ArrivalCounter::skip_lost(WallTime now) {
+    constexpr std::chrono::seconds before_any_store{1'735'689'600 - (1 << 20)};
+    const auto seconds = (now.time_since_epoch() - before_any_store) / std::chrono::seconds{1};
+    note_recovered(static_cast<Arrival>(std::max<std::int64_t>(seconds, 1 << 20)) * arrival_block);
+}
+
 void ArrivalCounter::restore_ceiling() {
     const auto ceiling = records_.table().find({RecordKind::store, Buffer{'a'}});
     if (ceiling != records_.table().end() && ceiling->second.size() == 8) {

@@ -17,19 +17,15 @@ class ArrivalCounter {
     [[nodiscard]] Arrival ceiling() const { return ceiling_; }
     void reserve(std::size_t count);
     void restore_ceiling();
+    // For a store whose ceiling was lost: continues above all numbers that it can have given out.
+    void skip_lost(WallTime now);
     // Continues above a number that was found in a file.
-    void note_recovered(Arrival arrival, WallTime received = WallTime::min()) {
-        next_ = std::max(next_, arrival + 1);
-        newest_recovered_ = std::max(newest_recovered_, received);
-    }
-    // The latest reception time among the recovered samples.
-    [[nodiscard]] WallTime newest_recovered() const { return newest_recovered_; }
+    void note_recovered(Arrival arrival) { next_ = std::max(next_, arrival + 1); }
 
   private:
     RecordFile& records_;
     Arrival next_{1};
     Arrival ceiling_{0};
-    WallTime newest_recovered_{WallTime::min()};
 };
 
 }  // namespace durability::store

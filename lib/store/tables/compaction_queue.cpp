@@ -4,12 +4,11 @@ namespace durability::store {
 
 void CompactionQueue::consider(LogId id) {
     const Segment& segment = segments_[id];
-    const SourceWriter& writer = groups_[segment.group]->writers[segment.writer];
-    const bool newest = !writer.logs.empty() && writer.logs.back() == id;
+    if (segment.is_buffer) return;
     const bool heavy = segment.dead_bytes() > options_.compaction_floor &&
                        segment.dead_bytes() > segment.live_bytes;
-    const bool empty = !newest && segment.live_frames == 0;
-    if (!heavy && !empty && !segment.wanted) return;
+    const bool empty = segment.live_frames == 0 && !segments_.is_last_written(id);
+    if (!heavy && !empty && !is_wanted(id)) return;
     if (is_scheduled(id) || postponed_.contains(id) || segments_.is_read_only() ||
         !segment.file.exists() || segment.unreadable || segment.file.failed())
         return;
@@ -22,6 +21,7 @@ void CompactionQueue::consider_group(const Group& group) {
 }
 
 void CompactionQueue::consider_all() {
+    wanted_.prune();
     for (const LogId id : postponed_.take_all())
         consider(id);
     for (LogId id = 0; id < segments_.end_of_ids(); ++id) {
@@ -31,7 +31,7 @@ void CompactionQueue::consider_all() {
 
 void CompactionQueue::request(LogId id) {
     if (segments_.is_being_rewritten(id)) return;
-    segments_[id].wanted = true;
+    want(id);
     postponed_.take(id);
     consider(id);
 }

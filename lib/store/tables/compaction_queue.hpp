@@ -10,10 +10,8 @@ namespace durability::store {
 
 class CompactionQueue {
   public:
-    CompactionQueue(const StoreOptions& options,
-                    const GroupTable& groups,
-                    const SegmentTable& segments)
-        : options_(options), groups_(groups), segments_(segments) {}
+    CompactionQueue(const StoreOptions& options, const SegmentTable& segments)
+        : options_(options), segments_(segments) {}
 
     // Queues the segment if it is mostly dead, or if its rewrite was requested.
     void consider(LogId id);
@@ -22,6 +20,10 @@ class CompactionQueue {
     void consider_all();
     // Queues the segment however few dead frames it has.
     void request(LogId id);
+    // Makes the next consider() queue the segment likewise, also during a rewrite of it.
+    void want(LogId id) { wanted_.insert(id); }
+    [[nodiscard]] bool is_wanted(LogId id) const { return wanted_.contains(id); }
+    void on_rewrite_begun(LogId id) { wanted_.take(id); }
     // Gives a segment that was just sealed time to become obsolete without a rewrite.
     void postpone(LogId id);
     // Whether the segment is queued, being rewritten or about to be removed.
@@ -34,10 +36,10 @@ class CompactionQueue {
 
   private:
     const StoreOptions& options_;
-    const GroupTable& groups_;
     const SegmentTable& segments_;
     SegmentSet due_{segments_};
     SegmentSet postponed_{segments_};
+    SegmentSet wanted_{segments_};
 };
 
 }  // namespace durability::store

@@ -19,21 +19,89 @@ bool breaks_request(const GroupMeta& meta, const Displaced& displaced) {
            displaced.fewest_left < static_cast<std::uint64_t>(std::max(1, asked.history.depth));
 }
 
-void Evictor::account(Group& group) {
+void Evictor::drop_frame(const SampleIndex::Entry& entry) {
+    Segment& segment = segments_[entry.log];
+    --segment.live_frames;
+    segments_.change_frames(
+        segment, [&] { segment.live_bytes -= sample_frame_size(entry.flags, entry.payload_size); });
+    queue_.consider(entry.log);
+}
+
+void Evictor::drop_samples(Group& group) {
     for (const SampleIndex::Entry& entry : pending_) {
-        Segment& segment = segments_[entry.log];
-        SourceWriter& writer = group.writers[segment.writer];
+        SourceWriter& writer = group.writers[segments_[entry.log].writer];
         --writer.retained;
         writer.payload_bytes -= entry.payload_size;
-        --segment.live_frames;
-        segments_.change_frames(segment, [&] {
-            segment.live_bytes -= sample_frame_size(entry.flags, entry.payload_size);
-        });
-        queue_.consider(entry.log);
     }
     groups_.remove_samples(pending_.size());
     group.evicted += pending_.size();
     pending_.clear();
+}
+
+void Evictor::account(Group& group) {
+    for (const SampleIndex::Entry& entry : pending_)
+        drop_frame(entry);
+    drop_samples(group);
+}
+
+void Evictor::account_removed(Group& group) {
+    for (const SampleIndex::Entry& entry : pending_)
+        queue_.want(entry.log);
+    account(group);
+}
+
+void Evictor::account_replaced(Group& group,
+                               Arrival by,
+                               const Segment& segment,
+                               const InstanceKey* key) {
+    group.replacements.newest = by;
+    if (segment.is_buffer || (segment.file.failed() && group.on_disk()))
+        return hold(group, false, key == nullptr ? std::nullopt : std::optional(key->hash));
+    group.replacements.newest_released = by;
+    account(group);
+}
+
+void Evictor::hold(Group& group, bool is_removed, std::optional<KeyHash> instance) {
+    for (const SampleIndex::Entry& entry : pending_) {
+        Segment& segment = segments_[entry.log];
+        if (segment.is_buffer) {
+            drop_frame(entry);
+            continue;
+        }
+        segment.replaced.push_back({entry, instance, is_removed});
+        group.replacements.held_bytes += sample_frame_size(entry.flags, entry.payload_size);
+    }
+    drop_samples(group);
+}
+
+void Evictor::release(Group& group) {
+    invariant(group.flush.first_buffered == 0 && !segments_.has_failed(group),
+              "a replaced frame is released after its replacement is written");
+    release_if(group, [](const ReplacedFrame& /*frame*/) { return true; });
+    group.replacements.newest_released = group.replacements.newest;
+}
+
+void Evictor::release_if(Group& group, const std::function<bool(const ReplacedFrame&)>& goes) {
+    group.replacements.held_bytes = 0;
+    for (const LogId id : segments_of(group)) {
+        for (const ReplacedFrame& frame : std::exchange(segments_[id].replaced, {})) {
+            if (!goes(frame)) {
+                segments_[id].replaced.push_back(frame);
+                group.replacements.held_bytes +=
+                    sample_frame_size(frame.entry.flags, frame.entry.payload_size);
+                continue;
+            }
+            if (frame.is_removed) {
+                queue_.want(id);
+                groups_.schedule_work(group).checkpoint = true;
+            }
+            drop_frame(frame.entry);
+        }
+    }
+    // Where nothing is left, no frame waits for a replacement.
+    const auto is_empty = [](const auto& history) { return history->index.size() == 0; };
+    if (group.replacements.held_bytes == 0 && std::ranges::all_of(group.histories, is_empty))
+        group.replacements = {};
 }
 
 void Evictor::evict_if(Group& group, const std::function<bool(const SampleIndex::Entry&)>& goes) {
@@ -57,9 +125,6 @@ void Evictor::evict_if(Group& group, const std::function<bool(const SampleIndex:
         };
         index.remove_if(is_evicted, pending_);
     }
-    // What lies in the segment of another writer leaves the disk too.
-    for (const SampleIndex::Entry& entry : pending_)
-        segments_[entry.log].wanted = true;
 }
 
 bool Evictor::trim_histories(Group& group, Out* losses) {
@@ -79,7 +144,11 @@ bool Evictor::trim_histories(Group& group, Out* losses) {
             losses->push_back(SamplesDropped{group.handle, displaced.limit, displaced.values});
     }
     const bool trimmed = !pending_.empty();
-    account(group);
+    if (trimmed && group.on_disk() && segments_.written_through(group) != max_arrival) {
+        hold(group, true);
+    } else {
+        account(group);
+    }
     return trimmed;
 }
 

@@ -18,10 +18,23 @@ class Evictor {
     Evictor(GroupTable& groups, SegmentTable& segments, CompactionQueue& queue)
         : groups_(groups), segments_(segments), queue_(queue) {}
 
-    // The retention rule adds evicted entries here; account() must follow.
+    // The retention rule adds evicted entries here; one of the next four calls must follow.
     [[nodiscard]] std::vector<SampleIndex::Entry>& pending() { return pending_; }
+    // Their frames are dead.
     void account(Group& group);
-    // Evicts the samples for which `goes` holds; account() must follow. A disposed instance that
+    // Their frames also leave the disk, however few they are.
+    void account_removed(Group& group);
+    // The sample `by` in `segment` has evicted them. Unless that is a file of the group's folder,
+    // their frames are held. `key` may be null.
+    void account_replaced(Group& group, Arrival by, const Segment& segment, const InstanceKey* key);
+    // Their frames stay on disk and in its checkpoints until release(), so that a power cut leaves
+    // an older state and not a gap.
+    void hold(Group& group, bool is_removed, std::optional<KeyHash> instance = {});
+    // For when all samples of the group are written to its folder.
+    void release(Group& group);
+    void release_if(Group& group, const std::function<bool(const ReplacedFrame&)>& goes);
+
+    // Evicts the samples for which `goes` holds, into pending(). A disposed instance that
     // would be alive without them is evicted whole.
     void evict_if(Group& group, const std::function<bool(const SampleIndex::Entry&)>& goes);
     // Trims each history to its contract, and a shared one to the deepest among its writers. False
@@ -32,6 +45,9 @@ class Evictor {
     }
 
   private:
+    void drop_frame(const SampleIndex::Entry& entry);
+    void drop_samples(Group& group);
+
     GroupTable& groups_;
     SegmentTable& segments_;
     CompactionQueue& queue_;

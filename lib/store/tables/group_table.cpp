@@ -33,7 +33,7 @@ bool is_removable(const Group& group) {
                           group.waiting.empty() && group.reports.empty() &&
                           group.taken_segments.empty() && group.puts == 0 &&
                           !group.is_being_replaced;
-    return is_quiet && is_abandoned(group);
+    return is_quiet && is_abandoned(group) && group.flush.first_buffered == 0;
 }
 
 tl::unexpected<Error> no_such_group(GroupHandle handle) {
@@ -45,6 +45,23 @@ std::vector<LogId> segments_of(const Group& group) {
     for (const SourceWriter& writer : group.writers)
         all.insert(all.end(), writer.logs.begin(), writer.logs.end());
     return all;
+}
+
+std::vector<LogId> buffers_of(const Group& group) {
+    std::vector<LogId> all;
+    for (const SourceWriter& writer : group.writers)
+        all.insert(all.end(), writer.buffers.begin(), writer.buffers.end());
+    return all;
+}
+
+std::string_view limit_reached(const Group& group, const History& history) {
+    const auto index = find_index(group, history.rejection.writer());
+    const SourceWriter* const writer = index ? &group.writers[*index] : nullptr;
+    const bool has_ended = writer == nullptr || writer->retired;
+    if (has_ended && group.meta.contract.scope != ContractScope::topic) return {};
+    const Contract contract =
+        has_ended ? group.meta.contract : writer->policies.contract(group.meta);
+    return history.rejection.retry(history.index, contract, history.newest.arrival);
 }
 
 WriterIndex obtain_writer(Group& group, const Guid& guid) {
@@ -76,6 +93,7 @@ WriterIndex obtain_writer(Group& group, const Guid& guid) {
 
 void GroupTable::forget_writer(Group& group, WriterIndex index) {
     SourceWriter& writer = group.writers[index];
+    invariant(writer.buffers.empty(), "a writer is forgotten after its write buffer");
     if (writer.retired) --retired_writers_;
     group.by_guid.erase(writer.guid);
     writer = SourceWriter{};

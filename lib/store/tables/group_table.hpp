@@ -35,6 +35,10 @@ namespace durability::store {
 }
 // The segments of all writers, writer by writer.
 [[nodiscard]] std::vector<LogId> segments_of(const Group& group);
+// The segments of the write buffer, likewise.
+[[nodiscard]] std::vector<LogId> buffers_of(const Group& group);
+// The limit at which the history rejects samples now; empty when there is none.
+[[nodiscard]] std::string_view limit_reached(const Group& group, const History& history);
 // Finds the writer, or adds it.
 [[nodiscard]] WriterIndex obtain_writer(Group& group, const Guid& guid);
 template <class Visit>
@@ -87,7 +91,8 @@ class GroupTable {
         places_[handle].reset();
         with_work_.erase(handle);
     }
-    void set_folder(Group& group, std::string folder) {
+    void set_place(Group& group, StorageKind place, std::string folder) {
+        group.place_ = place;
         folders_.erase(group.folder);
         group.folder = std::move(folder);
         folders_.insert(group.folder);

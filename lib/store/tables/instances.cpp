@@ -21,7 +21,7 @@ Moving moving_of(const History& history, const SampleIndex::Entry& entry, const 
     const auto late = found.find(entry.arrival);
     if (late != found.end()) moving.key = late->second.key;
     if (late != found.end() && (entry.flags & sample_flag::lifecycle_mask) != 0)
-        moving.ending = {SampleIndex::none, entry.arrival, late->second.received, false};
+        moving.ending = {SampleIndex::none, entry.arrival, {entry.arrival, late->second.received}};
     const auto ending =
         std::ranges::lower_bound(history.endings, entry.arrival, {}, &History::Ending::arrival);
     if (ending != history.endings.end() && ending->arrival == entry.arrival)
@@ -144,8 +144,7 @@ void make_histories(const SegmentTable& segments, Group& group, const FoundKeys&
         const InstanceKey* const key = usable(history.index, moving.key);
         history.index.append(moving.entry, key);
         if (moving.ending && key != nullptr)
-            history.note_ending(
-                *key, moving.entry.arrival, moving.ending->since, moving.ending->this_run);
+            history.note_ending(*key, moving.entry.arrival, moving.ending->since);
     }
 }
 
@@ -167,23 +166,21 @@ std::uint64_t number_of(const InstanceKey& key) {
     return std::max<std::uint64_t>(1, mixed * 0x9e3779b97f4a7c15ULL);
 }
 
-void History::note_ending(const InstanceKey& key, Arrival arrival, WallTime since, bool this_run) {
+void History::note_ending(const InstanceKey& key, Arrival arrival, const Date& since) {
     const SampleIndex::InstanceId id = index.find_instance(key);
     if (id == SampleIndex::none) return;
     invariant(endings.empty() || endings.back().arrival < arrival,
               "endings are kept in arrival order");
-    endings.push_back({id, arrival, since, this_run});
+    endings.push_back({id, arrival, since});
 }
 
-void History::note_received(Arrival arrival, WallTime received, Duration max_age, bool this_run) {
-    // A sample is kept longer than its age by at most this part of it.
-    constexpr int divisions = 64;
+void History::note_received(Arrival arrival, WallTime received, Duration max_age) {
     if (max_age != infinite_duration && newest.arrival != 0) {
-        const bool due = ages.empty() || received < ages.back().since ||
-                         received - ages.back().since >= max_age / divisions;
+        const bool due = ages.empty() || received < std::max(ages.back().since, newest.since) ||
+                         received - ages.back().since >= max_age / age_divisions;
         if (due) ages.push_back(newest);
     }
-    newest = {arrival + 1, received, this_run};
+    newest = {arrival + 1, received};
 }
 
 }  // namespace durability::store

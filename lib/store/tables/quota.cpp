@@ -27,7 +27,7 @@ bool fits_below(std::uint64_t limit, std::uint64_t used, const Cost& cost) {
 std::string_view Quota::exceeded_limit(const Group& group, const Cost& cost) {
     if (cost.samples > space_below(options_.limits.total_samples, groups_.total_samples()))
         return "limits.total_samples";
-    if (!fits_below(byte_limit(group.place), segments_.usage()[group.place].live, cost))
+    if (!fits_below(byte_limit(group.place()), segments_.usage()[group.place()].live, cost))
         return group.on_disk() ? "limits.total_bytes_disk" : "limits.total_bytes_memory";
     if (!group.on_disk() && cost.written > 0 && !fits_in_memory(cost))
         return "the size of store.runtime_directory";
@@ -49,10 +49,19 @@ std::string_view Quota::exceeded_limit_after_move(const Group& group) {
 }
 
 bool Quota::reserve_space(const Group& group, std::uint64_t size) {
-    std::uint64_t& room = budget_[group.place];
-    if (size > room) poll(group.place);
+    std::uint64_t& room = budget_[group.place()];
+    if (size > room) poll(group.place());
     if (size > room) return false;
     room -= size;
+    return true;
+}
+
+bool Quota::reserve_buffer(std::uint64_t size) {
+    const Cost cost{1, size, size};
+    if (!fits_below(byte_limit(StorageKind::memory), segments_.usage().memory.live, cost) ||
+        !fits_in_memory(cost))
+        return false;
+    budget_.memory -= size;
     return true;
 }
 
@@ -107,7 +116,7 @@ void Quota::offer_space(Out& out) {
     for (auto& [name, writer] : paused_) {
         if (writer.was_told) continue;
         const Group& group = *groups_[name.first];
-        Cost& before = offered[group.place];
+        Cost& before = offered[group.place()];
         const Cost together{samples + writer.cost.samples,
                             before.octets + writer.cost.octets,
                             before.written + writer.cost.written};
@@ -157,7 +166,7 @@ bool Quota::fits_in_memory(const Cost& cost) {
 }
 
 bool Quota::is_above_limit(const Group& group, const Cost& cost) const {
-    return cost.samples > options_.limits.total_samples || cost.octets > byte_limit(group.place);
+    return cost.samples > options_.limits.total_samples || cost.octets > byte_limit(group.place());
 }
 
 }  // namespace durability::store

@@ -37,6 +37,8 @@ class Quota {
     [[nodiscard]] std::string_view exceeded_limit_after_move(const Group& group);
     // False if `size` more bytes would use up the file system's reserve.
     [[nodiscard]] bool reserve_space(const Group& group, std::uint64_t size);
+    // The same for a write buffer, which also counts against the limit of the memory folder.
+    [[nodiscard]] bool reserve_buffer(std::uint64_t size);
     [[nodiscard]] Error no_space_error(const Group& group) const;
     // Asks the file system how much is free.
     void poll(StorageKind storage);

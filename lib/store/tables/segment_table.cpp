@@ -3,13 +3,56 @@
 namespace durability::store {
 
 LogId SegmentTable::add(Group& group, WriterIndex writer, LogFile file) {
+    return insert(group, writer, std::move(file), false);
+}
+
+LogId SegmentTable::add_buffer(Group& group, WriterIndex writer, LogFile file) {
+    invariant(group.on_disk(), "only a group on disk has a write buffer");
+    return insert(group, writer, std::move(file), true);
+}
+
+std::vector<LogId>& SegmentTable::list_of(const Segment& segment) const {
+    SourceWriter& writer = groups_[segment.group]->writers[segment.writer];
+    return segment.is_buffer ? writer.buffers : writer.logs;
+}
+
+void SegmentTable::seal_all(const Group& group) {
+    for (const SourceWriter& writer : group.writers)
+        seal(writer.logs);
+}
+
+bool SegmentTable::is_last_written(LogId id) const {
+    const std::vector<LogId>& logs = list_of(*slots_[id]);
+    const auto last = std::find_if(
+        logs.rbegin(), logs.rend(), [this](LogId one) { return !slots_[one]->file.failed(); });
+    return last != logs.rend() && *last == id;
+}
+
+void SegmentTable::relocate(SampleIndex::Entry& entry, LogId to, std::uint64_t offset) {
+    Segment& source = *slots_[entry.log];
+    Segment& target = *slots_[to];
+    const std::uint64_t size = sample_frame_size(entry.flags, entry.payload_size);
+    change_frames(source, [&] {
+        source.live_bytes -= size;
+        source.sample_bytes -= size;
+    });
+    --source.live_frames;
+    change_frames(target, [&] { target.live_bytes += size; });
+    ++target.live_frames;
+    entry.log = to;
+    entry.offset8 = static_cast<std::uint32_t>(offset / 8);
+}
+
+LogId SegmentTable::insert(Group& group, WriterIndex writer, LogFile file, bool is_buffer) {
     if (free_.empty()) {
         free_.push_back(end_of_ids());
         slots_.emplace_back();
+        sealed_.push_back(false);
     }
     const LogId id = free_.back();
     free_.pop_back();
-    usage_[group.place].files += file.size();
+    const StorageKind storage = is_buffer ? StorageKind::memory : group.place();
+    usage_[storage].files += file.size();
     group.unsafe_bytes += file.pending_bytes();
     pending_bytes_ += file.pending_bytes();
     if (file.file) {
@@ -17,9 +60,12 @@ LogId SegmentTable::add(Group& group, WriterIndex writer, LogFile file) {
         open_.push_back(id);
     }
     const std::uint64_t serial = next_serial_++;
-    slots_[id] =
-        std::make_unique<Segment>(Segment{std::move(file), group.handle, writer, serial, serial});
-    group.writers[writer].logs.push_back(id);
+    slots_[id] = std::make_unique<Segment>(
+        Segment{std::move(file), group.handle, writer, serial, serial, storage, is_buffer});
+    std::vector<LogId>& list = list_of(*slots_[id]);
+    seal(list);
+    list.push_back(id);
+    sealed_[id] = false;
     return id;
 }
 
@@ -28,10 +74,10 @@ void SegmentTable::release(LogId id) {
     Group& group = *groups_[segment.group];
     invariant(!is_being_rewritten(id), "a rewrite ends before its segment is released");
     std::erase(open_, id);
-    std::erase(group.writers[segment.writer].logs, id);
+    std::erase(list_of(segment), id);
     group.unsafe_bytes -= segment.file.pending_bytes();
     pending_bytes_ -= segment.file.pending_bytes();
-    usage_[group.place].files -= segment.file.size();
+    usage_[segment.storage].files -= segment.file.size();
     change_frames(segment, [&] { segment.live_bytes = segment.sample_bytes = 0; });
     slots_[id].reset();
     free_.push_back(id);
@@ -55,14 +101,14 @@ void SegmentTable::adopt_file(LogId id,
 
 void SegmentTable::switch_storage(Group& group) {
     const Usage moved = usage_of(group);
-    Usage& from = usage_[group.place];
-    group.place = group.on_disk() ? StorageKind::memory : StorageKind::disk;
+    Usage& from = usage_[group.on_disk() ? StorageKind::memory : StorageKind::disk];
     for (const auto bytes : {&Usage::files, &Usage::live, &Usage::dead}) {
         from.*bytes -= moved.*bytes;
-        usage_[group.place].*bytes += moved.*bytes;
+        usage_[group.place()].*bytes += moved.*bytes;
     }
     for (const LogId id : segments_of(group)) {
         Segment& segment = *slots_[id];
+        segment.storage = group.place();
         change_file(segment, [&] { segment.file.go_on_in(group.folder, safety_for(group)); });
         segment.serial = next_serial_++;
         segment.copies = {};
@@ -80,13 +126,13 @@ Status SegmentTable::open(Segment& segment) {
         // Its name may lead to the new file already.
         segment.file.file = pinned_file_;
     } else {
+        const auto& patch = segment.file.patch;
         auto file = files_.open(segment.file.path(),
-                                read_only_ ? OpenMode::read_only : OpenMode::read_write);
+                                read_only_ || patch ? OpenMode::read_only : OpenMode::read_write);
         if (!file) return tl::unexpected(std::move(file.error()));
-        segment.file.file = std::move(*file);
+        segment.file.file = patch ? with_patch(std::move(*file), patch) : std::move(*file);
     }
-    const SourceWriter& writer = groups_[segment.group]->writers[segment.writer];
-    for (const LogId id : writer.logs) {
+    for (const LogId id : list_of(segment)) {
         if (slots_[id].get() == &segment) open_.push_back(id);
     }
     return {};
@@ -150,9 +196,44 @@ bool SegmentTable::has_failed(const SourceWriter& writer) const {
     });
 }
 
+bool SegmentTable::has_failed(const Group& group) const {
+    return std::ranges::any_of(group.writers,
+                               [this](const SourceWriter& writer) { return has_failed(writer); });
+}
+
+std::vector<PendingFrame> SegmentTable::unwritten_frames(const SourceWriter& writer) const {
+    std::vector<LogId> failed = writer.logs;
+    std::erase_if(failed, [this](LogId id) { return !slots_[id]->file.failed(); });
+    return pending_originals(failed, Lacking::own_sync);
+}
+
+Arrival SegmentTable::written_through(const Group& group) const {
+    Arrival last = group.flush.first_buffered == 0 ? max_arrival : group.flush.first_buffered - 1;
+    if (!group.is_degraded()) return last;
+    for (const SourceWriter& writer : group.writers) {
+        const std::vector<PendingFrame> frames = unwritten_frames(writer);
+        if (!frames.empty()) last = std::min(last, frames.front().arrival - 1);
+    }
+    return last;
+}
+
+NumberSet SegmentTable::written_numbers(const SourceWriter& writer) const {
+    const std::vector<PendingFrame> frames = unwritten_frames(writer);
+    if (frames.empty()) return writer.flushed_numbers();
+    return writer.flushed_numbers().below(
+        std::ranges::min(frames, {}, &PendingFrame::number).number);
+}
+
+bool SegmentTable::may_drop_frames(const Group& group) const {
+    if (!group.is_degraded()) return true;
+    return group.lacks_space && !is_being_copied(group) &&
+           group.replacements.newest_released <= written_through(group);
+}
+
 bool SegmentTable::is_leaving(const SourceWriter& writer) const {
-    return writer.leaving &&
-           std::ranges::all_of(writer.logs, [this](LogId id) { return slots_[id]->obsolete; });
+    const auto is_obsolete = [this](LogId id) { return slots_[id]->obsolete; };
+    return writer.leaving && std::ranges::all_of(writer.logs, is_obsolete) &&
+           std::ranges::all_of(writer.buffers, is_obsolete);
 }
 
 std::vector<PendingFrame> SegmentTable::pending_frames(const std::vector<LogId>& of,
@@ -209,6 +290,8 @@ SequenceNumber SegmentTable::last_durable(const SourceWriter& writer) const {
     std::ranges::copy_if(writer.logs, std::back_inserter(unsafe), [&](LogId id) {
         return waits_for_sync || slots_[id]->file.failed();
     });
+    // A buffer has pending frames only if it has failed.
+    unsafe.insert(unsafe.end(), writer.buffers.begin(), writer.buffers.end());
     SequenceNumber last = std::max(writer.known.settled(), writer.passed);
     for (const PendingFrame& frame : pending_originals(unsafe, Lacking::any_copy))
         last = std::min(last, previous(frame.number));
@@ -220,7 +303,9 @@ void SegmentTable::check_invariants() const {
     std::uint64_t pending = 0;
     for (const auto& segment : slots_) {
         if (!segment) continue;
-        sums[groups_[segment->group]->place].add(*segment);
+        sums[segment->storage].add(*segment);
+        invariant(segment->replaced.size() <= segment->live_frames,
+                  "a replaced frame counts as live until its replacement is on disk");
         pending += segment->file.pending_bytes();
     }
     invariant(sums.disk == usage_.disk && sums.memory == usage_.memory && pending == pending_bytes_,

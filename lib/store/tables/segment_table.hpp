@@ -77,6 +77,20 @@ class SegmentTable {
     [[nodiscard]] LogId end_of_ids() const { return static_cast<LogId>(slots_.size()); }
     // Adds the newest segment of a writer.
     [[nodiscard]] LogId add(Group& group, WriterIndex writer, LogFile file);
+    // The same for the write buffer.
+    [[nodiscard]] LogId add_buffer(Group& group, WriterIndex writer, LogFile file);
+    // The last of a writer's logs or buffers, if it takes appends.
+    [[nodiscard]] std::optional<LogId> active_of(const std::vector<LogId>& segments) const {
+        if (segments.empty() || sealed_[segments.back()]) return std::nullopt;
+        return segments.back();
+    }
+    // The next append needs a new segment.
+    void seal(const std::vector<LogId>& segments) {
+        if (!segments.empty()) sealed_[segments.back()] = true;
+    }
+    void seal_all(const Group& group);
+    // Whether the segment has the last marks of its writer that are in a file.
+    [[nodiscard]] bool is_last_written(LogId id) const;
     // Frees the id, and leaves the file alone.
     void release(LogId id);
     // Schedules the removal of the segment's file.
@@ -111,14 +125,14 @@ class SegmentTable {
         const std::uint64_t pending = segment.file.pending_bytes();
         change();
         Group& group = *groups_[segment.group];
-        usage_[group.place].files += segment.file.size() - size;
+        usage_[segment.storage].files += segment.file.size() - size;
         group.unsafe_bytes += segment.file.pending_bytes() - pending;
         pending_bytes_ += segment.file.pending_bytes() - pending;
     }
     // Calls `change`, which may alter the live and dead bytes, and updates the totals.
     template <class Change>
     void change_frames(Segment& segment, Change change) {
-        Usage& usage = usage_[groups_[segment.group]->place];
+        Usage& usage = usage_[segment.storage];
         usage.live -= segment.live_bytes;
         usage.dead -= segment.dead_bytes();
         change();
@@ -143,6 +157,9 @@ class SegmentTable {
         change_frames(segment, [&] { segment.live_bytes += frames; });
         groups_.add_samples(samples);
     }
+    // Points a retained sample to its copy in another segment, where it counts as dead so far.
+    void relocate(SampleIndex::Entry& entry, LogId to, std::uint64_t offset);
+
     [[nodiscard]] const ByStorage<Usage>& usage() const { return usage_; }
     [[nodiscard]] Usage usage_of(const Group& group) const;
     // Bytes that are kept in memory until they are durable.
@@ -152,6 +169,15 @@ class SegmentTable {
     [[nodiscard]] Safety safety_for(const Group& group) const;
     // Whether a segment of the writer takes no writes, and holds frames to be written elsewhere.
     [[nodiscard]] bool has_failed(const SourceWriter& writer) const;
+    [[nodiscard]] bool has_failed(const Group& group) const;
+    // The arrival number up to which the group's samples are in the files of its folder.
+    // max_arrival: all are.
+    [[nodiscard]] Arrival written_through(const Group& group) const;
+    // The writer's numbers without those of samples that are not in these files.
+    [[nodiscard]] NumberSet written_numbers(const SourceWriter& writer) const;
+    // Whether a checkpoint may be written, and dead frames removed. On a full disk that holds
+    // although the group is degraded, or nothing could ever free space.
+    [[nodiscard]] bool may_drop_frames(const Group& group) const;
     // Whether the writer has expired and all its segments are obsolete. It then counts as unknown.
     [[nodiscard]] bool is_leaving(const SourceWriter& writer) const;
     // The frames of these segments that are not durable, each arrival once, in order.
@@ -167,6 +193,10 @@ class SegmentTable {
 
   private:
     void sync_least_used(std::size_t count);
+    [[nodiscard]] LogId insert(Group& group, WriterIndex writer, LogFile file, bool is_buffer);
+    [[nodiscard]] std::vector<LogId>& list_of(const Segment& segment) const;
+    // The frames that the writer's failed segments hold in memory.
+    [[nodiscard]] std::vector<PendingFrame> unwritten_frames(const SourceWriter& writer) const;
 
     FileSystem& files_;
     const StoreOptions& options_;
@@ -174,6 +204,7 @@ class SegmentTable {
     bool read_only_{false};
     std::vector<std::unique_ptr<Segment>> slots_;  // by id; null: free
     std::vector<LogId> free_;
+    std::vector<bool> sealed_;  // by id
     std::vector<LogId> open_;
     std::uint64_t next_serial_{1};
     std::uint64_t use_counter_{0};

@@ -13,6 +13,9 @@
 #include "store/log/layout.hpp"
 #include "store/log/log_file.hpp"
 #include "store/log/writer_policies.hpp"
+#include "store/tables/store_clock.hpp"
+#include "store/tables/unread_samples.hpp"
+#include "store/tables/wear_meter.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -37,37 +40,41 @@ struct History {
     struct Ending {
         SampleIndex::InstanceId instance{0};
         Arrival arrival{0};
-        WallTime since{};
-        bool this_run{false};  // stored by this process, so a step of the clock moves it
+        Date since{};
     };
     // What arrived before `arrival` was received at `since` or earlier. About a hundred of these
     // divide Contract::max_age; without one there are none.
     struct AgeMark {
         Arrival arrival{0};
         WallTime since{};
-        bool this_run{false};
     };
-    void note_received(Arrival arrival, WallTime received, Duration max_age, bool this_run);
-    void note_ending(const InstanceKey& key, Arrival arrival, WallTime since, bool this_run);
+    // A sample is kept longer than its age by at most this part of it.
+    static constexpr int age_divisions = 64;
+    void note_received(Arrival arrival, WallTime received, Duration max_age);
+    void note_ending(const InstanceKey& key, Arrival arrival, const Date& since);
 
     SampleIndex index;
     std::vector<Ending> endings;  // by arrival
     std::deque<AgeMark> ages;
     AgeMark newest;  // the mark that the next sample may set
     LastRejection rejection;
+    Arrival overdue_before{0};  // older samples seem to exceed max_age, and are withheld (Expiry)
 };
 
 struct SourceWriter {
     Guid guid;
     NumberSet known;          // numbers that are, or once were, stored or refused
     std::vector<LogId> logs;  // ascending segments
-    bool has_active{false};   // the last of logs takes appends
+    std::vector<LogId> buffers;  // ascending segments in the write buffer
+    // The least number among its samples that only the write buffer has.
+    std::optional<SequenceNumber> first_buffered;
     std::uint32_t next_segment{1};
     std::uint32_t history{0};
     bool in_use{true};    // false: a free place in the table
     bool leaving{false};  // its history has expired; its logs wait to be removed
     bool retired{false};
-    bool expiry_this_run{false};  // the date was computed by this process
+    bool is_overdue{false};  // its date seems to have come, and its samples are withheld (Expiry)
+    Arrival ended_in{0};     // Date::arrival of its end
     WallTime expires{WallTime::max()};
     Duration delay{};
     std::uint64_t retained{0};
@@ -78,6 +85,12 @@ struct SourceWriter {
     WriterPolicies policies;
     std::uint64_t rejected{0};  // samples, since the store was opened
     bool is_overwritten{false};  // see SamplesListed::overwritten
+
+    [[nodiscard]] ExpiryFrame expiry() const { return {retired, expires, delay, ended_in}; }
+    // What a marks frame on disk may say.
+    [[nodiscard]] NumberSet flushed_numbers() const {
+        return first_buffered ? known.below(*first_buffered) : known;
+    }
 
     // Makes the sample's number known.
     void note_number(const SampleIndex::Entry& sample) {
@@ -118,7 +131,23 @@ enum class MoveStage : std::uint8_t {
     clearing,  // the group goes on; the folder that it does not need is removed
 };
 
+// Written by WriteBuffer alone.
+struct FlushState {
+    Duration interval{};        // see OpenGroup::flush
+    Arrival first_buffered{0};  // no older sample is in the write buffer alone; 0: none is
+};
+
+// Written by Evictor alone.
+struct Replacements {
+    Arrival newest{0};  // the last sample that has evicted another
+    // The last one whose victims count as dead. Before it is on disk, no frame may be removed.
+    Arrival newest_released{0};
+    std::uint64_t held_bytes{0};  // of Segment::replaced
+};
+
 struct Group {
+    explicit Group(StorageKind place = StorageKind::disk) : place_(place) {}
+
     enum class Phase : std::uint8_t {
         loading,  // found at the start; its segments are still to be read
         open,
@@ -133,7 +162,6 @@ struct Group {
     GroupMeta meta;
     GroupHash hash{};
     KeyFinder keys;                        // empty: keys are known as received only
-    StorageKind place{StorageKind::disk};  // where it is; meta.storage is where it belongs
     std::string stays;                     // why it cannot go there; see Migration
     std::string folder;
     std::vector<std::unique_ptr<History>> histories;
@@ -146,6 +174,10 @@ struct Group {
     // Where writers go on that have files in the folder which are not served: these keep their
     // names.
     std::unordered_map<Guid, std::uint32_t> taken_segments;
+    UnreadSamples unread;
+    FlushState flush;
+    Replacements replacements;
+    WearMeter wear;
     std::vector<Committed::Mark> waiting;  // marks of appends that are not known to be safe
     std::vector<Event> reports;            // given with the marks
     GroupWork work;
@@ -154,6 +186,7 @@ struct Group {
     std::vector<OpenGroup> opening;  // commands that wait while it is loading or leaving
     MoveStage move_stage{MoveStage::none};
     Health health{Health::healthy};
+    bool lacks_space{false};  // it is degraded only because the disk is full down to the reserve
     std::string trouble;             // why; empty: it is being moved
     std::uint64_t damaged_files{0};  // that await repair, as they were found at the start
     std::uint64_t set_aside{0};      // of these: logs that have another name now
@@ -168,15 +201,34 @@ struct Group {
     bool is_withheld{false};          // see WithholdGroup
     bool key_unresolved_told{false};
     WriterIndex last_writer{0};  // samples of one writer come in rows
-    [[nodiscard]] bool on_disk() const { return place == StorageKind::disk; }
+    // Where it is; meta.storage is where it belongs.
+    [[nodiscard]] StorageKind place() const { return place_; }
+    [[nodiscard]] bool on_disk() const { return place_ == StorageKind::disk; }
+    // Whether its samples are committed in the write buffer.
+    [[nodiscard]] bool is_buffered() const {
+        return flush.interval > Duration::zero() && on_disk() && meta.storage == place_ &&
+               meta.contract.history == ContractHistory::keep_last &&
+               move_stage != MoveStage::copying && move_stage != MoveStage::deciding;
+    }
     [[nodiscard]] bool is_loaded() const { return phase != Phase::loading; }
     [[nodiscard]] bool is_leaving() const { return phase == Phase::leaving; }
     [[nodiscard]] bool is_degraded() const { return health != Health::healthy; }
     [[nodiscard]] bool is_healing() const { return health == Health::healing; }
+
+  private:
+    friend class GroupTable;
+    StorageKind place_;
 };
 
 // Arrival numbers of samples, ascending, with the offsets of their frames in one file.
 using Placements = std::vector<std::pair<Arrival, std::uint64_t>>;
+
+// An evicted sample that the disk keeps until the samples that replace it are there too.
+struct ReplacedFrame {
+    SampleIndex::Entry entry;
+    std::optional<KeyHash> instance{};
+    bool is_removed{false};  // by a purge or by expiry
+};
 
 struct Segment {
     LogFile file;
@@ -184,16 +236,18 @@ struct Segment {
     WriterIndex writer;
     std::uint64_t generation;       // tells it from another that has its id later
     std::uint64_t serial;           // changes also when its file is replaced
+    StorageKind storage;            // where its file is
+    bool is_buffer;                 // of the write buffer, so its group is on disk
     std::uint64_t sample_bytes{0};  // frames of all samples in it
     std::uint64_t live_bytes{0};    // of those that are retained
     std::uint64_t live_frames{0};
     // Frames of older segments that stand in this one too, until those are known to be safe.
     Placements copies{};
+    std::vector<ReplacedFrame> replaced{};  // they count as live; written by Evictor
     [[nodiscard]] bool has_copy_of(Arrival arrival) const {
         return std::ranges::binary_search(
             copies, arrival, {}, [](const auto& copy) { return copy.first; });
     }
-    bool wanted{false};      // to be compacted whatever its size: something in it was purged
     bool unreadable{false};  // compaction failed on damage: left alone
     bool obsolete{false};    // waits to be removed: on the list of the group's work
     bool in_job{false};      // a job that runs syncs it

@@ -139,7 +139,7 @@ bool Appender::store_sample(Group& group,
         reject(group, index, number, refusal);
         return true;
     }
-    write_sample(group, writer_.segment_for(group, index, sample.size, out), sample);
+    write_sample(group, segment_for(group, index, number, sample.size, out), sample);
     return true;
 }
 
@@ -196,7 +196,7 @@ bool Appender::store_together(Group& group,
             reject(group, index, sample.meta.id.number, refusal);
         return true;
     }
-    const LogId id = writer_.segment_for(group, index, size, out);
+    const LogId id = segment_for(group, index, samples.front().meta.id.number, size, out);
     if (samples.size() > 1)
         encode_set({length, static_cast<std::uint32_t>(samples.size())},
                    segments_[id].file.batch());
@@ -259,7 +259,10 @@ void Appender::note_detour(Group& group,
         std::min(std::max(writer.known.greatest(), writer.passed), max_sequence_number);
     if (previous(entry.meta.id.number) <= settled) return;
     writer.known.open_holes_above(settled);
-    encode_marks(writer.known, writer_.batch_of(group, index, out));
+    encode_marks(writer.known,
+                 WriteBuffer::takes(group)
+                     ? segments_[buffer_.segment_for(group, index, {}, 0, out)].file.batch()
+                     : writer_.batch_of(group, index, out));
 }
 
 void Appender::settle_number(Group& group, WriterIndex index, SequenceNumber number) {
@@ -274,7 +277,7 @@ void Appender::write_due_marks(Out& out) {
         Group& group = *groups_[handle];
         Buffer marks;
         encode_marks(group.writers[index].known, marks);
-        const LogId id = writer_.segment_for(group, index, marks.size(), out);
+        const LogId id = segment_for(group, index, {}, marks.size(), out);
         Segment& segment = segments_[id];
         Buffer& frames = segment.file.batch();
         frames.insert(frames.end(), marks.begin(), marks.end());
@@ -348,7 +351,7 @@ bool Appender::pause_writer(Group& group,
     if (!quota_.pause(group, entry, cost, limit, out)) return false;
     // A writer of which nothing was taken is not known.
     if (SourceWriter* const writer = find_writer(group, entry.meta.id.writer);
-        writer != nullptr && !writer->leaving && writer->logs.empty() &&
+        writer != nullptr && !writer->leaving && writer->logs.empty() && writer->buffers.empty() &&
         writer->known.ranges().empty() && writer->passed == SequenceNumber{}) {
         groups_.forget_writer(group, static_cast<WriterIndex>(writer - group.writers.data()));
     }
@@ -377,9 +380,9 @@ void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
     const WallTime received = sample.entry->received;
     encode_sample(sample.meta, arrivals_.take(), received, sample.entry->payload, frames);
     reporter_.advance_to(received);
-    history.note_received(sample.indexed.arrival, received, group.meta.contract.max_age, true);
+    history.note_received(sample.indexed.arrival, received, group.meta.contract.max_age);
     if (sample.meta.lifecycle != Lifecycle::data && key != nullptr) {
-        history.note_ending(*key, sample.indexed.arrival, received, true);
+        history.note_ending(*key, sample.indexed.arrival, {sample.indexed.arrival, received});
     }
     writer.note_number(sample.indexed);
     segments_.add_frames(segment, sample.size);
@@ -387,7 +390,18 @@ void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
     ++group.appended;
     if (evictor_.pending().empty()) return;
     note_evictions(group, sample, displaced);
-    evictor_.account(group);
+    if (segment.is_buffer && (!displaced.limit.empty() || has_irregular_victim(group, sample)))
+        buffer_.note_irregular_eviction(group);
+    evictor_.account_replaced(group, sample.indexed.arrival, segment, key);
+}
+
+// Values of a keyed topic may also evict operations, and instances that have ended.
+bool Appender::has_irregular_victim(const Group& group, const Incoming& sample) {
+    if (!group.meta.key.keyed) return false;
+    return !holds_value(sample.indexed.flags) ||
+           std::ranges::any_of(evictor_.pending(), [](const SampleIndex::Entry& entry) {
+               return !holds_value(entry.flags);
+           });
 }
 
 void Appender::note_evictions(Group& group, const Incoming& sample, const Displaced& displaced) {

@@ -4,6 +4,7 @@
 #include "store/tables/arbiter.hpp"
 #include "store/tables/evictor.hpp"
 #include "store/write/committer.hpp"
+#include "store/write/write_buffer.hpp"
 
 #include <set>
 #include <span>
@@ -19,6 +20,7 @@ struct AppenderParts : StoreContext {
     Evictor& evictor_;
     SegmentWriter& writer_;
     Committer& committer_;
+    WriteBuffer& buffer_;
 };
 
 class Appender : private AppenderParts {
@@ -76,7 +78,17 @@ class Appender : private AppenderParts {
                                     const Cost& cost,
                                     std::string_view limit,
                                     Out& out);
+    // In the write buffer, if the group has one; see WriteBuffer::segment_for().
+    [[nodiscard]] LogId segment_for(Group& group,
+                                    WriterIndex index,
+                                    std::optional<SequenceNumber> number,
+                                    std::uint64_t size,
+                                    Out& out) {
+        return WriteBuffer::takes(group) ? buffer_.segment_for(group, index, number, size, out)
+                                         : writer_.segment_for(group, index, size, out);
+    }
     void write_sample(Group& group, LogId id, Incoming& sample);
+    [[nodiscard]] bool has_irregular_victim(const Group& group, const Incoming& sample);
     // Notes what the sample has just evicted, before the Evictor accounts for it.
     void note_evictions(Group& group, const Incoming& sample, const Displaced& displaced);
     void report_unresolved(Group& group, const SampleMeta& meta, Out& out);

@@ -55,7 +55,7 @@ void Committer::commit_written(Out& out) {
     for (const GroupHandle handle : std::exchange(waiting_groups_, {})) {
         Group& group = *groups_[handle];
         if (group.is_degraded()) continue;  // resume_commits() lists the group again
-        if (group.on_disk() && options_.sync == SyncPolicy::commit) {
+        if (group.on_disk() && options_.sync == SyncPolicy::commit && !group.is_buffered()) {
             waiting_groups_.push_back(handle);
         } else {
             done.push_back(take_uncommitted(group));
@@ -90,7 +90,8 @@ void Committer::complete_job(SyncWork& job, bool all, Out& out) {
     if (all) drain_write_ahead_log(job, out);
     if (all) add_dirty_segments(job, out);
     writer_.add_dirty_folders(job, all);
-    if (all || !record_tickets_.empty()) add_records(job, out);
+    // What a file operation confirms may depend on records, such as those of publishers.
+    if (all || !record_tickets_.empty() || !job.chores.empty()) add_records(job, out);
     health_.report_failures(out);
     take_watermarks(job, out);
     restarted_in_job_.clear();
@@ -114,6 +115,7 @@ void Committer::apply_outcome(SyncWork& work, Out& out) {
     // Again, before anything is acknowledged.
     health_.check_folders(out);
     if (!work.recent_outcome) recent_.close();
+    count_wear(work);
     std::vector<LogId> repeating;  // samples of older segments
     for (SyncWork::Item& item : work.items)
         apply_item(work, item, repeating, out);
@@ -187,7 +189,10 @@ void Committer::add_file(SyncWork& job, LogId id, Out& out) {
     }
     segment.in_job = true;
     job.has_group[segment.group] = true;
-    const SequenceNumber through = group.writers[segment.writer].known.greatest();
+    const SourceWriter& writer = group.writers[segment.writer];
+    const SequenceNumber through = segments_.has_failed(writer) || writer.first_buffered
+                                       ? segments_.written_numbers(writer).greatest()
+                                       : writer.known.greatest();
     job.items.push_back(
         {id, segment.serial, segment.group, segment.file.file, segment.file.size(), through});
 }
@@ -302,7 +307,7 @@ void Committer::apply_item(const SyncWork& work,
     if (item.outcome && !is_replaced && !item.file->has_name()) {
         item.outcome = fail(Errc::io, segment.file.path() + ": the file was removed while in use");
         health_.degrade(*groups_[item.group], item.outcome.error(), out);
-        segment.wanted = true;  // what is open can still be copied
+        queue_.want(item.log);  // what is open can still be copied
     }
     // A file whose name may be lost is as good as not synced.
     const bool nameless = !segment.file.is_named() && work.lost_folders.contains(item.group);
@@ -320,6 +325,17 @@ void Committer::apply_item(const SyncWork& work,
     }
     SequenceNumber& synced = groups_[segment.group]->writers[segment.writer].synced;
     synced = std::max(synced, item.through);
+}
+
+// The segments in the write-ahead log share its cost.
+void Committer::count_wear(const SyncWork& work) {
+    const auto backed =
+        static_cast<std::uint64_t>(std::ranges::count(work.items, true, &SyncWork::Item::backed));
+    const std::uint64_t share = (WearMeter::bytes_per_sync + work.recent.frames.size()) /
+                                std::max<std::uint64_t>(1, backed);
+    for (const SyncWork::Item& item : work.items)
+        groups_[item.group]->wear.add(item.backed ? share : WearMeter::bytes_per_sync,
+                                      reporter_.mono());
 }
 
 void Committer::commit(std::vector<Uncommitted> groups, Out& out) const {

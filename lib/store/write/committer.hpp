@@ -18,6 +18,7 @@ struct CommitterParts : StoreContext {
     const ArrivalCounter& arrivals_;
     GroupHealth& health_;
     SegmentWriter& writer_;
+    CompactionQueue& queue_;
 };
 
 class Committer : private CommitterParts {
@@ -32,6 +33,7 @@ class Committer : private CommitterParts {
     // For a group that is no longer degraded.
     void resume_commits(const Group& group);
     void save_record(SaveRecord command, Out& out);
+    void sync_records(std::uint64_t ticket) { record_tickets_.insert(ticket); }
     // Commits the groups that do not wait for a sync.
     void commit_written(Out& out);
 
@@ -70,6 +72,7 @@ class Committer : private CommitterParts {
                     std::vector<LogId>& repeating,
                     Out& out);
     void commit(std::vector<Uncommitted> groups, Out& out) const;
+    void count_wear(const SyncWork& work);
     // Whether the samples in the writer's older segments are synced.
     [[nodiscard]] bool is_durable_before(const SourceWriter& writer, LogId segment) const;
     [[nodiscard]] bool is_durable_before(const Group& group, Arrival arrival) const;

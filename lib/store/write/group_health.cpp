@@ -14,13 +14,20 @@ void GroupHealth::degrade(Group& group, const Error& error, Out& out) {
         {{"topic", group.meta.key.topic}, {"folder", group.folder}, {"reason", error.text()}});
 }
 
+void GroupHealth::degrade_for_space(Group& group, const Error& error, Out& out) {
+    degrade(group, error, out);
+    group.lacks_space = group.on_disk() && !lock_.is_lost();
+}
+
 void GroupHealth::suspend(Group& group) {
     if (!group.is_degraded()) degraded_.push_back(group.handle);
     group.health = Group::Health::degraded;
+    group.lacks_space = false;
 }
 
 void GroupHealth::set_healthy(Group& group, Out& out) {
     group.health = Group::Health::healthy;
+    group.lacks_space = false;
     std::erase(degraded_, group.handle);
     if (!std::exchange(group.trouble, {}).empty()) {
         reporter_.report(out,
@@ -55,6 +62,7 @@ void GroupHealth::lose(const std::string& folder, const std::string& reason, Out
     }
     for (const auto& group : groups_) {
         group->health = Group::Health::degraded;
+        group->lacks_space = false;
         group->trouble = error.text();
     }
     reporter_.report(

@@ -23,6 +23,8 @@ class GroupHealth : private GroupHealthParts {
     explicit GroupHealth(const GroupHealthParts& parts) : GroupHealthParts(parts) {}
 
     void degrade(Group& group, const Error& error, Out& out);
+    // The same because of the reserve of free space; see Group::lacks_space.
+    void degrade_for_space(Group& group, const Error& error, Out& out);
     // Degrades the group without an error or an event.
     void suspend(Group& group);
     // The pending frames of a degraded group were written again, and the next job syncs them.

@@ -25,8 +25,8 @@ Buffer segment_front(const Group& group,
 
 LogId SegmentWriter::active_segment(Group& group, WriterIndex index, Out& out, std::uint64_t size) {
     SourceWriter& writer = group.writers[index];
-    if (writer.has_active) {
-        const LogId id = writer.logs.back();
+    if (const auto active = segments_.active_of(writer.logs)) {
+        const LogId id = *active;
         const Segment& segment = segments_[id];
         // One that repeats older ones goes on until these are synced: the next would repeat it all
         // again.
@@ -36,7 +36,7 @@ LogId SegmentWriter::active_segment(Group& group, WriterIndex index, Out& out, s
         // What the next one's marks speak about is in a file.
         flush(out);
         if (segment.file.failed()) return id;
-        writer.has_active = false;
+        segments_.seal(writer.logs);
         queue_.consider(id);
     }
     // While a topic is healed its files take what is written, as far as known.
@@ -51,22 +51,32 @@ LogId SegmentWriter::active_segment(Group& group, WriterIndex index, Out& out, s
         }
         health_.degrade(group, made.error(), out);
     }
-    // What arrives waits in memory until the group is healed.
+    return add_unwritten_segment(group, index);
+}
+
+LogId SegmentWriter::add_unwritten_segment(Group& group, WriterIndex index) {
+    SourceWriter& writer = group.writers[index];
     LogFile file(group.folder, {writer.guid, writer.next_segment++}, segments_.safety_for(group));
     file.fail_from_start();
-    writer.has_active = true;
     return segments_.add(group, index, std::move(file));
 }
 
 LogId SegmentWriter::segment_for(Group& group, WriterIndex index, std::uint64_t size, Out& out) {
-    const LogId id = active_segment(group, index, out, size);
-    if (!quota_.reserve_space(group, size)) {
-        // As if the write had failed: it waits in memory, and is not acknowledged.
-        segments_[id].file.on_sync_failed();
-        health_.degrade(group, quota_.no_space_error(group), out);
+    if (quota_.reserve_space(group, size)) {
+        const LogId id = active_segment(group, index, out, size);
+        add_to_batch(id);
+        return id;
     }
-    add_to_batch(id);
-    return id;
+    // The bytes wait in memory, and are not acknowledged. The segments so far stay as they are, so
+    // that they can be compacted meanwhile.
+    auto id = segments_.active_of(group.writers[index].logs);
+    if (!id || !segments_[*id].file.failed()) {
+        flush(out);
+        id = add_unwritten_segment(group, index);
+    }
+    health_.degrade_for_space(group, quota_.no_space_error(group), out);
+    add_to_batch(*id);
+    return *id;
 }
 
 Result<Placements> SegmentWriter::create_segment(Group& group,
@@ -80,7 +90,7 @@ Result<Placements> SegmentWriter::create_segment(Group& group,
         // A power cut may leave the content without the marks behind it.
         const std::size_t at = front.size();
         const PendingFrame lowest = std::ranges::min(content, {}, &PendingFrame::number);
-        encode_marks(writer.known.below(lowest.number), front);
+        encode_marks(writer.flushed_numbers().below(lowest.number), front);
         salt_frames(std::span(front).subspan(at), salt);
     }
     Placements placements;
@@ -92,9 +102,9 @@ Result<Placements> SegmentWriter::create_segment(Group& group,
         frames.insert(frames.end(), frame.bytes.begin(), frame.bytes.end());
         salt_frames(std::span(frames).subspan(at), frame.salt);
     }
-    encode_marks(writer.known, frames);
+    encode_marks(writer.flushed_numbers(), frames);
     // An older segment may say otherwise.
-    if (!writer.logs.empty()) encode_expiry({writer.retired, writer.expires, writer.delay}, frames);
+    if (!writer.logs.empty()) encode_expiry(writer.expiry(), frames);
     salt_frames(frames, salt);
 
     if (auto made = make_folder(group); !made) return tl::unexpected(std::move(made.error()));
@@ -110,13 +120,13 @@ Result<Placements> SegmentWriter::create_segment(Group& group,
 
     // Nothing below can fail. Older segments are only given up by work that first syncs this one,
     // because it says what they knew.
+    if (group.on_disk()) group.wear.add(front.size() + frames.size(), reporter_.mono());
     file.adopt_written(salt, front.size(), std::move(frames));
     file.file = std::move(*handle);
     const LogId id = segments_.add(group, index, std::move(file));
     for (const PendingFrame& frame : content)
         segments_.add_frames(segments_[id], frame.bytes.size() - frame.lead);
     ++writer.next_segment;
-    writer.has_active = true;
     mark_dirty(id);
     mark_folder_dirty(group);
     return placements;
@@ -134,7 +144,7 @@ Buffer& SegmentWriter::batch_of(Group& group, WriterIndex index, Out& out) {
 
 void SegmentWriter::write_expiry(Group& group, WriterIndex index, Out& out) {
     const SourceWriter& writer = group.writers[index];
-    encode_expiry({writer.retired, writer.expires, writer.delay}, batch_of(group, index, out));
+    encode_expiry(writer.expiry(), batch_of(group, index, out));
 }
 
 void SegmentWriter::forget_numbers(Group& group, WriterIndex index, Out& out) {
@@ -153,7 +163,10 @@ void SegmentWriter::flush(Out& out) {
         Status ready = segment.file.failed() ? Status{} : segments_.open(segment);
         if (!ready) segment.file.on_sync_failed();
         Status done{};
+        const std::uint64_t bytes = segment.file.end() - segment.file.size();
         segments_.change_file(segment, [&] { done = segment.file.write_batch(); });
+        if (segment.storage == StorageKind::disk && !segment.file.failed())
+            group.wear.add(bytes, reporter_.mono());
         if (!ready) done = ready;
         if (!done) health_.degrade(group, done.error(), out);
         mark_dirty(id);
@@ -166,24 +179,30 @@ void SegmentWriter::flush(Out& out) {
 void SegmentWriter::write_commit_frames(Out& out) {
     for (const LogId id : touched_.take_all()) {
         Segment& segment = segments_[id];
-        if (segment.file.is_backed() || is_being_copied(*groups_[segment.group])) {
-            // There is more to vouch for when it is synced itself, and a copy would lack this.
-            touched_.insert(id);
-            continue;
-        }
-        if (segment.file.add_commit_frame()) batch_.insert(id);
+        const Group& group = *groups_[segment.group];
+        if (segment.obsolete || (group.is_buffered() && !segment.is_buffer)) continue;
+        // There is more to vouch for when it is synced itself, and a copy would lack this.
+        const bool must_wait = segment.file.is_backed() || is_being_copied(group);
+        if (!must_wait && segment.file.add_commit_frame()) batch_.insert(id);
+        if (must_wait || segment.file.awaits_commit_frame()) touched_.insert(id);
     }
     flush(out);
 }
 
-void SegmentWriter::write_final_commit_frames(Out& out) {
-    // Every segment, not only those touched: one more look costs nothing compared with the sync.
+void SegmentWriter::write_all_commit_frames(Out& out) {
     touched_.clear();
     for (LogId id = 0; id < segments_.end_of_ids(); ++id) {
-        if (!segments_.find(id) || segments_[id].unreadable || segments_[id].obsolete) continue;
-        touched_.insert(id);
+        if (segments_.find(id) && !segments_[id].unreadable) touched_.insert(id);
     }
     write_commit_frames(out);
+}
+
+void SegmentWriter::add_commit_frames(const Group& group) {
+    for (const LogId id : segments_of(group)) {
+        Segment& segment = segments_[id];
+        if (!segment.unreadable && !segment.obsolete && segment.file.add_commit_frame())
+            batch_.insert(id);
+    }
 }
 
 void SegmentWriter::mark_all_dirty() {
@@ -215,12 +234,17 @@ void SegmentWriter::check_invariants() const {
 }
 
 std::uint64_t SegmentWriter::segment_bytes(const Group& group) const {
-    if (group.on_disk()) return options_.segment_bytes;
+    if (group.on_disk()) {
+        // The rewrite of a segment has to fit into the reserve.
+        const std::uint64_t half = options_.limits.reserve_disk / 2;
+        if (half == 0) return options_.segment_bytes;
+        return std::min(options_.segment_bytes, std::max(options_.compaction_floor, half));
+    }
     // There is little space: what is replaced is to go with its whole segment, without a copy.
     constexpr std::uint64_t part_of_log = 32;
     return std::min(
         options_.segment_bytes,
-        std::max(options_.compaction_floor, quota_.effective_limit(group.place) / part_of_log));
+        std::max(options_.compaction_floor, quota_.effective_limit(group.place()) / part_of_log));
 }
 
 // With the first segment. What is acknowledged waits for the metadata too: both are of the next

@@ -40,8 +40,14 @@ class SegmentWriter : private SegmentWriterParts {
     // Forgets the writer's sequence numbers, on disk too, so that its next samples count as new.
     void forget_numbers(Group& group, WriterIndex index, Out& out);
     void flush(Out& out);
+    // For a segment whose batch the caller fills.
+    void add_to_batch(LogId id);
+    // Leaves out the segments of buffered groups, whose commit frames wait for the next flush.
     void write_commit_frames(Out& out);
-    void write_final_commit_frames(Out& out);
+    // The same for all segments, also those that an earlier run has left without one.
+    void write_all_commit_frames(Out& out);
+    // Adds commit frames to the batches of the group's segments; flush() writes them.
+    void add_commit_frames(const Group& group);
 
     // Includes the segments of topics that do not wait for the disk.
     void mark_all_dirty();
@@ -58,8 +64,9 @@ class SegmentWriter : private SegmentWriterParts {
                                        WriterIndex index,
                                        Out& out,
                                        std::uint64_t size);
-    void add_to_batch(LogId id);
     [[nodiscard]] std::uint64_t segment_bytes(const Group& group) const;
+    // A segment without a file: its frames wait in memory until the group is healed.
+    [[nodiscard]] LogId add_unwritten_segment(Group& group, WriterIndex index);
     Status make_folder(Group& group);
     void mark_dirty(LogId id);
 

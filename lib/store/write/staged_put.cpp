@@ -32,7 +32,8 @@ StagedPut::StagedPut(const StagedPutParts& parts, BeginPut command)
         const WriterIndex index = obtain_writer(group, given.guid);
         SourceWriter& writer = group.writers[index];
         if (given.qos) writer.policies.set(*given.qos, {});
-        writer.retired = writer.expiry_this_run = true;
+        writer.retired = true;
+        writer.ended_in = first_arrival_;
         writer.delay = delay_after_writer(group.meta.contract);
         const bool has_date = writer.delay < WallTime::max() - std::max(request_.now, WallTime{});
         writer.expires = has_date ? request_.now + writer.delay : WallTime::max();
@@ -42,13 +43,12 @@ StagedPut::StagedPut(const StagedPutParts& parts, BeginPut command)
 
 // A group that the store has already keeps its QoS and its place, as when a writer joins it.
 void StagedPut::add_group(const GroupMeta& given) {
-    Group& group = staged_.emplace_back();
+    const Group* const known = groups_.find(given.key);
+    const bool is_known = known != nullptr && !known->is_leaving();
+    Group& group = staged_.emplace_back(is_known ? known->place() : given.storage);
     group.meta = given;
-    group.place = given.storage;
-    if (const Group* const known = groups_.find(given.key);
-        known != nullptr && !known->is_leaving()) {
+    if (is_known) {
         group.meta = known->meta;
-        group.place = known->place;
         if (takes_effect(known->meta, given)) {
             group.meta.contract = given.contract;
             group.meta.contract_source = given.contract_source;
@@ -59,7 +59,7 @@ void StagedPut::add_group(const GroupMeta& given) {
         }
     }
     group.hash = hash_of(given.key);
-    group.folder = folder_of(options_, group.hash, group.place);
+    group.folder = folder_of(options_, group.hash, group.place());
     if (options_.key_finders) group.keys = options_.key_finders(group.meta);
     if (group.meta.contract.scope == ContractScope::topic)
         group.histories.push_back(std::make_unique<History>(given.key.keyed));
@@ -134,9 +134,9 @@ Status StagedPut::add_sample(const ContentSample& sample) {
            evicted_,
            ends_elsewhere(group, entry, key));
     account_evicted();
-    history.note_received(entry.arrival, request_.now, tail.contract.max_age, true);
+    history.note_received(entry.arrival, request_.now, tail.contract.max_age);
     if (meta.lifecycle != Lifecycle::data && key != nullptr)
-        history.note_ending(*key, entry.arrival, request_.now, true);
+        history.note_ending(*key, entry.arrival, {entry.arrival, request_.now});
     if (auto done = write_frame(sample.writer, meta, entry.arrival, sample.payload); !done)
         return done;
     return segment.size + tail.batch.size() >= options_.segment_bytes ? end_segment(tail)
@@ -162,7 +162,7 @@ Status StagedPut::begin_segment(std::uint32_t writer) {
     Group& group = staged_[request_.description.writers[writer].group];
     SourceWriter& source = group.writers[tail.index];
     const LogName name{source.guid, source.next_segment++};
-    auto path = folders_.stage(files_, group.place, group.hash, log_name(name));
+    auto path = folders_.stage(files_, group.place(), group.hash, log_name(name));
     if (!path) return tl::unexpected(path.error());
     const std::uint32_t salt = new_salt();
     const Buffer front = segment_front(group, name, source.policies, salt);
@@ -176,7 +176,7 @@ Status StagedPut::end_segment(Tail& tail) {
     const StagedSegment& segment = segments_of_put_[tail.segment.value_or(0)];
     const SourceWriter& writer = writer_of(segment);
     encode_marks(writer.known, tail.batch);
-    encode_expiry({true, writer.expires, writer.delay}, tail.batch);
+    encode_expiry(writer.expiry(), tail.batch);
     const std::uint64_t end = segment.size + tail.batch.size();
     encode_commit({end, end}, tail.batch);
     Status done = flush(tail);
@@ -262,7 +262,7 @@ std::uint64_t StagedPut::samples() const {
 std::uint64_t StagedPut::live_bytes(StorageKind storage) const {
     std::uint64_t bytes = 0;
     for (const StagedSegment& segment : segments_of_put_)
-        bytes += staged_[group_of(segment)].place == storage ? segment.live_bytes : 0;
+        bytes += staged_[group_of(segment)].place() == storage ? segment.live_bytes : 0;
     return bytes;
 }
 

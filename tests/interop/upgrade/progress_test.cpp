@@ -22,8 +22,7 @@ namespace {
 
 struct Records {
     explicit Records(const std::filesystem::path& folder) {
-        store::ScanResult scan;
-        REQUIRE(file.open(files, folder.string(), scan));
+        REQUIRE(file.open(files, folder.string()));
     }
     [[nodiscard]] std::vector<store::Record> of(RecordKind kind) const {
         std::vector<store::Record> records;
