@@ -14,4 +14,9 @@ namespace durability {
                                   std::string_view text,
                                   unsigned mode = 0644);
 
+// The same, and a power cut leaves the old file or, after success, the new one.
+[[nodiscard]] Status replace_file_durably(const std::string& path, std::string_view text);
+// Makes the creation, renaming or removal of `path` durable.
+[[nodiscard]] Status sync_parent(const std::string& path);
+
 }  // namespace durability

@@ -1,6 +1,7 @@
 #include "exchange/file_stream.hpp"
 
 #include "base/regular_file.hpp"
+#include "base/replace_file.hpp"
 
 #include <fmt/format.h>
 
@@ -68,10 +69,7 @@ Status publish(const std::string& from, const std::string& to, IfExists if_exist
     const int result = if_exists == IfExists::replace ? ::rename(from.c_str(), to.c_str())
                                                       : rename_if_free(from, to);
     if (result != 0) return errno == EEXIST ? exists_already(to) : file_error("write", to);
-    // A folder may be writable but not readable, and some file systems cannot sync one.
-    const UniqueFd folder(::open(folder_of(to).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (folder && ::fsync(folder.get()) != 0 && errno != EINVAL) return file_error("sync", to);
-    return {};
+    return sync_parent(to);
 }
 
 Result<FileSource> FileSource::open(const std::string& path) {

@@ -76,10 +76,12 @@ bool StoreRequests::complete(store::Completion& completion) {
         ticket = read->ticket;
     } else if (const auto* put = std::get_if<store::PutAnswered>(&completion)) {
         ticket = put->ticket;
+    } else if (const auto* saved = std::get_if<store::RecordSaved>(&completion)) {
+        ticket = saved->ticket;
     } else {
         return false;
     }
-    if (ticket == 0) return false;  // the service has asked
+    if (ticket < first_ticket) return false;  // the service has asked
     auto found = waiting_.extract(ticket);
     if (found) found.mapped()(completion);
     return true;
@@ -91,6 +93,14 @@ void StoreRequests::ask_status(bool totals_only, StatusDone done) {
         ask(ticket, store::QueryStatus{ticket, totals_only}, [done](store::Completion& completion) {
             done(std::move(std::get<store::StatusReport>(completion).status));
         });
+    if (!asked) done(no_answer());
+}
+
+void StoreRequests::sync_records(std::function<void(const Status&)> done) {
+    const std::uint64_t ticket = ++last_ticket_;
+    const bool asked = ask(ticket, store::SyncRecords{ticket}, [done](store::Completion& answer) {
+        done(std::get<store::RecordSaved>(answer).status);
+    });
     if (!asked) done(no_answer());
 }
 

@@ -60,6 +60,9 @@ class StoreRequests {
     // Of every group of that topic.
     void instances(std::string topic, PlanKeys plan_keys, InstancesDone done);
 
+    // Answers when all records that were saved before are on disk.
+    void sync_records(std::function<void(const Status&)> done);
+
     // Any command with a ticket whose `Answer` has a `result`, which `done` gets.
     template <class Answer, class Question, class Done>
     void send(Question question, Done done) {
@@ -99,7 +102,9 @@ class StoreRequests {
 
     Submit submit_;
     std::map<std::uint64_t, Answered> waiting_;  // by ticket
-    std::uint64_t last_ticket_{0};
+    // The service, whose tickets are lower, gets RecordSaved too.
+    static constexpr std::uint64_t first_ticket = std::uint64_t{1} << 63U;
+    std::uint64_t last_ticket_{first_ticket};
 };
 
 }  // namespace durability::runtime

@@ -110,9 +110,10 @@ void Transfers::abort(std::uint64_t id) {
 void Transfers::adopt(const std::string& topic, std::function<void(Result<std::uint64_t>)> done) {
     auto adopted = service_->adopt(topic, system_now());
     turn_();
-    // The store answers when it has written the records.
-    requests_.totals([adopted = std::move(adopted),
-                      done = std::move(done)](const auto& /*totals*/) { done(adopted); });
+    if (!adopted || *adopted == 0) return done(std::move(adopted));
+    requests_.sync_records([groups = *adopted, done = std::move(done)](const Status& synced) {
+        done(synced.map([groups] { return groups; }));
+    });
 }
 
 }  // namespace durability::runtime

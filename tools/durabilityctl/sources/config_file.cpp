@@ -1,6 +1,7 @@
 #include "durabilityctl/sources/config_file.hpp"
 
 #include "base/regular_file.hpp"
+#include "base/replace_file.hpp"
 #include "base/unique_fd.hpp"
 
 #include <fmt/format.h>
@@ -72,7 +73,8 @@ Status replace_config_file(const std::string& path,
     if (fs::is_symlink(target, error)) return cannot_write_config(path, ENOENT);
     const fs::path directory = target.parent_path();
     // The daemon's user has to enter a new directory, whatever the umask of root is.
-    if (fs::create_directory(directory, error)) fs::permissions(directory, fs::perms{0755}, error);
+    const bool is_new = fs::create_directory(directory, error);
+    if (is_new) fs::permissions(directory, fs::perms{0755}, error);
     if (error) return cannot_write_config(path, error.value());
 
     const auto current = read_config_file(target);
@@ -89,10 +91,8 @@ Status replace_config_file(const std::string& path,
         ::unlink(temporary.c_str());
         return cannot_write_config(path, reason);
     }
-    // The file is replaced in any case; without this sync a power cut may bring back the old one.
-    const UniqueFd parent(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (parent) std::ignore = ::fsync(parent.get());
-    return {};
+    const Status synced = sync_parent(target);
+    return synced && is_new ? sync_parent(directory) : synced;
 }
 
 }  // namespace durability::ctl

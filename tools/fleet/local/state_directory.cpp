@@ -3,6 +3,7 @@
 #include "fleet/protocol/json.hpp"
 
 #include "base/regular_file.hpp"
+#include "base/replace_file.hpp"
 #include "exchange/file_stream.hpp"
 
 #include <fmt/format.h>
@@ -28,7 +29,7 @@ Status write_durably(const std::string& path, std::string_view text) {
 
 Status StateDirectory::lock() {
     std::error_code error;
-    std::filesystem::create_directories(path_, error);
+    if (std::filesystem::create_directories(path_, error)) std::ignore = sync_parent(path_);
     errno = error.value();
     if (error) return exchange::file_error("create", path_);
     lock_ = UniqueFd(::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -58,7 +59,10 @@ Status StateDirectory::request_adoption() const {
 }
 
 bool StateDirectory::take_adoption() const {
-    return ::unlink(adoption_path().c_str()) == 0;
+    if (::unlink(adoption_path().c_str()) != 0) return false;
+    // A power cut must not repeat the request.
+    std::ignore = sync_parent(adoption_path());
+    return true;
 }
 
 }  // namespace durability::fleet
