@@ -14,6 +14,7 @@
 #include <ctime>
 #include <utility>
 
+#include <sys/timex.h>
 #include <unistd.h>
 
 namespace durability::runtime {
@@ -29,6 +30,15 @@ std::string host_name() {
     std::array<char, 256> name{};
     if (::gethostname(name.data(), name.size() - 1) != 0) return "unknown";
     return name.data();
+}
+
+// Time services tell the kernel. The unit's ProtectClock= forbids the question, which leaves the
+// file that systemd-timesyncd makes.
+bool is_clock_synchronized() {
+    timex status{};
+    const int state = ::adjtimex(&status);
+    if (state != -1) return state != TIME_ERROR;
+    return ::access("/run/systemd/timesync/synchronized", F_OK) == 0;
 }
 
 std::chrono::steady_clock::time_point to_steady(MonoTime time) {
@@ -103,8 +113,7 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     options.process_group_of = find_process_group;
     store::Inventory inventory = (*store)->inventory();
     runtime->loading_ = !inventory.groups.empty();
-    options.groups = std::move(inventory.groups);
-    options.records = std::move(inventory.records);
+    options.take(std::move(inventory));
     if (shared.is_offline) {
         // The participants are never announced, so any two prefixes do.
         options.sides[service::Side::replay].identity.prefix.octets[0] = 1;
@@ -337,7 +346,7 @@ void DomainRuntime::sweep() {
     ::clock_gettime(CLOCK_BOOTTIME, &since_boot);
     const MonoTime mono{std::chrono::seconds{since_boot.tv_sec} +
                         std::chrono::nanoseconds{since_boot.tv_nsec}};
-    store::Command command = store::Sweep{system_now().wall, mono};
+    store::Command command = store::Sweep{system_now().wall, mono, is_clock_synchronized()};
     // Refused only after stop(): then there is nothing left to sweep.
     std::ignore = store_->submit(command);
 }
@@ -350,6 +359,7 @@ void DomainRuntime::stop(bool goodbye) {
         service_->probe_covered(system_now());
         transmit();
         transports_->poll_errors(service::Side::ingest);
+        sweep();  // the store notes for how long it has run
     }
     service_->stop(system_now());
     submit_last_commands();

@@ -38,8 +38,7 @@ void DomainRuntime::succeed(store::Inventory inventory) {
               "participants that have ended have told the store everything");
     const std::string reason = *std::exchange(replacing_, std::nullopt);
     service::DomainOptions options = service_->successor();
-    options.groups = std::move(inventory.groups);
-    options.records = std::move(inventory.records);
+    options.take(std::move(inventory));
     place(options);
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
         if (auto done = be_new(options, side, reason); !done)

@@ -74,6 +74,10 @@ TEST_CASE_METHOD(CoveredRobot, "a frame that a node has dropped hides no newer o
     latch("mount", "/tf_static", {1, {"camera", "imu"}}).exit();
     RosProcess other = latch("other", "/tf_static", {2, {"camera"}});
     latch("mount", "/tf_static", {3, {"imu"}});
+    if (GENERATE(false, true)) {
+        world.end_daemon(Ending::killed);
+        start_daemon();
+    }
     other.crash();
     CHECK_THAT(echo("/tf_static"), Catch::Contains("2(camera)"));
 }

@@ -54,8 +54,7 @@ void SimDaemon::begin_service(service::DomainOptions options, store::Inventory i
     }
     options.credentials = addresses_.credentials;
     options.process_group_of = addresses_.process_group_of;
-    options.groups = std::move(inventory.groups);
-    options.records = std::move(inventory.records);
+    options.take(std::move(inventory));
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
         const auto port = static_cast<std::uint16_t>(addresses_.locators[side].port);
         const auto& keys = addresses_.keys[side];
@@ -155,7 +154,8 @@ void SimDaemon::begin_sync(Now now, std::vector<store::Completion>& out) {
 
 void SimDaemon::run_store(Now now) {
     std::vector<store::Completion> out;
-    bool executed = false;
+    store_->set_time(now.mono);
+    bool executed = store_->next_flush() <= now.mono;
     while (!waiting_.empty() && waiting_.front().due <= now.mono) {
         if (on_command) on_command(waiting_.front().command);
         store_->execute(std::move(waiting_.front().command), out);
@@ -216,7 +216,7 @@ MonoTime SimDaemon::next_deadline() const {
     if (syncing_ && !disk_hangs) due = std::min(due, syncing_->due);
     if (store_->work_due()) due = std::min(due, load_due_);
     if (store_->degraded()) due = std::min(due, retry_due_);
-    return std::min({due, farewell_due_, sweep_due_});
+    return std::min({due, farewell_due_, sweep_due_, std::max(now_.mono, store_->next_flush())});
 }
 
 std::vector<TopicEffect> SimDaemon::reload(const Config& config, Now now) {

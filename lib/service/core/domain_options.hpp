@@ -54,6 +54,12 @@ struct DomainOptions {
     // What the store holds.
     std::vector<store::OpenedGroup> groups;
     std::vector<store::Record> records;  // of all kinds
+    bool has_unread_folders{false};
+    void take(store::Inventory inventory) {
+        groups = std::move(inventory.groups);
+        records = std::move(inventory.records);
+        has_unread_folders = inventory.has_unread_folders;
+    }
     // From participants before these in the same run: the store may still answer what they asked.
     std::uint64_t last_ticket{0};
     std::map<std::string, std::vector<TypeGiven>> given_types;  // by topic

@@ -95,6 +95,7 @@ enum class SourceRecord : std::uint8_t {
     relayed = 'r',    // a router or another daemon sends its samples
     author = 'n',     // its ROS 2 node, in store format 2
     publisher = 'P',  // see Publisher
+    repaired = 'Q',   // the same, as `repair` has found it in a quarantined file
     scope = 'S',      // the publisher's discovery::Scope, unless it is the default
     launch = 'G',     // the GUID is a participant's: see LaunchMember
 };

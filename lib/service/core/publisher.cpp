@@ -60,8 +60,9 @@ Buffer encode(const Publisher& publisher) {
         out.i32(order.written.seconds);
         out.u32(order.written.fraction);
     }
-    const bool needs_format_6 =
-        publisher.cover_end != Publisher::CoverEnd::none || publisher.ended_at != MonoTime::min();
+    const bool needs_format_7 = !publisher.inherited_frames.empty();
+    const bool needs_format_6 = publisher.cover_end != Publisher::CoverEnd::none ||
+                                publisher.ended_at != MonoTime::min() || needs_format_7;
     const bool has_endpoint = needs_format_6 || publisher.endpoint != Guid{};
     const bool needs_format_5 = publisher.seen_clock != WriterClock::unknown ||
                                 publisher.autodisposed_at.value != 0 ||
@@ -77,6 +78,8 @@ Buffer encode(const Publisher& publisher) {
     if (!needs_format_6) return value;
     out.u8(static_cast<std::uint8_t>(publisher.cover_end));
     out.i64(publisher.ended_at.time_since_epoch().count());
+    for (const std::string& frame : publisher.inherited_frames)
+        write_sized_text(out, frame);
     return value;
 }
 
@@ -111,7 +114,9 @@ std::optional<Publisher> decode_publisher(ByteView value) {
         publisher.cover_end = static_cast<Publisher::CoverEnd>(in.u8());
         publisher.ended_at = MonoTime{Duration{in.i64()}};
     }
-    if (!in.ok() || !location || publisher.origin > Publisher::Origin::put ||
+    while (in.ok() && in.remaining() > 0)
+        publisher.inherited_frames.insert(read_sized_text(in));
+    if (!in.ok() || !location || publisher.origin > Publisher::Origin::lost ||
         publisher.end > Publisher::End::crash || publisher.outdated_for > Publisher::Readers::all ||
         publisher.seen_clock > WriterClock::not_ahead ||
         publisher.cover_end > Publisher::CoverEnd::replaced)

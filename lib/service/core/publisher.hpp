@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -58,6 +59,7 @@ struct Publisher {
         copied = 1,     // `location` is that of the router or daemon that sent the samples
         old_store = 2,  // `location` is not known
         put = 3,        // no participant: the samples came through the control socket
+        lost = 4,       // the record was in a file that could not be read; nothing is known
     };
     enum class Readers : std::uint8_t {
         none = 0,
@@ -93,7 +95,8 @@ struct Publisher {
     // Of a persistence GUID: the writer whose samples were last taken under it.
     Guid endpoint{};
     CoverEnd cover_end{CoverEnd::none};
-    MonoTime ended_at{MonoTime::min()};  // for display, within one boot; min(): not known
+    MonoTime ended_at{MonoTime::min()};        // for display, within one boot; min(): not known
+    std::set<std::string> inherited_frames{};  // of a predecessor, and never published by this one
 
     [[nodiscard]] bool is_live() const { return end == End::none; }
     [[nodiscard]] WriterClock clock() const {

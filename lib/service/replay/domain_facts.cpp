@@ -454,10 +454,10 @@ std::map<std::string, Guid> DomainFacts::newer_frames(const ServedGroup& group,
     rule.is_per_writer = false;
     const auto frame_of = [this](const Guid& author, const std::string& frame) {
         const PublisherLife& life = from_.publishers.life_of(author);
-        return OrderedValue{
-            .id = {author, {}},
-            .order = life.publisher.order_of(frame).value_or(WriteOrder{}),
-            .is_live = life.publisher.is_live() && !life.inherited_frames.contains(frame)};
+        return OrderedValue{.id = {author, {}},
+                            .order = life.publisher.order_of(frame).value_or(WriteOrder{}),
+                            .is_live = life.publisher.is_live() &&
+                                       !life.publisher.inherited_frames.contains(frame)};
     };
     std::map<std::string, Guid> newer;
     for (const ServedGroup* rival : rivals(group, reader)) {

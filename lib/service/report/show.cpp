@@ -2,6 +2,7 @@
 #include "types/topic_keys.hpp"
 #include "types/type_values.hpp"
 
+#include "base/text.hpp"
 #include "config/schema.hpp"
 #include "model/group_values.hpp"
 #include "service/report/report.hpp"
@@ -82,6 +83,9 @@ ShownGroup show_group(const GroupReport& group, const Config& config) {
     result.topic = status;
     const TopicRule* rule = served != nullptr ? served->rule : find_rule(config.topics, meta.key);
     result.values = {serve_value(rule), storage_value(meta, result.topic.storage, rule)};
+    if (rule != nullptr && status.flush.count() > 0)
+        result.values.push_back(
+            {"flush", format_duration(status.flush), ValueOrigin::rule, rule->origin});
     const auto append = [&result](std::vector<ShownValue> more) {
         std::move(more.begin(), more.end(), std::back_inserter(result.values));
     };

@@ -2,6 +2,7 @@
 
 #include "service/core/identity.hpp"
 #include "service/ros/static_transforms.hpp"
+#include "service/rules/contract_resolver.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -40,24 +41,40 @@ void PublisherTable::restore(const store::Record& record) {
             discovery::decode_scope(record.value).value_or(discovery::Scope{.has_udp = false});
         return;
     }
-    const auto author = source_of_key(SourceRecord::author, record.key);
-    const auto source = author ? author : source_of_key(SourceRecord::publisher, record.key);
-    if (!source) return;
-    auto stored = author ? decode_author(record.value) : decode_publisher(record.value);
-    if (!stored) return;
-    stored->location.scope = of(*source).location.scope;
-    if (!author) lives_[*source].publisher = *stored;
-    update(*source, [&](Publisher& publisher) {
-        publisher = *stored;
-        if (!is_first_of_boot_) return;
+    has_lost_records_ = has_lost_records_ || record.key == Buffer{store::records_lost_key};
+    if (const auto source = source_of_key(SourceRecord::publisher, record.key)) {
+        auto stored = decode_publisher(record.value);
+        if (!stored) return;
+        stored->location.scope = of(*source).location.scope;
+        lives_[*source].publisher = *stored;
+        restore(*source, *stored, is_first_of_boot_);
+    } else if (const auto author = source_of_key(SourceRecord::author, record.key)) {
+        const auto stored = decode_author(record.value);
+        if (!stored) return;
+        restore(*author, *stored, is_first_of_boot_);
+        context_.erase(record.kind, record.key);
+    } else if (const auto repaired = source_of_key(SourceRecord::repaired, record.key)) {
+        // Its key sorts behind that of the publisher's present record. Its age is unknown.
+        const auto stored = decode_publisher(record.value);
+        if (stored &&
+            (!lives_.contains(*repaired) || of(*repaired).origin == Publisher::Origin::lost))
+            restore(*repaired, *stored, true);
+        context_.erase(record.kind, record.key);
+    }
+}
+
+void PublisherTable::restore(const Guid& source, Publisher stored, bool is_of_earlier_boot) {
+    stored.location.scope = of(source).location.scope;
+    update(source, [&](Publisher& publisher) {
+        publisher = stored;
+        if (!is_of_earlier_boot) return;
         publisher.is_of_earlier_boot = true;
         publisher.ended_at = MonoTime::min();
         publisher.held_since = MonoTime::max();
         if (publisher.is_live()) publisher.end = Publisher::End::unknown;
     });
-    lives_.at(*source).was_live_before_start = of(*source).is_live();
-    if (author) context_.erase(record.kind, record.key);
-    for (const auto& [frame, order] : stored->frames)
+    lives_.at(source).was_live_before_start = of(source).is_live();
+    for (const auto& [frame, order] : stored.frames)
         last_received_ = std::max(last_received_, order.received);
 }
 
@@ -67,6 +84,8 @@ void PublisherTable::on_group_opened(const ServedGroup& group) {
         const bool may_live = group.returning.contains(source) || group.has_writer_of(source);
         update(source, [&](Publisher& publisher) {
             if (is_new) publisher.is_of_earlier_boot = is_first_of_boot_;
+            if (has_lost_records_ && publisher.origin == Publisher::Origin::old_store)
+                publisher.origin = Publisher::Origin::lost;
             if (publisher.is_live() && !may_live) publisher.end = Publisher::End::unknown;
         });
         lives_.at(source).topic = group.meta.key.topic;
@@ -177,7 +196,7 @@ void PublisherTable::on_sample(const ServedGroup& group, const SampleMeta& meta,
     if (!has_frames) return;
     update(source, [&](Publisher& publisher) {
         for (const std::string& frame : placed_frames(payload)) {
-            lives_.at(source).inherited_frames.erase(frame);
+            publisher.inherited_frames.erase(frame);
             if (publisher.frames.contains(frame)) {
                 lives_.at(source).unrecorded_frames[frame] = publisher.with_clock(order);
             } else if (publisher.frames.size() < max_transforms) {
@@ -206,6 +225,7 @@ void PublisherTable::on_end(const ServedGroup& group,
         publisher.end = may_have_exited ? Publisher::End::unknown : end;
         publisher.ended_at = last_heard;
     });
+    if (!life->second.unrecorded_frames.empty()) record_frames(group);
     if (life->second.namesake_appeared > last_heard)
         end_cover(source, Publisher::CoverEnd::node_returned);
 }
@@ -413,7 +433,7 @@ void PublisherTable::pass_frames_on(const ServedGroup& group, const PublisherLif
                 if (!successor.publisher.frames.contains(frame.first) &&
                     successor.unrecorded_frames.size() < 2 * max_transforms) {
                     successor.unrecorded_frames.insert(frame);
-                    successor.inherited_frames.insert(frame.first);
+                    successor.publisher.inherited_frames.insert(frame.first);
                 }
             }
         }
@@ -428,9 +448,10 @@ void PublisherTable::record_frames(const ServedGroup& group) {
         for (const Guid& source : other->authors) {
             const auto life = lives_.find(source);
             if (life == lives_.end() || life->second.unrecorded_frames.empty()) continue;
-            const auto due = other->policy.is_cover()
-                                 ? take_contested_frames(life->second, lives)
-                                 : std::exchange(life->second.unrecorded_frames, {});
+            const auto due =
+                other->policy.is_cover() || awaits_flush(life->second, flush_of(other->rule))
+                    ? take_contested_frames(life->second, lives)
+                    : std::exchange(life->second.unrecorded_frames, {});
             if (due.empty()) continue;
             update(source, [&](Publisher& publisher) {
                 for (const auto& [frame, order] : due) {

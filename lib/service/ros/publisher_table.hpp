@@ -98,6 +98,7 @@ class PublisherTable {
   private:
     template <class Change>
     void update(const Guid& source, const Change& change);
+    void restore(const Guid& source, Publisher stored, bool is_of_earlier_boot);
     void settle(ServedGroup& group, std::vector<Guid>& probes);
     void pass_frames_on(const ServedGroup& group, const PublisherLife& purged);
     void record_frames(const ServedGroup& group);
@@ -107,6 +108,7 @@ class PublisherTable {
 
     Context& context_;
     bool is_first_of_boot_;
+    bool has_lost_records_{false};          // see store::records_lost_key
     std::map<Guid, PublisherLife> lives_;   // by source writer
     std::set<std::string> changed_topics_;  // both since the last settle()
     std::set<Guid> changed_sources_;

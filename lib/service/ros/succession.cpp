@@ -48,6 +48,7 @@ bool is_successor(const PublisherLife& earlier, const PublisherLife& later, bool
         later.publisher.origin != Publisher::Origin::discovered ||
         !serves_same_readers(old, later.publisher))
         return false;
+    if (old.origin == Publisher::Origin::lost) return false;
     // Many processes run one program, each with its own frames or instances.
     if (old.node.empty() && !has_one_value) return false;
     if (old.node.empty() && (old.program.empty() || old.origin == Publisher::Origin::put))
@@ -109,6 +110,16 @@ bool wrote_after(const PublisherLife& one, const PublisherLife& other) {
     if (!other.last_write) return !other.publisher.is_live() && one.appeared > other.ended;
     return one.publisher.with_clock(*one.last_write)
         .is_newer_than(other.publisher.with_clock(*other.last_write));
+}
+
+bool awaits_flush(const PublisherLife& life, Duration flush) {
+    const auto is_recent = [&](const auto& frame) {
+        const auto recorded = life.publisher.order_of(frame.first);
+        const Timestamp written = frame.second.written;
+        return recorded && recorded->written.valid() && written.valid() &&
+               std::chrono::abs(to_wall_time(written) - to_wall_time(recorded->written)) < flush;
+    };
+    return life.publisher.is_live() && std::ranges::all_of(life.unrecorded_frames, is_recent);
 }
 
 std::map<std::string, WriteOrder> take_contested_frames(

@@ -5,7 +5,6 @@
 #include "service/core/publisher.hpp"
 
 #include <optional>
-#include <set>
 #include <span>
 
 namespace durability::service {
@@ -20,7 +19,6 @@ struct PublisherLife {
     // Frames that it has repeated, or taken over from a purged predecessor. Under crash cover
     // they enter its record only when they outdate another publisher's.
     std::map<std::string, WriteOrder> unrecorded_frames{};
-    std::set<std::string> inherited_frames{};  // of a predecessor, and never published by this one
     std::string topic{};
     std::optional<WriteOrder> last_write{};  // of its last sample in this run
     // When a writer of the same node last appeared on the topic.
@@ -51,6 +49,9 @@ struct PublisherLife {
 
 // Whether the last sample of `one` is known to be newer than all of `other`.
 [[nodiscard]] bool wrote_after(const PublisherLife& one, const PublisherLife& other);
+
+// Whether the unrecorded frames only repeat those that were recorded less than `flush` before.
+[[nodiscard]] bool awaits_flush(const PublisherLife& life, Duration flush);
 
 // Removes and returns the unrecorded frames of `life` that outdate a frame of one of `others`.
 [[nodiscard]] std::map<std::string, WriteOrder> take_contested_frames(

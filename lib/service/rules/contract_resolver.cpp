@@ -193,6 +193,7 @@ std::vector<RuleForTopic> rules_for(const Config& config, const std::string& top
         found.crash_cover = asks_for_cover(rule);
         found.until_launch_ends = rule.until == ServeUntil::launch_end;
         found.local_readers = rule.readers == ReaderHosts::local;
+        found.flush = rule.flush;
         found.is_partial = rule.type != "*" || rule.partition != "*";
         found.options = config::other_options(config, rule, topic);
         if (!found.is_partial) break;

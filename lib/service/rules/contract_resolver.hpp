@@ -75,6 +75,11 @@ struct ServeReason {
 // may take the first message that comes, and ignore the second.
 [[nodiscard]] Duration hold_of(const TopicRule* rule);
 
+// See TopicRule::flush.
+[[nodiscard]] inline Duration flush_of(const TopicRule* rule) {
+    return rule == nullptr ? Duration{} : rule->flush;
+}
+
 // Calls `visit` with each field of a contract, where a contract has it, and where a rule does.
 template <class Visit>
 void for_each_field(Visit visit) {

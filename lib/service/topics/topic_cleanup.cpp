@@ -38,7 +38,7 @@ void TopicManager::tick(Now now) {
     for (const auto& [key, group] : context_.groups.all())
         ingest_.writers().retire_absent(*group, now);
     // A dormant group may be served again, and then needs the records of its writers.
-    if (dormant_.empty() && !is_loading()) ingest_.writers().forget_unknown();
+    if (dormant_.empty() && !is_loading() && !has_unread_files_) ingest_.writers().forget_unknown();
     retract_unowned(now);
 }
 

@@ -50,6 +50,7 @@ TopicManager::TopicManager(Context& context,
       replay_(replay),
       types_(types),
       is_successor_(options.last_ticket != 0),
+      has_unread_files_(options.has_unread_folders),
       given_types_(std::move(options.given_types)) {}
 
 void TopicManager::start(std::vector<store::OpenedGroup> stored, bool has_records, Now now) {
@@ -168,6 +169,7 @@ bool TopicManager::is_loading() const {
 
 void TopicManager::on_group_opened(const store::GroupOpened& opened, Now now) {
     if (opened.result) replay_.progress().note_arrivals(opened.last_arrival, now.mono);
+    if (opened.result && opened.result->has_unread_files) has_unread_files_ = true;
     if (ServedGroup* group = ingest_.on_group_opened(opened, now)) {
         const bool is_inherited = is_successor_ && phase_ != Phase::serving &&
                                   group->origin == ServedGroup::Origin::store;
@@ -257,6 +259,7 @@ std::vector<TopicEffect::Kind> TopicManager::apply_rule(ServedGroup& group, cons
         storage = storage_of_stored(rule, group.meta);
     const bool moves = std::exchange(group.meta.storage, storage) != storage;
     if (moves) changes.push_back(storage == StorageKind::disk ? Kind::to_disk : Kind::to_memory);
+    const bool has_other_flush = flush_of(group.rule) != flush_of(rule);
     set_rule(group, rule);
     const ResolvedContract wanted =
         resolve(group.rule, group.meta.qos.durability_service, context_.config.default_contract);
@@ -267,7 +270,7 @@ std::vector<TopicEffect::Kind> TopicManager::apply_rule(ServedGroup& group, cons
         changes.push_back(Kind::contract);
         ingest_.losses().on_contract_changed(group.meta, wanted.contract);
     }
-    if (!is_same || moves) ingest_.opener().change_contract(group, wanted);
+    if (!is_same || moves || has_other_flush) ingest_.opener().change_contract(group, wanted);
     for (const auto& [guid, writer] : group.writers)
         ingest_.writers().update_qos(group, writer, wanted.contract);
     return changes;

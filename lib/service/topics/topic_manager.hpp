@@ -102,6 +102,7 @@ class TopicManager {
     Replay& replay_;
     GroupTypes& types_;
     bool is_successor_;                      // these participants replace others of the same run
+    bool has_unread_files_;                  // which may hold samples of further writers
     std::map<GroupKey, GroupMeta> dormant_;  // stored, but not served
     std::set<GroupKey> withheld_;            // of these, those that withhold() has reported
     std::map<GroupKey, GroupHandle> discarded_;  // of these, those that are being purged
