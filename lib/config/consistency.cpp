@@ -208,6 +208,23 @@ void check_threads(const Loaded& loaded, std::vector<Problem>& problems) {
     }
 }
 
+void check_flush(const Loaded& loaded, std::size_t index, std::vector<Problem>& problems) {
+    const TopicRule& rule = loaded.config.topics[index];
+    if (rule.flush.count() == 0) return;
+    const std::string path = fmt::format("topics[{}].flush", index);
+    if (rule.contract.history == ContractHistory::keep_all) {
+        add_problem(problems,
+                    loaded.problem(path,
+                                   "applies only to history: keep_last",
+                                   "remove flush, or set a contract.depth in place of keep_all"));
+    } else if (rule.storage == StorageChoice::memory) {
+        add_problem(problems,
+                    as_warning(loaded.problem(path,
+                                              "has no effect with storage: memory",
+                                              "remove flush, or write storage: disk")));
+    }
+}
+
 // A name that looks like one of ROS 2 and is not valid there stays a DDS name.
 void check_names(const Loaded& loaded, std::size_t index, std::vector<Problem>& problems) {
     const auto warn = [&](std::string_view option,
@@ -249,6 +266,7 @@ void check_consistency(const Loaded& loaded, std::vector<Problem>& problems) {
         check_contract(
             loaded, fmt::format("topics[{}].contract", i), written(topics[i].contract), problems);
         check_names(loaded, i, problems);
+        check_flush(loaded, i, problems);
     }
     check_rule_order(loaded, sound, problems);
 }

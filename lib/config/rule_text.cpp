@@ -36,7 +36,7 @@ std::string other_options(const Config& config, TopicRule rule, const std::strin
     for (const Option& option : options()) {
         if (list_of(option) != "topics") continue;
         const std::string_view path = option.path.substr(std::string_view("topics[].").size());
-        if (path == "topic" || path == "serve" || path == "storage") continue;
+        if (path == "topic" || path == "serve" || path == "storage" || path == "flush") continue;
         const std::string value = format_value(option, option.slot(Target{.rule = &rule}));
         if (value == format_value(option, option.slot(Target{.rule = &plain}))) continue;
         const std::size_t dot = path.find('.');

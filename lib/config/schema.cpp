@@ -141,6 +141,9 @@ const std::array rows{
            "Where samples are kept: with auto TRANSIENT topics in memory, and all others on "
            "disk.",
            [](Target t) -> Slot { return &t.rule->storage; }, Reload::live},
+    Option{"topics[].flush", Type::duration, {0, 24 * hour}, {},
+           "How often at most a KEEP_LAST topic is written to the disk. With 0 each sample is.",
+           [](Target t) -> Slot { return &t.rule->flush; }, Reload::live},
     Option{"topics[].after", Type::choice, {}, after_names,
            "Which end of a TRANSIENT_LOCAL publisher its samples outlive.",
            [](Target t) -> Slot { return &t.rule->after; }, Reload::live},

@@ -194,6 +194,14 @@ constexpr std::array topic_figures{
                 &TopicStatus::retained_bytes},
     TopicFigure{
         "instances", Kind::gauge, "Instances of which something is kept.", &TopicStatus::instances},
+    TopicFigure{"disk_written_bytes",
+                Kind::counter,
+                "Estimated bytes written to the block device.",
+                &TopicStatus::disk_written},
+    TopicFigure{"disk_written_per_day_bytes",
+                Kind::gauge,
+                "Estimated bytes written to the block device in a day.",
+                &TopicStatus::disk_written_per_day},
 };
 
 void put_topics(const ServiceStatus& status, Page& page) {

@@ -100,6 +100,9 @@ TopicStatus read_topic(const Json& json) {
     topic.retained_bytes = json.value("retained_bytes", topic.retained_bytes);
     topic.disk_bytes = json.value("disk_bytes", topic.disk_bytes);
     topic.dead_bytes = json.value("dead_bytes", topic.dead_bytes);
+    topic.disk_written = json.value("disk_written_bytes", topic.disk_written);
+    topic.disk_written_per_day = json.value("disk_written_bytes_per_day", std::uint64_t{0});
+    topic.flush = std::chrono::nanoseconds(json.value("flush_ns", std::int64_t{0}));
     topic.compacting = json.value("compacting", topic.compacting);
     topic.writers = json.value("writers", topic.writers);
     topic.readers = json.value("readers", topic.readers);

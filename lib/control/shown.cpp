@@ -80,6 +80,7 @@ std::string encode_data(const std::vector<RuleForTopic>& rules) {
         row["crash_cover"] = rule.crash_cover;
         row["until_launch_ends"] = rule.until_launch_ends;
         row["local_readers"] = rule.local_readers;
+        row["flush_ns"] = rule.flush.count();
         put_name(row, "options", rule.options);
         rows.push_back(std::move(row));
     }
@@ -102,6 +103,7 @@ std::vector<RuleForTopic> read_rules(const Json& data) {
         rule.crash_cover = row.value("crash_cover", false);
         rule.until_launch_ends = row.value("until_launch_ends", false);
         rule.local_readers = row.value("local_readers", false);
+        rule.flush = std::chrono::nanoseconds(row.value("flush_ns", std::int64_t{0}));
         rule.options = get_name(row, "options");
     }
     return rules;

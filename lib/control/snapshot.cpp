@@ -70,6 +70,9 @@ Json topic_json(std::uint32_t domain, const TopicStatus& topic) {
     json["retained_bytes"] = topic.retained_bytes;
     json["disk_bytes"] = topic.disk_bytes;
     json["dead_bytes"] = topic.dead_bytes;
+    json["disk_written_bytes"] = topic.disk_written;
+    json["disk_written_bytes_per_day"] = topic.disk_written_per_day;
+    if (topic.flush.count() > 0) json["flush_ns"] = topic.flush.count();
     json["compacting"] = topic.compacting;
     json["writers"] = topic.writers;
     json["readers"] = topic.readers;

@@ -35,6 +35,7 @@ struct RuleForTopic {
     bool crash_cover{false};             // the rule says `after: crash` or `until: launch_end`
     bool until_launch_ends{false};       // the latter
     bool local_readers{false};           // it says `readers: local`
+    std::chrono::nanoseconds flush{0};
     friend bool operator==(const RuleForTopic&, const RuleForTopic&) = default;
 };
 

@@ -38,7 +38,8 @@ const std::vector<Named<Lines>>& rows() {
                                                {"R2", map_with_loss},
                                                {"R3", live_map},
                                                {"R4", late_join_over_tcp},
-                                               {"S1", ingest_secured}};
+                                               {"S1", ingest_secured},
+                                               {"W1", wear}};
     return all;
 }
 

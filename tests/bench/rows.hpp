@@ -28,6 +28,8 @@ namespace durability::bench {
 [[nodiscard]] Lines memory(const Settings& settings);
 // What a sample takes on the disk, and how much is written for it.
 [[nodiscard]] Lines disk(const Settings& settings);
+// What a kept topic writes to the block device, with and without a flush interval.
+[[nodiscard]] Lines wear(const Settings& settings);
 // One sample at a time, each acknowledged, against fdatasync of an append.
 [[nodiscard]] Lines latency(const Settings& settings);
 // The use of a processor when nothing is published.

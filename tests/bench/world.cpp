@@ -66,10 +66,12 @@ World::World(const std::string& parent, const Service& service) : domain_(next_d
         "    serve: transient_local\n"
         "    storage: {}\n"
         "    after: {}\n"
+        "    flush: {}\n"
         "    contract: {{ {}, cleanup_delay: infinite }}\n",
         service.sync,
         service.storage,
         service.after,
+        service.flush,
         service.history);
     if (!service.secured) return;
     test::Keystore& keystore = keystore_.emplace();
@@ -121,6 +123,7 @@ Retained World::retained() const {
         for (const auto& topic : domain.topics) {
             all.samples += topic.retained_samples;
             all.bytes += topic.retained_bytes;
+            all.disk_written += topic.disk_written;
         }
     }
     return all;

@@ -49,6 +49,7 @@ struct Service {
     std::string history{"history: keep_all, max_samples: unlimited"};
     std::string storage{"disk"};
     std::string after{"any_end"};
+    std::string flush{"0s"};
     bool secured{false};  // the daemon and all peers, with the governance of SROS 2
 };
 
@@ -56,6 +57,7 @@ struct Service {
 struct Retained {
     std::uint64_t samples{0};
     std::uint64_t bytes{0};  // serialized
+    std::uint64_t disk_written{0};
 };
 
 class World {

@@ -104,6 +104,37 @@ TEST_CASE("keep changes where a topic is kept, and nothing else that its rules s
           "      max_age: 7d\n");
 }
 
+TEST_CASE("keep --flush sets the interval, which stays until it is set to zero") {
+    const Robot robot;
+    const auto rule = [&] { return content_of(robot.path("conf.d/keep-map.yaml")); };
+    CHECK(robot.run({"keep", "--flush", "60s", "/map"}).output ==
+          "/map survives its node and a reboot; 1 message kept now; a power cut loses at most its "
+          "last 1min\n");
+    REQUIRE(robot.run({"keep", "/map"}).status == 0);
+    CHECK_THAT(rule(), Contains("    flush: 1min\n"));
+    CHECK_THAT(robot.run({"topics", "--json"}).output, Contains(R"("flush_ns":60000000000)"));
+    CHECK_THAT(robot.run({"show", "/map"}).output, Contains("flush"));
+    REQUIRE(robot.run({"keep", "--flush", "0s", "/map"}).status == 0);
+    CHECK_THAT(rule(), !Contains("flush:"));
+    CHECK_THAT(robot.run({"topics", "--json"}).output, !Contains("flush_ns"));
+}
+
+TEST_CASE("keep --flush changes nothing where it cannot apply, and says why") {
+    const Robot robot;
+    for (const char* wrong : {"60", "-1s", "2d", "infinite", ""})
+        CHECK(robot.run({"keep", std::string("--flush=") + wrong, "/map"}).status == 64);
+    CHECK(robot.run({"keep", "--flush", "1s", "--until-reboot", "/map"}).status == 64);
+    const auto [rule, reason] = GENERATE(table<std::string, std::string>(
+        {{"topics: [{topic: /map, storage: disk}]\n", "write flush: 1min there"},
+         {"topics: [{topic: /m*, storage: disk, contract: {history: keep_all}}]\n",
+          "applies only to"}}));
+    robot.write("conf.d/own.yaml", rule);
+    const Ran keep = robot.run({"keep", "--flush", "60s", "/map"});
+    CHECK(keep.status == 78);
+    CHECK_THAT(keep.output, Contains(reason));
+    CHECK_FALSE(robot.has_rule("map"));
+}
+
 TEST_CASE("keep says when a topic has no room where it is to be kept") {
     const Robot robot;
     const Ran keep = robot.run({"keep", "--until-reboot", "/large"});

@@ -5,6 +5,7 @@
 #include "durability/error.hpp"
 #include "model/sample.hpp"
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -47,6 +48,7 @@ enum class Takes : std::uint32_t {
     force = 1U << 27U,           // --force
     show_protected = 1U << 28U,  // --show-protected
     until_launch_ends = 1U << 29U,  // --until-launch-ends
+    flush = 1U << 30U,              // --flush DURATION
 };
 [[nodiscard]] constexpr Takes operator|(Takes a, Takes b) {
     return static_cast<Takes>(static_cast<std::uint32_t>(a) | static_cast<std::uint32_t>(b));
@@ -90,6 +92,7 @@ struct Arguments {
     bool utc{false};
     bool until_reboot{false};
     bool until_launch_ends{false};
+    std::optional<std::chrono::nanoseconds> flush;
     bool full_length{false};
     bool help{false};
     bool version{false};

@@ -179,7 +179,7 @@ constexpr std::array all_commands{
             "Make a latched topic survive its node and a reboot.",
             1,
             1,
-            Takes::socket | Takes::until_reboot | Takes::until_launch_ends,
+            Takes::socket | Takes::until_reboot | Takes::until_launch_ends | Takes::flush,
             run_keep},
     Command{"Control",
             "forget",
@@ -294,6 +294,9 @@ constexpr std::array named_options{
     NamedOption{"until-launch-ends",
                 Takes::until_launch_ends,
                 "--until-launch-ends  the topic survives its node while the node's launch runs"},
+    NamedOption{"flush",
+                Takes::flush,
+                "--flush DURATION  write to the disk at most this often, such as 60s"},
     NamedOption{"full-length",
                 Takes::full_length,
                 "--full-length     long arrays and texts whole, not their beginning (-f)"},
@@ -337,6 +340,7 @@ po::options_description described() {
         ("utc", po::bool_switch(), "")
         ("until-reboot", po::bool_switch(), "")
         ("until-launch-ends", po::bool_switch(), "")
+        ("flush", po::value<std::string>(), "")
         ("listen", po::value<std::string>(), "")
         ("full-length,f", po::bool_switch(), "")
         ("domain,d", po::value<std::uint32_t>(), "")
@@ -421,6 +425,20 @@ Status read_related(const std::string& text, Arguments& arguments) {
     return {};
 }
 
+Status read_flush(const std::string& text, Arguments& arguments) {
+    if (arguments.until_reboot || arguments.until_launch_ends)
+        return usage("--flush is for a topic on disk, and --until-... keeps it in memory");
+    const auto duration = config::read_duration(text);
+    if (!duration || *duration > std::chrono::hours{24}) {
+        return usage(
+            fmt::format("--flush {} is no duration of up to 24h, such as 60s or 5min{}",
+                        quote_if_needed(text),
+                        duration || duration.error().empty() ? "" : "; " + duration.error()));
+    }
+    arguments.flush = *duration;
+    return {};
+}
+
 // What `events` is to show.
 Status read_selection(const po::variables_map& map, Arguments& arguments) {
     if (map.count("since") > 0) {
@@ -468,6 +486,10 @@ Result<Arguments> collect(const po::variables_map& map) {
     arguments.until_launch_ends = map["until-launch-ends"].as<bool>();
     if (arguments.until_reboot && arguments.until_launch_ends)
         return usage("give either --until-reboot or --until-launch-ends");
+    if (map.count("flush") > 0) {
+        if (auto read = read_flush(text_of(map, "flush"), arguments); !read)
+            return tl::unexpected(read.error());
+    }
     arguments.full_length = map["full-length"].as<bool>();
     arguments.socket = text_of(map, "socket");
     arguments.state_dir = text_of(map, "state-dir");

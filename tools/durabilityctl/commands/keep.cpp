@@ -57,6 +57,7 @@ std::string rule_text(const TopicSelector& topic,
                       std::vector<RuleForTopic> rules) {
     std::string command = arguments.until_reboot ? "keep --until-reboot" : "keep";
     if (arguments.until_launch_ends) command += " --until-launch-ends";
+    if (arguments.flush) command += " --flush " + format_duration(*arguments.flush);
     std::string text = fmt::format("# Made by `{}`; `{}` takes it away.\ntopics:\n",
                                    topic.command(command),
                                    topic.command("forget"));
@@ -72,6 +73,9 @@ std::string rule_text(const TopicSelector& topic,
             topic.yaml(),
             name(storage_of(arguments)),
             rule.options);
+        const std::chrono::nanoseconds flush = arguments.flush.value_or(rule.flush);
+        if (flush.count() > 0 && storage_of(arguments) == StorageKind::disk)
+            text += fmt::format("    flush: {}\n", format_duration(flush));
         if (!arguments.until_launch_ends) continue;
         text += "    until: launch_end\n";
         if (rule.crash_cover && rule.local_readers) text += "    readers: local\n";
@@ -94,7 +98,7 @@ tl::unexpected<Error> not_permitted(const Error& error) {
 }
 
 Status write(const fs::path& file, const std::string& text) {
-    const Status written = replace_file(file.string(), text);
+    const Status written = replace_file_durably(file.string(), text);
     if (written || written.error().code != Errc::permission) return written;
     return not_permitted(written.error());
 }
@@ -104,8 +108,8 @@ void put_back(const fs::path& file, const std::optional<std::string>& text) {
     std::error_code ignored;
     if (text) {
         std::ignore = write(file, *text);
-    } else {
-        fs::remove(file, ignored);
+    } else if (fs::remove(file, ignored)) {
+        std::ignore = sync_parent(file.string());
     }
 }
 
@@ -307,6 +311,35 @@ tl::unexpected<Error> held_up(const TopicStatus& row, StorageKind wanted, const 
                     place(wanted)));
 }
 
+// Whether the flush interval that was asked for is in force for one of the rows, if there are any.
+Status check_flush(const Arguments& arguments,
+                   const Rule& rule,
+                   const RuleForTopic& general,
+                   const std::vector<TopicStatus>& rows) {
+    if (!arguments.flush) return {};
+    if (general.flush != *arguments.flush) {
+        return fail(Errc::configuration,
+                    fmt::format("the rule at {} decides for {}; write flush: {} there, then run "
+                                "'sudo durabilityctl reload'",
+                                general.where,
+                                rule.topic.label(),
+                                format_duration(*arguments.flush)));
+    }
+    const auto keeps_all = [](const TopicStatus& row) {
+        return row.contract.history == ContractHistory::keep_all;
+    };
+    if (arguments.flush->count() == 0 || rows.empty() || !std::ranges::all_of(rows, keeps_all))
+        return {};
+    return fail(Errc::configuration,
+                fmt::format("{} is KEEP_ALL, and --flush applies only to KEEP_LAST topics",
+                            rule.topic.label()));
+}
+
+std::string flush_text(const RuleForTopic& rule) {
+    if (rule.flush.count() == 0 || rule.storage != StorageKind::disk) return {};
+    return fmt::format("; a power cut loses at most its last {}", format_duration(rule.flush));
+}
+
 // What has become of a topic that is to be kept there.
 Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
     const StorageKind wanted = storage_of(arguments);
@@ -317,8 +350,8 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
     const RuleForTopic general = general_rule(*rules);
     if (general.storage != wanted || !lasts_as_asked(general, arguments))
         return decided_by(general, rule.topic);
-    const std::string by =
-        rule.is_at(general.where) ? "" : fmt::format("; the rule at {} says so", general.where);
+    std::string by = flush_text(general);
+    if (!rule.is_at(general.where)) by += fmt::format("; the rule at {} says so", general.where);
     const auto is_ruled = [&](const TopicStatus& row) {
         return row.rule == general.where || rule.is_at(row.rule);
     };
@@ -343,6 +376,8 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
         }
     }
     if (!is_kept) return decided_by(rule_of(*other), rule.topic);
+    if (auto checked = check_flush(arguments, rule, general, rows); !checked)
+        return tl::unexpected(checked.error());
     if (rows.empty()) {
         return fmt::format(
             "{} will be kept as soon as a node publishes it as latched (transient local){}",
@@ -402,7 +437,8 @@ Outcome run_forget(const Arguments& arguments) {
         return not_permitted({Errc::permission, error.value(), "remove " + file.string()});
     }
     if (was_there) {
-        if (auto loaded = reload(arguments, topic); !loaded) {
+        const Status removed = sync_parent(file.string());
+        if (auto loaded = removed ? reload(arguments, topic) : removed; !loaded) {
             put_back(file, before);
             return tl::unexpected(loaded.error());
         }

@@ -1,6 +1,7 @@
 #include "durabilityctl/views/overview.hpp"
 
 #include "durabilityctl/formats/topic_selector.hpp"
+#include "durabilityctl/views/wear.hpp"
 
 #include "base/quoting.hpp"
 #include "base/text.hpp"
@@ -131,6 +132,8 @@ void add_topics(const DomainStatus& domain, bool several, Overview& overview) {
                 line_of(topic, domain.domain, line_name(topic, domain.domain, several));
             if (is_trouble(line.state))
                 overview.concerns.push_back({line.name, line.reason, printable(topic.cure, 400)});
+            if (auto concern = wear_concern(topic, line.name))
+                overview.concerns.push_back(*std::move(concern));
             overview.topics.push_back(std::move(line));
         }
     }

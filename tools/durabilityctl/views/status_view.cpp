@@ -2,6 +2,7 @@
 
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/views/rates.hpp"
+#include "durabilityctl/views/wear.hpp"
 
 #include "base/text.hpp"
 
@@ -62,7 +63,7 @@ std::string domain_text(const DomainStatus& domain,
                         std::optional<double> seconds,
                         bool since_start) {
     const Sum all = sum(domain);
-    const std::string text = fmt::format(
+    std::string text = fmt::format(
         "domain {}: {}, {} ({} retired), {}, {}\n"
         "          {} kept, {} of payload, {} in files\n"
         "          {}{}\n"
@@ -79,6 +80,11 @@ std::string domain_text(const DomainStatus& domain,
         rates_text(before, all, seconds),
         since_start ? ", since the start" : "",
         counted(all.waiting, "sample"));
+    for (const TopicStatus& topic : domain.topics) {
+        if (topic.disk_written_per_day == 0) continue;
+        text += fmt::format(
+            "          {} writes {}\n", people_name(topic.topic), disk_writes_text(topic));
+    }
     return text + fmt::format("          reached at {}\n", fmt::join(domain.addresses, ", "));
 }
 

@@ -219,6 +219,7 @@ function facts(group) {
     group.partitions.length ? fact('Partition', group.partitions.join(', ')) : [],
     fact('Survives', group.survives),
     fact('Kept', group.kept),
+    group.disk_writes ? fact('Disk writes', group.disk_writes) : [],
     fact('State', state, group.reason && ': ' + group.reason, cure(group.cure)));
 }
 

@@ -2,6 +2,7 @@
 
 #include "durabilityctl/sources/stored_message.hpp"
 #include "durabilityctl/views/overview.hpp"
+#include "durabilityctl/views/wear.hpp"
 #include "durabilityctl/web/brief_value.hpp"
 #include "durabilityctl/web/grid_picture.hpp"
 
@@ -74,6 +75,7 @@ Json group_json(const TopicStatus& topic, const ServiceStatus& status) {
     json["partitions"] = std::move(partitions);
     json["survives"] = what_survives(topic, status);
     json["kept"] = what_is_kept(topic);
+    json["disk_writes"] = disk_writes_text(topic);
     json["state"] = name(topic.state);
     json["state_text"] = state_label(topic.state, is_withheld(topic));
     json["is_trouble"] = is_trouble(topic.state);
