@@ -77,11 +77,11 @@ bool StoreRequests::complete(store::Completion& completion) {
     } else if (const auto* put = std::get_if<store::PutAnswered>(&completion)) {
         ticket = put->ticket;
     } else if (const auto* saved = std::get_if<store::RecordSaved>(&completion)) {
-        ticket = saved->ticket;
+        ticket = saved->ticket > first_ticket ? saved->ticket : 0;
     } else {
         return false;
     }
-    if (ticket < first_ticket) return false;  // the service has asked
+    if (ticket == 0) return false;  // the service has asked
     auto found = waiting_.extract(ticket);
     if (found) found.mapped()(completion);
     return true;

@@ -115,8 +115,9 @@ class Timeline {
         for (const auto& [writer, sent] : sent_) {
             const bool is_kept = std::ranges::count(kept, writer, &Kept::writer) > 0;
             if (!is_kept && true_time_ - sent.at < period) return "early: " + to_string(writer);
-            // The store divides max_age into about a hundred parts.
-            if (is_kept && running_ - sent.running_at > period + 30min)
+            // The store divides max_age into parts. A date that the clock has shown twice, around a
+            // step of 3 h, counts as the later one.
+            if (is_kept && running_ - sent.running_at > period + 30min + 3h)
                 return "late: " + to_string(writer);
         }
         return {};

@@ -5,7 +5,7 @@
 #include "store_world.hpp"
 
 #include "store/log/folders.hpp"
-#include "store/repair/salvage.hpp"
+#include "store/log/salvage.hpp"
 #include "store/repair/verify.hpp"
 
 #include <catch2/catch.hpp>

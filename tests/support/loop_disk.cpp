@@ -10,6 +10,7 @@
 
 #include <fcntl.h>
 #include <linux/major.h>
+#include <sched.h>
 #include <sys/ioctl.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
@@ -55,6 +56,9 @@ std::string LoopDisk::obstacle() {
 }
 
 LoopDisk::LoopDisk(std::filesystem::path mount_point) : mount_point_(std::move(mount_point)) {
+    // A copy of the mount in another test's namespace would keep the file system shut down.
+    if (::unshare(CLONE_NEWNS) != 0 || ::mount("", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0)
+        throw std::runtime_error("no mount namespace can be made");
     // A lazy initialization would write in the background.
     run_disk_tool("/sbin/mkfs.ext4",
                   {"-q",

@@ -9,7 +9,8 @@
 
 namespace durability::test {
 
-// Errors are thrown as std::runtime_error.
+// Only the thread that makes the disk, and its child processes, see it. Errors are thrown as
+// std::runtime_error.
 class LoopDisk {
   public:
     // Why this process cannot have such a disk; empty: it can.

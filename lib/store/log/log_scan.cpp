@@ -4,6 +4,7 @@
 #include "base/crc32c.hpp"
 #include "store/log/file_window.hpp"
 #include "store/log/flipped_bit.hpp"
+#include "store/log/recent_file.hpp"
 
 #include <fmt/format.h>
 
@@ -117,19 +118,24 @@ class Walk {
         return decode_file_header(mended, header) == HeaderVerdict::good;
     }
 
-    // The write-ahead log gets a new salt in place when its content is obsolete. A header that is
-    // sound but for salt and checksum is torn, unless its salt is that of the frames, or one bit
-    // off.
+    // The write-ahead log gets a new header in place when its content is obsolete. That write is
+    // torn if it has left zeros in front of a record, or a salt that is not that of the frames.
     bool is_torn_round() {
-        constexpr std::size_t size = file_header_size + frame_header_size;
+        constexpr std::size_t size = file_header_size + frame_header_size + 8;
         const std::uint8_t* const front = window_.size() < size ? nullptr : window_.bytes(0, size);
         if (front == nullptr) return false;
-        constexpr std::size_t salt_at = 12;
-        const std::uint32_t salt = ByteReader(ByteView(front + salt_at, 4)).u32();
+        const std::uint8_t* const frame = front + file_header_size;
+        const auto u32_at = [](const std::uint8_t* at) { return ByteReader({at, 4}).u32(); };
+        if (std::all_of(front, frame, std::logical_not{})) {
+            return frame[4] == static_cast<std::uint8_t>(FrameKind::record) &&
+                   u32_at(frame + frame_header_size + 4) == RecentFile::key_size;
+        }
+        const std::uint32_t salt = u32_at(front + 12);
         Buffer expected;
         encode_file_header({.type = FileType::recent, .salt = salt}, expected);
+        // One wrong bit is damage.
         return std::equal(expected.begin(), expected.end() - 4, front) &&
-               std::popcount(salt ^ salt_of(front + file_header_size)) > 1;
+               std::popcount(salt ^ salt_of(frame)) > 1;
     }
 
     // Finds the frame at `at`, which must not run past `end`; its body is not checked yet. Without

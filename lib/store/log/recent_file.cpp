@@ -58,7 +58,10 @@ Status RecentFile::write(FileSystem& files, const Part& part) {
             return done;
         if (auto done = part.new_in.empty() ? file.sync() : Status{}; !done) return done;
     }
-    if (auto done = file.write(part.offset, part.frames); !done) return done;
+    const std::size_t written = part.offset == 0 ? file_header_size : 0;
+    if (auto done = file.write(part.offset + written, ByteView(part.frames).subspan(written));
+        !done)
+        return done;
     const std::uint64_t end = part.offset + part.frames.size();
     // Where octets are replaced a sync has less to write: the size of the file and the place of its
     // blocks are on the disk already.

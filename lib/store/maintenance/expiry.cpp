@@ -160,15 +160,7 @@ void Expiry::purge_aged(Group& group, History& history) {
         if (age.apparent >= max_age) history.overdue_before = mark.arrival;
     };
     std::ranges::for_each(history.ages, judge);
-    if (history.newest.arrival != 0) {
-        judge(history.newest);
-        // After a step of the clock, the next sample may seem to follow the newest one at once.
-        const bool is_marked =
-            !history.ages.empty() && history.ages.back().arrival == history.newest.arrival;
-        const Date newest{history.newest.arrival - 1, history.newest.since};
-        if (!is_marked && clock_.age_of(newest).certain >= max_age / History::age_divisions)
-            history.ages.push_back(history.newest);
-    }
+    if (history.newest.arrival != 0) judge(history.newest);
     while (!history.ages.empty() && history.ages.front().arrival <= bound)
         history.ages.pop_front();
     drop_before(history.index, bound, evictor_.pending());

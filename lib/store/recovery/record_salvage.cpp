@@ -1,6 +1,6 @@
 #include "store/recovery/record_salvage.hpp"
 
-#include "store/repair/salvage.hpp"
+#include "store/log/salvage.hpp"
 
 namespace durability::store {
 

@@ -3,7 +3,7 @@
 #include "store/log/folders.hpp"
 #include "store/log/recent_file.hpp"
 #include "store/log/record_file.hpp"
-#include "store/repair/salvage.hpp"
+#include "store/log/salvage.hpp"
 
 #include <algorithm>
 

@@ -2,9 +2,9 @@
 // files that say so. Private to repair.cpp.
 #pragma once
 
+#include "store/log/salvage.hpp"
 #include "store/recovery/loaded_store.hpp"
 #include "store/repair/repair.hpp"
-#include "store/repair/salvage.hpp"
 #include "store/tables/instances.hpp"
 
 #include <map>

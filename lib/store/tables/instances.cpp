@@ -175,9 +175,11 @@ void History::note_ending(const InstanceKey& key, Arrival arrival, const Date& s
 }
 
 void History::note_received(Arrival arrival, WallTime received, Duration max_age) {
+    // A sample is kept longer than its age by at most this part of it.
+    constexpr int divisions = 64;
     if (max_age != infinite_duration && newest.arrival != 0) {
         const bool due = ages.empty() || received < std::max(ages.back().since, newest.since) ||
-                         received - ages.back().since >= max_age / age_divisions;
+                         received - ages.back().since >= max_age / divisions;
         if (due) ages.push_back(newest);
     }
     newest = {arrival + 1, received};

@@ -48,8 +48,6 @@ struct History {
         Arrival arrival{0};
         WallTime since{};
     };
-    // A sample is kept longer than its age by at most this part of it.
-    static constexpr int age_divisions = 64;
     void note_received(Arrival arrival, WallTime received, Duration max_age);
     void note_ending(const InstanceKey& key, Arrival arrival, const Date& since);
 

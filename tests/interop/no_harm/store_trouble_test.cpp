@@ -19,6 +19,15 @@ void cut_power(Host& host) {
     world.start_daemon();
 }
 
+// The samples in the store's directory on disk, with their payloads in hexadecimal.
+std::string on_disk(Host& host, const std::string& topic) {
+    const std::string store = host.world().state_directory();
+    const auto dump =
+        host.launch({test::program_path("durabilityctl"), "dump", topic, "--state-dir", store});
+    expect(dump->wait(longest_wait).has_value(), "dump ends");
+    return dump->output();
+}
+
 TEST_CASE("with keep --flush the newest value survives its publisher and the daemon", "[flush]") {
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon();
@@ -29,26 +38,27 @@ TEST_CASE("with keep --flush the newest value survives its publisher and the dae
         slam.publish("/map", "second");
         site.robot.await_stored("/map", "second");
         site.robot.await_output({"status", "--wide"}, "a day, at most every 1h");
-        const auto on_disk = [&] {
-            const std::string store = site.robot.world().state_directory();
-            const auto echo = site.robot.launch(
-                {test::program_path("durabilityctl"), "dump", "rt/map", "--state-dir", store});
-            expect(echo->wait(longest_wait).has_value(), "dump ends");
-            return echo->output();
-        };
-        expect(on_disk().find("6669727374") != std::string::npos, "the disk has the first map");
+        expect(on_disk(site.robot, "rt/map").find("6669727374") != std::string::npos,
+               "the disk has the first map");
         site.robot.world().kill_daemon();
         slam.end(Fate::killed);
         site.robot.world().start_daemon();
         expect_late_subscribers(site.robot, {{"/map", {"second"}}});
+    });
+}
 
-        Node again(site.robot, vendor, "slam");
-        again.latch_acknowledged("/map", "third");
-        again.publish("/map", "last");
+TEST_CASE("with keep --flush the end of the publisher takes its value to the disk", "[flush]") {
+    for_each_vendor_and_end([](Site& site, Vendor vendor, Fate fate) {
+        site.robot.start_daemon();
+        site.robot.await_output({"keep", "--flush", "1h", "/map"}, "loses at most its last 1h");
+        Node slam(site.robot, vendor, "slam");
+        slam.latch("/map", "first");
+        site.robot.await_stored("/map", "first");
+        slam.publish("/map", "last");
         site.robot.await_stored("/map", "last");
-        again.end(Fate::ended);
-        await([&] { return on_disk().find("6c617374") != std::string::npos; },
-              "the publisher's end flushes its map");
+        slam.end(fate);
+        await([&] { return on_disk(site.robot, "rt/map").find("6c617374") != std::string::npos; },
+              "the disk has the last map");
         cut_power(site.robot);
         expect_late_subscribers(site.robot, {{"/map", {"last"}}});
     });

@@ -88,7 +88,7 @@ TEST_CASE("what keep and forget have confirmed survives a power cut") {
         robot.publish({"--topic", "rt/map", "--durability", "transient_local", "--count", "1"});
     robot.cut_power({server.get()});
     CHECK(robot.read_latched("rt/map").highest == 1);
-    REQUIRE_THAT(run_tool(robot.world, {"forget", "/map"}), Contains("only after a crash"));
+    REQUIRE_THAT(run_tool(robot.world, {"forget", "/map"}), Contains("only a crash"));
     robot.cut_power();
     CHECK_FALSE(fs::exists(robot.world.directory() / "conf.d/keep-map.yaml"));
 }

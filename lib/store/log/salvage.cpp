@@ -1,4 +1,4 @@
-#include "store/repair/salvage.hpp"
+#include "store/log/salvage.hpp"
 
 #include "base/crc32c.hpp"
 #include "store/log/file_window.hpp"
