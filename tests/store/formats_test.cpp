@@ -7,6 +7,7 @@
 #include "service/ingest/loss_table.hpp"
 #include "service/ros/publisher_table.hpp"
 #include "store/fs/posix_file_system.hpp"
+#include "store/repair/repair.hpp"
 #include "store/store_reader.hpp"
 #include "support/places.hpp"
 #include "support/process.hpp"
@@ -189,6 +190,29 @@ TEST_CASE("a store of format 6 opens with its launches, and with the ends of the
     CHECK_FALSE(members.at("/planner").is_gone);
     CHECK(members.at("/boxed").launch != members.at("/planner").launch);
     CHECK(world.count(EventKind::CorruptLog) + world.count(EventKind::ForeignFile) == 0);
+}
+
+TEST_CASE("a store of format 7 opens with its write buffer, and with what it could not read") {
+    Unpacked stored("store/formats/format-7");
+    StoreWorld& world = stored.world;
+    const auto texts_of = [&](const std::string& topic) {
+        std::vector<std::string> texts;
+        for (const Kept& one : world.kept(world.opened(topic).handle))
+            texts.emplace_back(one.payload.begin() + 8,
+                               std::find(one.payload.begin() + 8, one.payload.end(), 0));
+        return texts;
+    };
+    using Texts = std::vector<std::string>;
+    CHECK(texts_of("rt/pose") == Texts{"second"});
+    CHECK(texts_of("rt/zones") == Texts{"east"});
+    CHECK(world.opened("rt/zones").has_unread_files);
+    CHECK(std::ranges::count(
+              world.store->records(RecordKind::identity), Buffer{'X'}, &Record::key) == 1);
+    CHECK(world.count(EventKind::CorruptLog) + world.count(EventKind::ForeignFile) == 0);
+    REQUIRE(world.close());
+    CHECK_FALSE(repair(stored.files, {world.options.disk_directory}, world.out).value().remains());
+    REQUIRE(world.open());
+    CHECK(texts_of("rt/zones") == Texts{"west", "east"});
 }
 
 }  // namespace formats_test
