@@ -2,7 +2,8 @@
 // what has certainly expired does not stay.
 // DURABILITYD_SIM_SEED and DURABILITYD_SIM_RUNS choose other schedules than the usual ones.
 #include "sim/schedules.hpp"
-#include "store_world.hpp"
+
+#include "store/store_world.hpp"
 
 #include <catch2/catch.hpp>
 

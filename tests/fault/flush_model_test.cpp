@@ -1,9 +1,10 @@
 // A topic with a flush interval against the plain retention model, under random contracts. A kill
 // loses nothing. A power cut leaves a state that the topic has had, at most one interval old.
 // DURABILITYD_SIM_SEED and DURABILITYD_SIM_RUNS choose other schedules than the usual ones.
-#include "retention_model.hpp"
 #include "sim/schedules.hpp"
-#include "store_world.hpp"
+
+#include "store/retention_model.hpp"
+#include "store/store_world.hpp"
 
 #include <catch2/catch.hpp>
 

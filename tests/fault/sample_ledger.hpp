@@ -1,7 +1,7 @@
 // What was sent to a store, and what it must and may return. Shares no code with the product.
 #pragma once
 
-#include "store_world.hpp"
+#include "store/store_world.hpp"
 
 #include <functional>
 #include <string>

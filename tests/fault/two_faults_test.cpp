@@ -41,7 +41,7 @@ std::vector<Fault> all_faults() {
 }
 
 std::string kind_of(const std::string& path) {
-    const std::string name = path.substr(path.rfind('/') + 1);
+    std::string name = path.substr(path.rfind('/') + 1);
     if (name == "records.log" || name == "recent.log") return name.substr(0, name.find('.'));
     if (!name.ends_with(".log")) return name;
     return path.starts_with("mem/") ? "buffer" : "segment";

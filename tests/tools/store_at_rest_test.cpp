@@ -266,8 +266,8 @@ TEST_CASE("a purge of one writer says that damaged files may hold more") {
     const std::vector<std::string> purge{"purge", "rt/map", "--state-dir", store.state(), "--yes"};
     auto of_writer = purge;
     of_writer.insert(of_writer.end(), {"--writer", "0110aabbccddeeff00112233:00000102"});
-    CHECK_THAT(run_tool(of_writer).output, Contains("purge again"));
-    CHECK_THAT(run_tool(purge).output, !Contains("purge again"));
+    CHECK_THAT(run_tool(of_writer).output, Contains("in damaged files"));
+    CHECK_THAT(run_tool(purge).output, !Contains("in damaged files"));
     CHECK(fs::exists(log.string() + ".corrupt.repaired"));
 }
 

@@ -291,7 +291,8 @@ void WriterLifecycle::expire_writers(Group& group, const std::vector<WriterIndex
             if (!segments_[id].obsolete) segments_.mark_obsolete(id);
         }
         if (group.writers[index].buffers.empty()) continue;
-        buffer_.remove(group, group.writers[index].buffers);
+        const std::vector<LogId> buffers = group.writers[index].buffers;
+        buffer_.remove(group, buffers);
         buffer_.note_irregular_eviction(group);
     }
 }

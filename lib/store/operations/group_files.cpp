@@ -46,18 +46,9 @@ Chore GroupFiles::plan(Group& group) {
     // Each step ends in a commit of the file system's journal, or is part of one.
     if (durable && !chore.steps.empty())
         group.wear.add(chore.steps.size() * WearMeter::bytes_per_sync, reporter_.mono());
-    std::vector<std::pair<LogId, std::uint64_t>> drained;
-    for (const LogId id : buffer_.drained(group))
-        drained.emplace_back(id, segments_[id].generation);
-    chore.done = [this, &group, work = std::move(work), swap, drained](const Status& outcome,
-                                                                       Out& out) {
-        // The expiry of a writer removes its buffers at once.
-        std::vector<LogId> ids;
-        for (const auto& [id, generation] : drained) {
-            const Segment* const segment = segments_.find(id);
-            if (segment != nullptr && segment->generation == generation) ids.push_back(id);
-        }
-        if (outcome) buffer_.remove(group, std::move(ids));
+    chore.done = [this, &group, work = std::move(work), swap, drained = buffer_.drained(group)](
+                     const Status& outcome, Out& out) {
+        if (outcome) buffer_.remove_drained(group, drained);
         finish(group, work, swap, outcome, out);
     };
     return chore;

@@ -265,7 +265,7 @@ void WriteBuffer::compact(Group& group, Schedule& schedule, Out& out) {
         sources.insert(sources.end(), content.sources.begin(), content.sources.end());
     }
     writer_.flush(out);
-    if (!has_overflowed(group)) remove(group, std::move(sources));
+    if (!has_overflowed(group)) remove(group, sources);
 }
 
 void WriteBuffer::close(Out& out) {
@@ -284,16 +284,28 @@ MonoTime WriteBuffer::next_flush() const {
     return next;
 }
 
-std::vector<LogId> WriteBuffer::drained(const Group& group) const {
-    std::vector<LogId> ids = buffers_of(group);
-    std::erase_if(ids, [this](LogId id) { return !segments_[id].obsolete; });
+WriteBuffer::Drained WriteBuffer::drained(const Group& group) const {
+    Drained found;
+    for (const LogId id : buffers_of(group)) {
+        if (segments_[id].obsolete) found.emplace_back(id, segments_[id].generation);
+    }
     // On a full disk the drained samples wait in the process.
-    if (!ids.empty() && segments_.has_failed(group)) ids.clear();
-    return ids;
+    if (!found.empty() && segments_.has_failed(group)) found.clear();
+    return found;
+}
+
+void WriteBuffer::remove_drained(Group& group, const Drained& drained) {
+    // The expiry of a writer removes its buffers at once.
+    std::vector<LogId> ids;
+    for (const auto& [id, generation] : drained) {
+        const Segment* const segment = segments_.find(id);
+        if (segment != nullptr && segment->generation == generation) ids.push_back(id);
+    }
+    remove(group, ids);
 }
 
 // A file that stays repeats samples, which recovery recognizes.
-void WriteBuffer::remove(Group& group, std::vector<LogId> ids) {
+void WriteBuffer::remove(Group& group, const std::vector<LogId>& ids) {
     if (ids.empty()) return;
     for (const LogId id : ids) {
         const Segment& segment = segments_[id];

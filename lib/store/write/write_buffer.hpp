@@ -53,9 +53,11 @@ class WriteBuffer : private WriteBufferParts {
     [[nodiscard]] MonoTime next_flush() const;
 
     // The drained segments, which may go once the group's segments are synced.
-    [[nodiscard]] std::vector<LogId> drained(const Group& group) const;
-    // Removes the files of segments without retained samples.
-    void remove(Group& group, std::vector<LogId> ids);
+    using Drained = std::vector<std::pair<LogId, std::uint64_t>>;  // with Segment::generation
+    [[nodiscard]] Drained drained(const Group& group) const;
+    void remove_drained(Group& group, const Drained& drained);
+    // Removes the files of segments without retained samples. `ids` is not a writer's own list.
+    void remove(Group& group, const std::vector<LogId>& ids);
     void forget_group(GroupHandle handle) { schedules_.erase(handle); }
     void check_invariants() const;
 

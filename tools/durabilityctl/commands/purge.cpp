@@ -161,9 +161,7 @@ Outcome run_purge(const Arguments& arguments) {
         text += ": " + why_nothing(arguments, *outcome);
     print(text + "\n");
     if (outcome->damaged_files > 0 && (arguments.writer || arguments.instance)) {
-        print(
-            "Damaged files of the topic may hold more of them, which 'durabilityctl repair' brings "
-            "back: purge again after it.\n");
+        print("The purge also applies to what 'durabilityctl repair' finds in damaged files.\n");
     }
     return 0;
 }

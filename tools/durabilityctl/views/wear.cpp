@@ -45,7 +45,7 @@ std::string wear_cure(const TopicStatus& topic) {
 
 std::string disk_writes_text(const TopicStatus& topic) {
     if (topic.storage != StorageKind::disk || topic.state == TopicState::not_kept) return {};
-    const std::string amount = rounded_size(topic.disk_written_per_day) + " a day";
+    std::string amount = rounded_size(topic.disk_written_per_day) + " a day";
     if (topic.flush.count() == 0) return amount;
     return fmt::format("{}, at most every {}", amount, format_duration(topic.flush));
 }
