@@ -1,6 +1,9 @@
 // fleet.yaml as people write it.
 #include "fleet/settings/settings.hpp"
 
+#include "support/file_content.hpp"
+#include "support/places.hpp"
+
 #include <catch2/catch.hpp>
 
 namespace durability::fleet::settings_test {
@@ -23,6 +26,22 @@ receive: ["rt/site/*", "Orders"]
 every: 1min
 max_rate: 1MiB
 domain: 7
+)");
+}
+
+TEST_CASE("the settings of release 0.3.0 mean what they meant") {
+    const auto settings =
+        parse_settings("/etc/d/fleet.yaml",
+                       test::content_of(test::source_path("tests/released/04dbdaa/fleet.yaml")));
+    REQUIRE(settings);
+    CHECK(to_text(*settings) == R"(name: "r17"
+servers: ["a.example:4222", "b.example:4222", "c.example:4222"]
+tls: { ca: "/etc/d/ca.pem", certificate: "/etc/d/r17.pem", key: "/etc/d/r17.key" }
+send: ["rt/map", "rt/dock_poses"]
+receive: ["rt/site_map"]
+every: 10s
+max_rate: 256KiB
+domain: 0
 )");
 }
 

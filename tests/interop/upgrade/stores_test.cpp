@@ -2,6 +2,7 @@
 #include "released.hpp"
 
 #include "base/sha256.hpp"
+#include "support/file_content.hpp"
 #include "support/hex.hpp"
 #include "support/places.hpp"
 
@@ -10,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include <map>
+#include <regex>
 #include <sstream>
 
 namespace stores_test {
@@ -40,11 +42,15 @@ Lines dumped(const World& world, const std::string& topic) {
     return lines;
 }
 
-void check_stored(const World& world, const Lines& expected) {
+std::map<std::string, Lines> by_topic(const Lines& lines) {
     std::map<std::string, Lines> topics;
-    for (const std::string& line : expected)
+    for (const std::string& line : lines)
         topics[split_words(line).at(1)].insert(line);
-    for (const auto& [topic, lines] : topics)
+    return topics;
+}
+
+void check_stored(const World& world, const Lines& expected) {
+    for (const auto& [topic, lines] : by_topic(expected))
         CHECK(dumped(world, topic) == lines);
 }
 
@@ -83,6 +89,8 @@ TEST_CASE("the stores of all releases are dumped and served whole") {
                                        "b994c7c/store-sigkill",
                                        "abe10f1/store-sigterm",
                                        "abe10f1/store-sigkill",
+                                       "a78d4b3/store-sigterm",
+                                       "a78d4b3/store-sigkill",
                                        "04dbdaa/store-sigterm",
                                        "04dbdaa/store-sigkill");
     CAPTURE(store);
@@ -90,6 +98,25 @@ TEST_CASE("the stores of all releases are dumped and served whole") {
     world.start_daemon();
     check_served(world, released_lines(store + ".txt", "served "));
     check_stored(world, released_lines(store + ".txt", "stored "));
+    world.stop_daemon();
+}
+
+TEST_CASE("the file that a release exported is imported whole") {
+    // An import gives the samples new writers and sequence numbers.
+    const auto without_writers = [](const Lines& lines) {
+        static const std::regex identity(" writer=[^ ]* number=[0-9]*");
+        Lines rest;
+        for (const std::string& line : lines)
+            rest.insert(std::regex_replace(line, identity, ""));
+        return rest;
+    };
+    World world(0, "", test::content_of(test::source_path("tests/released/store.yaml")));
+    world.start_daemon();
+    INFO(run_tool(world, {"import", test::source_path("tests/released/04dbdaa/export.mcap")}));
+    const std::string record = "04dbdaa/store-sigterm.txt";
+    for (const auto& [topic, lines] : by_topic(released_lines(record, "stored ")))
+        CHECK(without_writers(dumped(world, topic)) == without_writers(lines));
+    check_served(world, released_lines(record, "served "));
     world.stop_daemon();
 }
 
