@@ -36,6 +36,11 @@ is_installed() {
     [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]
 }
 
+# Whether apt's sources have the package. Without package lists it counts as available.
+is_available() {
+    is_installed "$1" || [ -n "$(apt-cache madison "$1")" ] || [ -z "$(apt-cache madison dpkg)" ]
+}
+
 # Installs what is missing for the given purposes and says what that is. Does nothing the second time.
 install_packages() {
     local missing=() name

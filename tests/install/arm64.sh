@@ -13,6 +13,7 @@ packages=$root/build/package/arm64 emulator=(qemu-aarch64 -L "$root/build/sysroo
 package=$(echo "$packages"/durabilityd_*_arm64.deb)
 [[ $(dpkg-deb -f "$package" Depends) == *libc6*libexpat1*libssl3*libstdc++6*libsystemd0* ]]
 dpkg-deb -x "$package" "$scratch"
+cp "$scratch/usr/share/durabilityd/durabilityd.yaml" "$scratch/etc/durabilityd"
 "${emulator[@]}" "$scratch/usr/bin/durabilityctl" --version
 dpkg-deb -x "$packages"/durability-fleet_*_arm64.deb "$scratch"
 "${emulator[@]}" "$scratch/usr/bin/durability-fleet" --version

@@ -5,11 +5,11 @@ set(durabilityd_common_headers
     <string> <string_view> <unordered_map> <utility> <variant> <vector> <fmt/format.h> <tl/expected.hpp>)
 
 # This hides that a header forgets an include. The target all_verify_interface_header_sets finds it: each header is
-# compiled by itself there (tools/test --ci).
+# compiled by itself there (tools/test --ci), with CMake 3.24 or later.
 #   durabilityd_verify_headers(TARGET FOLDER PATTERN)
 set(CMAKE_VERIFY_INTERFACE_HEADER_SETS ${DURABILITYD_DEVELOPER})
 function(durabilityd_verify_headers target folder pattern)
-    if(NOT DURABILITYD_DEVELOPER)
+    if(NOT DURABILITYD_DEVELOPER OR CMAKE_VERSION VERSION_LESS 3.24)
         return()
     endif()
     file(GLOB_RECURSE headers CONFIGURE_DEPENDS ${pattern})

@@ -15,8 +15,8 @@ endfunction()
 
 durability_fleet_library(durability_fleet_protocol FOLDERS protocol settings LIBS durability::config)
 set_target_properties(durability_fleet_protocol PROPERTIES EXCLUDE_FROM_ALL ON)
-if(NOT DURABILITYD_NATS_LIBRARY OR NOT DURABILITYD_NATS_INCLUDE)
-    message(STATUS "No libnats: durability-fleet is left out")
+if(DURABILITYD_FLEET_OBSTACLE)
+    message(STATUS "durability-fleet is left out: ${DURABILITYD_FLEET_OBSTACLE}")
     return()
 endif()
 
