@@ -12,6 +12,7 @@
 #include "daemon/log_setup.hpp"
 #include "daemon/metrics_file.hpp"
 #include "daemon/notify.hpp"
+#include "daemon/pending_restart.hpp"
 #include "daemon/reload.hpp"
 #include "daemon/supervision.hpp"
 #include "daemon/transfer_server.hpp"
@@ -111,7 +112,11 @@ class App {
         const config::Loaded& loaded,
         OutputThread& log_output,
         const EventSink& sink)
-        : options_(options), loaded_(loaded), log_output_(log_output), sink_(sink) {}
+        : options_(options),
+          loaded_(loaded),
+          pending_restart_(loaded.config),
+          log_output_(log_output),
+          sink_(sink) {}
     App(const App&) = delete;
     App& operator=(const App&) = delete;
     ~App();
@@ -126,7 +131,8 @@ class App {
     ReloadVerdict carry_out(ReloadPlan plan);
     void on_request(const control::Request& request, ControlServer::Answer answer);
     void report_dropped_log_lines();
-    void with_status(std::function<void(const ServiceStatus&)> done);
+    std::vector<std::string> pending_options();
+    void with_status(std::function<void(ServiceStatus)> done);
     void with_metrics(control::MetricsFormat format, std::function<void(std::string)> done);
     void write_metrics();
     void stop(std::string_view reason, bool goodbye);
@@ -134,6 +140,7 @@ class App {
 
     const Options& options_;
     config::Loaded loaded_;  // in force
+    PendingRestart pending_restart_;
     OutputThread& log_output_;
     const EventSink& sink_;
     Notifier notifier_;
@@ -225,12 +232,16 @@ void App::report_dropped_log_lines() {
     });
 }
 
-void App::with_status(std::function<void(const ServiceStatus&)> done) {
+std::vector<std::string> App::pending_options() {
+    return pending_restart_.options(sources_of(options_), loaded_.config);
+}
+
+void App::with_status(std::function<void(ServiceStatus)> done) {
     runtime_->status([this, done = std::move(done)](ServiceStatus status) {
         status.rules_directory = sources_of(options_).conf_d;
         status.domains_origin = loaded_.origin("domains");
         status.log_lines_dropped = log_output_.dropped();
-        done(status);
+        done(std::move(status));
     });
 }
 
@@ -305,9 +316,12 @@ void App::on_request(const control::Request& request, ControlServer::Answer answ
         case Command::writers:
         case Command::readers:
         case Command::limits:
-            return with_status([answer, command = request.command](const ServiceStatus& status) {
+            return with_status([this, answer, command = request.command](ServiceStatus status) {
+                status.restart_pending = pending_options();
                 answer(encode_reply(control::encode_data(command, status)));
             });
+        case Command::pending:
+            return answer(encode_reply(control::encode_pending(pending_options())));
         case Command::events:
             return followers_->ask(request, std::move(answer));
         case Command::metrics:
@@ -402,7 +416,7 @@ std::string refusal_text(const Error& error) {
     }
     std::string text = error.text();
     if (error.code != Errc::permission) return text;
-    text += "; the user of the daemon has to own its folders and all that is in them (chown -R)";
+    text += "; the daemon's user has to own its folders and all files in them (sudo chown -R)";
     const bool is_in_home = error.detail.find(" /home/") != std::string::npos ||
                             error.detail.find(" /root/") != std::string::npos;
     if (is_in_home) {

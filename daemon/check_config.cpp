@@ -183,7 +183,7 @@ std::optional<config::Problem> check_validity(const config::Loaded& loaded,
         fmt::format("the credentials in {} expire at {}",
                     printable(config::enclave_folder(loaded.config.security), 4'096),
                     security::utc_text(credentials.own().not_after())),
-        "renew them and restart the daemon before then");
+        std::string(security::cure_renew_enclave));
 }
 
 // The daemon subscribes to a topic to record it, and publishes it to replay it.
@@ -210,7 +210,7 @@ void check_granted_topics(const config::Loaded& loaded,
 // The caller has read the files, but the daemon is another user in a sandbox.
 std::optional<config::Problem> check_unit_access(const config::Loaded& loaded) {
     const Config::Security& options = loaded.config.security;
-    if (config::is_hidden_from_unit(config::enclave_folder(options))) {
+    if (config::is_in_home(config::enclave_folder(options))) {
         return loaded.problem("security.keystore",
                               "lies in a home directory",
                               std::string(config::hidden_keystore_advice));
@@ -219,7 +219,7 @@ std::optional<config::Problem> check_unit_access(const config::Loaded& loaded) {
     const auto closed = account ? config::first_closed_path(options, *account) : std::nullopt;
     if (!closed) return std::nullopt;
     return loaded.problem("security.keystore",
-                          printable(*closed, 4'096) + " is closed to the user durabilityd",
+                          printable(*closed, 4'096) + " cannot be read by the user durabilityd",
                           config::file_access_advice(*closed));
 }
 
@@ -236,6 +236,11 @@ std::vector<config::Problem> check_keystore(const config::Loaded& loaded, WallTi
         }
         if (auto problem = check_validity(loaded, **credentials, now))
             add_once(problems, config::as_warning(*std::move(problem)));
+        if (const auto outdated = (*credentials)->outdated_revocations(now)) {
+            add_once(problems,
+                     config::as_warning(
+                         loaded.problem("security.keystore", outdated->reason, outdated->cure)));
+        }
         check_granted_topics(loaded, **credentials, problems);
     }
     if (config::has_error(problems)) return problems;

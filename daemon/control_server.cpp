@@ -229,7 +229,8 @@ Status ControlServer::Impl::listen() {
     struct stat status {};
     const bool exists = ::lstat(path.c_str(), &status) == 0;
     if (exists && !S_ISSOCK(status.st_mode)) {
-        return fail(Errc::io, fmt::format("control socket {}: something else has this name", path));
+        return fail(Errc::io,
+                    fmt::format("control socket {}: the path exists, and is not a socket", path));
     }
     if (exists && is_answered()) {
         return fail(Errc::in_use,
@@ -267,7 +268,7 @@ void ControlServer::Impl::accept() {
                 self->sessions.insert(session);
                 if (full) {
                     session->turn_away(
-                        Error{Errc::unavailable, 0, "too many clients of the control socket"});
+                        Error{Errc::unavailable, 0, "the control socket has too many clients"});
                 } else {
                     session->read();
                 }

@@ -1,6 +1,7 @@
 // durabilityd: arguments, configuration, run, exit status; nothing else.
 #include "base/clock.hpp"
 #include "daemon/app.hpp"
+#include "daemon/check_access.hpp"
 #include "daemon/check_config.hpp"
 #include "daemon/exit_status.hpp"
 #include "daemon/options.hpp"
@@ -28,7 +29,7 @@ int print(const std::string& text) {
     const bool is_taken =
         std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0;
     if (is_taken || errno == EPIPE) return exit_ok;
-    const Error error{Errc::io, errno, "standard output did not take everything"};
+    const Error error{Errc::io, errno, "cannot write to standard output"};
     print_error("durabilityd: " + error.text() + "\n");
     return exit_status(error.code);
 }
@@ -65,8 +66,9 @@ int run_program(int argc, const char* const* argv) {
     if (is_refused) return exit_configuration;
     print_error(config::to_text(check_surroundings(*loaded)));
     const auto keystore = check_keystore(*loaded, system_now().wall);
-    print_error(config::to_text(keystore));
-    if (config::has_error(keystore)) return exit_configuration;
+    const auto access = check_file_access(sources, *loaded);
+    print_error(config::to_text(keystore) + config::to_text(access));
+    if (config::has_error(keystore) || config::has_error(access)) return exit_configuration;
     return options->quiet ? exit_ok : print(effective_configuration(*loaded));
 }
 

@@ -5,9 +5,9 @@
 
 #include <boost/program_options.hpp>
 #include <fmt/format.h>
-#include <fmt/ostream.h>
 
 #include <filesystem>
+#include <sstream>
 
 namespace durability::daemon {
 namespace {
@@ -16,11 +16,11 @@ namespace po = boost::program_options;
 using Texts = std::vector<std::string>;
 
 po::options_description described() {
-    po::options_description options("Options", 100, 60);
+    po::options_description options("Options", 80, 50);
     // clang-format off
     options.add_options()
         ("config,c", po::value<std::string>()->value_name("FILE"),
-         "configuration file (default: [PREFIX]/etc/durabilityd/durabilityd.yaml when it exists, else built-in defaults)")
+         "configuration file (default: the installed durabilityd.yaml, if it exists)")
         ("state-dir", po::value<std::string>()->value_name("DIR"),
          "folder for topics on disk (overrides store.directory)")
         ("runtime-dir", po::value<std::string>()->value_name("DIR"),
@@ -30,11 +30,11 @@ po::options_description described() {
         ("interface,i", po::value<Texts>()->value_name("NAME")->composing(),
          "interface by name or address, repeatable (overrides network.interfaces)")
         ("peer", po::value<Texts>()->value_name("HOST[:PORT]")->composing(),
-         "host to announce to by unicast, repeatable (adds to network.peers)")
+         "host to discover by unicast, repeatable (adds to network.peers)")
         ("offline", po::bool_switch(),
          "open the store and the control socket only, with no network")
         ("check-config", po::bool_switch(),
-         "read and check the configuration, print it with the origin of each value, start nothing")
+         "check the configuration, print each value with its origin, and exit")
         ("quiet", po::bool_switch(),
          "with --check-config: print problems only")
         ("log-level", po::value<std::string>()->value_name("LEVEL"),
@@ -140,13 +140,13 @@ config::Sources sources_of(const Options& options) {
 }
 
 std::string help_text() {
-    return fmt::format(
-        "Usage: durabilityd [options]\n\n"
-        "Keeps what DDS writers publish for readers that come late: after the writer has ended, "
-        "and after\n"
-        "this daemon or the machine was restarted. Stays in the foreground.\n\n"
-        "{}\nManual: durabilityd(8), durabilityd.yaml(5).\n",
-        fmt::streamed(described()));
+    std::ostringstream text;
+    text << "Usage: durabilityd [options]\n\n"
+            "Records DDS and ROS 2 topics, and replays them to late readers: after the writer\n"
+            "has ended, and after a restart of this daemon or of the machine. Runs in the\n"
+            "foreground.\n\n"
+         << described() << "\nManual: durabilityd(8), durabilityd.yaml(5).\n";
+    return text.str();
 }
 
 std::string version_text() {

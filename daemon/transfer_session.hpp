@@ -1,4 +1,4 @@
-// The connection of one get or put (durabilityd(8), CONTROL SOCKET). The store works on the next
+// The connection of one get or put (lib/control/PROTOCOL.md). The store works on the next
 // piece while the socket carries this one. Belongs to the loop thread.
 #pragma once
 

@@ -309,12 +309,12 @@ void Interpreter::check_layout(const TopicRule& rule, const Node& node, const st
         report(
             node, shown, "names no member of the key", "write auto to let the daemon find the key");
     } else if (const auto plan = types::KeyPlan::from_layout(rule.key); !plan) {
-        report(
-            node,
-            shown,
-            plan.error().detail,
-            "members are bool, octet, char, int8 to int64, uint8 to uint64, float32, float64, "
-            "string, wstring, arrays such as \"uint8[16]\"; \"skip int32\" is one beside the key");
+        report(node,
+               shown,
+               plan.error().detail,
+               "members are bool, octet, char, int8 to int64, uint8 to uint64, float32, float64, "
+               "string, wstring, arrays such as \"uint8[16]\"; \"skip int32\" is a member that is "
+               "not part of the key");
     }
 }
 
@@ -351,7 +351,7 @@ void Interpreter::rules(const Node& node) {
             return report(item,
                           "topics",
                           fmt::format("more than {} rules", most_rules),
-                          "patterns can say the same in fewer");
+                          "combine rules with patterns");
         }
         const std::string shown = fmt::format("topics[{}]", loaded_.config.topics.size());
         if (item.kind != Node::Kind::map) {

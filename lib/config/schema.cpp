@@ -298,6 +298,10 @@ const std::array rows{
            "DDS Security handshakes in progress, at most half of them with one address. A further "
            "participant is refused until its next announcement; those in progress go on.",
            [](Target t) -> Slot { return &t.config->limits.handshakes; }},
+    Option{"limits.handshake_size", Type::size, {kib, 16 * kib * kib}, {},
+           "Bytes of a handshake message, which holds the peer's certificate and signed "
+           "permissions. A peer with a larger one is refused.",
+           [](Target t) -> Slot { return &t.config->limits.handshake_size; }},
     Option{"limits.grants", Type::number, {1, million}, {},
            "Grants, rules and expressions in a governance or permissions document. A document "
            "with more is refused whole.",

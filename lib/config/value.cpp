@@ -161,7 +161,7 @@ std::optional<Complaint> check_text(Type type, std::string_view text) {
     }
     if (is_name && (text.empty() || blank)) {
         return Complaint{shown(text) + " is not a name or pattern",
-                         "names have no blanks and are not empty"};
+                         "a name is not empty and has no spaces"};
     }
     if (type == Type::optional_path && !text.starts_with('/')) {
         return Complaint{shown(text) + " is not an absolute path or none", "begin it with '/'"};

@@ -51,7 +51,7 @@ std::string syntax_hint(std::string_view message, const Document& document, unsi
         return "is a quotation or a bracket not closed?";
     const auto first = line.find_first_not_of(' ');
     if (first != std::string_view::npos && line[first] == '\t')
-        return "indent with blanks, not with tabs";
+        return "indent with spaces, not with tabs";
     if (line.find(": *") != std::string_view::npos || line.find("- *") != std::string_view::npos) {
         return "a pattern that begins with '*' needs quotes";
     }
@@ -271,7 +271,7 @@ void check_rest(YAML::Parser& parser,
         if (next.empty() && !stuck) continue;
         const Node node = node_at(before);
         return add_problem(problems,
-                           stuck ? document.problem(node, {}, "cannot be read from here on")
+                           stuck ? document.problem(node, {}, "invalid YAML syntax")
                                  : document.problem(node,
                                                     {},
                                                     "more than one YAML document in the file",

@@ -173,16 +173,12 @@ constexpr std::array topic_figures{
     TopicFigure{"samples_stored", Kind::counter, "Samples stored.", &TopicStatus::stored},
     TopicFigure{"samples_duplicate",
                 Kind::counter,
-                "Samples received that were stored already.",
+                "Duplicate samples received.",
                 &TopicStatus::duplicates},
-    TopicFigure{"samples_evicted",
-                Kind::counter,
-                "Samples that gave way to newer ones.",
-                &TopicStatus::evicted},
-    TopicFigure{"samples_replayed",
-                Kind::counter,
-                "Samples handed to late readers, each time.",
-                &TopicStatus::replayed},
+    TopicFigure{
+        "samples_evicted", Kind::counter, "Samples evicted by newer ones.", &TopicStatus::evicted},
+    TopicFigure{
+        "samples_replayed", Kind::counter, "Samples sent to late readers.", &TopicStatus::replayed},
     TopicFigure{"samples_resent",
                 Kind::counter,
                 "Samples sent to a reader that may have had them already.",
@@ -193,7 +189,7 @@ constexpr std::array topic_figures{
                 "Payload bytes of the samples kept.",
                 &TopicStatus::retained_bytes},
     TopicFigure{
-        "instances", Kind::gauge, "Instances of which something is kept.", &TopicStatus::instances},
+        "instances", Kind::gauge, "Instances with a retained sample.", &TopicStatus::instances},
     TopicFigure{"disk_written_bytes",
                 Kind::counter,
                 "Estimated bytes written to the block device.",
@@ -232,12 +228,9 @@ struct DomainFigure {
 constexpr std::array domain_figures{
     DomainFigure{"participants",
                  Kind::gauge,
-                 "Participants of others that are known.",
+                 "Remote participants discovered.",
                  &DomainStatus::participants},
-    DomainFigure{"malformed",
-                 Kind::counter,
-                 "Datagrams that could not be read to their end.",
-                 &DomainStatus::malformed},
+    DomainFigure{"malformed", Kind::counter, "Malformed datagrams.", &DomainStatus::malformed},
     DomainFigure{"datagrams_dropped",
                  Kind::counter,
                  "Outgoing datagrams that did not fit a send buffer.",
@@ -248,20 +241,12 @@ constexpr std::array domain_figures{
                  &DomainStatus::queue_depth},
     DomainFigure{"store_unsynced_samples",
                  Kind::gauge,
-                 "Samples received that a power cut would take.",
+                 "Samples received that a power cut would lose.",
                  &DomainStatus::unsynced},
-    DomainFigure{"store_open_files",
-                 Kind::gauge,
-                 "Log files that are held open.",
-                 &DomainStatus::open_files},
-    DomainFigure{"store_sync_failures",
-                 Kind::counter,
-                 "Syncs that the disk refused.",
-                 &DomainStatus::failed_syncs},
-    DomainFigure{"store_compactions",
-                 Kind::counter,
-                 "Logs rewritten without what is no longer kept.",
-                 &DomainStatus::compactions},
+    DomainFigure{"store_open_files", Kind::gauge, "Open log files.", &DomainStatus::open_files},
+    DomainFigure{
+        "store_sync_failures", Kind::counter, "Failed syncs.", &DomainStatus::failed_syncs},
+    DomainFigure{"store_compactions", Kind::counter, "Logs compacted.", &DomainStatus::compactions},
 };
 
 std::string_view state_of(const WriterStatus& writer) {
@@ -341,7 +326,7 @@ void put_domains(const ServiceStatus& status, Page& page) {
         page.add({of_domain(domain), {"storage", "disk"}}, domain.disk_bytes);
         page.add({of_domain(domain), {"storage", "memory"}}, domain.memory_bytes);
     }
-    page.begin("topics", Kind::gauge, "Topics that are kept, by how they fare.");
+    page.begin("topics", Kind::gauge, "Retained topics, by state.");
     for (const DomainStatus& domain : status.domains) {
         for (std::size_t i = 0; i < topic_state_count; ++i) {
             const auto state = static_cast<TopicState>(i);
@@ -356,10 +341,10 @@ void put_domains(const ServiceStatus& status, Page& page) {
         const auto count = std::ranges::count_if(domain.topics, &TopicStatus::degraded);
         page.add({of_domain(domain)}, static_cast<std::uint64_t>(count));
     }
-    page.begin("writers", Kind::gauge, "Source writers that are known.");
+    page.begin("writers", Kind::gauge, "Recorded writers, by state.");
     for (const DomainStatus& domain : status.domains)
         put_states(page, domain, {"alive", "away", "retired"}, domain.writers, state_of);
-    page.begin("readers", Kind::gauge, "Readers that match what is served.");
+    page.begin("readers", Kind::gauge, "Readers of served topics, by state.");
     for (const DomainStatus& domain : status.domains) {
         put_states(page,
                    domain,
@@ -396,20 +381,19 @@ std::string metrics_text(const ServiceStatus& status,
                          CounterMemory& counters,
                          MetricsFormat format) {
     Page page(counters, format);
-    page.begin("build", Kind::info, "The version that runs.");
+    page.begin("build", Kind::info, "The version of the daemon.");
     page.add({{"version", status.version}}, 1);
     page.begin("start_time_seconds", Kind::gauge, "When the daemon started, since 1970.");
     page.add_seconds(status.started);
-    page.begin("recovery_seconds", Kind::gauge, "How long it took until everything was served.");
+    page.begin("recovery_seconds", Kind::gauge, "Duration of the startup recovery.");
     page.add_seconds(status.recovery);
-    page.begin("config_reload_success",
-               Kind::gauge,
-               "Whether the configuration that was read last was taken.");
+    page.begin("config_reload_success", Kind::gauge, "Whether the last reload succeeded.");
     page.add({}, status.config_in_force ? 1 : 0);
-    page.begin("events", Kind::counter, "Events, those that were held back included.");
+    page.begin("events", Kind::counter, "Events, including suppressed ones.");
     for (const auto& [event, count] : status.events)
         page.add({{"event", event}}, count);
-    page.begin("log_lines_dropped", Kind::counter, "Log lines that the log did not take in time.");
+    page.begin(
+        "log_lines_dropped", Kind::counter, "Log lines dropped because the log was too slow.");
     page.add({}, status.log_lines_dropped);
     put_domains(status, page);
     put_discovery_servers(status, page);

@@ -225,6 +225,7 @@ ServiceStatus read_status(const Json& data) {
     status.recovery = std::chrono::nanoseconds(data.value("recovery_ns", std::int64_t{0}));
     status.config_in_force = data.value("config_in_force", true);
     status.log_lines_dropped = data.value("log_lines_dropped", std::uint64_t{0});
+    status.restart_pending = data.value("restart_pending", std::vector<std::string>());
     for (const Json& row : data.value("domains", Json::array())) {
         DomainStatus& domain = domain_of(status, row);
         domain.ingest_prefix = get_prefix(row, "ingest_prefix");

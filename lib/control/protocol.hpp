@@ -49,6 +49,7 @@ enum class Command : std::uint8_t {
     limits,     // how much of each limit is used, and what it refused
     rules,      // that hold for a topic, whether it is there or not
     adopt,      // serves samples that are withheld for their protection
+    pending,    // the options that wait for a restart
     feed,       // the revisions of all topics; this and the rest: transfer_client.hpp
     get,
     put,
@@ -90,6 +91,7 @@ struct Request {
 [[nodiscard]] std::string encode_data(Command command, const ServiceStatus& status);
 // `run` names this run of the daemon: numbers of events are of one run only.
 [[nodiscard]] std::string encode_data(const std::vector<Event>& events, std::string_view run);
+[[nodiscard]] std::string encode_pending(const std::vector<std::string>& options);
 [[nodiscard]] std::string encode_text(std::string_view text);
 [[nodiscard]] std::string encode_data(const PurgeOutcome& outcome);
 [[nodiscard]] std::string encode_data(const CompactionOutcome& outcome);

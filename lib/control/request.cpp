@@ -55,6 +55,7 @@ constexpr std::array command_rules{
     Rule{"limits"},
     Rule{"rules", topic, topic},
     Rule{"adopt", topic | domain, topic},
+    Rule{"pending"},
     Rule{"feed", domain | state},
     Rule{"get", topic | domain, topic},
     Rule{"put", topic | domain | mode | origin | dry_run | bytes, topic | bytes},

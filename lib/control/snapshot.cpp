@@ -211,6 +211,12 @@ void append_rows(Json& array, std::uint32_t domain, const Rows& rows, MakeJson m
 
 }  // namespace
 
+std::string encode_pending(const std::vector<std::string>& options) {
+    Json data;
+    data["restart_pending"] = options;
+    return to_text(data);
+}
+
 std::string encode_data(Command command, const ServiceStatus& status) {
     Json data;
     data["daemon_version"] = status.version;
@@ -228,6 +234,7 @@ std::string encode_data(Command command, const ServiceStatus& status) {
     data["recovery_ns"] = status.recovery.count();
     data["config_in_force"] = status.config_in_force;
     data["log_lines_dropped"] = status.log_lines_dropped;
+    if (!status.restart_pending.empty()) data["restart_pending"] = status.restart_pending;
     Json domains = Json::array();
     Json topics = Json::array();
     Json writers = Json::array();

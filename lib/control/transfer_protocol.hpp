@@ -1,4 +1,4 @@
-// The replies of `feed`, `get` and `put` (durabilityd(8), CONTROL SOCKET). The encoders return the
+// The replies of `feed`, `get` and `put` (lib/control/PROTOCOL.md). The encoders return the
 // `data` of a reply; the decoders take a whole line, and fail as decode_reply() does.
 #pragma once
 

@@ -1,5 +1,5 @@
 // Where a participant is, seen from the daemon's host, and which participants could have discovered
-// each other without the daemon (rule H3 of durabilityd-guarantees(7)). Pure.
+// each other without the daemon (rule H3 of lib/semantics.md). Pure.
 #pragma once
 
 #include "base/bytes.hpp"

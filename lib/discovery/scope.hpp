@@ -1,5 +1,5 @@
 // How a participant is discovered and reached. Participants whose scopes do not overlap never meet,
-// so no history passes between them (rule H3 of durabilityd-guarantees(7)). Pure.
+// so no history passes between them (rule H3 of lib/semantics.md). Pure.
 #pragma once
 
 #include "base/bytes.hpp"

@@ -52,7 +52,7 @@ tl::expected<Ipv4Network, NotANetwork> parse_network(std::string_view text) {
     if (slash == std::string_view::npos) return Ipv4Network{*address, 32};
     const auto prefix = small_number(text.substr(slash + 1), 32);
     if (!prefix) {
-        return tl::unexpected(NotANetwork{"has no prefix length from 0 to 32 behind the slash",
+        return tl::unexpected(NotANetwork{"has no prefix length from 0 to 32 after the slash",
                                           "a network of 256 addresses has 24: " +
                                               to_string(Ipv4Network{*address & 0xffff'ff00U, 24})});
     }

@@ -50,7 +50,7 @@ std::string type_hint(std::string_view text) {
 // The same for a topic: without its slash, or with the prefix of DDS.
 std::string topic_hint(std::string_view text) {
     if (text.starts_with('~') || text.find('{') != std::string_view::npos)
-        return "write the full name: nothing is put in its place here";
+        return "write the full name: substitutions are not expanded";
     if (const auto ros = ros_topic_of_dds(text); ros && !check_ros_topic(*ros))
         return "write '" + *ros + "', or topic: with the DDS name";
     const std::string with_slash = "/" + std::string(text);

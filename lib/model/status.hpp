@@ -261,6 +261,8 @@ struct ServiceStatus {
     std::chrono::nanoseconds recovery{0};       // from then until everything was served
     bool config_in_force{true};                 // the configuration that was read last was taken
     std::uint64_t log_lines_dropped{0};         // since the start
+    // Options that have changed in the files, and take effect at the next start: "domains".
+    std::vector<std::string> restart_pending;
     struct EventCount {
         std::string event;
         std::uint64_t count{0};  // since the start, those that were held back included

@@ -1,4 +1,4 @@
-// The questions and answers of `feed`, `put` and `adopt` (durabilityd(8), CONTROL SOCKET).
+// The questions and answers of `feed`, `put` and `adopt` (lib/control/PROTOCOL.md).
 #pragma once
 
 #include "durability/contract.hpp"

@@ -57,10 +57,10 @@ Participant::Participant(ParticipantOptions options)
       memory_(std::make_shared<rtps::ReceiveMemory>(options_.reader_limits.fragments,
                                                     options_.reader_limits.reorder_bytes)) {
     if (!options_.security) return;
-    security_ =
-        std::make_unique<security::Security>(*std::exchange(options_.security, std::nullopt),
-                                             sedp_options(options_),
-                                             security::Security::Machines{spdp_, sedp_, outbox_});
+    security_ = std::make_unique<security::Security>(
+        *std::exchange(options_.security, std::nullopt),
+        sedp_options(options_),
+        security::Security::Machines{spdp_, sedp_, outbox_, strangers_});
 }
 
 Participant::~Participant() = default;

@@ -390,8 +390,8 @@ class Participant {
     discovery::Sedp sedp_;
     discovery::TypeLookup type_lookup_;
     discovery::ServerAnnouncer announcer_;
-    std::unique_ptr<security::Security> security_;
     discovery::StrangerBudget strangers_;
+    std::unique_ptr<security::Security> security_;
     std::shared_ptr<rtps::ReceiveMemory> memory_;  // of all of readers_
     std::unordered_map<EntityId, IngestReader> readers_;
     std::unordered_map<Guid, Source> writers_;

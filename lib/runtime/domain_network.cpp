@@ -67,7 +67,7 @@ constexpr Duration local_sockets_period = std::chrono::milliseconds{100};
 // Running nodes first get time to answer the multicast announcement, which shows their range.
 constexpr Duration local_sockets_start = std::chrono::milliseconds{200};
 
-constexpr std::string_view addresses_gone = "the addresses that peers know it by are gone";
+constexpr std::string_view addresses_gone = "the addresses that its peers know no longer exist";
 constexpr std::string_view other_machine =
     "the store was written on another machine: it may be a copy";
 
@@ -127,7 +127,7 @@ void DomainRuntime::report_key_failure(const Status& status) {
     shared_.events.report(service::make_event(EventKind::KeyFileFailed,
                                               {{"domain", domain},
                                                {"reason", status.error().text()},
-                                               {"cure", "make room in store.runtime_directory"}}),
+                                               {"cure", "free space in store.runtime_directory"}}),
                           domain,
                           system_now());
 }

@@ -167,7 +167,7 @@ Result<T> DurabilityService::Impl::ask(std::function<void(runtime::Answer<T>)> w
     auto answered = pending->wait_for(patience);
     if (answered) return *std::move(answered);
     return fail(Errc::unavailable,
-                "the service has not answered within 10 s; what was asked goes on");
+                "the service has not answered within 10 s; the request is still in progress");
 }
 
 void DurabilityService::Impl::put_in_force(runtime::RuleBook rules) {

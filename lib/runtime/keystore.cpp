@@ -14,7 +14,7 @@
 namespace durability::runtime {
 namespace {
 
-constexpr std::size_t largest_enclave_file = 16U << 20U;
+using config::largest_enclave_file;
 
 bool has_directory_entry(const std::string& path) {
     std::error_code ignored;
@@ -34,17 +34,20 @@ class EnclaveFolder {
                                     "supported; give the daemon an enclave with key.pem",
                                     printable(path_, 4'096)));
         }
-        constexpr std::array names{std::pair{"cert.pem", &Files::certificate},
-                                   std::pair{"key.pem", &Files::key},
-                                   std::pair{"permissions.p7s", &Files::permissions},
-                                   std::pair{"governance.p7s", &Files::governance},
-                                   std::pair{"identity_ca.cert.pem", &Files::identity_ca},
-                                   std::pair{"permissions_ca.cert.pem", &Files::permissions_ca},
-                                   std::pair{"crl.pem", &Files::crl}};
+        // In the order of config::enclave_file_names.
+        constexpr std::array members{&Files::certificate,
+                                     &Files::key,
+                                     &Files::permissions,
+                                     &Files::governance,
+                                     &Files::identity_ca,
+                                     &Files::permissions_ca,
+                                     &Files::crl};
+        static_assert(members.size() == config::enclave_file_names.size());
         Files files;
         files.folder = path_;
-        for (const auto& [name, member] : names) {
-            const std::string file = path_ + "/" + name;
+        for (std::size_t i = 0; i < members.size(); ++i) {
+            const auto member = members.at(i);
+            const std::string file = path_ + "/" + config::enclave_file_names.at(i);
             // A broken link to the list is an error: revoked peers would be admitted.
             if (member == &Files::crl && !has_directory_entry(file)) continue;
             auto content = read(file);
@@ -74,7 +77,7 @@ class EnclaveFolder {
 
     [[nodiscard]] std::string cure(const std::string& file, Errc code) const {
         // Under the unit the file seems missing or closed, and no other advice would help.
-        const bool is_hidden = config::is_hidden_from_unit(file);
+        const bool is_hidden = config::is_in_home(file);
         std::string hidden(config::hidden_keystore_advice);
         if (is_hidden && !has_directory_entry(options_.keystore)) return hidden;
         std::string advice = "copy the file from the keystore again";

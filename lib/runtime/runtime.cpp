@@ -288,10 +288,11 @@ std::function<void(Result<Outcome>)> or_not_found(std::string_view what,
                                                   std::function<void(Result<Outcome>)> done) {
     return [what = std::string(what), topic, done = std::move(done)](Result<Outcome> outcome) {
         if (!outcome || outcome->groups > 0 || topic.empty()) return done(std::move(outcome));
-        done(fail(Errc::not_found,
-                  fmt::format("{} {}: no such topic is stored; 'durabilityctl topics' lists them",
-                              what,
-                              quote_if_needed(topic))));
+        done(fail(
+            Errc::not_found,
+            fmt::format("{} {}: no such topic is stored; 'sudo durabilityctl topics' lists them",
+                        what,
+                        quote_if_needed(topic))));
     };
 }
 
@@ -313,7 +314,7 @@ Error unknown_topic(const std::string& topic, const Explanation& explanation) {
             .detail;
     for (const TopicExplanation& one : explanation.topics) {
         for (const std::string& remark : one.remarks)
-            text += fmt::format("; in domain {} {}", one.domain, remark);
+            text += fmt::format("\nIn domain {}, {}", one.domain, remark);
     }
     return Error{Errc::not_found, 0, std::move(text)};
 }

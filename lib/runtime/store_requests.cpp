@@ -31,7 +31,7 @@ Status take_refusal(const Error& error, Outcome& sum) {
 }  // namespace
 
 tl::unexpected<Error> StoreRequests::no_answer() {
-    return fail(Errc::unavailable, "the store takes no questions at the moment");
+    return fail(Errc::unavailable, "the store is not ready for requests");
 }
 
 bool StoreRequests::ask(std::uint64_t ticket, store::Command command, Answered answered) {

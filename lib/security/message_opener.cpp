@@ -1,6 +1,7 @@
 #include "security/message_opener.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 namespace durability::security {
@@ -15,6 +16,33 @@ bool satisfies(const ProtectionLevel& level, const ProtectionLevel& due) {
 
 bool is_key_endpoint(EntityId id) {
     return id == wire::secure_entity::key_writer || id == wire::secure_entity::key_reader;
+}
+
+// Key-only DATA, as for a deleted endpoint, is no announcement.
+bool is_announcement(const wire::Frame& frame) {
+    return frame.id == wire::submessage_id::data_frag ||
+           (frame.id == wire::submessage_id::data &&
+            (frame.flags & wire::submessage_flag::data_payload) != 0);
+}
+
+// Cyclone DDS never signs its liveliness messages, TypeLookup, or plain SEDP. It announces an
+// endpoint on plain SEDP only if the topic has no discovery protection (rtps-interop.md, 13.2).
+bool cyclone_leaves_unsigned(const DomainGovernance& governance,
+                             const wire::Frame& frame,
+                             EntityId sender) {
+    if (sender == entity::publications_writer || sender == entity::subscriptions_writer) {
+        return !is_announcement(frame) ||
+               !std::ranges::all_of(governance.topics, &TopicGovernance::discovery_protection);
+    }
+    constexpr std::array always_unsigned{entity::publications_reader,
+                                         entity::subscriptions_reader,
+                                         entity::participant_message_writer,
+                                         entity::participant_message_reader,
+                                         entity::type_request_writer,
+                                         entity::type_request_reader,
+                                         entity::type_reply_writer,
+                                         entity::type_reply_reader};
+    return std::ranges::count(always_unsigned, sender) > 0;
 }
 
 }  // namespace
@@ -120,11 +148,12 @@ MessageOpener::Outcome MessageOpener::admit(wire::Frame frame,
     return pass(frame, sender, cursor);
 }
 
-// Cyclone DDS sends the plain built-in topics without message protection.
-bool MessageOpener::needs_message_protection(const Link& link, EntityId sender) const {
+bool MessageOpener::needs_message_protection(const Link& link,
+                                             const wire::Frame& frame,
+                                             EntityId sender) const {
     if (!governance_.message.is_protected() || is_key_endpoint(sender)) return false;
-    return !sender.is_builtin() || wire::secure_entity::needs_authentication(sender) ||
-           link.data().vendor != vendor::eclipse;
+    return link.data().vendor != vendor::eclipse ||
+           !cyclone_leaves_unsigned(governance_, frame, sender);
 }
 
 MessageOpener::Outcome MessageOpener::admit_from(Link& link,
@@ -143,7 +172,7 @@ MessageOpener::Outcome MessageOpener::admit_from(Link& link,
     const bool is_sealed = proof.level.is_protected();
     const bool is_signed = cursor.message.level.is_protected();
     const EntityId owner = is_key_endpoint(sender) ? wire::secure_entity::key_writer : sender;
-    if ((needs_message_protection(link, sender) && !is_signed) ||
+    if ((needs_message_protection(link, frame, sender) && !is_signed) ||
         proof.level.kind < due->submessage.kind || (is_sealed && proof.owner != owner)) {
         reject(peer, too_weak);
         return {};

@@ -72,7 +72,9 @@ class MessageOpener {
         const Link& link, const wire::FrameEndpoints& endpoints) const;
     // Of the submessage that was opened last, which may be dropped.
     void check_freshness(Link& link, const EndpointPair& pair);
-    [[nodiscard]] bool needs_message_protection(const Link& link, EntityId sender) const;
+    [[nodiscard]] bool needs_message_protection(const Link& link,
+                                                const wire::Frame& frame,
+                                                EntityId sender) const;
     // The frame with its payload in clear.
     [[nodiscard]] std::optional<wire::Frame> open_payload(const wire::Frame& frame,
                                                           Link& link,

@@ -47,7 +47,8 @@ bool has_same_rights(const Identity& one, const Identity& other) {
 
 PeerAdmission::PeerAdmission(const SecurityParts& parts)
     : parts_(parts),
-      authenticator_({parts.context, parts.spdp, parts.notices}, parts.limits.handshakes) {}
+      authenticator_({parts.context, parts.spdp, parts.strangers, parts.notices},
+                     {parts.limits.handshakes, parts.limits.handshake_size}) {}
 
 void PeerAdmission::on_announcement(const discovery::UnprovenAnnouncement& announcement,
                                     MonoTime now) {
@@ -152,7 +153,7 @@ void PeerAdmission::drop_expired() {
                {fmt::format("the certificate or grant of {} expired on {}",
                             identity.subject(),
                             utc_text(identity.not_after())),
-                "renew its enclave and restart it"});
+                std::string(cure_renew_enclave)});
     }
 }
 

@@ -21,6 +21,7 @@ struct SecurityParts {
     discovery::Spdp& spdp;
     discovery::Sedp& sedp;
     rtps::Outbox& outbox;
+    discovery::StrangerBudget& strangers;
     rtps::Outbox& key_outbox;  // of the key channels
     OwnKeys& own;
     LinkTable& links;

@@ -24,6 +24,7 @@ class Security {
         discovery::Spdp& spdp;
         discovery::Sedp& sedp;
         rtps::Outbox& outbox;
+        discovery::StrangerBudget& strangers;
     };
     Security(SecurityOptions options, const discovery::SedpOptions& sedp, const Machines& machines);
 
@@ -32,6 +33,7 @@ class Security {
     void set_time(Now now);
     // Why the participant must be silent: its own credentials are not valid at this time.
     [[nodiscard]] const std::optional<Refusal>& unavailable() const { return validity_.refusal(); }
+    [[nodiscard]] const OwnValidity& validity() const { return validity_; }
 
     [[nodiscard]] MessageOpener& opener() { return opener_; }
     [[nodiscard]] bool renews_lease(const OpenedSubmessage& opened) const;

@@ -14,7 +14,8 @@ namespace durability::security {
 struct SecurityLimits {
     std::size_t handshakes{64};
     std::size_t replay_window{1'024};
-    std::size_t lost_peers{1'000};  // whose keys are kept
+    std::size_t lost_peers{1'000};          // whose keys are kept
+    std::size_t handshake_size{1U << 20U};  // bytes
 };
 
 // What must survive a restart for peers to go on without a handshake.

@@ -97,6 +97,10 @@ void present_large_grant(Stage& stage, int /*index*/) {
         });
 }
 
+void present_large_handshake(Stage& stage, int /*index*/) {
+    be_refused(stage, "limits.handshake_size", {}, [](SecuredPeer&) {});
+}
+
 void send_old_heartbeat(Stage& stage, int /*index*/) {
     be_refused(
         stage, "limits.replay_window", {}, [](SecuredPeer& peer) { peer.delay_heartbeat(8); });
@@ -227,6 +231,16 @@ const std::array all{
              end_all,
              "disk",
              true},
+    Scenario{"the size of a handshake",
+             "limits.handshake_size",
+             "{ handshake_size: 1KiB }",
+             "DDS Security",
+             {"limits.remote_participants", "limits.handshakes"},
+             nobody,
+             present_large_handshake,
+             end_all,
+             "disk",
+             true},
     Scenario{"the age of a secured message",
              "limits.replay_window",
              "{ replay_window: 8 }",
@@ -240,7 +254,8 @@ const std::array all{
 };
 
 constexpr std::array not_filled{
-    Untried{"limits.buffers", "what has no room is asked for again: nothing is refused for good"},
+    Untried{"limits.buffers",
+            "samples that do not fit are requested again: nothing is refused for good"},
     Untried{"limits.uncommitted_bytes", "writers wait for the disk, and go on"},
     Untried{"limits.reserve_disk", "it would fill the disk of this machine"},
     Untried{"limits.retired_writers", "what is beyond it is kept: nothing is refused"},

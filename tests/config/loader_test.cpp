@@ -260,10 +260,10 @@ TEST_CASE("a second document is an error") {
 }
 
 TEST_CASE("a comma outside brackets is an error in its place") {
-    CHECK_THAT(complaint(","), StartsWith("d.yaml:1:1: error: cannot be read from here on"));
-    CHECK_THAT(complaint(", domains: [1]\n"), StartsWith("d.yaml:1:1: error: cannot be read"));
+    CHECK_THAT(complaint(","), StartsWith("d.yaml:1:1: error: invalid YAML syntax"));
+    CHECK_THAT(complaint(", domains: [1]\n"), StartsWith("d.yaml:1:1: error: invalid YAML syntax"));
     CHECK_THAT(complaint("{domains: [1]}, stay\n"),
-               StartsWith("d.yaml:1:15: error: cannot be read from here on"));
+               StartsWith("d.yaml:1:15: error: invalid YAML syntax"));
 }
 
 TEST_CASE("numbers are decimal and whole") {
@@ -333,14 +333,14 @@ TEST_CASE("deep nesting is a problem, not a crash") {
 
 TEST_CASE("syntax errors come with a hint where the cause is known") {
     CHECK_THAT(complaint("topics:\n  - topic: *.map\n"), Contains("needs quotes"));
-    CHECK_THAT(complaint("network:\n\tmulticast: true\n"), Contains("with blanks, not with tabs"));
+    CHECK_THAT(complaint("network:\n\tmulticast: true\n"), Contains("with spaces, not with tabs"));
     CHECK_THAT(complaint(std::string("log:\0 {}", 8)),
                StartsWith("d.yaml:1:5: error: the file is not text"));
 }
 
-TEST_CASE("a topic rule needs a topic, and names have no blanks") {
+TEST_CASE("a topic rule needs a topic, and has no spaces") {
     CHECK_THAT(complaint("topics:\n  - serve: never\n"), Contains("the rule has no topic"));
-    CHECK_THAT(complaint("topics:\n  - topic: two words\n"), Contains("names have no blanks"));
+    CHECK_THAT(complaint("topics:\n  - topic: two words\n"), Contains("has no spaces"));
     CHECK_THAT(complaint("topics:\n  - topic: \"a\\nb\"\n"), Contains("control character"));
     CHECK_THAT(complaint("topics: rt/map\n"), Contains("expected a list of rules"));
     CHECK_THAT(complaint("topics: [rt/map]\n"), Contains("expected a rule, found a single value"));

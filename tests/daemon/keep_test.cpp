@@ -66,6 +66,57 @@ TEST_CASE("keep names the rule that decides in place of its own, which it takes 
     }
 }
 
+TEST_CASE("keep suggests a similar topic for a name that does not exist") {
+    const Robot robot;
+    const Ran typo = robot.run({"keep", "/mpa"});
+    CHECK(typo.status == 0);
+    CHECK_THAT(typo.output,
+               Contains("did you mean /map?") && Contains("sudo durabilityctl forget /mpa"));
+    for (const std::string name : {"/map", "/dock_poses", "/camera/*"})
+        CHECK_THAT(robot.run({"keep", name}).output, !Contains("did you mean"));
+}
+
+TEST_CASE("every command names a pending restart, until the file is as before") {
+    const Robot robot;
+    const std::vector<std::vector<std::string>> commands{{"status"},
+                                                         {"status", "--json"},
+                                                         {"topics"},
+                                                         {"writers"},
+                                                         {"readers"},
+                                                         {"metrics"},
+                                                         {"explain", "/map"},
+                                                         {"explain", "/unknown"},
+                                                         {"show", "/map"},
+                                                         {"events"},
+                                                         {"limits"},
+                                                         {"echo", "/map"},
+                                                         {"dump", "/map"},
+                                                         {"instances", "/map"},
+                                                         {"export", robot.path("all.mcap")},
+                                                         {"import", robot.path("all.mcap")},
+                                                         {"keep", "/map"},
+                                                         {"forget", "/map"},
+                                                         {"adopt", "/map"},
+                                                         {"purge", "/map", "--dry-run"},
+                                                         {"compact"},
+                                                         {"verify"},
+                                                         {"reload"}};
+    const std::string before = content_of(robot.path("durabilityd.yaml"));
+    robot.write("durabilityd.yaml", before + "domains: [7]\n");
+    for (const auto& command : commands) {
+        CAPTURE(command);
+        CHECK_THAT(robot.run(command).output,
+                   Contains("needs a restart to apply a change of domains") &&
+                       Contains("sudo systemctl restart durabilityd"));
+    }
+    CHECK_THAT(robot.run({"status", "--json"}).output,
+               Contains(R"("restart_pending":["domains"])"));
+    // An option that a reload applies needs no restart.
+    robot.write("durabilityd.yaml", before + "log: { level: debug }\n");
+    for (const auto& command : commands)
+        CHECK_THAT(robot.run(command).output, !Contains("needs a restart"));
+}
+
 TEST_CASE("keep finds the rule that a topic has already") {
     const Robot robot;
     robot.write("conf.d/own.yaml", "topics:\n  - topic: /map\n    storage: disk\n");
@@ -94,7 +145,8 @@ TEST_CASE("keep changes where a topic is kept, and nothing else that its rules s
     }
     REQUIRE(robot.run({"keep", "/other"}).status == 0);
     CHECK(content_of(robot.path("conf.d/keep-other.yaml")) ==
-          "# Made by `durabilityctl keep /other`; `durabilityctl forget /other` takes it away.\n"
+          "# Made by `sudo durabilityctl keep /other`; `sudo durabilityctl forget /other` removes "
+          "it.\n"
           "topics:\n"
           "  - topic: \"/other\"\n"
           "    serve: transient_local\n"
@@ -140,7 +192,7 @@ TEST_CASE("keep says when a topic has no room where it is to be kept") {
     const Ran keep = robot.run({"keep", "--until-reboot", "/large"});
     CHECK(keep.status == 74);
     CHECK_THAT(keep.output,
-               Contains("/large") && Contains("stays on disk") && Contains("make room"));
+               Contains("/large") && Contains("stays on disk") && Contains("free space"));
     CHECK(robot.has_rule("large"));
 }
 
@@ -156,7 +208,7 @@ TEST_CASE("keep waits for a disk that takes several seconds for one sync") {
     CHECK_FALSE(keep.wait(std::chrono::seconds{1}));
     slow_disk.end();
     CHECK(exit_of(keep) == 0);
-    CHECK_THAT(keep.output(), Contains("/map survives its node, until the machine is started"));
+    CHECK_THAT(keep.output(), Contains("/map survives its node, until the next reboot"));
 }
 
 TEST_CASE("keep takes a pattern, and says what is kept by it") {
@@ -223,7 +275,7 @@ TEST_CASE("what was kept on disk stays there where its rule is missing, until so
     CHECK_THAT(forget.output,
                Contains("still kept on disk") && Contains("keep --until-reboot /map"));
     CHECK_THAT(robot.run({"keep", "--until-reboot", "/map"}).output,
-               Contains("until the machine is started again; 1 message"));
+               Contains("until the next reboot; 1 message"));
     CHECK_THAT(robot.run({"forget", "/map"}).output, Contains("/map survives only a crash"));
 }
 
@@ -234,7 +286,7 @@ TEST_CASE("forget changes nothing while another rule has a mistake") {
     robot.write("conf.d/own.yaml", "topics:\n  - topci: /scan\n");
     const Ran forget = robot.run({"forget", "/map"});
     CHECK(forget.status == 78);
-    CHECK_THAT(forget.output, Contains("own.yaml:2") && Contains("from before are in force"));
+    CHECK_THAT(forget.output, Contains("own.yaml:2") && Contains("previous rules stay in effect"));
     REQUIRE(robot.has_rule("map"));
     CHECK(content_of(robot.path("conf.d/keep-map.yaml")) == rule);
 }

@@ -129,7 +129,7 @@ TEST_CASE("compact gives back what samples that are not kept hold, and says how 
                         std::to_string(before.front().disk_bytes - topic.disk_bytes)));
     const auto again = run_tool({"compact", "rt/map", "--socket", socket});
     CHECK(again.status == 0);
-    CHECK_THAT(again.output, Contains("0 B given back"));
+    CHECK_THAT(again.output, Contains("0 B freed"));
     CHECK(run_tool({"compact", "rt/nap", "--socket", socket}).status == 69);
 }
 
@@ -197,8 +197,8 @@ TEST_CASE("explain tells what is kept of a topic, and under which rule") {
                Contains("/map in domain 0\n") && Contains("ok: PERSISTENT, type Map") &&
                    Contains("partition \"left\"") && Contains("4 samples kept (disk)") &&
                    Contains("rule " + file + ":3") && Contains("its description is known") &&
-                   Contains("the description of its type") && Contains("No writer is there.") &&
-                   Contains("No reader is there."));
+                   Contains("the description of its type") && Contains("No writer is running.") &&
+                   Contains("No reader is running."));
     const auto secret = run_tool({"explain", "rt/secret", "-d", "0", "--socket", socket});
     CHECK(secret.status == 0);
     CHECK_THAT(secret.output,
@@ -215,18 +215,18 @@ TEST_CASE("explain tells what is kept of a topic, and under which rule") {
     CHECK_THAT(ros.output, Contains("/map in domain 0\n"));
     const auto near = run_tool({"explain", "/mep", "--socket", socket});
     CHECK(near.status == 69);
-    CHECK_THAT(
-        near.output,
-        Contains("explain /mep: the topic has no writer and no reader") &&
-            Contains("no other process is heard at 127.0.0.1; others may use another interface") &&
-            Contains("did you mean /map?") && !Contains("is durabilityd running?"));
+    CHECK_THAT(near.output,
+               Contains("explain /mep: the topic has no writer and no reader") &&
+                   Contains("\nIn domain 0, no other process has been discovered at 127.0.0.1") &&
+                   Contains("did you mean /map?") && !Contains("is durabilityd running?"));
     CHECK_THAT(run_tool({"explain", "wide_of_the_mark", "--socket", socket}).output,
                Contains("nothing is kept") && !Contains("did you mean"));
-    CHECK_THAT(run_tool({"status", "--socket", socket}).output,
-               Contains("no other process is heard"));
+    CHECK_THAT(
+        run_tool({"status", "--socket", socket}).output,
+        Contains("Idle: the daemon sees no node in domain 0") && !Contains("Needs attention"));
     CHECK(run_tool({"explain", "rt/map", "-d", "9", "--socket", socket}).status == 69);
     CHECK_THAT(run_tool({"readers", "rt/map", "--socket", socket}).output,
-               Contains("'durabilityctl explain rt/map' says why"));
+               Contains("'sudo durabilityctl explain rt/map' says why"));
 }
 
 }  // namespace operator_test

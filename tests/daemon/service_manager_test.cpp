@@ -115,9 +115,9 @@ TEST_CASE("the unit's command lines start, reload and end the daemon") {
     CHECK(status == 0);
     CHECK_THAT(output,
                Contains("log.level: debug, was info\n") &&
-                   Contains("topics: 1 in force; 1 added, 0 removed, 0 changed\n") &&
+                   Contains("topics: 1 in effect; 1 added, 0 removed, 0 changed\n") &&
                    Contains("map (domain 0): served from now on\n") &&
-                   Contains("network_lease: 20s needs a restart; in force is 30s\n"));
+                   Contains("network_lease: 20s needs a restart; the daemon still uses 30s\n"));
     CHECK_FALSE(service.manager.wait("RELOADING=1", patience).empty());
     CHECK_FALSE(service.manager.wait("READY=1", patience).empty());
     CHECK_FALSE(service.manager.wait("STATUS=1 topic, 0 writers, ", patience).empty());
@@ -136,8 +136,8 @@ TEST_CASE("the unit's command lines start, reload and end the daemon") {
     std::tie(status, output) = service.reload();
     CHECK(status == 0);
     CHECK_THAT(output,
-               Contains("topics: 0 in force; 0 added, 1 removed, 0 changed\n") &&
-                   Contains("map (domain 0): not served any more; what is stored is kept\n") &&
+               Contains("topics: 0 in effect; 0 added, 1 removed, 0 changed\n") &&
+                   Contains("map (domain 0): no longer served; its stored samples are kept\n") &&
                    !Contains("log.level"));
 
     CHECK(exit_after_sigterm(*service.daemon) == 0);

@@ -47,7 +47,7 @@ TEST_CASE("events are followed over a restart of the daemon") {
     CHECK(exit_of(*daemon) == 1'000 + SIGKILL);
     REQUIRE(follow.wait_line("waiting for it to come back", patience, before));
     daemon = house.serving();
-    REQUIRE(follow.wait_line("the daemon was started again", patience, before));
+    REQUIRE(follow.wait_line("the daemon has restarted", patience, before));
     CHECK(follow.wait_line("event=Ready", patience, before));
     // Somebody who follows does not keep the daemon from its end.
     CHECK(exit_after_sigterm(*daemon) == 0);

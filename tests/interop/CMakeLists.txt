@@ -20,6 +20,9 @@ foreach(suite IN LISTS suites)
     add_subdirectory(${folder})
 endforeach()
 
+add_test(NAME interop_plain_dds_page COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/plain_dds_page.sh ${CMAKE_BINARY_DIR})
+set_tests_properties(interop_plain_dds_page PROPERTIES LABELS interop SKIP_RETURN_CODE 77)
+
 # Some cases of interop_test once more with the Cyclone DDS and Fast DDS of Debian 13. Without a daemon those two do not know
 # all types of each other.
 foreach(part pairs keys lifecycle ros)

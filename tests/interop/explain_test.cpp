@@ -61,7 +61,7 @@ void check_readers(World& world) {
                          "Cyclone DDS, TRANSIENT_LOCAL, reliable",
                          "Fast DDS, TRANSIENT_LOCAL, reliable",
                          "Group 1: complete",
-                         "10 owed, 10 sent, 10 acknowledged",
+                         "10 to replay, 10 sent, 10 acknowledged",
                          "durability: offered TRANSIENT, requested PERSISTENT",
                          "Group 1: unserved: requests VOLATILE",
                          "partition: offered \"left\", requested \"right\"",

@@ -1,6 +1,7 @@
 #include "harness.hpp"
 
 #include "support/places.hpp"
+#include "support/run_tool.hpp"
 
 #include <fmt/format.h>
 
@@ -278,9 +279,9 @@ bool lost_a_match(const Words& lines) {
 
 std::string run_tool(const World& world, Words words) {
     words.insert(words.end(), {"--socket", (world.directory() / "run" / "control.sock").string()});
-    Process process({program_under_test("durabilityctl"), std::move(words), {}});
+    Process process({program_under_test("durabilityctl"), words, {}});
     if (!process.wait(patience)) return "durabilityctl does not end";
-    return process.output();
+    return test::with_whole_lines(words, process.output());
 }
 
 std::string run_tool_until(const World& world, const Words& words, const Words& expected) {

@@ -224,7 +224,7 @@ void ask_a_full_store(Said& said) {
     World world("  - { topic: /map, storage: disk }\n", "limits: { reserve_disk: 1000TiB }\n");
     world.start_daemon();
     const auto map = writer(world, "rt/map", "transient_local");
-    explain(world, said, "/map", {"the disk refuses"});
+    explain(world, said, "/map", {"to the disk fails"});
     said.add("durabilityctl events", run_tool(world, {"events"}));
     world.stop_daemon();
 }

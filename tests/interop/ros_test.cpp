@@ -167,7 +167,7 @@ TEST_CASE("a topic that somebody asked to keep survives a reboot, and the others
         CHECK(flaws(*late_node(world, vendor, map, 1), 1) == "");
 
     CHECK(run_tool(world, {"keep", "/map", "--until-reboot"}) ==
-          "/map survives its node, until the machine is started again; 1 message kept now\n");
+          "/map survives its node, until the next reboot; 1 message kept now\n");
     CHECK(flaws(*late_node(world, Vendor::fastdds, map, 1), 1) == "");
     start_machine_again(world);
     CHECK(run_tool(world, {"topics", "--names"}) == "");

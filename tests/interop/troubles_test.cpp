@@ -101,7 +101,7 @@ TEST_CASE("trouble: two daemons, on one directory and in one domain", "[explain]
 
     worse.start_daemon();
     const auto map = writer(worse, with({"--topic", "rt/map"}, latched));
-    check(worse, {"explain", "/map"}, {"late readers are served by the daemon on host"});
+    check(worse, {"explain", "/map"}, {"Late readers are served by the daemon on host"});
     worse.stop_daemon();
     better.stop_daemon();
 }
@@ -116,9 +116,9 @@ TEST_CASE("trouble: a full disk", "[explain]") {
         check(world,
               {},
               {"Needs attention",
-               "/map: the disk refuses the samples",
+               "/map: writing to the disk fails",
                "limits.reserve_disk",
-               "To do: make room"});
+               "To do: free space"});
     }
     world.stop_daemon();
 }
@@ -139,8 +139,8 @@ TEST_CASE("trouble: a damaged store", "[explain]") {
     world.start_daemon();
     check(world,
           {},
-          {"/map: 1 file of it was damaged and set aside",
-           "To do: stop the daemon and run 'durabilityctl repair'"});
+          {"/map: 1 file of the topic was damaged and quarantined",
+           "To do: stop the daemon and run 'sudo durabilityctl repair'"});
     world.stop_daemon();
 }
 
@@ -175,7 +175,7 @@ TEST_CASE("trouble: another domain, another interface", "[explain][network]") {
     const auto far = writer(world, with({"--topic", "rt/map", "--address", "10.9.3.2"}, latched));
     check(world,
           {"explain", "/map"},
-          {"no other process is heard at 127.0.0.1", "name it in network.interfaces"});
+          {"no other process has been discovered at 127.0.0.1", "name it in network.interfaces"});
     world.stop_daemon();
 }
 

@@ -2,6 +2,7 @@
 // makes of it.
 #include "harness.hpp"
 
+#include "support/file_content.hpp"
 #include "support/places.hpp"
 #include "support/skip.hpp"
 
@@ -156,7 +157,7 @@ TEST_CASE("a page tells of a topic what it is, who published it and who got it l
     const std::string id = fmt::format("{}/rt/map", world.domain());
     CHECK_THAT(web.get_until("/api/overview", {"\"late_readers\":1"}),
                Contains("HTTP/1.1 200 OK\r\n") &&
-                   Contains("1 of 1 latched topic survives a reboot") &&
+                   Contains("1 latched topic: 1 survives a reboot") &&
                    Contains(fmt::format(
                        "{{\"path\":\"{}\",\"name\":\"/map\",\"survives\":\"reboot\"", id)));
     CHECK_THAT(web.get_until("/api/topic?" + id, {"got 1 of 1 message", "\"is_there\":false"}),
@@ -205,7 +206,7 @@ TEST_CASE("the server of the page refuses what it is not for, and ends when it i
 }
 
 // What a browser has after it loaded the page; or a picture of it, in a file.
-std::string browse(const World& world, const Web& web, const std::string& page, Words options) {
+std::string open_in_browser(const World& world, const std::string& address, Words options) {
     const std::string profile = (world.directory() / "profile").string();
     options.insert(options.end(),
                    {"--headless=new",
@@ -217,9 +218,38 @@ std::string browse(const World& world, const Web& web, const std::string& page, 
                     "--hide-scrollbars",
                     "--virtual-time-budget=4000",
                     "--user-data-dir=" + profile,
-                    web.address() + page});
+                    address});
     Process browser({"chromium", std::move(options), {"HOME=" + profile}});
     return browser.wait(patience) ? browser.output() : "chromium does not end";
+}
+
+std::string browse(const World& world, const Web& web, const std::string& page, Words options) {
+    return open_in_browser(world, web.address() + page, std::move(options));
+}
+
+// Lays out what the browser has drawn in a frame of 400 px, with a long name in place of /map.
+// Reports each element that sticks out, and each pair of cells that overlap.
+std::string layout_at_400_px(const World& world, std::string drawn) {
+    drawn = drawn.substr(drawn.find("<body>"));
+    drawn.resize(drawn.find("</body>"));
+    drawn.replace(drawn.find(">/map<"), 6, ">/warehouse_north/robot_17/slam_toolbox/map_updates<");
+    std::ofstream(world.directory() / "page.html")
+        << "<!doctype html><meta charset=utf-8><style>"
+        << test::content_of(test::source_path("tools/durabilityctl/web/page.css")) << "</style>"
+        << drawn << R"(<script>
+        const boxOf = one => { const r = new Range(); r.selectNodeContents(one); return r.getBoundingClientRect(); };
+        const faults = [...document.querySelectorAll('main *:not(thead *)')]
+            .filter(one => one.getBoundingClientRect().right > 400).map(one => one.tagName);
+        const cells = [...document.querySelectorAll('td')].map(boxOf);
+        cells.forEach((a, i) => cells.slice(0, i).forEach(b => {
+            if (a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom) faults.push('overlap');
+        }));
+        parent.postMessage(`${innerWidth} px: ${faults.join(' ') || 'fits'}`, '*');</script>)";
+    std::ofstream(world.directory() / "frame.html")
+        << "<script>onmessage = event => { document.title = event.data; };</script>"
+           "<iframe src=page.html width=400 height=2000></iframe>";
+    return open_in_browser(
+        world, "file://" + (world.directory() / "frame.html").string(), {"--dump-dom"});
 }
 
 TEST_CASE("a browser shows the topics, and one of them with its map", "[web]") {
@@ -238,14 +268,16 @@ TEST_CASE("a browser shows the topics, and one of them with its map", "[web]") {
     const std::string topics = browse(world, web, "", {"--dump-dom"});
     CHECK_THAT(
         topics,
-        Contains(
-            "<h1 aria-live=\"polite\" tabindex=\"-1\">1 of 1 latched topic survives a reboot") &&
+        Contains("<h1 aria-live=\"polite\" tabindex=\"-1\">1 latched topic: 1 survives a reboot") &&
             Contains("<a href=\"#/topic/" + id + "\">/map</a>"));
     const std::string topic = browse(world, web, "#/topic/" + id, {"--dump-dom"});
     CHECK_THAT(topic,
                Contains("<title>/map · What is kept</title>") &&
                    Contains("<canvas width=\"40\" height=\"40\"") &&
                    Contains("<strong>/map_server</strong>") && Contains("got 1 of 1 message"));
+
+    for (const std::string& drawn : {topics, topic})
+        CHECK_THAT(layout_at_400_px(world, drawn), Contains("<title>400 px: fits</title>"));
 
     // A run with DURABILITYD_PICTURES=FOLDER leaves them there, to be looked at.
     const char* const folder =

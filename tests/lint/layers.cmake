@@ -1,6 +1,6 @@
 # The diagram of lib/ARCHITECTURE.md, checked: which layer may include which, and what only some may use.
 #   cmake -DSOURCE_DIR=... -P layers.cmake
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.22)
 
 # Own layers a layer may include, itself and durability/ aside.
 set(may_base)

@@ -87,7 +87,7 @@ TEST_CASE("whoever forges addresses fills neither the memory nor the log") {
     CHECK(bench.gate.remarks(bench.now.mono).empty());
     CHECK_FALSE(bench.admits(foe - 1));
     REQUIRE(bench.gate.remarks(bench.now.mono).size() == 1);
-    CHECK_THAT(bench.gate.remarks(bench.now.mono)[0], Contains("at 10.0.0.65 are not heard"));
+    CHECK_THAT(bench.gate.remarks(bench.now.mono)[0], Contains("at 10.0.0.65 are ignored"));
 }
 
 }  // namespace access_gate_test

@@ -66,7 +66,7 @@ TEST_CASE("who may not take part is neither heard nor spoken to, and told of onc
             Contains("durabilityctl reload"));
     const auto remarks = world.daemon().explain("unheard").remarks;
     REQUIRE(remarks.size() == 1);
-    CHECK_THAT(remarks[0], Contains(address_of(foe) + " are not heard"));
+    CHECK_THAT(remarks[0], Contains(address_of(foe) + " are ignored"));
     CHECK(world.daemon().status().hidden.empty());
     world.run(1h);
     CHECK(world.daemon().events_of(EventKind::PeerRefused) == 2);

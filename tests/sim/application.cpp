@@ -133,7 +133,7 @@ Application::Application(GuidPrefix prefix,
         security_ = std::make_unique<security::Security>(
             security::SecurityOptions{credentials_, {secret_for(*credentials_, prefix_)}},
             discovery::SedpOptions{},
-            security::Security::Machines{spdp_, sedp_, out_});
+            security::Security::Machines{spdp_, sedp_, out_, strangers_});
         security_->set_time(now);
     }
     spdp_.start(now.mono, announcements());
@@ -353,6 +353,8 @@ void Application::receive_secured(const wire::Header& header,
                                   ByteView datagram,
                                   const Locator& from,
                                   Now now) {
+    // A stock participant answers whoever announces itself, without a budget.
+    strangers_.received(from.ipv4(), 1U << 20U, now.mono);
     std::ignore = security_->opener().open(header, datagram);
     for (const security::OpenedSubmessage& opened : security_->opener().opened()) {
         if (security_->renews_lease(opened)) renew(opened.state, now);

@@ -11,6 +11,7 @@
 #include "base/time.hpp"
 #include "discovery/sedp.hpp"
 #include "discovery/spdp.hpp"
+#include "discovery/stranger_budget.hpp"
 #include "discovery/type_lookup.hpp"
 #include "rtps/outbox.hpp"
 #include "rtps/stateful_reader.hpp"
@@ -191,6 +192,7 @@ class Application {
     rtps::Outbox clear_out_;  // with DDS Security: for SPDP
     discovery::Spdp spdp_;
     discovery::Sedp sedp_;
+    discovery::StrangerBudget strangers_;
     std::unique_ptr<security::Security> security_;
     std::deque<rtps::Transmit> last_words_;
     std::optional<discovery::TypeLookup> types_;

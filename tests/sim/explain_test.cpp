@@ -87,8 +87,8 @@ TEST_CASE("what a living writer sends by itself is told as not owed") {
     const TopicExplanation topic = world.daemon().explain("chatter");
     const ReaderStatus& status = status_of(topic, late);
     CHECK(status.state == "unconfirmed");
-    CHECK(status.owed + unowed(status, "living writer") == 5);
-    CHECK(unowed(status, "living writer") > 0);
+    CHECK(status.owed + unowed(status, "live writer") == 5);
+    CHECK(unowed(status, "live writer") > 0);
 }
 
 TEST_CASE("a reader that waits says for what") {
@@ -110,7 +110,7 @@ TEST_CASE("a reader that waits says for what") {
         }
         return false;
     };
-    CHECK(world.run_until([&] { return says("a living writer has yet to announce"); }, 5s));
+    CHECK(world.run_until([&] { return says("a live writer has not yet announced"); }, 5s));
     // It counts as dead in the end, and the daemon speaks for it.
     world.loses = nullptr;
     CHECK(world.run_until([&] { return late.count() >= 5; }, 10s));
@@ -163,12 +163,13 @@ TEST_CASE("a writer that is not served is told with the rule, its reader with wh
     CHECK_THAT(latched.cure, Contains("serve: transient_local"));
     CHECK_THAT(writer_of("live").reason, Contains("offers VOLATILE"));
 
-    CHECK_THAT(reader_of(world.daemon().explain("latched"), matching).reason,
-               Contains("no writer of the topic is served") && Contains("from now on"));
+    CHECK_THAT(
+        reader_of(world.daemon().explain("latched"), matching).reason,
+        Contains("no writer of the topic is served") && Contains("new samples, but no history"));
     CHECK_THAT(reader_of(world.daemon().explain("live"), stronger).reason,
                Contains("durability: offered VOLATILE, requested TRANSIENT_LOCAL"));
     CHECK_THAT(reader_of(world.daemon().explain("lonely"), lonely).reason,
-               Contains("nobody writes it"));
+               Contains("no stored samples and no writer"));
     CHECK(world.daemon().explain("latch").is_unknown());
     CHECK(service::topics_like(world.daemon().service().view(), "latch").front() == "latched");
 }
@@ -193,7 +194,7 @@ TEST_CASE("a process that announces no UDP address is mentioned where its writer
     world.create_writer(talker, transient);
     world.start_daemon();
     const auto remark = [&] { return world.daemon().explain("chatter").remarks.at(0); };
-    CHECK_THAT(remark(), Contains("no other process is heard"));
+    CHECK_THAT(remark(), Contains("no other process has been discovered"));
     CHECK(world.run_until([&] { return remark().find("Fast DDS") != std::string::npos; }, 30s));
     CHECK_THAT(remark(), Contains("announces no UDP address"));
     const TopicExplanation topic = world.daemon().explain("chatter");

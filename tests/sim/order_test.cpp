@@ -92,7 +92,7 @@ TEST_CASE("nothing older follows what a living writer writes while a history arr
             CHECK(of(reader, older) < history);
             const auto not_owed = world.daemon().status().readers.at(0).not_owed;
             REQUIRE(not_owed.size() == 1);
-            CHECK(not_owed.front().why == "superseded by a living writer");
+            CHECK(not_owed.front().why == "superseded by a live writer");
             CHECK(not_owed.front().samples == history - of(reader, older));
         }
     }

@@ -223,7 +223,7 @@ TEST_CASE_METHOD(CoveredRobot,
         return;
     }
     REQUIRE(reader.count() >= 3);
-    CHECK_THAT(last(), Contains("recording 1 topic") && Contains("standing in for no node"));
+    CHECK_THAT(last(), Contains("recording 1 topic") && Contains("serving no crashed node's data"));
     slam.crash();
     world.run(25s);
     CHECK_THAT(last(), Contains("serving /map of /slam, crashed 2"));
@@ -232,7 +232,7 @@ TEST_CASE_METHOD(CoveredRobot,
     CHECK(publishers_for(monitor, "/diagnostics") == 1);
     latch("slam", "/map", {2});
     world.run(2s);
-    CHECK_THAT(last(), Contains("standing in for no node"));
+    CHECK_THAT(last(), Contains("serving no crashed node's data"));
 }
 
 }  // namespace quiet_cover_test

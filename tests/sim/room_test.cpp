@@ -54,7 +54,7 @@ TEST_CASE(
         CHECK(world.daemon().events_of(EventKind::SampleRejected) == 0);
         const TopicExplanation topic = world.daemon().explain("log");
         REQUIRE(topic.writers.size() == 1);
-        CHECK_THAT(topic.writers[0].reason, Contains("limits.total_samples leaves no room"));
+        CHECK_THAT(topic.writers[0].reason, Contains("limits.total_samples is reached"));
         CHECK(topic.groups.at(0).topic.state == TopicState::full);
         CHECK_THAT(topic.groups[0].topic.reason, Contains("limits.total_samples is reached"));
 

@@ -5,6 +5,7 @@
 #include "sim/world.hpp"
 
 #include "discovery/departure.hpp"
+#include "discovery/endpoint_data.hpp"
 #include "wire/frame.hpp"
 #include "wire/message_builder.hpp"
 #include "wire/security_message.hpp"
@@ -321,6 +322,67 @@ TEST_CASE("clear messages in the name of an authenticated peer change nothing") 
     CHECK(world.run_until_kept(writer));
 }
 
+TEST_CASE("in the name of Cyclone DDS, only what it leaves unsigned is accepted unsigned") {
+    const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
+    const bool has_plain_discovery = GENERATE(true, false);
+    const bool is_writer = GENERATE(true, false);
+    CAPTURE(vendor.value, has_plain_discovery, is_writer);
+    SecuredWorld world({.topics = {{.discovery_protection = !has_plain_discovery}}});
+    world.start_daemon();
+    Application& talker = world.start(world.enclaves.above, vendor);
+    world.run(2s);
+    discovery::EndpointData endpoint;
+    endpoint.guid = {talker.prefix(), EntityId{is_writer ? 0x7703U : 0x7704U}};
+    endpoint.participant = {talker.prefix(), entity::participant};
+    endpoint.topic = "forged";
+    endpoint.type = "Type";
+    endpoint.qos.durability = DurabilityKind::transient;
+    const Buffer payload = discovery::encode_endpoint(endpoint);
+    const EntityId announcer =
+        is_writer ? entity::publications_writer : entity::subscriptions_writer;
+    world.inject({clear_data(talker.prefix(),
+                             vendor,
+                             {entity::unknown, announcer, {1}, {}, payload, PayloadKind::data})});
+    world.run(1s);
+    const bool is_exempt = vendor == vendor::eclipse && has_plain_discovery;
+    CHECK(world.daemon().explain("forged").is_unknown() == !is_exempt);
+    CHECK(world.lines_of(EventKind::MessageRejected).empty() == is_exempt);
+    CHECK(world.lines_of(EventKind::AccessDenied).empty());
+}
+
+TEST_CASE("a secured participant that cannot receive is sent at most ten times what it sent") {
+    const std::size_t granted_topics = GENERATE(1U, 100U, 2'000U);
+    const Duration period = GENERATE(100ms, 3'000ms);
+    const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
+    CAPTURE(granted_topics, period.count(), vendor.value);
+    SecuredWorld world;
+    world.daemon_credentials = enroll(world.enclaves.keystore,
+                                      "/durabilityd",
+                                      {.publish = std::vector<std::string>(granted_topics, "*")});
+    world.start_daemon();
+    world.run(1s);
+    const Locator address = Locator::udp_v4(0x0a0000f0U, 7410);
+    discovery::ParticipantData deaf = made_up_participant(1, address);
+    deaf.guid.prefix.octets[0] = 0xff;  // so that the daemon begins the handshake
+    deaf.vendor = vendor;
+    deaf.is_secured = true;
+    std::size_t handshakes = 0;
+    world.watches = [&](const Buffer& datagram, std::size_t) {
+        handshakes += has_handshake(datagram) ? 1U : 0U;
+    };
+    std::size_t received = 0;
+    for (int round = 0; round < 150; ++round) {
+        const Buffer datagram = announcement(deaf);
+        received += datagram.size();
+        world.forge(datagram);
+        world.run(period);
+        REQUIRE(world.sent_to(address).octets <= 10 * received);
+    }
+    // The budget accumulates, so a handshake of any size is sent in the end.
+    CHECK(handshakes > 0);
+    CHECK_FALSE(world.lines_of(EventKind::AuthenticationFailed).empty());
+}
+
 TEST_CASE("replayed messages keep no dead peer alive, and bring none back") {
     SecuredWorld world;
     world.config.limits.replay_window = 4;
@@ -537,8 +599,6 @@ TEST_CASE("handshakes beyond the limit wait, and those in progress go on") {
     CHECK(writer.kept().empty());
     CHECK(world.refused_by("limits.handshakes") == 1);
     CHECK(world.run_until_kept(writer, 4s));
-    // Each forged announcement bought two Requests of each participant, besides short answers.
-    CHECK(world.sent_to(Locator::udp_v4(0x0a0000f1U, 7410)).octets < 20'000);
 }
 
 // Fast DDS 2.9 can lose the match of its handshake reader when it discovers two participants at

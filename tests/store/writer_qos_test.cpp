@@ -1,4 +1,4 @@
-// Rules H4 and H5 of durabilityd-guarantees(7) in the store, and samples that come by a detour.
+// Rules H4 and H5 of lib/semantics.md in the store, and samples that come by a detour.
 #include "store_world.hpp"
 
 #include "store/log/dedup.hpp"

@@ -219,10 +219,11 @@ void Keystore::set_permissions(const std::string& enclave, const std::string& xm
     folder_.write(path(enclave, "permissions.p7s"), sign(xml));
 }
 
-void Keystore::revoke(const std::string& enclave, const std::string& informed) {
+void Keystore::revoke(const std::string& enclave,
+                      const std::string& informed,
+                      const Period& period) {
     revoked_.push_back(serials_.at(enclave));
     const Signer authority = authority_in(folder_);
-    const Period period;
     const x509::Handle<X509_CRL, X509_CRL_free> list(X509_CRL_new());
     X509_CRL_set_version(list.get(), X509_CRL_VERSION_2);
     X509_CRL_set_issuer_name(list.get(), X509_get_subject_name(authority.certificate.get()));

@@ -81,7 +81,10 @@ class Keystore {
     void set_governance(const std::string& xml) const;
     void set_permissions(const std::string& enclave, const std::string& xml) const;
     // Adds the enclave's certificate to the revocation list, and gives that to `informed` only.
-    void revoke(const std::string& enclave, const std::string& informed = "/durabilityd");
+    // `period` gives the list's lastUpdate and nextUpdate.
+    void revoke(const std::string& enclave,
+                const std::string& informed = "/durabilityd",
+                const Period& period = {});
     // S/MIME, signed by the authority. `flags` are those of PKCS7_sign(); -1: as SROS 2 signs.
     [[nodiscard]] std::string sign(const std::string& text, int flags = -1) const;
 

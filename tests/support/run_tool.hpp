@@ -5,6 +5,7 @@
 #include "support/process.hpp"
 #include "support/wait_until.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <string>
 #include <utility>
@@ -25,8 +26,20 @@ inline Ran run_program(const std::string& name,
     return {ended ? ended->status : -1, process.output()};
 }
 
+// `explain` wraps its lines. This joins them again, so that a test need not know where they break.
+inline std::string with_whole_lines(const std::vector<std::string>& arguments, std::string output) {
+    if (std::ranges::count(arguments, "explain") == 0) return output;
+    const std::string continuation = "\n      ";
+    for (auto at = output.find(continuation); at != std::string::npos;
+         at = output.find(continuation, at))
+        output.replace(at, continuation.size(), " ");
+    return output;
+}
+
 inline Ran run_tool(std::vector<std::string> arguments) {
-    return run_program("durabilityctl", std::move(arguments), patience);
+    const std::vector<std::string> asked = arguments;
+    const Ran ran = run_program("durabilityctl", std::move(arguments), patience);
+    return {ran.status, with_whole_lines(asked, ran.output)};
 }
 
 }  // namespace durability::test

@@ -2,6 +2,7 @@
 durabilityd_add_test(tools_test LABELS tools
     SOURCES arguments_test.cpp output_test.cpp value_text_test.cpp store_at_rest_test.cpp operator_test.cpp
         progress_test.cpp golden_test.cpp refusals_test.cpp view_test.cpp live_view_test.cpp sample_daemon.cpp wear_test.cpp
+        screen_width_test.cpp
         ../support/prepared_store.cpp ../support/fake_daemon.cpp ../support/pseudo_terminal.cpp
     LIBS durability_test_processes durability_ctl util)
 add_dependencies(tools_test durabilityd durabilityctl)

@@ -89,7 +89,7 @@ TEST_CASE("top shows rates, sorts, follows the size of the screen and leaves it 
     const auto lines = top.screen().lines();
     CHECK_THAT(lines[0], Contains("durabilityd 1.2.3, pid 4711, up ") && Contains("by rate"));
     CHECK_THAT(lines[1], Contains("3 topics, 15 samples, 192.0 KiB in files; stored 10.0/s"));
-    CHECK_THAT(lines[1], Contains("1 in trouble"));
+    CHECK_THAT(lines[1], Contains("1 with problems"));
     CHECK(lines[3] ==
           "DOMAIN  TOPIC         STORED/S  REPLAYED/S     FILES  WRITERS  READERS"
           "  SAMPLES   PAYLOAD  STATE");
@@ -163,7 +163,7 @@ TEST_CASE("top without a daemon says so where it stays") {
         program_path("durabilityctl"), {"top", "--socket", "/nonexistent"}, {}, 200, 10);
     CHECK(top.wait(patience) == 69);
     CHECK_FALSE(top.screen().alternate());
-    CHECK_THAT(top.screen().text(), Contains("is durabilityd running?"));
+    CHECK_THAT(top.screen().text(), Contains("no daemon listens there"));
 }
 
 TEST_CASE("status is drawn again every second") {
@@ -174,7 +174,7 @@ TEST_CASE("status is drawn again every second") {
                            {},
                            120,
                            40);
-    CHECK(status.wait_for("10.0 stored and 0.0 replayed a second\n", patience));
+    CHECK(status.wait_for("10.0 stored and 0.0 replayed per second\n", patience));
     CHECK_THAT(status.screen().text(),
                Contains("latest events:") &&
                    Contains("2023-11-14 22:13:22.000 +0000  event=ServedFromDiscovery") &&
@@ -205,7 +205,7 @@ TEST_CASE("events that follow come once, over a restart of the daemon, until som
     eventful.newest = 3;
     const std::size_t before = follow.line_count();
     daemon = std::make_unique<FakeDaemon>(answer, socket);
-    REQUIRE(follow.wait_line("the daemon was started again", patience, before));
+    REQUIRE(follow.wait_line("the daemon has restarted", patience, before));
     REQUIRE(follow.wait_line("count=3", patience, before));
     const auto lines = follow.lines();
     const auto times = [&](const std::string& text) {

@@ -26,6 +26,7 @@ ServiceStatus troubled_status() {
     status.version = "1.2.3";
     status.log_lines_dropped = 12;
     DomainStatus& domain = status.domains.emplace_back();
+    domain.participants = 5;
     domain.datagrams_dropped = 34;
     domain.discovery_servers = {{"robot:11811", true, 5}, {"192.0.2.8", false, 0}};
     TopicStatus& topic = domain.topics.emplace_back();

@@ -90,7 +90,7 @@ TEST_CASE("compact gives back dead bytes of a store at rest, with progress only 
     const auto before = bytes_of_logs(folder.state());
     const auto one = run_tool({"compact", "-d", "7", "--state-dir", folder.state()});
     CHECK(one.status == 0);
-    CHECK_THAT(one.output, Contains("KiB given back") && !Contains("compact:"));
+    CHECK_THAT(one.output, Contains("KiB freed") && !Contains("compact:"));
     CHECK(bytes_of_logs(folder.state()) + 390'000 <= before);
     const auto other = run_tool({"compact", "rt/map", "--progress", "--state-dir", folder.state()});
     CHECK(other.status == 0);
@@ -196,7 +196,7 @@ TEST_CASE("dump selects samples by writer, instance and request") {
                                   "--related",
                                   to_string(prepared_writer(8))});
     CHECK(nothing.status == 0);
-    CHECK_THAT(nothing.output, Contains("none of 12 samples is selected"));
+    CHECK_THAT(nothing.output, Contains("none of 12 samples matches the options"));
 }
 
 }  // namespace operator_test

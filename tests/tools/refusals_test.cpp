@@ -71,10 +71,10 @@ class Store {
     ScratchFolder folder_;
 };
 
-std::vector<const Command*> commands_with(Takes option) {
+std::vector<const Command*> commands_with(std::string_view option) {
     std::vector<const Command*> result;
     for (const Command& command : commands()) {
-        if (takes(command.options, option)) result.push_back(&command);
+        if (command.takes(option)) result.push_back(&command);
     }
     return result;
 }
@@ -99,7 +99,7 @@ TEST_CASE("every command names what is wrong with its arguments") {
             CHECK(less.status == 64);
             CHECK_THAT(less.output, Contains(name + " needs " + std::string(command.words)));
         }
-        const bool has_payload = takes(command.options, Takes::payload);
+        const bool has_payload = command.takes("payload");
         const Ran foreign =
             run_tool(typed(command,
                            has_payload ? std::vector<std::string>{"--goodbye"}
@@ -135,7 +135,7 @@ TEST_CASE("values of options are refused by name") {
 }
 
 TEST_CASE("every command says what can be done where no daemon answers") {
-    for (const Command* command : commands_with(Takes::socket)) {
+    for (const Command* command : commands_with("socket")) {
         CAPTURE(command->name);
         // These look at files, and need no daemon; top wants a terminal first, and web waits.
         if (command->name == "verify" || command->name == "repair" || command->name == "dump" ||
@@ -148,7 +148,7 @@ TEST_CASE("every command says what can be done where no daemon answers") {
         CHECK_THAT(ran.output,
                    Contains("/nonexistent/control.sock") &&
                        Contains("is durabilityd running? Name its socket with --socket"));
-        if (takes(command->options, Takes::state_dir))
+        if (command->takes("state-dir"))
             CHECK_THAT(ran.output, Contains("or name its store with --state-dir"));
     }
 }
@@ -157,7 +157,7 @@ TEST_CASE("every command that looks at a store names a directory that is missing
     const Store store;
     const std::string empty = (store.path() / "empty").string();
     REQUIRE(::mkdir(empty.c_str(), 0755) == 0);
-    for (const Command* command : commands_with(Takes::state_dir)) {
+    for (const Command* command : commands_with("state-dir")) {
         CAPTURE(command->name);
         if (command->name == "import") continue;  // creates the store
         for (const std::string& directory : {std::string("/nonexistent/state"), empty}) {
@@ -173,12 +173,12 @@ TEST_CASE("what writes is refused on a store in use; what reads is not") {
     store::PosixFileSystem files;
     const auto lease = files.lock(store.state() + "/7/lease");
     REQUIRE(lease.has_value());
-    for (const Command* command : commands_with(Takes::state_dir)) {
+    for (const Command* command : commands_with("state-dir")) {
         CAPTURE(command->name);
         const Ran ran = run_tool(typed(*command, {"--state-dir", store.state()}));
         CHECK(ran.status == (changes_store(*command) ? 75 : 0));
         if (!changes_store(*command)) {
-            CHECK_THAT(ran.output, Contains("the last moments may be missing"));
+            CHECK_THAT(ran.output, Contains("the newest samples may be missing"));
             continue;
         }
         CHECK_THAT(ran.output,
@@ -195,7 +195,7 @@ TEST_CASE("a damaged store is told of by all, and ends the checking ones with 65
         file.put('\xff');
         file.put('\xff');
     }
-    for (const Command* command : commands_with(Takes::state_dir)) {
+    for (const Command* command : commands_with("state-dir")) {
         // What changes it has tests of its own.
         if (changes_store(*command)) continue;
         CAPTURE(command->name);
@@ -210,7 +210,7 @@ TEST_CASE("a damaged store is told of by all, and ends the checking ones with 65
 TEST_CASE("a store that may not be read ends with 77 and is named") {
     const Store store;
     REQUIRE(::chmod((store.state() + "/7").c_str(), 0) == 0);
-    for (const Command* command : commands_with(Takes::state_dir)) {
+    for (const Command* command : commands_with("state-dir")) {
         CAPTURE(command->name);
         auto words = typed(*command, {"--state-dir", store.state()});
         // Root may read everywhere, so it gives up the capabilities that let it; as the owner it

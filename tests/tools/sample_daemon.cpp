@@ -131,7 +131,7 @@ Shown sample_shown() {
                     {"storage",
                      "disk",
                      ValueOrigin::stored,
-                     "it stays there until the place that its rule names takes it"}};
+                     "it stays there until it can move to the storage that its rule names"}};
     ContractOrigins origins;
     origins.fill({ValueOrigin::daemon_default, {}});
     origins[0] = origins[1] = {ValueOrigin::rule, rule};
@@ -256,6 +256,8 @@ std::string sample_answer(const control::Request& request) {
             return reply(encode_data(sample_verdict()));
         case Command::rules:
             return reply(encode_data(std::vector<RuleForTopic>{}));
+        case Command::pending:
+            return reply(control::encode_pending({}));
         case Command::stop:
         case Command::compact:
         case Command::adopt:

@@ -42,11 +42,13 @@ std::string split_by_shell(const std::string& text,
                            std::string_view after) {
     CAPTURE(text);
     REQUIRE(text.find(before) != std::string::npos);
-    const std::size_t begin = text.find(before) + before.size();
+    const std::size_t begin = text.find_first_not_of(" \n", text.find(before) + before.size());
     std::string command = text.substr(begin, text.find(after, begin) - begin);
     if (command.starts_with('\'')) command = command.substr(1, command.size() - 2);
     Process shell(
-        {"bash", {"-c", "durabilityctl() { printf '<%s>' \"$@\"; echo; }; " + command}, {}});
+        {"bash",
+         {"-c", "sudo() { \"$@\"; }; durabilityctl() { printf '<%s>' \"$@\"; echo; }; " + command},
+         {}});
     REQUIRE(shell.wait(patience));
     return shell.output();
 }
@@ -71,12 +73,12 @@ TEST_CASE("a shell reads the topic of a suggested command as one word") {
     const std::string operand = (name == "-x" ? "<--><" : "<") + name + ">\n";
     ServiceStatus status = status_with(name.starts_with('/') ? "rt" + name : name);
     if (name.starts_with('/'))
-        CHECK(split_by_shell(printed(status, {}), "over a reboot: ", "\n") == "<keep>" + operand);
+        CHECK(split_by_shell(printed(status, {}), "across reboots:", "\n") == "<keep>" + operand);
     status.domains[0].topics[0].withheld = true;
     CHECK(split_by_shell(printed(status, {}), "anyway: ", "\n") == "<keep>" + operand);
     CHECK(split_by_shell(printed(status, {"explain", "--", name}), "To do: run ", " to serve") ==
           "<keep>" + operand);
-    CHECK(split_by_shell(printed(status, {"readers", "--", name}), "served; ", " says why") ==
+    CHECK(split_by_shell(printed(status, {"readers", "--", name}), "served topic; ", " says why") ==
           "<explain>" + operand);
 }
 
@@ -92,8 +94,8 @@ TEST_CASE("a shell reads the commands that errors suggest") {
         CHECK(split_by_shell(error_of({verb, "/b"}), "; ", " lists") ==
               "<topics><--state-dir><" + state + ">\n");
     }
-    for (const char* verb : {"echo", "writers"})
-        CHECK(split_by_shell(error_of({verb, "/$b"}), "; ", " says") == "<explain></$b>\n");
+    CHECK(split_by_shell(error_of({"echo", "/$b"}), "running, ", " says") == "<explain></$b>\n");
+    CHECK(split_by_shell(error_of({"writers", "/$b"}), "; ", " says") == "<explain></$b>\n");
     const std::string stranger = to_string(prepared_writer(7));
     CHECK(split_by_shell(error_of({"purge", "rt/$a", "--writer", stranger}), "; ", " lists") ==
           "<writers><rt/$a>\n");

@@ -194,7 +194,7 @@ TEST_CASE("verify does not take a torn tail for damage") {
     const auto verify = run_tool({"verify", "--state-dir", store.state()});
     INFO(verify.output);
     CHECK(verify.status == 0);
-    CHECK_THAT(verify.output, Contains("the last 5 bytes are not whole"));
+    CHECK_THAT(verify.output, Contains("the last 5 bytes are incomplete"));
 }
 
 TEST_CASE("verify shows what the daemon set aside and what is not ours") {
@@ -205,7 +205,7 @@ TEST_CASE("verify shows what the daemon set aside and what is not ours") {
     const auto verify = run_tool({"verify", "--state-dir", store.state()});
     CHECK(verify.status == 65);
     CHECK_THAT(verify.output,
-               Contains("set aside by the daemon") && Contains("not a file of the store"));
+               Contains("quarantined and not served") && Contains("not a file of the store"));
 }
 
 TEST_CASE("a directory without a store is named") {
@@ -251,7 +251,7 @@ TEST_CASE("repair brings back what is whole of a damaged file, says so, and leav
                Contains("\"number\":2") && Contains("\"number\":3") && Contains("\"number\":5"));
     const auto verify = run_tool({"verify", "--progress", "--state-dir", store.state()});
     CHECK(verify.status == 0);
-    CHECK_THAT(verify.output, Contains("dealt with") && Contains("verify: "));
+    CHECK_THAT(verify.output, Contains("already repaired") && Contains("verify: "));
     const auto again = run_tool({"repair", "--state-dir", store.state()});
     CHECK(again.status == 0);
     CHECK(again.output == "Nothing is damaged.\n");
@@ -293,7 +293,7 @@ TEST_CASE("repair refuses a store in use and says what to do; a dry run does not
     CHECK(refused.status == 75);
     CHECK_THAT(refused.output,
                Contains(store.state() + "/7") && Contains(std::to_string(::getpid())) &&
-                   Contains("stop the daemon first"));
+                   Contains("stop the daemon before a repair"));
     CHECK(run_tool({"repair", "--dry-run", "--state-dir", store.state()}).status == 0);
 }
 

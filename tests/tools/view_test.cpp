@@ -13,6 +13,7 @@
 
 #include <cstdlib>
 #include <ctime>
+#include <regex>
 
 namespace view_test {
 
@@ -88,8 +89,9 @@ TEST_CASE("status gives averages at first and rates of now when there was an ear
     const ServiceStatus before = test::sample_status();
     const ServiceStatus now = later(before, 30, 10);
     CHECK_THAT(details_text(nullptr, before, {}),
-               Contains("1.1 stored and 0.5 replayed a second, since the start"));
-    CHECK_THAT(details_text(&before, now, {}), Contains("15.0 stored and 5.0 replayed a second\n"));
+               Contains("1.1 stored and 0.5 replayed per second, since the start"));
+    CHECK_THAT(details_text(&before, now, {}),
+               Contains("15.0 stored and 5.0 replayed per second\n"));
     std::vector<control::Reply::EventText> events(7);
     for (std::size_t i = 0; i < events.size(); ++i)
         events[i].line = "event=" + std::to_string(i);
@@ -97,11 +99,38 @@ TEST_CASE("status gives averages at first and rates of now when there was an ear
                Contains("event=2\n") && Contains("event=6\n") && !Contains("event=1\n"));
 }
 
+TEST_CASE("the numbers of the headline add up") {
+    // Each bit adds a topic that survives something else.
+    const unsigned kinds = GENERATE(range(1U, 32U));
+    ServiceStatus status;
+    auto& topics = status.domains.emplace_back().topics;
+    for (unsigned kind = 0; kind < 5; ++kind) {
+        for (unsigned copy = 0; (kinds >> kind & 1U) != 0 && copy <= kind; ++copy) {
+            TopicStatus& topic = topics.emplace_back();
+            topic.topic = "rt/t" + std::to_string(topics.size());
+            topic.retained_samples = kind == 0 ? 0 : 1;
+            topic.crash_cover = kind == 1 || kind == 2;
+            topic.until_launch_ends = kind == 2;
+            topic.storage = kind == 4 ? StorageKind::disk : StorageKind::memory;
+        }
+    }
+    const std::string headline = overview_of(status).headline;
+    CAPTURE(headline);
+    CHECK(std::stoul(headline) == topics.size());
+    const std::regex part("([0-9]+) survive");
+    std::size_t sum = 0;
+    for (std::sregex_iterator one(headline.begin(), headline.end(), part), end; one != end; ++one)
+        sum += std::stoul((*one)[1]);
+    CHECK(sum == topics.size());
+}
+
 TEST_CASE("the screen begins with what counts, and fits every terminal") {
     set_colours(false);
     ServiceStatus status = test::sample_status();
     Overview overview = overview_of(status);
-    CHECK(overview.headline == "2 of 4 latched topics survive a reboot; 3 survive the node.");
+    CHECK(overview.headline ==
+          "4 latched topics: 2 survive a reboot, 1 survives any node exit but no reboot, 1 "
+          "survives nothing.");
     REQUIRE(overview.concerns.size() == 1);
     CHECK(overview.concerns[0].about == "/odd \\x1b[2J");
     status.config_in_force = false;
@@ -117,7 +146,7 @@ TEST_CASE("the screen begins with what counts, and fits every terminal") {
         CHECK((line.size() <= screen_width || line.find(' ') == std::string::npos));
     }
     status = {};
-    CHECK(overview_text(overview_of(status)) == "No latched topic was seen so far.\n");
+    CHECK(overview_text(overview_of(status)) == "No latched topic has been seen yet.\n");
 }
 
 TEST_CASE("a topic survives what a late reader would still get it after") {
@@ -157,7 +186,7 @@ TEST_CASE("each topic counts once, and has one line where the rules leave it out
     topic.publishers = 2;
     domain.not_kept = {topic};
     const Overview overview = overview_of(status);
-    CHECK(overview.headline == "1 of 2 latched topics survives a reboot; 1 survives the node.");
+    CHECK(overview.headline == "2 latched topics: 1 survives a reboot, 1 survives nothing.");
     REQUIRE(overview.topics.size() == 3);
     CHECK(overview.topics[0].state == TopicState::stored);
     CHECK(overview.topics[0].kept == "1");
@@ -251,7 +280,7 @@ TEST_CASE("a topic without a publisher is shown as kept, or as withheld with the
     const auto screen = [&] { return overview_text(overview_of(status)); };
     const auto top = [&] { return top_lines(status, status, TopOrder::rate, 24, "").back(); };
     CHECK_THAT(screen(),
-               Contains("kept, no publisher") && Contains("0 survive the node; 1 only a crash"));
+               Contains("kept, no publisher") && Contains("1 survives only a node crash"));
     CHECK_THAT(top(), Contains("kept, no publisher"));
 
     topic.withheld = true;

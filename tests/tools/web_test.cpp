@@ -162,14 +162,14 @@ TEST_CASE("the page suggests a command that is quoted once, for the shell") {
     topic.crash_cover = topic.withheld = true;
     Site site(true);
     site.learn(reply, {}, noon);
-    const std::string in_json = R"(durabilityctl keep '/it'\\''s;date')";
+    const std::string in_json = R"(sudo durabilityctl keep '/it'\\''s;date')";
     CHECK_THAT(answer(site, "/api/topic?" + path_of({0, topic.topic})).body,
-               Contains("run " + in_json + " to serve") && Contains("For that: " + in_json));
+               Contains("run " + in_json + " to serve") && Contains("across reboots: " + in_json));
 }
 
 TEST_CASE("a daemon that is away leaves what was seen, and says why") {
     Site site(true);
-    CHECK_THAT(answer(site, "/api/overview").body, Contains("No daemon was met so far."));
+    CHECK_THAT(answer(site, "/api/overview").body, Contains("The daemon has not answered yet."));
     site.learn(reply_about("rt/map"), {}, noon);
     site.learn(fail(Errc::unavailable, "no daemon answers"), {}, noon + 5s);
     CHECK_THAT(

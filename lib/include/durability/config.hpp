@@ -56,8 +56,9 @@ struct Limits {
 
     // Of DDS Security: durabilityd-security(7).
     std::uint64_t handshakes{64};        // in progress at once, for each participant of the daemon
-    std::uint64_t grants{4'096};         // grants, rules and expressions in one signed document
+    std::uint64_t grants{32'768};        // grants, rules and expressions in one signed document
     std::uint64_t replay_window{1'024};  // message counts remembered for each pair of endpoints
+    std::uint64_t handshake_size{1ULL << 20U};  // bytes of a peer's handshake message
 };
 
 enum class SyncPolicy : std::uint8_t {

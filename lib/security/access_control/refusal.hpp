@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 namespace durability::security {
 
@@ -11,5 +12,11 @@ struct Refusal {
     std::string cure;
     friend bool operator==(const Refusal&, const Refusal&) = default;
 };
+
+// SROS 2 keeps a certificate that exists, and gives a new enclave a grant for all topics.
+inline constexpr std::string_view cure_renew_enclave =
+    "renew the enclave: remove cert.pem and key.pem, run 'ros2 security create_enclave', apply the "
+    "policy again with 'ros2 security create_permission', copy the enclave again, and restart; see "
+    "durabilityd-security(7)";
 
 }  // namespace durability::security

@@ -1,5 +1,7 @@
 #include "security/authentication/authenticator.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -12,9 +14,6 @@ constexpr Duration first_repetition = std::chrono::milliseconds{40};
 constexpr Duration longest_repetition = std::chrono::seconds{1};
 constexpr Duration stall_timeout = std::chrono::seconds{3};
 constexpr int steps_per_tick = 4;
-// A handshake is ten times as large as the announcement that asks for it, and that may name the
-// address of a victim. So each message from a stranger buys only this many in return.
-constexpr int credit_per_message = 2;
 
 }  // namespace
 
@@ -29,7 +28,8 @@ bool Authenticator::initiates_with(const GuidPrefix& peer) const {
 
 void Authenticator::request(const GuidPrefix& peer, MonoTime now) {
     Attempt& attempt = attempts_[peer];
-    attempt.credit = credit_per_message;
+    // The announcement has added to the budget, or has shown that the peer receives.
+    if (attempt.awaits_budget && attempt.due != MonoTime::max()) attempt.due = now;
     if (attempt.ends == MonoTime::max()) {
         attempt.wants_slot = initiates_with(peer) || attempt.handshake.has_value();
         if (!attempt.wants_slot) attempt.wake(now);
@@ -41,6 +41,11 @@ void Authenticator::receive(const GuidPrefix& peer,
                             const wire::Submessage& submessage,
                             MonoTime now) {
     if (parts_.spdp.find(peer) == nullptr) return;
+    if (const auto size = channel_.excessive_size(submessage)) {
+        attempts_[peer].excessive_size = size;
+        due_ = std::min(due_, now);
+        return;
+    }
     auto message = channel_.receive(peer, submessage, now);
     if (!message) return;
     // Any other class asks for a handshake, and shows that the peer listens by now.
@@ -56,7 +61,6 @@ void Authenticator::receive(const GuidPrefix& peer,
                          known->second.handshake->is_part(message->tokens.front());
     if (!is_part && step != Handshake::Step::request) return;
     Attempt& attempt = attempts_[peer];
-    attempt.credit = credit_per_message;
     attempt.inbox = std::move(message);
     due_ = std::min(due_, now);
 }
@@ -144,10 +148,11 @@ std::optional<Authenticator::Outcome> Authenticator::examine(const GuidPrefix& p
 // Anybody may have sent the message, so a handshake in progress goes on.
 Authenticator::Outcome Authenticator::refuse(const GuidPrefix& peer,
                                              Attempt& attempt,
-                                             const Handshake::Failure& failure) {
+                                             const Handshake::Failure& failure,
+                                             std::string_view limit) {
     if (failure.is_over_limit && attempt.refusal != failure) {
         parts_.notices.push_back(
-            {Notice::Kind::limit_reached, {}, {peer, entity::participant}, "limits.grants"});
+            {Notice::Kind::limit_reached, {}, {peer, entity::participant}, std::string(limit)});
     }
     attempt.refusal = failure;
     // A refused peer must not keep others from their handshakes.
@@ -156,13 +161,35 @@ Authenticator::Outcome Authenticator::refuse(const GuidPrefix& peer,
     return {peer, tl::unexpected(Refusal(failure))};
 }
 
+Authenticator::Outcome Authenticator::refuse_size(const GuidPrefix& peer, Attempt& attempt) {
+    const std::size_t size = std::exchange(attempt.excessive_size, std::nullopt).value_or(0);
+    // Rounded, because the size of a signature varies from one repetition to the next.
+    const std::size_t kibibytes = size / 1'024 + 2;
+    const Refusal refusal{
+        "its handshake, which holds its certificate and permissions, is too large",
+        fmt::format("raise limits.handshake_size to at least {}KiB, and restart the daemon",
+                    kibibytes)};
+    return refuse(peer, attempt, {refusal, true}, "limits.handshake_size");
+}
+
 Authenticator::Outcome Authenticator::expire(const GuidPrefix& peer, Attempt& attempt) {
     active_.erase(peer);
     attempt.sleep();
+    const discovery::RemoteParticipant& remote = *parts_.spdp.find(peer);
     Refusal refusal{"it does not complete the handshake",
                     "check that its enclave has the same authorities and governance as the "
                     "daemon's, and read its own log"};
-    if (parts_.spdp.find(peer)->data.security_info != parts_.context.own.security_info) {
+    if (remote.metatraffic->is_stranger) {
+        refusal = {"it announces itself, but has not answered the daemon",
+                   "check the firewall of its host, and with Fast DDS its maxMessageSize; then " +
+                       refusal.cure};
+    }
+    if (!attempt.has_sent && attempt.awaits_budget) {
+        refusal.cure =
+            "check the firewall of its host; if the node joins by itself later, shorten the "
+            "daemon's permissions, which are too large to be sent to such a peer at once";
+    }
+    if (remote.data.security_info != parts_.context.own.security_info) {
         refusal = {"its governance protects the domain differently",
                    "give both enclaves the same governance.p7s"};
     }
@@ -187,18 +214,16 @@ void Authenticator::send(const GuidPrefix& peer, Attempt& attempt, MonoTime now)
     if (!attempt.handshake || (attempt.handshake->is_finished() && !initiates_with(peer))) return;
     attempt.due = after(now, attempt.delay);
     attempt.delay = std::min(attempt.delay * 2, longest_repetition);
-    const rtps::DestinationPtr destination = parts_.spdp.find(peer)->metatraffic;
-    if (destination->is_stranger && attempt.credit == 0) return;
-    attempt.credit = std::max(attempt.credit - 1, 0);
-    channel_.send({attempt.identity,
-                   attempt.related,
-                   {peer, entity::participant},
-                   {},
-                   {},
-                   std::string(handshake_class),
-                   {attempt.handshake->token()}},
-                  parts_.spdp.take_number(),
-                  destination);
+    attempt.awaits_budget = !channel_.send({attempt.identity,
+                                            attempt.related,
+                                            {peer, entity::participant},
+                                            {},
+                                            {},
+                                            std::string(handshake_class),
+                                            {attempt.handshake->token()}},
+                                           parts_.spdp.take_number(),
+                                           parts_.spdp.find(peer)->metatraffic);
+    attempt.has_sent = attempt.has_sent || !attempt.awaits_budget;
 }
 
 std::vector<GuidPrefix> Authenticator::take_stalled(MonoTime now) {
@@ -222,6 +247,7 @@ std::vector<Authenticator::Outcome> Authenticator::tick(MonoTime now) {
         if (entry == attempts_.end()) entry = attempts_.begin();
         auto& [peer, attempt] = *entry;
         if (parts_.spdp.find(peer) == nullptr) continue;
+        if (attempt.excessive_size) outcomes.push_back(refuse_size(peer, attempt));
         if (attempt.ends <= now) outcomes.push_back(expire(peer, attempt));
         const auto message = std::exchange(attempt.inbox, std::nullopt);
         if ((message || attempt.wants_slot) && take_slot(peer, attempt, now)) {

@@ -23,6 +23,7 @@ class Authenticator {
     struct Parts {
         const HandshakeContext& context;
         discovery::Spdp& spdp;
+        discovery::StrangerBudget& strangers;
         Notices& notices;
     };
     struct Outcome {
@@ -30,10 +31,10 @@ class Authenticator {
         tl::expected<Agreement, Refusal> result;
     };
 
-    Authenticator(const Parts& parts, std::size_t max_handshakes)
+    Authenticator(const Parts& parts, const HandshakeLimits& limits)
         : parts_(parts),
-          max_active_(max_handshakes),
-          channel_(parts.context.own.guid.prefix, max_handshakes) {}
+          max_active_(limits.in_progress),
+          channel_(parts.context.own.guid.prefix, limits, parts.strangers) {}
 
     // The peer, which Spdp knows, has announced itself and needs a handshake. Begins or resumes
     // one, or waits for the peer to begin.
@@ -49,7 +50,7 @@ class Authenticator {
     // The peers whose handshake has taken much longer than one should; each once in a timeout.
     [[nodiscard]] std::vector<GuidPrefix> take_stalled(MonoTime now);
     [[nodiscard]] MonoTime next_deadline() const { return due_; }
-    // In clear. They have a budget of their own, because StrangerBudget is too small for them.
+    // In clear. What goes to a stranger has been charged to its budget.
     [[nodiscard]] std::optional<rtps::Transmit> next_transmit() { return channel_.next_transmit(); }
     [[nodiscard]] std::size_t active() const { return active_.size(); }
 
@@ -70,7 +71,9 @@ class Authenticator {
         MonoTime due{MonoTime::max()};   // of the next repetition
         MonoTime stalls{MonoTime::max()};
         Duration delay{};
-        int credit{0};  // messages that may be sent while the peer is a stranger
+        std::optional<std::size_t> excessive_size;  // of a message that tick() has to refuse
+        bool awaits_budget{false};  // the last message was too large for the stranger's budget
+        bool has_sent{false};       // any message
         bool wants_slot{false};
         bool was_refused{false};
 
@@ -87,7 +90,9 @@ class Authenticator {
                                                  MonoTime now);
     [[nodiscard]] Outcome refuse(const GuidPrefix& peer,
                                  Attempt& attempt,
-                                 const Handshake::Failure& failure);
+                                 const Handshake::Failure& failure,
+                                 std::string_view limit = "limits.grants");
+    [[nodiscard]] Outcome refuse_size(const GuidPrefix& peer, Attempt& attempt);
     [[nodiscard]] Outcome expire(const GuidPrefix& peer, Attempt& attempt);
     // The handshake has a new token.
     void send_new(const GuidPrefix& peer, Attempt& attempt, MonoTime now);

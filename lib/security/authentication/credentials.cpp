@@ -50,10 +50,8 @@ class EnclaveNames {
     std::string prefix_{"the peer's "};
 };
 
-constexpr std::string_view cure_new_enclave =
-    "create the enclave anew in this keystore with 'ros2 security create_enclave'";
 constexpr std::string_view cure_new_grant =
-    "sign the permissions anew with 'ros2 security create_permission'";
+    "sign the permissions again with 'ros2 security create_permission'";
 constexpr std::string_view cure_copy_again = "copy the file from the keystore again";
 
 tl::unexpected<Credentials::PeerRefusal> refuse_identity(std::string reason,
@@ -80,7 +78,7 @@ tl::expected<std::vector<Certificate>, Credentials::PeerRefusal> check_certifica
     const TrustAnchors& trust, ByteView pem, const EnclaveNames& names) {
     const auto presented = Certificate::parse_all(without_closing_zeros(pem));
     if (!presented)
-        return refuse_identity(names("cert.pem ") + presented.error().detail, cure_new_enclave);
+        return refuse_identity(names("cert.pem ") + presented.error().detail, cure_renew_enclave);
     const Certificate& leaf = presented->front();
     const std::string file = fmt::format("{} ({})", names("cert.pem"), leaf.subject());
     auto chain = leaf.chain_to(trust.identity_ca, std::span(*presented).subspan(1));
@@ -91,12 +89,12 @@ tl::expected<std::vector<Certificate>, Credentials::PeerRefusal> check_certifica
                         leaf.issuer(),
                         trust.identity_ca.front().subject(),
                         chain.error().detail),
-            cure_new_enclave);
+            cure_renew_enclave);
     }
     if (std::ranges::any_of(*chain, [&](const auto& link) { return trust.revoked.revokes(link); }))
-        return refuse_identity(file + " is revoked by crl.pem", cure_new_enclave);
+        return refuse_identity(file + " is revoked by crl.pem", cure_renew_enclave);
     if (leaf.scheme() == SignatureScheme::unsupported)
-        return refuse_identity(file + " has neither an EC nor an RSA key", cure_new_enclave);
+        return refuse_identity(file + " has neither an EC nor an RSA key", cure_renew_enclave);
     return *std::move(chain);
 }
 
@@ -169,7 +167,7 @@ std::optional<Refusal> check_periods(const Identity::Parts& who,
     };
     constexpr std::string_view cure_new_ca = "renew the authority's certificate";
     auto refusal =
-        check_period(of_subject("cert.pem"), who.certificate.validity(), now, cure_new_enclave);
+        check_period(of_subject("cert.pem"), who.certificate.validity(), now, cure_renew_enclave);
     if (!refusal)
         refusal =
             check_period(of_subject("permissions.p7s"), who.grant.validity, now, cure_new_grant);
@@ -354,11 +352,11 @@ Result<std::shared_ptr<const Credentials>> Credentials::make(const EnclaveFiles&
         return refuse_enclave_file(
             names("key.pem"),
             key.error().detail,
-            has_password ? "remove the password with 'openssl pkey'" : cure_new_enclave);
+            has_password ? "remove the password with 'openssl pkey'" : cure_renew_enclave);
     }
     if (!key->belongs_to((*own)->certificate))
         return refuse_enclave_file(
-            names("key.pem"), "is not the key of cert.pem", cure_new_enclave);
+            names("key.pem"), "is not the key of cert.pem", cure_renew_enclave);
     Buffer authorities = digest_of_authorities(*trust);
     return std::make_shared<const Credentials>(
         std::make_shared<const Parts>(Parts{*std::move(trust),
@@ -383,6 +381,17 @@ const Buffer& Credentials::fingerprint() const {
 
 std::optional<Refusal> Credentials::invalid_at(WallTime now) const {
     return check_periods(*own().parts_, now, parts_->names, parts_->names);
+}
+
+std::optional<Refusal> Credentials::outdated_revocations(WallTime now) const {
+    const WallTime next_update = parts_->trust.revoked.next_update();
+    if (now <= next_update) return std::nullopt;
+    return Refusal{
+        fmt::format("{} is past its nextUpdate of {}; the daemon still applies the list, but "
+                    "Cyclone DDS and Fast DDS nodes refuse it",
+                    parts_->names("crl.pem"),
+                    utc_text(next_update)),
+        "issue a new list with the identity CA, put it into each enclave, and restart"};
 }
 
 Buffer Credentials::sign(ByteView data) const {

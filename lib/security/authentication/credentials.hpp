@@ -79,6 +79,8 @@ class Credentials {
     [[nodiscard]] const Buffer& fingerprint() const;
     // Nothing: the daemon's certificate, authorities and grant are valid at that time.
     [[nodiscard]] std::optional<Refusal> invalid_at(WallTime now) const;
+    // Nothing: the enclave has no revocation list that is past its nextUpdate.
+    [[nodiscard]] std::optional<Refusal> outdated_revocations(WallTime now) const;
     // With the private key, by own().signature_algorithm(). Empty if OpenSSL fails.
     [[nodiscard]] Buffer sign(ByteView data) const;
 

@@ -25,8 +25,9 @@ struct Notice {
     };
     Kind kind{};
     Refusal refusal{};
-    Guid subject{};      // the participant or endpoint that it is about
-    std::string name{};  // with access_denied the topic, with limit_reached the option
+    Guid subject{};  // the participant or endpoint that it is about
+    // With access_denied the topic, with limit_reached the option, with expiring a file or nothing.
+    std::string name{};
 };
 using Notices = std::deque<Notice>;
 

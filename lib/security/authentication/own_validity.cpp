@@ -27,6 +27,7 @@ OwnValidity::Check OwnValidity::check(const Credentials& credentials, Now now, N
     }
     if (was_refused) notices.push_back({Notice::Kind::available});
     warn_of_expiry(credentials.own(), now, notices);
+    warn_of_revocations(credentials, now, notices);
     return std::exchange(was_valid_, true) ? Check::done : Check::valid_for_the_first_time;
 }
 
@@ -37,7 +38,14 @@ void OwnValidity::warn_of_expiry(const Identity& own, Now now, Notices& notices)
                        {fmt::format("the certificate or grant of {} expires on {}",
                                     own.subject(),
                                     utc_text(own.not_after())),
-                        "renew the daemon's enclave and restart the daemon"}});
+                        std::string(cure_renew_enclave)}});
+}
+
+void OwnValidity::warn_of_revocations(const Credentials& credentials, Now now, Notices& notices) {
+    outdated_revocations_ = credentials.outdated_revocations(now.wall);
+    if (!outdated_revocations_ || now.mono < next_revocation_warning_) return;
+    next_revocation_warning_ = after(now.mono, warning_interval);
+    notices.push_back({Notice::Kind::expiring, *outdated_revocations_, {}, "crl.pem"});
 }
 
 }  // namespace durability::security

@@ -220,6 +220,15 @@ Result<RevocationLists> RevocationLists::parse(ByteView pem, std::span<const Cer
     return all;
 }
 
+WallTime RevocationLists::next_update() const {
+    WallTime earliest = WallTime::max();
+    for (const auto& list : lists_) {
+        earliest = std::min(earliest,
+                            x509::time_or(X509_CRL_get0_nextUpdate(list.get()), WallTime::max()));
+    }
+    return earliest;
+}
+
 bool RevocationLists::revokes(const Certificate& certificate) const {
     return std::ranges::any_of(lists_, [&](const auto& list) {
         X509_REVOKED* entry = nullptr;

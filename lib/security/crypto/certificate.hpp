@@ -82,6 +82,8 @@ class RevocationLists {
                                                        std::span<const Certificate> issuers);
 
     [[nodiscard]] bool revokes(const Certificate& certificate) const;
+    // The earliest nextUpdate; WallTime::max() if no list has one.
+    [[nodiscard]] WallTime next_update() const;
 
   private:
     std::vector<std::shared_ptr<X509_crl_st>> lists_;

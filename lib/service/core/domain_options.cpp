@@ -73,7 +73,10 @@ participant::ParticipantOptions participant_options(const DomainOptions& domain,
     if (own.keys) {
         options.security = {domain.credentials,
                             *own.keys,
-                            {limits.handshakes, limits.replay_window, limits.remote_participants}};
+                            {limits.handshakes,
+                             limits.replay_window,
+                             limits.remote_participants,
+                             limits.handshake_size}};
     }
     return options;
 }

@@ -289,12 +289,13 @@ void Ingest::report_full_buffers(Now now) {
     const rtps::ReceiveMemory& memory = participant_.receive_memory();
     const std::uint64_t refused = memory.fragments.refused() + memory.held.refused;
     if (refused == refused_by_buffers_) return;
-    context_.report(context_.domain_event(EventKind::ResourceLimit,
-                                          {{"limit", "limits.buffers"},
-                                           {"count", std::to_string(refused - refused_by_buffers_)},
-                                           {"effect", "what has no room is asked for again"}}),
-                    "buffers",
-                    now);
+    context_.report(
+        context_.domain_event(EventKind::ResourceLimit,
+                              {{"limit", "limits.buffers"},
+                               {"count", std::to_string(refused - refused_by_buffers_)},
+                               {"effect", "samples that do not fit are requested again"}}),
+        "buffers",
+        now);
     refused_by_buffers_ = refused;
 }
 

@@ -263,7 +263,7 @@ void Recorder::forget(const ServedGroup& group) {
 // --- coherent sets
 
 void Recorder::rewind_set(SourceWriter& source) {
-    std::ignore = sets_.end(source.sets, "it is received once more");
+    std::ignore = sets_.end(source.sets, "the sample is requested again");
     wide_sets_.erase(source.data.guid);
     const auto status = participant_.writer_status(source.data.guid);
     source.sets = WriterSets{status ? status->received : SequenceNumber{}};

@@ -361,7 +361,7 @@ void WriterTable::on_numbering_restarted(const Guid& writer, Now now) {
 
 void WriterTable::restart(ServedGroup& group, SourceWriter& source, Now now) {
     const Guid& writer = source.data.guid;
-    parts_.recorder.abandon_set(group, source, "the writer counts from the beginning again", now);
+    parts_.recorder.abandon_set(group, source, "the writer restarted its sequence numbers", now);
     participant_.unmatch_writer(writer, true);
     parts_.recorder.submit();
     checks_.erase(writer);

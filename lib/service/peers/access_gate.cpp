@@ -41,14 +41,13 @@ void AccessGate::tell(std::uint32_t address,
                       std::string_view subject,
                       Now now) {
     context_.events.report(
-        context_.domain_event(
-            EventKind::PeerRefused,
-            {{"address", ipv4_text(address)},
-             {"reason", reason(address)},
-             {"datagrams", std::to_string(datagrams)},
-             {"cure",
-              "if the machine is to take part, change access in the configuration, then: "
-              "durabilityctl reload"}}),
+        context_.domain_event(EventKind::PeerRefused,
+                              {{"address", ipv4_text(address)},
+                               {"reason", reason(address)},
+                               {"datagrams", std::to_string(datagrams)},
+                               {"cure",
+                                "to admit the machine, change access in the configuration, then "
+                                "run 'sudo durabilityctl reload'"}}),
         subject,
         now);
 }
@@ -84,7 +83,7 @@ std::vector<std::string> AccessGate::remarks(MonoTime now) const {
     for (const auto& [why, addresses] : by_reason) {
         const std::size_t others = addresses.size() - 1;
         result.push_back(
-            fmt::format("the processes at {}{} are not heard: {}",
+            fmt::format("the processes at {}{} are ignored: {}",
                         ipv4_text(addresses.front()),
                         others == 0 ? "" : fmt::format(" and at {} other addresses", others),
                         why));

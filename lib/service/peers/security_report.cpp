@@ -63,7 +63,7 @@ void report_security(Context& context,
             return context.report(
                 context.domain_event(EventKind::SecurityAvailable, {}), domain, now);
         case Kind::expiring:
-            return report(EventKind::CredentialsExpiring, {}, domain);
+            return report(EventKind::CredentialsExpiring, {}, domain + notice.name);
         case Kind::authentication_failed:
             return report(EventKind::AuthenticationFailed, peer_fields(), peer);
         case Kind::message_rejected:
@@ -90,6 +90,8 @@ std::vector<std::string> security_remarks(const participant::Participant& partic
             "the daemon is silent in this domain: {}; {}", refusal->reason, refusal->cure)};
     }
     std::vector<std::string> remarks;
+    if (const auto& outdated = security.validity().outdated_revocations())
+        remarks.push_back(fmt::format("{}; {}", outdated->reason, outdated->cure));
     for (const auto& [prefix, refusal] : security.peers().refused()) {
         remarks.push_back(fmt::format("the participant {} ({}) is not authenticated: {}; {}",
                                       to_string(prefix),

@@ -129,7 +129,7 @@ void remark_unusable(const discovery::Sedp& ingest,
         if (writer.topic != result.topic) continue;
         for (const std::uint16_t parameter : writer.ignored_policies) {
             result.remarks.push_back(
-                fmt::format("the writer {} announces a {} without meaning, which counts as not set",
+                fmt::format("the writer {} announces a {} with an invalid value, which is ignored",
                             to_string(guid),
                             wire::policy_name(parameter)));
         }

@@ -187,13 +187,13 @@ std::string_view name(Verdict verdict) {
         case Verdict::expired:
             return "expired";
         case Verdict::living_writer:
-            return "sent by its living writer";
+            return "sent by its live writer";
         case Verdict::superseded:
-            return "superseded by a living writer";
+            return "superseded by a live writer";
         case Verdict::deferred:
-            return "sent when its living writer has sent the rest";
+            return "sent after its live writer has sent the rest";
         case Verdict::held:
-            return "its instance is held by another writer";
+            return "another writer owns its instance";
         case Verdict::foreign:
             return "the reader could not have discovered its writer";
         case Verdict::withheld:

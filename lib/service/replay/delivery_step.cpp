@@ -394,7 +394,7 @@ void Delivery::give_numbers() {
         if (!missing.empty() && reader->needs_follow_up())
             progress_.on_unordered(key_, share.reader, reader->decision.unordered_after);
         progress_.set_missing(key_, share.reader, std::move(missing));
-        enter(*reader, State::recording, "no sibling reader is to be waited for");
+        enter(*reader, State::recording, "no other reader of the process is expected");
     }
     if (prepare.shares.empty()) return;
     prepare.ticket = ticket_ = context_.next_ticket();

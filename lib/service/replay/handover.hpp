@@ -146,6 +146,6 @@ inline constexpr std::string_view resend_after_drop_in_outage =
 inline constexpr std::string_view resend_after_restart =
     "the daemon restarted before live writers were certain to have reached the reader";
 inline constexpr std::string_view resend_after_short_life =
-    "the writer ended before it need have served the reader";
+    "the writer ended, possibly before it had served the reader";
 
 }  // namespace durability::service

@@ -1,4 +1,4 @@
-// The newest value has the last word: rule H2 of durabilityd-guarantees(7). OrderingRule says which
+// The newest value has the last word: rule H2 of lib/semantics.md. OrderingRule says which
 // of two values is the newer, for whole samples and for the frames of tf_static. LastWord collects
 // the values that one reader may have. Pure.
 #pragma once

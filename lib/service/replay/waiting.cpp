@@ -39,28 +39,28 @@ std::string_view name(Wait wait) {
         case Wait::nothing:
             return "";
         case Wait::type:
-            return "the description of the topic's type is being asked for";
+            return "the daemon is requesting the topic's type description";
         case Wait::agreement:
-            return "the process of the reader has yet to say whether its type fits";
+            return "the reader's process has not yet confirmed that the types match";
         case Wait::announcement:
-            return "the process of the reader has yet to answer the daemon";
+            return "the reader's process has not yet answered the daemon";
         case Wait::publisher:
             return "the samples are from before a reboot or a crash, and a publisher may still "
                    "come";
         case Wait::company:
-            return "other readers of the same process may come, for some milliseconds";
+            return "the daemon waits a few milliseconds for more readers of the same process";
         case Wait::returning_writers:
             return "live writers may still be discovered";
         case Wait::living_writers:
-            return "a living writer has yet to announce its samples";
+            return "a live writer has not yet announced its samples";
         case Wait::other_service:
             return "another daemon may serve the reader";
         case Wait::launch:
-            return "a process of the publisher's launch has yet to answer";
+            return "a process of the publisher's launch has not yet answered";
         case Wait::promised:
-            return "living writers send everything; the daemon looks on for a moment";
+            return "live writers send the history; the daemon steps in if one of them ends now";
         case Wait::store:
-            return "the store is looking for what is kept";
+            return "the daemon is reading the history from the store";
     }
     return "?";
 }

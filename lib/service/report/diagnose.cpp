@@ -62,7 +62,8 @@ Diagnostic crashed_nodes(const DomainStatus& domain) {
             label,
             fmt::format("serving {} of {}, {}", label, printable(source), describe_end(owner)));
     }
-    return summarize(Diagnostic::Level::warning, std::move(findings), "standing in for no node");
+    return summarize(
+        Diagnostic::Level::warning, std::move(findings), "serving no crashed node's data");
 }
 
 }  // namespace

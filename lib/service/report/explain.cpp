@@ -84,12 +84,12 @@ std::string text_of(const discovery::Mismatch& mismatch) {
 // Where nothing is served, what there is between a reader and a writer still tells something.
 std::string without_group(const EndpointData& reader,
                           const std::vector<const EndpointData*>& writers) {
-    if (writers.empty()) return "nothing of the topic is kept, and nobody writes it";
+    if (writers.empty()) return "the topic has no stored samples and no writer";
     std::string text = "no writer of the topic is served";
     for (const EndpointData* writer : writers) {
         const auto mismatch = discovery::explain_mismatch(*writer, reader);
         if (mismatch.reason == discovery::MismatchReason::none)
-            return text + "; the reader has what is written from now on, and nothing from before";
+            return text + "; the reader gets new samples, but no history";
     }
     const auto mismatch = discovery::explain_mismatch(*writers.front(), reader);
     return fmt::format("{}; nor does it match the writer {} itself ({})",
@@ -146,8 +146,9 @@ void explain_writers(const DomainSnapshot& domain, TopicExplanation& result) {
             }
             const std::string_view limit = domain.ingest.gate().exhausted_limit(guid);
             if (limit.empty()) continue;
-            writer.reason = fmt::format("{} leaves no room for what it sends", limit);
-            writer.cure = "raise the limit, or purge what is not needed";
+            writer.reason =
+                fmt::format("{} is reached, so its new samples cannot be stored", limit);
+            writer.cure = "raise the limit, or purge topics that you do not need";
             continue;
         }
         const auto refused = unserved.find(guid);
@@ -176,7 +177,7 @@ void explain_unmatched(const DomainView& domain,
         match.policy = "the rule's readers";
         match.offered = "local";
         match.requested = "another host";
-        match.cure = "give the topic a rule with readers: all, or use 'durabilityctl keep'";
+        match.cure = "give the topic a rule with readers: all, or use 'sudo durabilityctl keep'";
     }
     if (fits) return;
     match.policy = discovery::name(mismatch.reason);
@@ -233,7 +234,7 @@ std::vector<std::string> kept_out(const DomainSnapshot& domain) {
         if (!one.other_tag || !tags.insert(*one.other_tag).second) continue;
         remarks.push_back(
             fmt::format("{} has {}, and the daemon has {}: participants with different tags do not "
-                        "meet; change access[].tag or the tag of the participant",
+                        "discover each other; change access[].tag or the tag of the participant",
                         text_of(one),
                         named(*one.other_tag),
                         named(spdp.own().domain_tag)));
@@ -244,6 +245,15 @@ std::vector<std::string> kept_out(const DomainSnapshot& domain) {
 // What keeps endpoints from being known at all.
 void remark_hidden(const DomainSnapshot& domain, TopicExplanation& result) {
     result.remarks = hidden_processes(domain);
+    if (result.remarks.empty() && domain.ingest_side.spdp().participants().empty()) {
+        result.remarks.push_back(fmt::format(
+            "no other process has been discovered at {}; if one is running, it may use another "
+            "interface (name it in network.interfaces), another domain (ROS_DOMAIN_ID), a network "
+            "without multicast (name its machine in network.peers), a discovery server (name it in "
+            "network.discovery_servers), or what is not supported: IPv6, shared memory alone, or "
+            "rmw_zenoh",
+            addresses_text(domain)));
+    }
     for (const auto& [key, loss] : domain.ingest.losses().all()) {
         if (key.topic != result.topic || !result.groups.empty()) continue;
         const ServeReason reason = explain(loss);
@@ -266,7 +276,7 @@ void remark_hidden(const DomainSnapshot& domain, TopicExplanation& result) {
     remark(domain.replay_side.sedp().readers().size(), limits.remote_readers, "remote_readers");
     const bool is_somebody_missing = result.writers.empty() || result.readers.empty();
     if (is_somebody_missing && !result.is_unknown() && result.remarks.empty())
-        result.remarks.push_back("others reach the daemon at " + addresses_text(domain));
+        result.remarks.push_back("other processes reach the daemon at " + addresses_text(domain));
 }
 
 }  // namespace
@@ -335,15 +345,6 @@ std::vector<std::string> hidden_processes(const DomainSnapshot& domain) {
     // With others around, those that are kept out are what the configuration is for.
     if (spdp.participants().empty())
         std::ranges::move(kept_out(domain), std::back_inserter(remarks));
-    if (remarks.empty() && spdp.participants().empty()) {
-        remarks.push_back(fmt::format(
-            "no other process is heard at {}; others may use another interface (name it in "
-            "network.interfaces), another domain (ROS_DOMAIN_ID), a network without multicast "
-            "(name their machine in network.peers), a discovery server (name it in "
-            "network.discovery_servers), or what is not supported: IPv6, shared memory alone, or "
-            "rmw_zenoh",
-            addresses_text(domain)));
-    }
     return remarks;
 }
 

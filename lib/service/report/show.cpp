@@ -30,7 +30,7 @@ ShownValue storage_value(const GroupMeta& meta, StorageKind place, const TopicRu
         return {"storage",
                 text,
                 ValueOrigin::stored,
-                "it stays there until the place that its rule names takes it"};
+                "it stays there until it can move to the storage that its rule names"};
     if (resolve_storage(rule, meta.key.durability) != meta.storage)
         return {"storage",
                 text,

@@ -40,7 +40,7 @@ std::string_view why_unconfirmed(const Replay& replay,
     const auto is_volatile = [](const auto& entry) { return !entry.second.wants_history(); };
     if (reader.resent > 0 && reader.shares_position() &&
         std::ranges::any_of(delivery.readers(), is_volatile))
-        return "a VOLATILE reader in the same Cyclone DDS process keeps resends from this one";
+        return "a VOLATILE reader in the same Cyclone DDS process prevents resends to this one";
     if (reader.data.qos.ownership == OwnershipKind::exclusive &&
         replay.deliveries().of_reader(reader.data.guid).size() > 1)
         return "the writers differ in QoS, and EXCLUSIVE ownership is applied only within a group";
@@ -64,9 +64,9 @@ void judge_completeness(const DomainView& domain,
 
 std::string_view cure_of(Wait wait) {
     if (wait == Wait::announcement)
-        return "should this last, see what keeps the daemon's datagrams from its process";
+        return "if this persists, check that the daemon's datagrams reach the reader's process";
     if (wait == Wait::agreement)
-        return "should this last, build writer and reader from the same type definition";
+        return "if this persists, build writer and reader from the same type definition";
     return "";
 }
 
@@ -105,8 +105,8 @@ void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus
         if (limit.empty()) continue;
         return put_state(topic,
                          TopicState::full,
-                         limit + " is reached: what its publisher sends has no room",
-                         fmt::format("raise {}, or purge what nobody needs", limit));
+                         limit + " is reached: new samples cannot be stored",
+                         fmt::format("raise {}, or purge topics that you do not need", limit));
     }
     if (group.lacks_newest) {
         return put_state(topic,
@@ -186,7 +186,7 @@ TopicStatus status_of(const DomainView& domain, const store::GroupStatus& stored
     }
     put_state(topic,
               TopicState::stored,
-              lacks_room ? reason.text : "of its writers: " + reason.text,
+              lacks_room ? reason.text : "its writers are not served: " + reason.text,
               reason.cure);
     return topic;
 }

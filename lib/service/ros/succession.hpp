@@ -1,5 +1,5 @@
 // Which publisher takes the place of another under contract scope `node`: rule H6 of
-// durabilityd-guarantees(7). Pure.
+// lib/semantics.md. Pure.
 #pragma once
 
 #include "service/core/publisher.hpp"

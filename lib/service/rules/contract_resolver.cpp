@@ -60,7 +60,7 @@ ServeReason explain_internal(std::string_view topic, const TopicRule* rule) {
     reason.text = what_it_is(internal_topic(topic));
     if (!is_utf8(topic)) {  // YAML cannot spell such a name.
         reason.cure = fmt::format("run {} to keep the topic",
-                                  cited(shell_command("durabilityctl keep", topic)));
+                                  cited(shell_command("sudo durabilityctl keep", topic)));
         return reason;
     }
     const std::string pattern = exact_pattern(topic);
@@ -73,7 +73,7 @@ ServeReason explain_internal(std::string_view topic, const TopicRule* rule) {
 
 ServeReason left_alone(std::string_view publisher) {
     return {fmt::format("crash cover does not record {}", publisher),
-            "to keep the topic all the same, use 'durabilityctl keep'"};
+            "to keep the topic anyway, use 'sudo durabilityctl keep'"};
 }
 
 }  // namespace

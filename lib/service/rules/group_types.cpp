@@ -214,7 +214,7 @@ void GroupTypes::give_up(ServedGroup& group, Now now) {
     group.types.state = GroupType::State::unavailable;
     group.types.library = {};
     if (group.types.problem.empty())
-        group.types.problem = "no writer describes its type when it is asked";
+        group.types.problem = "no writer answers the request for its type description";
     settle(group);
     if (group.types.keyless_writer) report(group, now);
 }

@@ -37,20 +37,22 @@ TopicStatus topic_status(const GroupStatus& group) {
         topic.reason =
             fmt::format("contract.{} is reached: new samples are rejected", group.full_at);
         topic.cure = fmt::format(
-            "raise contract.{} in a rule for the topic, or purge what nobody needs", group.full_at);
+            "raise contract.{} in a rule for the topic, or purge topics that you do not need",
+            group.full_at);
     }
     if (group.damaged_files > 0) {
         topic.state = TopicState::damaged;
-        topic.reason = fmt::format("{} of it {} damaged and set aside; what they held is missing",
-                                   counted(group.damaged_files, "file"),
-                                   group.damaged_files == 1 ? "was" : "were");
-        topic.cure = "stop the daemon and run 'durabilityctl repair'";
+        topic.reason =
+            fmt::format("{} of the topic {} damaged and quarantined, so samples are missing",
+                        counted(group.damaged_files, "file"),
+                        group.damaged_files == 1 ? "was" : "were");
+        topic.cure = "stop the daemon and run 'sudo durabilityctl repair'";
     }
     if (!group.forbidden.empty()) {
-        topic.reason = "what a file of it holds is missing: " + group.forbidden;
+        topic.reason = "the samples of an unreadable file are missing: " + group.forbidden;
         topic.cure =
-            "give all files of the store to the user of the daemon (chown -R), then start "
-            "the daemon again";
+            "make the daemon's user the owner of all files of the store (sudo chown -R), then "
+            "restart the daemon";
     }
     if (!group.stays.empty()) {
         const bool on_disk = group.meta.storage == StorageKind::disk;
@@ -60,12 +62,12 @@ TopicStatus topic_status(const GroupStatus& group) {
                                    on_disk ? "on disk" : "in memory",
                                    group.stays);
         topic.cure =
-            "make room, or raise the limit that is named; the daemon then moves it by itself";
+            "free space, or raise the named limit; the daemon then moves the topic automatically";
     }
     if (group.degraded) {
         topic.state = TopicState::degraded;
-        topic.reason = "the disk refuses the samples, and publishers wait: " + group.trouble;
-        topic.cure = "make room or mend the disk; the daemon goes on by itself";
+        topic.reason = "writing to the disk fails, and publishers wait: " + group.trouble;
+        topic.cure = "free space or repair the disk; the daemon retries automatically";
     }
     topic.instances = group.instances;
     topic.stored = group.appended;

@@ -1,4 +1,4 @@
-// The QoS that the store keeps for one writer (rule H5 of durabilityd-guarantees(7)), and its frame
+// The QoS that the store keeps for one writer (rule H5 of lib/semantics.md), and its frame
 // (LOG-FORMAT.md, section 7). For a writer without stored QoS the group's QoS holds.
 #pragma once
 

@@ -46,7 +46,7 @@ void Expiry::sweep(const Sweep& command, Out& out) {
             EventKind::ClockUnverified,
             {{"topic", group.meta.key.topic},
              {"effect", "samples that seem to have expired during a downtime are withheld"},
-             {"cure", "if the clock is wrong, set it; a time service avoids the doubt"}});
+             {"cure", "if the clock is wrong, set it; a time service prevents this"}});
     }
 }
 

@@ -118,10 +118,10 @@ void GroupLifecycle::purge(const PurgeSamples& command, Out& out) {
     Group& group = *groups_[command.group];
     if (!command.dry_run) buffer_.flush(group, out);
     if (!takes_purge(group, command)) {
-        return answer(fail(Errc::unavailable,
-                           fmt::format("purge {}: {} does not take changes at the moment",
-                                       group.meta.key.topic,
-                                       group.folder)));
+        return answer(fail(
+            Errc::unavailable,
+            fmt::format(
+                "purge {}: {} is not writable at the moment", group.meta.key.topic, group.folder)));
     }
     const auto writer_of = [&](const SampleIndex::Entry& entry) -> const SourceWriter& {
         return group.writers[segments_[entry.log].writer];

@@ -182,7 +182,7 @@ Result<bool> PutTable::is_quiet(Put& put) const {
     for (const Group* group : groups_of_topic(groups_, put.staged.request().description.topic)) {
         if (!group->is_loaded() || group->is_degraded()) {
             return fail(Errc::unavailable,
-                        fmt::format("{} takes no changes at the moment; try again", group->folder));
+                        fmt::format("{} is not writable at the moment; try again", group->folder));
         }
         has_work = has_work || groups_.has_work(*group);
     }

@@ -44,7 +44,8 @@ GroupStatus status_of(const StoreContext& store,
     one.evicted = group.evicted;
     one.refused = group.refused;
     one.trouble = group.trouble;
-    if (one.trouble.empty() && disk_stuck && group.on_disk()) one.trouble = "the disk is silent";
+    if (one.trouble.empty() && disk_stuck && group.on_disk())
+        one.trouble = "the disk does not respond";
     one.degraded = !one.trouble.empty();
     one.damaged_files += group.damaged_files;
     one.forbidden = group.forbidden;

@@ -21,7 +21,7 @@ constexpr std::uint64_t snapshot_memory = 16U << 20U;
 tl::unexpected<Error> damaged_frame(const std::string& path, std::uint64_t offset) {
     return fail(Errc::corrupt,
                 fmt::format("read {}: the frame at offset {} is damaged; stop the daemon and run "
-                            "'durabilityctl repair'",
+                            "'sudo durabilityctl repair'",
                             path,
                             offset));
 }

@@ -134,7 +134,7 @@ Result<std::shared_ptr<Snapshot>> take_snapshot(const StoreContext& store,
         if (!group->is_loaded() || group->is_degraded()) {
             return fail(
                 Errc::unavailable,
-                fmt::format("{} is being loaded or moved, or takes no writes", group->folder));
+                fmt::format("{} is being loaded or moved, or is not writable", group->folder));
         }
         const std::size_t known = description.writers.size();
         for (WriterIndex index = 0; index < group->writers.size(); ++index) {

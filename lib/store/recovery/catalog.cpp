@@ -607,7 +607,9 @@ void GroupLoader::finish_unread() {
         {{"file", group_.folder},
          {"reason", fmt::format("retained samples are in no file: {}", group_.unread.missing())},
          {"topic", group_.meta.key.topic},
-         {"action", "put the missing files back, or run 'durabilityctl repair' to do without"}});
+         {"action",
+          "restore the missing files, or run 'sudo durabilityctl repair' to give up their "
+          "samples"}});
 }
 
 void GroupLoader::finish_writers() {

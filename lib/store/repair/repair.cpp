@@ -142,8 +142,7 @@ Status Repairer::look_at_folder(const std::string& folder, bool served) {
         file.reason = reason;
         if (!served) continue;
         file.action = RepairAction::replaced;
-        file.reason = before == layout::meta ? "restored from a log"
-                                             : "what is kept was worked out from the logs";
+        file.reason = before == layout::meta ? "restored from a log" : "rebuilt from the logs";
         if (auto done = put_away(folder, entry.name, file); !done) return done;
     }
     return {};

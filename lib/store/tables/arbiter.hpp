@@ -1,5 +1,5 @@
 // Decides whether an always-present reader would accept a sample (rules H2 and H4 of
-// durabilityd-guarantees(7)): by OWNERSHIP, by DESTINATION_ORDER, and by age for a sample that took
+// lib/semantics.md): by OWNERSHIP, by DESTINATION_ORDER, and by age for a sample that took
 // a detour or arrives late. A sample that loses is never written to a log, so recovery need not
 // decide again.
 #pragma once

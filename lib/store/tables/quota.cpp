@@ -67,7 +67,7 @@ bool Quota::reserve_buffer(std::uint64_t size) {
 
 Error Quota::no_space_error(const Group& group) const {
     if (!group.on_disk())
-        return {Errc::io, ENOSPC, fmt::format("write to {}: too little is free", group.folder)};
+        return {Errc::io, ENOSPC, fmt::format("write to {}: not enough free space", group.folder)};
     return {Errc::io,
             ENOSPC,
             fmt::format("write to {}: no more than limits.reserve_disk ({} bytes) is free",

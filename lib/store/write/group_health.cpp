@@ -70,7 +70,7 @@ void GroupHealth::lose(const std::string& folder, const std::string& reason, Out
         EventKind::StoreDegraded,
         {{"folder", folder},
          {"reason", reason},
-         {"action", "the service ends; the next start begins with what is there now"}});
+         {"action", "the daemon exits; the next start recovers the files that are there"}});
     out.push_back(StoreLost{error});
 }
 

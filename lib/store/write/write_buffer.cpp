@@ -79,7 +79,7 @@ LogId WriteBuffer::segment_for(Group& group,
                          {{"limit", "limits.total_bytes_memory"},
                           {"topic", group.meta.key.topic},
                           {"effect", "its samples go to the disk sooner than flush says"},
-                          {"cure", "raise the limit, or make room in store.runtime_directory"}});
+                          {"cure", "raise the limit, or free space in store.runtime_directory"}});
     }
     return id;
 }

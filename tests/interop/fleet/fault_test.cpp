@@ -92,7 +92,7 @@ TEST_CASE("a map survives a full stream, and its successor goes up once there is
     robot.await("event=TopicSent");
     const std::string old_hash = whole_map(servers);
     robot.publish(new_map);
-    robot.await("the server has no room");
+    robot.await("the server has no space");
     CHECK(whole_map(servers) == old_hash);
     CHECK(test::wait_until([&] { return !status_of(servers, "r1").at("problems").empty(); },
                            patience));

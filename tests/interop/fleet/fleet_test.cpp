@@ -168,7 +168,7 @@ TEST_CASE("a link waits for its stream and its daemon, and fills a stream that w
     NatsServers servers;
     Computer robot(servers, "r1");
     robot.start_link();
-    robot.await("'durability-fleet setup'");
+    robot.await("'sudo durability-fleet setup'");
     robot.publish({1});
     servers.set_up();
     robot.await("event=TopicSent");

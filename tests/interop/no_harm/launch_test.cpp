@@ -111,7 +111,7 @@ TEST_CASE("nodes in containers on a bridge are covered, for that bridge alone", 
         watch(6s);
         confined.expect_received("/map", {});
         laptop.expect_received("/map", {});
-        site.robot.await_output({"explain", "/map"}, "the daemon stands in for it");
+        site.robot.await_output({"explain", "/map"}, "the daemon serves its samples");
     });
 }
 
@@ -150,7 +150,7 @@ TEST_CASE("diagnostics warn of a crashed node's data", "[launch]") {
         site.robot.start_daemon("", "diagnostics: true\n");
         Node monitor(site.remote, vendor, "monitor");
         monitor.subscribe("/diagnostics", "volatile depth=10");
-        monitor.await_value("/diagnostics", "0 standing in for no node");
+        monitor.await_value("/diagnostics", "0 serving no crashed node's data");
         latch_and_end(site.robot, {site.robot, vendor, "slam"}, "/map", "floor", Fate::killed);
         const auto is_warning = [](const std::string& status) {
             return status.starts_with("1 serving /map of /slam, crashed ");

@@ -179,6 +179,36 @@ TEST_CASE("check-config warns of dates and of denied topics", "[configuration]")
                {"topics[1].topic", host.file("permissions.p7s"), "to publish rt/plan"});
 }
 
+TEST_CASE("the advice for an expired or revoked certificate has every step", "[configuration]") {
+    Host host;
+    const bool is_revoked = GENERATE(true, false);
+    if (is_revoked) {
+        host.keystore.revoke("/durabilityd");
+    } else {
+        host.keystore.add("/durabilityd", {.certificate = {.not_after = "2021-01-01T00:00:00"}});
+    }
+    expect_one(host.check(),
+               is_revoked ? exit_configuration : 0,
+               {"remove cert.pem and key.pem",
+                "ros2 security create_enclave",
+                "ros2 security create_permission",
+                "copy the enclave again"});
+}
+
+TEST_CASE("an outdated revocation list is named, and still revokes", "[configuration]") {
+    SecuredWorld world;
+    world.keystore.revoke(lower_enclave, "/durabilityd", {.not_after = "2021-01-01T00:00:00"});
+    const std::string list = world.keystore.path("/durabilityd", "crl.pem");
+    expect_one(Host().check_text(world.security_section("/durabilityd")),
+               0,
+               {list, "2021-01-01", "nextUpdate"});
+    world.start_daemon();
+    CHECK_THAT(world.event("CredentialsExpiring"), Contains(list) && Contains("nextUpdate"));
+    CHECK_THAT(run_tool(world, {"status"}), Contains("Needs attention") && Contains(list));
+    const auto writer = world.writer({}, "latched_revoked", {"--count", "1"});
+    world.event("AuthenticationFailed", "is revoked");
+}
+
 TEST_CASE("an unreadable key is reported with the command that opens it", "[configuration]") {
     const Host host;
     const Config::Security options{host.keystore.path()};
@@ -220,11 +250,23 @@ TEST_CASE("setup takes the keystore from the environment, and says what is missi
     // The configured keystore is taken for a copy of the one that the unit hides.
     CHECK_THAT(host.set_up("true", "/home/no-such-user/k").output, Contains("Nothing to change"));
 
-    host.folder.write("d.yaml", "security: { keystore: /old, enclave: /robot }  # ours\n");
-    CHECK_THAT(host.set_up("true", keystore).output, Contains("no enclave") && Contains("/robot"));
-    CHECK(host.text() == "security: { " + setting + ", enclave: /robot }  # ours\n");
+    // Without an enclave the daemon could not start, so nothing is written.
+    const std::string robot = "security: { keystore: /old, enclave: /robot }  # ours\n";
+    host.folder.write("d.yaml", robot);
+    const auto refused = host.set_up("true", keystore);
+    CHECK(refused.status == exit_configuration);
+    CHECK_THAT(refused.output, Contains("no enclave") && Contains(keystore + " /robot"));
+    CHECK(host.text() == robot);
     host.folder.write("d.yaml", "");
-    CHECK_THAT(host.set_up("true", "/home/no-such-user/k").output, Contains("home directory"));
+    CHECK(host.set_up("true", "/home/no-such-user/k").status == exit_configuration);
+    CHECK(host.text() == "");
+
+    // Nor with a key that belongs to another certificate.
+    fs::copy_file(keystore + "/private/ca.key.pem",
+                  host.file("key.pem"),
+                  fs::copy_options::overwrite_existing);
+    CHECK_THAT(host.set_up("true", keystore).output, Contains("could not start"));
+    CHECK(host.text() == "");
 }
 
 }  // namespace durability::interop::configuration_test

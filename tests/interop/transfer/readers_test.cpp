@@ -1,4 +1,4 @@
-// What subscribers get of a put: H1, H2 and H6 of durabilityd-guarantees(7).
+// What subscribers get of a put: H1, H2 and H6 of lib/semantics.md.
 #include "content.hpp"
 #include "interop/no_harm/scenario.hpp"
 

@@ -1,6 +1,7 @@
 #include "durabilityctl/bag/private_daemon.hpp"
 
 #include "durabilityctl/bag/private_config.hpp"
+#include "durabilityctl/sources/child_program.hpp"
 
 #include "base/act_as_owner.hpp"
 #include "exchange/file_stream.hpp"
@@ -31,14 +32,6 @@ constexpr std::size_t longest_log = 16U << 10U;
 constexpr int start_poll_ms = 10;
 // A daemon whose disk hangs is killed after this time.
 constexpr int stop_patience_ms = 60'000;
-
-// The one beside this program, so that both are of one release; else the one on PATH.
-std::string daemon_program() {
-    std::error_code error;
-    const auto beside =
-        std::filesystem::read_symlink("/proc/self/exe", error).parent_path() / "durabilityd";
-    return !error && ::access(beside.c_str(), X_OK) == 0 ? beside.string() : "durabilityd";
-}
 
 // Started by root, the daemon becomes the owner of its store, and must still reach the folder.
 Status give_to_owner_of(const std::string& state_directory, const std::string& folder) {

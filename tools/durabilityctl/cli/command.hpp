@@ -15,48 +15,6 @@
 
 namespace durability::ctl {
 
-// Options that a command may take; a bit each.
-enum class Takes : std::uint32_t {
-    nothing = 0,
-    socket = 1U << 0U,           // --socket PATH
-    state_dir = 1U << 1U,        // --state-dir DIR
-    json = 1U << 2U,             // --json
-    names = 1U << 3U,            // --names
-    goodbye = 1U << 4U,          // --goodbye
-    payload = 1U << 5U,          // --payload none|hex
-    domain = 1U << 6U,           // --domain N
-    writer = 1U << 7U,           // --writer GUID
-    instance = 1U << 8U,         // --instance KEYHASH
-    progress = 1U << 9U,         // --progress
-    dry_run = 1U << 10U,         // --dry-run
-    related = 1U << 11U,         // --related GUID[:NUMBER]
-    follow = 1U << 12U,          // --follow
-    since = 1U << 13U,           // --since TIME
-    event = 1U << 14U,           // --event NAME
-    topic = 1U << 15U,           // --topic TOPIC
-    watch = 1U << 16U,           // --watch
-    format = 1U << 17U,          // --format openmetrics|prometheus
-    utc = 1U << 18U,             // --utc
-    until_reboot = 1U << 19U,    // --until-reboot
-    full_length = 1U << 20U,     // --full-length
-    wide = 1U << 21U,            // --wide
-    yes = 1U << 22U,             // --yes
-    listen = 1U << 23U,          // --listen ADDRESS[:PORT]
-    config = 1U << 24U,          // --config FILE
-    at = 1U << 25U,              // --at TIME
-    bag = 1U << 26U,             // --bag DIR
-    force = 1U << 27U,           // --force
-    show_protected = 1U << 28U,  // --show-protected
-    until_launch_ends = 1U << 29U,  // --until-launch-ends
-    flush = 1U << 30U,              // --flush DURATION
-};
-[[nodiscard]] constexpr Takes operator|(Takes a, Takes b) {
-    return static_cast<Takes>(static_cast<std::uint32_t>(a) | static_cast<std::uint32_t>(b));
-}
-[[nodiscard]] constexpr bool takes(Takes set, Takes option) {
-    return (static_cast<std::uint32_t>(set) & static_cast<std::uint32_t>(option)) != 0;
-}
-
 // What was typed, checked against the table.
 struct Arguments {
     std::string command;
@@ -76,6 +34,7 @@ struct Arguments {
     bool progress{false};
     bool dry_run{false};
     bool yes{false};
+    bool restart{false};
     bool follow{false};
     std::optional<std::int64_t> since_ns;  // since 1970 UTC
     std::string event;                     // empty: every kind
@@ -108,8 +67,10 @@ struct Command {
     std::string_view help;   // one sentence
     std::size_t min_words{0};
     std::size_t max_words{0};
-    Takes options{Takes::nothing};
+    std::string_view options;  // their names, with spaces between: "socket json"
     Outcome (*run)(const Arguments& arguments){nullptr};
+
+    [[nodiscard]] bool takes(std::string_view option) const;
 };
 
 [[nodiscard]] std::span<const Command> commands();

@@ -17,8 +17,8 @@ Outcome run_adopt(const Arguments& arguments) {
     if (arguments.json) {
         print(reply->data + "\n");
     } else {
-        print(fmt::format("{} is adopted: its samples are no longer withheld\n",
-                          quote_if_needed(request.topic)));
+        print_text(fmt::format("{} is adopted: its samples are no longer withheld\n",
+                               quote_if_needed(request.topic)));
     }
     return 0;
 }

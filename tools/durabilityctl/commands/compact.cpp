@@ -60,13 +60,13 @@ Result<Compacted> compact_by_daemon(const Arguments& arguments) {
         const auto space = look(arguments);
         if (!space) {
             Error error = space.error();
-            error.detail += "; what the daemon has not finished is as it was before";
+            error.detail += "; unfinished files are unchanged";
             return tl::unexpected(std::move(error));
         }
         result.after = *space;
         if (space->waiting == 0) return result;
         const std::uint64_t files = std::max(result.begun.files, space->waiting);
-        progress.show(fmt::format("{} of {} files, {} given back",
+        progress.show(fmt::format("{} of {} files, {} freed",
                                   files - space->waiting,
                                   files,
                                   rounded_size(result.given_back())));
@@ -125,11 +125,12 @@ Result<Compacted> compact_at_rest(const Arguments& arguments) {
             return tl::unexpected(done.error());
     }
     if (sum.begun.groups > 0 || arguments.words.empty()) return sum;
-    return fail(Errc::not_found,
-                fmt::format("compact {}: the store in {} has no such topic on disk; {} lists them",
-                            quote_if_needed(arguments.words.front()),
-                            directory,
-                            cited("durabilityctl topics --state-dir " + shell_word(directory))));
+    return fail(
+        Errc::not_found,
+        fmt::format("compact {}: the store in {} has no such topic on disk; {} lists them",
+                    quote_if_needed(arguments.words.front()),
+                    directory,
+                    cited("sudo durabilityctl topics --state-dir " + shell_word(directory))));
 }
 
 }  // namespace
@@ -147,18 +148,18 @@ Outcome run_compact(const Arguments& arguments) {
                           result->after.dead));
         return 0;
     }
-    print(fmt::format("{} given back, {} in files\n",
-                      rounded_size(result->given_back()),
-                      rounded_size(result->after.disk)));
+    print_text(fmt::format("{} freed, {} in files\n",
+                           rounded_size(result->given_back()),
+                           rounded_size(result->after.disk)));
     // Writers that live leave new dead frames behind; a store at rest, or one that gave nothing
     // back, has files that could not be rewritten.
     const bool stuck =
         result->after.dead > 0 && (!arguments.state_dir.empty() || result->given_back() == 0);
     if (stuck && result->after.dead >= result->begun.dead_bytes) {
-        print_error(fmt::format(
-            "{} of samples that are no longer kept could not be given back; {}",
-            rounded_size(result->after.dead),
-            arguments.state_dir.empty() ? "see durabilityctl events" : "see durabilityctl verify"));
+        print_error(fmt::format("{} of samples that are no longer kept could not be freed; {}",
+                                rounded_size(result->after.dead),
+                                arguments.state_dir.empty() ? "see 'sudo durabilityctl events'"
+                                                            : "see 'sudo durabilityctl verify'"));
     }
     return 0;
 }

@@ -49,9 +49,8 @@ Outcome run_dump(const Arguments& arguments) {
     }
     // Nothing on stdout is what a program reads; a person wants to know why.
     if (shown == 0 && seen > 0) {
-        print_error(fmt::format("dump {}: none of {} samples is selected; without options all are",
-                                quote_if_needed(topic),
-                                seen));
+        print_error(fmt::format(
+            "dump {}: none of {} samples matches the options", quote_if_needed(topic), seen));
     }
     return stored->is_damaged ? exit_status(Errc::corrupt) : 0;
 }

@@ -125,10 +125,9 @@ Outcome run_echo(const Arguments& arguments) {
     if (!stored->is_found) {
         return fail(
             Errc::not_found,
-            fmt::format(
-                "echo {}: nothing of such a topic is kept; {} says why, where a daemon runs",
-                quote_if_needed(typed),
-                cited(shell_command("durabilityctl explain", typed))));
+            fmt::format("echo {}: no such topic is stored; if the daemon is running, {} says why",
+                        quote_if_needed(typed),
+                        cited(shell_command("sudo durabilityctl explain", typed))));
     }
     // Nothing on stdout is what a program reads; a person wants to know why.
     if (!echo.has_shown())

@@ -77,7 +77,7 @@ Outcome follow(const Arguments& arguments, const control::Reply& first) {
         }
         lost = false;
         const bool restarted = reply->run != request.run;
-        if (restarted) print_error("the daemon was started again; these are the events since then");
+        if (restarted) print_error("the daemon has restarted; these are its events since then");
         const std::uint64_t expected = restarted ? 1 : *request.after + 1;
         if (!reply->events.empty() && reply->events.front().number > expected) {
             print_error(fmt::format("{} events in between are no longer kept",

@@ -1,5 +1,6 @@
 // durabilityctl explain TOPIC
 #include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/sources/ros_environment.hpp"
 #include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/views/overview.hpp"
 #include "durabilityctl/views/surroundings.hpp"
@@ -9,6 +10,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 namespace durability::ctl {
 namespace {
 
@@ -16,6 +19,15 @@ namespace {
 // by whoever put it together.
 std::string line(std::string_view text) {
     return text.empty() ? std::string() : fmt::format("    {}.\n", text);
+}
+
+// A reason as a sentence. One that begins with a name, such as limits.matches, keeps its spelling.
+std::string reason_line(std::string reason) {
+    const std::string_view first_word = std::string_view(reason).substr(0, reason.find(' '));
+    const auto is_lower = [](char c) { return c >= 'a' && c <= 'z'; };
+    if (!first_word.empty() && std::ranges::all_of(first_word, is_lower))
+        reason.front() = static_cast<char>(reason.front() - 'a' + 'A');
+    return line(reason);
 }
 
 std::string to_do(std::string_view cure) {
@@ -37,8 +49,8 @@ std::string_view representation_text(std::int16_t representation) {
 
 std::string type_text(const GroupExplanation& group) {
     if (group.type_description == "known") return "its description is known";
-    if (group.type_description == "asked") return "its description is being asked for";
-    if (group.type_description == "unavailable") return "its description is not to be had";
+    if (group.type_description == "asked") return "its description is being requested";
+    if (group.type_description == "unavailable") return "its description is not available";
     return "no writer describes it";
 }
 
@@ -46,7 +58,7 @@ std::string ended_text(const WriterStatus& writer) {
     const std::string text =
         people_name(writer.owner, to_string(writer.guid)) + " " + describe_end(writer.owner);
     if (!writer.withheld.empty()) return text + "; withheld: " + printable(writer.withheld);
-    return writer.is_served ? text + "; the daemon stands in for it" : text;
+    return writer.is_served ? text + "; the daemon serves its samples" : text;
 }
 
 std::string group_text(std::size_t number, const GroupExplanation& group) {
@@ -67,9 +79,8 @@ std::string group_text(std::size_t number, const GroupExplanation& group) {
                     name(topic.contract_source),
                     topic.rule.empty() ? "" : fmt::format("; rule {}", printable(topic.rule))));
     if (topic.state != TopicState::stored) {
-        const std::string key =
-            topic.keyed ? "Instances are told apart by: " + group.key : "It has no key";
-        text += line(fmt::format("Type: {}. {}", type_text(group), key));
+        text += line(fmt::format("Type: {}", type_text(group)));
+        if (topic.keyed) text += line("Key taken from: " + group.key);
     }
     if (topic.until_launch_ends) {
         text += line("Served after any end of its publisher, until the launch ends");
@@ -81,7 +92,7 @@ std::string group_text(std::size_t number, const GroupExplanation& group) {
         text += line(ended_text(writer));
     if (topic.resent > 0)
         text += line(counted(topic.resent, "sample") + " resent, possibly as duplicates");
-    text += line(is_withheld(topic) ? "Withheld: " + topic.reason : topic.reason);
+    text += reason_line(is_withheld(topic) ? "Withheld: " + topic.reason : topic.reason);
     return text + to_do(advice_for(topic));
 }
 
@@ -109,9 +120,10 @@ std::string writer_text(const WriterExplanation& writer) {
     std::string text = endpoint_text(writer);
     if (writer.group) {
         text += line(fmt::format("Served in group {}", *writer.group + 1));
-        return text + line(writer.reason) + to_do(writer.cure);
+        return text + reason_line(writer.reason) + to_do(writer.cure);
     }
-    const std::string reason = writer.reason.empty() ? "it was met a moment ago" : writer.reason;
+    const std::string reason =
+        writer.reason.empty() ? "it was discovered a moment ago" : writer.reason;
     return text + line(fmt::format("Not served: {}", reason)) + to_do(writer.cure);
 }
 
@@ -119,10 +131,12 @@ std::string history_text(std::size_t group, const ReaderStatus& reader) {
     std::string text = line(fmt::format(
         "Group {}: {}{}{}", group, reader.state, reader.reason.empty() ? "" : ": ", reader.reason));
     if (reader.state != "unserved" && reader.state != "waiting") {
-        std::string counts = fmt::format(
-            "{} owed, {} sent, {} acknowledged", reader.owed, reader.sent, reader.acknowledged);
+        std::string counts = fmt::format("{} to replay, {} sent, {} acknowledged",
+                                         reader.owed,
+                                         reader.sent,
+                                         reader.acknowledged);
         for (const UnowedSamples& unowed : reader.not_owed)
-            counts += fmt::format("; {} not owed: {}", unowed.samples, unowed.why);
+            counts += fmt::format("; {} skipped: {}", unowed.samples, unowed.why);
         text += line(counts);
     }
     if (reader.resent > 0)
@@ -143,7 +157,7 @@ std::string match_text(const ReaderMatch& match) {
 }
 
 std::string reader_text(const ReaderExplanation& reader) {
-    std::string text = endpoint_text(reader) + line(reader.reason) + to_do(reader.cure);
+    std::string text = endpoint_text(reader) + reason_line(reader.reason) + to_do(reader.cure);
     for (const ReaderMatch& match : reader.groups)
         text += match_text(match);
     return text;
@@ -151,17 +165,17 @@ std::string reader_text(const ReaderExplanation& reader) {
 
 std::string topic_text(const TopicExplanation& topic) {
     std::string text = fmt::format("{} in domain {}\n", people_name(topic.topic), topic.domain);
-    text += topic.groups.empty() ? "Nothing of it is served.\n" : "Groups\n";
+    text += topic.groups.empty() ? "The topic is not served.\n" : "Groups\n";
     for (std::size_t i = 0; i < topic.groups.size(); ++i)
         text += group_text(i + 1, topic.groups[i]);
-    text += topic.writers.empty() ? "No writer is there.\n" : "Writers\n";
+    text += topic.writers.empty() ? "No writer is running.\n" : "Writers\n";
     for (const WriterExplanation& writer : topic.writers)
         text += writer_text(writer);
-    text += topic.readers.empty() ? "No reader is there.\n" : "Readers\n";
+    text += topic.readers.empty() ? "No reader is running.\n" : "Readers\n";
     for (const ReaderExplanation& reader : topic.readers)
         text += reader_text(reader);
     for (const std::string& remark : topic.remarks)
-        text += fmt::format("Note: {}.\n", printable(remark));
+        text += fmt::format("Note: {}.\n", printable(remark, 1'000));
     return text;
 }
 
@@ -183,10 +197,11 @@ Outcome run_explain(const Arguments& arguments) {
     if (arguments.domain < 0) {
         const auto daemon = ask_daemon(arguments, control::Request{control::Command::status});
         if (!daemon) return tl::unexpected(daemon.error());
-        for (const Concern& concern : concerns_of(look_around(), daemon->status))
+        for (const Concern& concern :
+             concerns_of(look_around(callers_variable("ROS_DOMAIN_ID")), daemon->status))
             text += fmt::format("Note: {}\n    To do: {}.\n", concern.text, concern.cure);
     }
-    print(text);
+    print(wrapped_lines(text));
     return 0;
 }
 

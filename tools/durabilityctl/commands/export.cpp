@@ -156,13 +156,13 @@ class Export {
             is_damaged = true;
             print_error(fmt::format("{} has damaged files, and may be incomplete; see {}",
                                     people_name(topic.name),
-                                    "'durabilityctl repair'"));
+                                    "'sudo durabilityctl repair'"));
         }
-        print(fmt::format("Exported {} of {} to {} ({}).\n",
-                          counted(sample_count_, "sample"),
-                          counted(topic_count_, "topic"),
-                          target_.path(),
-                          rounded_size(target_.file().size())));
+        print_text(fmt::format("Exported {} of {} to {} ({}).\n",
+                               counted(sample_count_, "sample"),
+                               counted(topic_count_, "topic"),
+                               target_.path(),
+                               rounded_size(target_.file().size())));
         return is_damaged ? exit_status(Errc::corrupt) : 0;
     }
 

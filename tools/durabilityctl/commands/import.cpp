@@ -37,7 +37,7 @@ Outcome import_into(const control::DaemonAddress& daemon, ImportPlan& plan, bool
     int status = 0;
     const Status done =
         plan.put(daemon, [&](const TopicDescription& topic, const PutOutcome& outcome) {
-            print(fmt::format(
+            print_text(fmt::format(
                 "{}: {}\n", content_text(topic), outcome_text(topic, outcome, dry_run)));
             flush();
             if (outcome.kind == PutOutcome::Kind::kept_local) status = exit_status(Errc::in_use);
@@ -75,9 +75,9 @@ Outcome import_at_rest(const Arguments& arguments) {
     auto outcome = import_into((*daemon)->address(), *plan, arguments.dry_run);
     if (auto stopped = (*daemon)->stop(); !stopped) return tl::unexpected(stopped.error());
     if (outcome && !arguments.dry_run) {
-        print(fmt::format(
-            "The topics are in the store of domain {}. A daemon serves a latched topic only if a\n"
-            "rule keeps it: see 'durabilityctl keep'.\n",
+        print_text(fmt::format(
+            "The topics are in the store of domain {}. A daemon serves a latched topic only if a "
+            "rule keeps it: see 'sudo durabilityctl keep'.\n",
             *domain));
     }
     return outcome;

@@ -38,7 +38,7 @@ Result<InstanceList> list_at_rest(const Arguments& arguments) {
         fmt::format("instances {}: the store in {} has no such topic on disk; {} lists them",
                     quote_if_needed(topic),
                     directory,
-                    cited("durabilityctl topics --state-dir " + shell_word(directory))));
+                    cited("sudo durabilityctl topics --state-dir " + shell_word(directory))));
 }
 
 Result<InstanceList> list_of_daemon(const Arguments& arguments) {
@@ -113,7 +113,7 @@ Outcome run_instances(const Arguments& arguments) {
         print("The topic has no key, and so no instances.\n");
         return 0;
     }
-    print(list->instances.empty() ? "Nothing is kept whose key is known.\n" : table_of(*list));
+    print(list->instances.empty() ? "No stored sample has a known key.\n" : table_of(*list));
     if (list->total > list->instances.size())
         print(fmt::format("... and {} more\n", list->total - list->instances.size()));
     return 0;

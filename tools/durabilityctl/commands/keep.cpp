@@ -1,5 +1,6 @@
 // durabilityctl keep TOPIC, forget TOPIC: rules for people who do not write YAML. Each has a file
 // of its own among the rules of the daemon.
+#include "durabilityctl/commands/keep_hints.hpp"
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/formats/topic_selector.hpp"
 #include "durabilityctl/sources/source.hpp"
@@ -58,7 +59,7 @@ std::string rule_text(const TopicSelector& topic,
     std::string command = arguments.until_reboot ? "keep --until-reboot" : "keep";
     if (arguments.until_launch_ends) command += " --until-launch-ends";
     if (arguments.flush) command += " --flush " + format_duration(*arguments.flush);
-    std::string text = fmt::format("# Made by `{}`; `{}` takes it away.\ntopics:\n",
+    std::string text = fmt::format("# Made by `{}`; `{}` removes it.\ntopics:\n",
                                    topic.command(command),
                                    topic.command("forget"));
     if (general_rule(rules).where.empty()) rules.emplace_back();
@@ -120,7 +121,7 @@ bool is_store_trouble(TopicState state) {
 
 // After 5 s in one sync the store calls the topic degraded, but the sync may still succeed.
 bool waits_for_sync(const TopicStatus& row) {
-    return row.state == TopicState::degraded && row.reason.ends_with("the disk is silent");
+    return row.state == TopicState::degraded && row.reason.ends_with("the disk does not respond");
 }
 
 // What is there of the topic: a row for each type and partition.
@@ -162,7 +163,7 @@ Status reload(const Arguments& arguments, const TopicSelector& topic) {
     }
     if (!reply->reload.accepted) {
         return fail(Errc::configuration,
-                    "the configuration has a mistake; the rules from before are in force");
+                    "the configuration has an error; the previous rules stay in effect");
     }
     const auto& effects = reply->reload.topics;
     const bool is_opened = std::ranges::any_of(effects, [&](const TopicEffect& effect) {
@@ -279,7 +280,7 @@ std::string_view survival_text(const RuleForTopic& rule) {
         return rule.crash_cover ? "is still kept on disk, but served only after a crash"
                                 : "is still kept on disk";
     return rule.crash_cover ? "survives only a crash of its node"
-                            : "survives its node, until the machine is started again";
+                            : "survives its node, until the next reboot";
 }
 
 tl::unexpected<Error> decided_by(const RuleForTopic& rule, const TopicSelector& topic) {
@@ -305,10 +306,11 @@ tl::unexpected<Error> held_up(const TopicStatus& row, StorageKind wanted, const 
     }
     return fail(
         Errc::io,
-        fmt::format("{} is still {}, and on its way; 'durabilityctl status' shows when it is {}",
-                    topic,
-                    place(row.storage),
-                    place(wanted)));
+        fmt::format(
+            "{} is still {}, and is being moved; 'sudo durabilityctl status' shows when it is {}",
+            topic,
+            place(row.storage),
+            place(wanted)));
 }
 
 // Whether the flush interval that was asked for is in force for one of the rows, if there are any.
@@ -380,9 +382,10 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
         return tl::unexpected(checked.error());
     if (rows.empty()) {
         return fmt::format(
-            "{} will be kept as soon as a node publishes it as latched (transient local){}",
+            "{} will be kept as soon as a node publishes it as latched (transient local){}{}",
             rule.topic.label(),
-            by);
+            by,
+            hints_for_absent_topic(arguments, *status, rule.topic));
     }
     return fmt::format(
         "{} {}; {} kept now{}",
@@ -415,7 +418,7 @@ Outcome run_keep(const Arguments& arguments) {
     }
     const auto outcome = outcome_of(arguments, *rule);
     if (outcome) {
-        print(*outcome + "\n");
+        print_text(*outcome + "\n");
         return 0;
     }
     // The rule does nothing.
@@ -457,7 +460,7 @@ Outcome run_forget(const Arguments& arguments) {
                                        : fmt::format("the rule at {} says so", now.where);
     if (now.where == general.where && now.storage == StorageKind::disk &&
         general.storage == StorageKind::memory) {
-        by = fmt::format("it was there before; to move it: {}",
+        by = fmt::format("it was on disk before; to move it to memory: {}",
                          topic.command("keep --until-reboot"));
     }
     const std::string text = !now.storage
@@ -468,7 +471,7 @@ Outcome run_forget(const Arguments& arguments) {
             Errc::not_found,
             fmt::format("there is no rule that {} made; {}", cited(topic.command("keep")), text));
     }
-    print(text + "\n");
+    print_text(text + "\n");
     return 0;
 }
 

@@ -27,7 +27,7 @@ Status check_domain_is_free(const Arguments& arguments, std::uint32_t domain) {
     if (std::ranges::count(served, domain) == 0) return {};
     return fail(Errc::in_use,
                 fmt::format("the daemon serves domain {}; play in a domain that no robot uses, or "
-                            "give the daemon the state with 'durabilityctl import'",
+                            "give the daemon the state with 'sudo durabilityctl import'",
                             domain));
 }
 
@@ -72,13 +72,14 @@ Outcome run_play(const Arguments& arguments) {
             std::string remark = outcome.withheld;
             if (outcome.kind == PutOutcome::Kind::kept_local)
                 remark = "not served, because the topic has a publisher in this domain";
-            print(fmt::format("{}{}{}\n", content_text(topic), remark.empty() ? "" : ": ", remark));
+            print_text(
+                fmt::format("{}{}{}\n", content_text(topic), remark.empty() ? "" : ": ", remark));
         });
     if (!filled) return tl::unexpected(filled.error());
 
     const auto signals = catch_end_signals();
     if (!signals) return tl::unexpected(signals.error());
-    print(
+    print_text(
         fmt::format("Serving the state of {0} in domain {1}, until Ctrl-C.\n"
                     "  View it:     ROS_DOMAIN_ID={1} rviz2\n"
                     "  Inspect it:  durabilityctl --socket {2}\n",

@@ -25,14 +25,14 @@ std::string why_nothing(const Arguments& arguments, const PurgeOutcome& outcome)
     if (arguments.writer && !outcome.writer_known) {
         return fmt::format("the topic has no writer {}; {} lists them",
                            to_string(*arguments.writer),
-                           cited(shell_command("durabilityctl writers", topic)));
+                           cited(shell_command("sudo durabilityctl writers", topic)));
     }
     if (arguments.instance && !outcome.keyed) return "the topic has no key, and so no instances";
     if (arguments.instance) {
-        return fmt::format("nothing is kept of instance {}{}; {} shows the key_hash of what is",
+        return fmt::format("nothing is kept of instance {}{}; {} lists the stored instances",
                            to_hex(*arguments.instance),
                            arguments.writer ? " by that writer" : "",
-                           cited(shell_command("durabilityctl instances", topic)));
+                           cited(shell_command("sudo durabilityctl instances", topic)));
     }
     return arguments.writer ? "nothing is kept of that writer" : "nothing is kept";
 }
@@ -82,11 +82,12 @@ Result<PurgeOutcome> purge_at_rest(const Arguments& arguments) {
         sum += *one;
     }
     if (sum.groups > 0) return sum;
-    return fail(Errc::not_found,
-                fmt::format("purge {}: the store in {} has no such topic on disk; {} lists them",
-                            quote_if_needed(arguments.words.front()),
-                            directory,
-                            cited("durabilityctl topics --state-dir " + shell_word(directory))));
+    return fail(
+        Errc::not_found,
+        fmt::format("purge {}: the store in {} has no such topic on disk; {} lists them",
+                    quote_if_needed(arguments.words.front()),
+                    directory,
+                    cited("sudo durabilityctl topics --state-dir " + shell_word(directory))));
 }
 
 Result<PurgeOutcome> purge_by_daemon(const Arguments& arguments) {
@@ -128,8 +129,9 @@ Result<bool> is_wanted(const Arguments& arguments) {
     const auto outcome = purge(trial);
     if (!outcome) return tl::unexpected(outcome.error());
     if (outcome->samples == 0) return true;
-    print(fmt::format(
-        "This removes {}{}.\nGo on? [y/N] ", what_goes(arguments, *outcome), what_stays(*outcome)));
+    print_text(fmt::format("This removes {}{}.\nContinue? [y/N] ",
+                           what_goes(arguments, *outcome),
+                           what_stays(*outcome)));
     flush();
     std::string answer;
     std::getline(std::cin, answer);
@@ -143,7 +145,7 @@ Outcome run_purge(const Arguments& arguments) {
         const auto wanted = is_wanted(arguments);
         if (!wanted) return tl::unexpected(wanted.error());
         if (!*wanted) {
-            print("Nothing was removed.\n");
+            print_text("Nothing was removed.\n");
             return 0;
         }
     }
@@ -159,9 +161,10 @@ Outcome run_purge(const Arguments& arguments) {
                                    what_stays(*outcome));
     if (outcome->samples == 0 && outcome->latched == 0)
         text += ": " + why_nothing(arguments, *outcome);
-    print(text + "\n");
+    print_text(text + "\n");
     if (outcome->damaged_files > 0 && (arguments.writer || arguments.instance)) {
-        print("The purge also applies to what 'durabilityctl repair' finds in damaged files.\n");
+        print_text(
+            "The purge also applies to what 'durabilityctl repair' finds in damaged files.\n");
     }
     return 0;
 }

@@ -16,7 +16,7 @@ std::string reason_of(const ReaderStatus& reader) {
     std::string text = printable(reader.reason);
     for (const UnowedSamples& unowed : reader.not_owed) {
         text += fmt::format(
-            "{}{} not owed: {}", text.empty() ? "" : "; ", unowed.samples, printable(unowed.why));
+            "{}{} skipped: {}", text.empty() ? "" : "; ", unowed.samples, printable(unowed.why));
     }
     return text;
 }
@@ -24,9 +24,9 @@ std::string reason_of(const ReaderStatus& reader) {
 std::string nobody(const Arguments& arguments) {
     if (arguments.words.empty()) return "No reader of a served topic is known.\n";
     const std::string& topic = arguments.words.front();
-    return fmt::format("No reader of {} matches what is served; {} says why.\n",
+    return fmt::format("No reader of {} matches a served topic; {} says why.\n",
                        quote_if_needed(topic),
-                       cited(shell_command("durabilityctl explain", topic)));
+                       cited(shell_command("sudo durabilityctl explain", topic)));
 }
 
 std::string wide_readers(const std::vector<DomainStatus>& domains) {
@@ -38,7 +38,7 @@ std::string wide_readers(const std::vector<DomainStatus>& domains) {
                  {"VENDOR"},
                  {"DURABILITY"},
                  {"RELIABILITY"},
-                 {"OWED", Align::right},
+                 {"HISTORY", Align::right},
                  {"SENT", Align::right},
                  {"ACKNOWLEDGED", Align::right},
                  {"STATE"},
@@ -98,7 +98,8 @@ Outcome run_readers(const Arguments& arguments) {
     }
     const std::vector<DomainStatus>& domains = reply->status.domains;
     const std::string text = arguments.wide ? wide_readers(domains) : readers_text(domains);
-    print(text.empty() ? nobody(arguments) : text);
+    if (text.empty()) print_text(nobody(arguments));
+    print(text);
     return 0;
 }
 

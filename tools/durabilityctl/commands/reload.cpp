@@ -21,7 +21,7 @@ std::string text_of(const ReloadVerdict& verdict) {
     }
     const auto rules = verdict.rules_added + verdict.rules_removed + verdict.rules_changed;
     if (rules > 0 || verdict.rules_reordered) {
-        text += fmt::format("topics: {} in force; {} added, {} removed, {} changed{}\n",
+        text += fmt::format("topics: {} in effect; {} added, {} removed, {} changed{}\n",
                             verdict.rules,
                             verdict.rules_added,
                             verdict.rules_removed,
@@ -36,21 +36,22 @@ std::string text_of(const ReloadVerdict& verdict) {
                 text += fmt::format("{}: served from now on\n", topic);
                 break;
             case TopicEffect::Kind::not_served:
-                text += fmt::format("{}: not served any more; what is stored is kept\n", topic);
+                text += fmt::format("{}: no longer served; its stored samples are kept\n", topic);
                 break;
             case TopicEffect::Kind::contract:
-                text += fmt::format("{}: another contract is in force\n", topic);
+                text += fmt::format("{}: its retention settings have changed\n", topic);
                 break;
             case TopicEffect::Kind::to_disk:
-                text += fmt::format("{}: goes to disk, and is there after a reboot then\n", topic);
+                text += fmt::format("{}: moves to disk, and then survives a reboot\n", topic);
                 break;
             case TopicEffect::Kind::to_memory:
-                text += fmt::format("{}: goes to memory, and stays until the next reboot\n", topic);
+                text +=
+                    fmt::format("{}: moves to memory, and stays until the next reboot\n", topic);
                 break;
         }
     }
     for (const OptionChange& change : verdict.restart) {
-        text += fmt::format("{}: {} needs a restart; in force is {}\n",
+        text += fmt::format("{}: {} needs a restart; the daemon still uses {}\n",
                             change.option,
                             value_text(change.now),
                             value_text(change.before));
@@ -76,11 +77,11 @@ Outcome run_reload(const Arguments& arguments) {
         print_error(text);
     }
     if (!verdict.accepted) {
-        print_error("the configuration was not reloaded; what was in force still is");
+        print_error("the configuration was not reloaded; the previous one stays in effect");
         return status;
     }
     const std::string lines = text_of(verdict);
-    print(lines.empty() ? std::string("nothing has changed\n") : lines);
+    print_text(lines.empty() ? std::string("nothing has changed\n") : lines);
     return status;
 }
 

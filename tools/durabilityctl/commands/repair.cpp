@@ -53,7 +53,7 @@ void print_json(const store::RepairReport& report, bool dry_run) {
 }
 
 void print_table(const store::RepairReport& report, const std::string& root, bool dry_run) {
-    if (report.files.empty()) return print("Nothing is damaged.\n");
+    if (report.files.empty()) return print_text("Nothing is damaged.\n");
     Table table({{"FILE"},
                  {"FOUND", Align::right},
                  {"ADDED", Align::right},
@@ -70,11 +70,11 @@ void print_table(const store::RepairReport& report, const std::string& root, boo
                    rounded_size(file.unreadable),
                    action_text(file)});
     }
-    print(table.to_text());
-    if (dry_run) print("Nothing was changed.\n");
+    print_text(table.to_text());
+    if (dry_run) print_text("Nothing was changed.\n");
     if (put_away)
-        print("The damaged files have '.repaired' behind their names and may be deleted.\n");
-    if (report.remains()) print("What was left is still damaged.\n");
+        print_text("The damaged files now have the suffix '.repaired', and may be deleted.\n");
+    if (report.remains()) print_text("Some files could not be repaired.\n");
 }
 
 }  // namespace

@@ -1,21 +1,29 @@
-// durabilityctl setup [--config FILE] [--yes] [--dry-run]
+// durabilityctl setup [--config FILE] [--yes] [--restart] [--dry-run]
 #include "durabilityctl/cli/command.hpp"
+#include "durabilityctl/commands/enclave_plan.hpp"
+#include "durabilityctl/commands/restart.hpp"
 #include "durabilityctl/commands/setup_plan.hpp"
 #include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/sources/child_program.hpp"
 #include "durabilityctl/sources/config_file.hpp"
 #include "durabilityctl/views/terminal.hpp"
 
 #include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "config/default_file.hpp"
+#include "config/keystore_access.hpp"
 #include "config/loader.hpp"
 #include "config/quantity.hpp"
 #include "control/client.hpp"
 
 #include <fmt/format.h>
 
+#include <array>
+#include <cerrno>
 #include <iostream>
 #include <map>
+
+#include <unistd.h>
 
 namespace durability::ctl {
 namespace {
@@ -48,10 +56,16 @@ std::string plan_text(const std::string& file, const SetupPlan& plan) {
     return text + "\n";
 }
 
+std::string copy_text(const EnclaveCopy& copy) {
+    return fmt::format(
+        "The service cannot read the daemon's enclave where it is, and gets a copy:\n"
+        "  from {}\n  to   {}\n\n",
+        printable(config::enclave_folder(copy.from), 4'096),
+        printable(config::enclave_folder(copy.to), 4'096));
+}
+
 // A daemon that was started with --domain does not take its domains from the file.
-void warn_of_command_line(const Arguments& arguments, const Config& config) {
-    const std::string socket =
-        arguments.socket.empty() ? config::control_socket(config) : arguments.socket;
+void warn_of_command_line(const std::string& socket) {
     const auto reply = control::ask(socket, control::Request{control::Command::status});
     if (!reply || reply->status.domains_origin != config::command_line) return;
     print(
@@ -61,21 +75,132 @@ void warn_of_command_line(const Arguments& arguments, const Config& config) {
         "\n");
 }
 
-bool is_write_confirmed(const Arguments& arguments) {
-    if (arguments.yes && !arguments.dry_run) return true;
-    if (arguments.dry_run || !Terminal::is_there()) {
-        print(arguments.dry_run ? "Nothing was written.\n"
-                                : "Nothing was written. To write these settings, add --yes.\n");
-        return false;
-    }
-    print("Write these settings? [y/N] ");
+// An empty line gives the default; the end of the input means no.
+bool is_answered_yes(std::string_view question, bool by_default) {
+    print(fmt::format("{} {} ", question, by_default ? "[Y/n]" : "[y/N]"));
     flush();
     std::string answer;
-    std::getline(std::cin, answer);
+    if (!std::getline(std::cin, answer)) return false;
     answer = config::lower_case(answer);
-    if (answer == "y" || answer == "yes") return true;
-    print("Nothing was written.\n");
+    return answer.empty() ? by_default : answer == "y" || answer == "yes";
+}
+
+bool is_write_confirmed(const Arguments& arguments) {
+    if (arguments.yes && !arguments.dry_run) return true;
+    const bool can_ask = !arguments.dry_run && Terminal::is_there();
+    if (can_ask && is_answered_yes("Write these settings?", false)) return true;
+    print(can_ask || arguments.dry_run
+              ? "Nothing was written.\n"
+              : "Nothing was written. To write these settings, add --yes.\n");
     return false;
+}
+
+// What setup is about to write.
+struct SetupChange {
+    std::string file;
+    std::string before;
+    std::string after;
+    std::optional<EnclaveCopy> copy;
+
+    [[nodiscard]] bool is_empty() const { return after == before && !copy; }
+};
+
+// Has the daemon check the enclave that the configuration `text` names, and returns its warnings.
+// The loader has checked all other options.
+Result<std::string> check_enclave(const std::string& file, const std::string& text) {
+    const auto loaded = config::load_text(file, text);
+    if (loaded && loaded->config.security.keystore.empty()) return std::string();
+    constexpr std::string_view input = "/dev/stdin";
+    auto checked = run_child(
+        {daemon_program(), "--check-config", "--quiet", "--config", std::string(input)}, text);
+    if (!checked) return tl::unexpected(checked.error());
+    std::string& output = checked->output;
+    for (auto at = output.find(input); at != std::string::npos;
+         at = output.find(input, at + file.size()))
+        output.replace(at, input.size(), file);
+    if (checked->has_succeeded) return output;
+    return fail(Errc::configuration,
+                fmt::format("{} was not changed, because the daemon could not start:\n{}",
+                            printable(file, 4'096),
+                            output));
+}
+
+// Before anything is copied, the enclave is checked where it is.
+Status check_before_asking(const SetupChange& change) {
+    // Whoever cannot write the file may be unable to read the key, too.
+    if (::access(change.file.c_str(), W_OK) != 0 && errno != ENOENT) return {};
+    Result<std::string> text = change.after;
+    if (change.copy) {
+        const std::array edits{
+            config::ListEdit{"security.keystore", {change.copy->from.keystore}, true}};
+        text = config::edit_lists(change.file, change.after, edits);
+    }
+    if (text) text = check_enclave(change.file, *text);
+    if (!text) return tl::unexpected(text.error());
+    if (!change.copy && !text->empty()) print_error(*text);
+    return {};
+}
+
+Status write_change(const SetupChange& change) {
+    if (change.copy) {
+        if (auto copied = install_copy(*change.copy); !copied) return copied;
+        const auto warnings = check_enclave(change.file, change.after);
+        if (!warnings) return tl::unexpected(warnings.error());
+        if (!warnings->empty()) print_error(*warnings);
+    }
+    if (change.after == change.before) return {};
+    return replace_config_file(change.file, change.before, change.after);
+}
+
+// Prints the plan.
+Result<SetupChange> plan_change(SetupChange change,
+                                const RosDiscovery& nodes,
+                                const Config& config) {
+    Result<EnclavePlan> enclave = EnclavePlan{};
+    if (!nodes.keystore.empty())
+        enclave = plan_enclave(nodes.keystore, config.security, change.file);
+    if (!enclave) return tl::unexpected(enclave.error());
+    change.copy = enclave->copy;
+    const SetupPlan plan = plan_setup(nodes, enclave->keystore, config);
+    print(plan_text(change.file, plan) + (change.copy ? copy_text(*change.copy) : ""));
+    std::vector<config::ListEdit> edits;
+    for (const PlannedSetting& setting : plan.settings) {
+        if (setting.is_change()) edits.push_back(setting.wanted);
+    }
+    const auto after = edits.empty() ? Result<std::string>(change.before)
+                                     : config::edit_lists(change.file, change.before, edits);
+    if (!after) {
+        return fail(
+            Errc::configuration,
+            fmt::format(
+                "{} was not changed; edit it by hand: {}", change.file, after.error().text()));
+    }
+    change.after = *after;
+    if (auto checked = check_before_asking(change); !checked)
+        return tl::unexpected(checked.error());
+    return change;
+}
+
+// Also after an earlier run that did not restart the daemon, or left it unable to start.
+Outcome offer_restart(const Arguments& arguments,
+                      const SetupChange& change,
+                      const std::string& socket) {
+    const auto pending = pending_options(socket);
+    const bool is_outdated = !change.is_empty() || (pending && !pending->empty());
+    if (arguments.dry_run || (pending && !is_outdated)) return 0;
+    const bool is_service = change.file == config::default_file() && has_service_unit();
+    const bool can_ask = is_service && !arguments.yes && Terminal::is_there();
+    if (arguments.restart ||
+        (can_ask && is_answered_yes("Restart the daemon now, so that the settings apply?", true))) {
+        if (auto restarted = restart_service(); !restarted)
+            return tl::unexpected(restarted.error());
+        print("The daemon has restarted, and the settings are in effect.\n");
+    } else if (is_outdated || is_service) {
+        print(
+            "The settings take effect after a restart of the daemon:\n"
+            "  sudo systemctl restart durabilityd\n");
+    }
+    return 0;
 }
 
 }  // namespace
@@ -85,8 +210,8 @@ Outcome run_setup(const Arguments& arguments) {
     if (environment.empty()) {
         return fail(Errc::not_found,
                     "no ROS 2 variable is set, so nothing was changed; run this command in the "
-                    "shell that starts your "
-                    "nodes, or name the values: sudo ROS_DOMAIN_ID=7 durabilityctl setup");
+                    "shell that starts your nodes, or name the values: sudo ROS_DOMAIN_ID=7 "
+                    "durabilityctl setup");
     }
     print(environment_text(environment));
     flush();
@@ -104,30 +229,19 @@ Outcome run_setup(const Arguments& arguments) {
                         "Correct it, then run this command again.");
     }
 
-    const SetupPlan plan = plan_setup(*nodes, loaded->config);
-    print(plan_text(file, plan));
-    warn_of_command_line(arguments, loaded->config);
-    std::vector<config::ListEdit> edits;
-    for (const PlannedSetting& setting : plan.settings) {
-        if (setting.is_change()) edits.push_back(setting.wanted);
-    }
-    if (edits.empty()) {
+    const auto change = plan_change({file, *before, {}, {}}, *nodes, loaded->config);
+    if (!change) return tl::unexpected(change.error());
+    const std::string socket =
+        arguments.socket.empty() ? config::control_socket(loaded->config) : arguments.socket;
+    warn_of_command_line(socket);
+    if (change->is_empty()) {
         print(fmt::format("Nothing to change in {}.\n", printable(file, 4'096)));
-        return 0;
+    } else {
+        if (!is_write_confirmed(arguments)) return 0;
+        if (auto written = write_change(*change); !written) return tl::unexpected(written.error());
+        print("The settings are written.\n");
     }
-    flush();
-    const auto after = config::edit_lists(file, *before, edits);
-    if (!after)
-        return fail(
-            Errc::configuration,
-            fmt::format("{} was not changed; edit it by hand: {}", file, after.error().text()));
-    if (!is_write_confirmed(arguments)) return 0;
-    if (auto written = replace_config_file(file, *before, *after); !written)
-        return tl::unexpected(written.error());
-    print(
-        "The settings are written. They take effect after a restart of the daemon:\n"
-        "  sudo systemctl restart durabilityd\n");
-    return 0;
+    return offer_restart(arguments, *change, socket);
 }
 
 }  // namespace durability::ctl

@@ -1,14 +1,11 @@
 #include "durabilityctl/commands/setup_plan.hpp"
 
-#include "base/text.hpp"
-#include "config/keystore_access.hpp"
 #include "model/host_port.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <set>
 
 namespace durability::ctl {
@@ -102,52 +99,26 @@ void plan_servers(const RosDiscovery& nodes, const Config& config, SetupPlan& pl
     }
 }
 
-void note_keystore_needs(const Config::Security& options, SetupPlan& plan) {
-    const auto note = [&](const std::string& problem, std::string_view advice) {
-        plan.notes.push_back(fmt::format("{}: {}.", problem, advice));
-    };
-    const std::string folder = config::enclave_folder(options);
-    std::error_code error;
-    if (!std::filesystem::exists(folder + "/cert.pem", error) && !error)
-        note("The daemon has no enclave yet", config::create_enclave_advice(options));
-    if (config::is_hidden_from_unit(folder))
-        return note("The keystore lies in a home directory", config::hidden_keystore_advice);
-    const auto account = config::service_account();
-    if (const auto closed = account ? config::first_closed_path(options, *account) : std::nullopt)
-        note(printable(*closed, 4'096) + " is closed to the daemon",
-             config::file_access_advice(*closed));
-}
-
-void plan_keystore(const RosDiscovery& nodes, const Config& config, SetupPlan& plan) {
-    Config::Security options = config.security;
-    if (nodes.keystore.empty()) {
-        if (!options.keystore.empty()) {
-            plan.notes.emplace_back(
-                "The nodes use no DDS Security, but the daemon does. security.keystore stays.");
-        }
-        return;
+void plan_keystore(const std::string& keystore, const Config& config, SetupPlan& plan) {
+    const std::string& current = config.security.keystore;
+    if (!keystore.empty()) {
+        plan.settings.push_back({{"security.keystore", {keystore}, true},
+                                 current.empty() ? HostList{} : HostList{current}});
+    } else if (!current.empty()) {
+        plan.notes.emplace_back(
+            "The nodes use no DDS Security, but the daemon does. security.keystore stays.");
     }
-    PlannedSetting keystore{{"security.keystore", {}, true}, {}};
-    if (!options.keystore.empty()) keystore.current = {options.keystore};
-    // The configured keystore is then the copy that the user was told to make.
-    const bool keeps_copy = !options.keystore.empty() &&
-                            config::is_hidden_from_unit(nodes.keystore) &&
-                            !config::is_hidden_from_unit(options.keystore);
-    if (!keeps_copy) options.keystore = nodes.keystore;
-    keystore.wanted.values = {options.keystore};
-    plan.settings.push_back(std::move(keystore));
-    note_keystore_needs(options, plan);
 }
 
 }  // namespace
 
-SetupPlan plan_setup(const RosDiscovery& nodes, const Config& config) {
+SetupPlan plan_setup(const RosDiscovery& nodes, const std::string& keystore, const Config& config) {
     SetupPlan plan{{}, nodes.notes};
     plan_domains(nodes, config, plan);
     plan_interfaces(nodes, config, plan);
     plan_peers(nodes, config, plan);
     plan_servers(nodes, config, plan);
-    plan_keystore(nodes, config, plan);
+    plan_keystore(keystore, config, plan);
     return plan;
 }
 

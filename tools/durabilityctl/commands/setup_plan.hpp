@@ -23,6 +23,9 @@ struct SetupPlan {
     std::vector<std::string> notes;        // sentences on options that stay, but may not fit
 };
 
-[[nodiscard]] SetupPlan plan_setup(const RosDiscovery& nodes, const Config& config);
+// `keystore`: where the daemon finds its enclave; empty if the nodes use no DDS Security.
+[[nodiscard]] SetupPlan plan_setup(const RosDiscovery& nodes,
+                                   const std::string& keystore,
+                                   const Config& config);
 
 }  // namespace durability::ctl

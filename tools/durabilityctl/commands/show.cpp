@@ -151,7 +151,7 @@ Outcome run_show(const Arguments& arguments) {
     std::string text;
     for (const ShownTopic& topic : shown->topics)
         text += (text.empty() ? "" : "\n") + text_of(topic);
-    print(text);
+    print_text(text);
     return 0;
 }
 

@@ -1,5 +1,6 @@
 // durabilityctl [status] [--wide] [--watch]
 #include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/sources/ros_environment.hpp"
 #include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/views/refresh.hpp"
 #include "durabilityctl/views/status_view.hpp"
@@ -22,7 +23,8 @@ std::string screen_text(const Arguments& arguments,
                         const ServiceStatus& now,
                         const std::vector<control::Reply::EventText>& events) {
     Overview overview = overview_of(now);
-    std::ranges::move(concerns_of(look_around(), now), std::back_inserter(overview.concerns));
+    std::ranges::move(concerns_of(look_around(callers_variable("ROS_DOMAIN_ID")), now),
+                      std::back_inserter(overview.concerns));
     std::string text = overview_text(overview);
     if (arguments.wide) text += "\n" + details_text(before, now, events);
     return text;
@@ -61,7 +63,7 @@ Outcome watch(const Arguments& arguments, control::Reply first) {
 Outcome run_status(const Arguments& arguments) {
     if (arguments.watch && !Terminal::is_there()) {
         return fail(Errc::invalid_argument,
-                    "--watch needs a terminal; for programs: durabilityctl status --json");
+                    "--watch needs a terminal; for scripts: sudo durabilityctl status --json");
     }
     auto reply = ask_daemon(arguments, the_status);
     if (!reply) return tl::unexpected(reply.error());

@@ -12,7 +12,7 @@ namespace durability::ctl {
 Outcome run_top(const Arguments& arguments) {
     if (!Terminal::is_there()) {
         return fail(Errc::invalid_argument,
-                    "top needs a terminal; for programs: durabilityctl status --json");
+                    "top needs a terminal; for scripts: sudo durabilityctl status --json");
     }
     const control::Request request{control::Command::topics};
     // Before the screen is taken over: what is wrong is said where it stays.

@@ -102,7 +102,7 @@ Outcome run_topics(const Arguments& arguments) {
     }
     const std::string text = arguments.wide ? wide_topics(reply->status.domains)
                                             : topics_text(overview_of(reply->status).topics);
-    print(text.empty() ? "No latched topic was seen so far.\n" : text);
+    print(text.empty() ? "No latched topic has been seen yet.\n" : text);
     return 0;
 }
 

@@ -41,8 +41,9 @@ void judge(const store::FileReport& report, Checked& checked) {
             checked.text = "ok";
             return;
         case TailVerdict::torn:
-            checked.text = fmt::format("ok; the last {} are not whole, which the next start mends",
-                                       counted(report.bytes - report.offset, "byte"));
+            checked.text =
+                fmt::format("ok; the last {} are incomplete, and are truncated at the next start",
+                            counted(report.bytes - report.offset, "byte"));
             return;
         case TailVerdict::damaged:
         case TailVerdict::newer:
@@ -69,16 +70,16 @@ Checked to_checked(const store::FileReport& report, const std::string& root) {
         case FileRole::set_aside:
             checked.bytes = report.bytes;
             checked.verdict = "set_aside";
-            checked.text = "damaged; set aside by the daemon, not served: see repair";
+            checked.text = "damaged; quarantined and not served: run 'sudo durabilityctl repair'";
             checked.damage = true;
             break;
         case FileRole::repaired:
             checked.verdict = "repaired";
-            checked.text = "ok; damaged, and dealt with: may be deleted";
+            checked.text = "ok; damaged and already repaired, may be deleted";
             break;
         case FileRole::leftover:
             checked.verdict = "leftover";
-            checked.text = "ok; unfinished work, removed at the next start";
+            checked.text = "ok; a temporary file, removed at the next start";
             break;
         case FileRole::foreign:
             checked.verdict = "foreign";
@@ -131,12 +132,12 @@ void print_table(const std::vector<Checked>& files, std::size_t damaged) {
                    checked.text},
                   checked.damage ? Colour::red : Colour::none);
     }
-    print(table.to_text());
-    print(fmt::format("{}, {}, {}: {}\n",
-                      counted(files.size(), "file"),
-                      counted(frames, "frame"),
-                      rounded_size(bytes),
-                      damaged == 0 ? "no damage" : fmt::format("{} damaged", damaged)));
+    print_text(table.to_text());
+    print_text(fmt::format("{}, {}, {}: {}\n",
+                           counted(files.size(), "file"),
+                           counted(frames, "frame"),
+                           rounded_size(bytes),
+                           damaged == 0 ? "no damage" : fmt::format("{} damaged", damaged)));
 }
 
 }  // namespace

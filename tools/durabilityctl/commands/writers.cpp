@@ -75,10 +75,9 @@ std::string writers_text(const std::vector<DomainStatus>& domains) {
 std::string nobody_publishes(const Arguments& arguments) {
     if (arguments.words.empty()) return "No publisher of a latched topic is known.\n";
     return fmt::format(
-        "Nothing is kept of {}; {} says why, and 'durabilityctl topics' "
-        "shows what is kept.\n",
+        "Nothing is kept of {}; {} says why, and 'sudo durabilityctl topics' shows what is kept.\n",
         quote_if_needed(arguments.words.front()),
-        cited(shell_command("durabilityctl explain", arguments.words.front())));
+        cited(shell_command("sudo durabilityctl explain", arguments.words.front())));
 }
 
 }  // namespace
@@ -101,7 +100,8 @@ Outcome run_writers(const Arguments& arguments) {
         return 0;
     }
     const std::string text = arguments.wide ? wide_writers(domains) : writers_text(domains);
-    print(text.empty() ? nobody_publishes(arguments) : text);
+    if (text.empty()) print_text(nobody_publishes(arguments));
+    print(text);
     return 0;
 }
 

@@ -19,13 +19,6 @@
 namespace durability::ctl {
 namespace {
 
-// Characters, not bytes: the texts are UTF-8 (printable() sees to it).
-std::size_t width(std::string_view text) {
-    return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), [](char c) {
-        return (static_cast<unsigned char>(c) & 0xc0U) != 0x80U;
-    }));
-}
-
 bool utc = false;
 
 bool wants_colours() {
@@ -41,14 +34,14 @@ void note_output(bool is_taken) {
 }
 
 std::string padded(const std::string& text, std::size_t wanted, Align align) {
-    const std::size_t have = width(text);
+    const std::size_t have = display_width(text);
     const std::string blanks(wanted > have ? wanted - have : 0, ' ');
     return align == Align::right ? blanks + text : text + blanks;
 }
 
 // `text` in at most `most` characters. Both ends stay, since GUIDs and node names differ at either.
 std::string elided(std::string_view text, std::size_t most) {
-    if (width(text) <= most) return std::string(text);
+    if (display_width(text) <= most) return std::string(text);
     constexpr std::string_view dots = "...";
     const std::size_t head = (most - dots.size()) / 3;
     const auto offset_of = [text](std::size_t characters) {
@@ -61,7 +54,7 @@ std::string elided(std::string_view text, std::size_t most) {
     return fmt::format("{}{}{}",
                        text.substr(0, offset_of(head)),
                        dots,
-                       text.substr(offset_of(width(text) - tail)));
+                       text.substr(offset_of(display_width(text) - tail)));
 }
 
 }  // namespace
@@ -70,6 +63,10 @@ void print(std::string_view text) {
     // An empty text may have no address, which fwrite() does not take.
     if (text.empty()) return;
     note_output(std::fwrite(text.data(), 1, text.size(), stdout) == text.size());
+}
+
+void print_text(std::string_view text) {
+    print(::isatty(STDOUT_FILENO) == 1 ? wrapped_lines(text) : text);
 }
 
 void print_lines(const std::set<std::string>& lines) {
@@ -84,7 +81,7 @@ bool flush() {
 
 Status check_output() {
     if (flush() || output_error == EPIPE) return {};
-    return fail(Errc::io, "standard output did not take everything", output_error);
+    return fail(Errc::io, "cannot write to standard output", output_error);
 }
 
 void set_colours(bool wanted) {
@@ -100,26 +97,9 @@ std::string coloured(std::string_view text, Colour colour) {
 
 void print_error(std::string_view text) {
     flush();
-    const std::string line = fmt::format("durabilityctl: {}\n", text);
+    std::string line = fmt::format("durabilityctl: {}\n", text);
+    if (::isatty(STDERR_FILENO) == 1) line = wrapped_lines(line);
     std::fwrite(line.data(), 1, line.size(), stderr);
-}
-
-std::string wrapped(std::string_view text, std::size_t indent) {
-    std::string out;
-    std::size_t column = 0;
-    while (!text.empty()) {
-        const std::string_view word = text.substr(0, text.find(' '));
-        text.remove_prefix(std::min(text.size(), word.size() + 1));
-        const bool is_first = column == 0;
-        if (!is_first && column + 1 + width(word) > screen_width) {
-            out += '\n';
-            column = 0;
-        }
-        out += column == 0 ? std::string(indent, ' ') : " ";
-        column += (column == 0 ? indent : 1) + width(word);
-        out += word;
-    }
-    return out + "\n";
 }
 
 std::size_t Table::Layout::total() const {
@@ -129,10 +109,11 @@ std::size_t Table::Layout::total() const {
 Table::Layout Table::natural_layout() const {
     Layout layout;
     for (const Column& column : columns_)
-        layout.widths.push_back(width(column.title));
+        layout.widths.push_back(display_width(column.title));
     for (const Row& row : rows_) {
         for (std::size_t i = 0; i < row.cells.size(); ++i) {
-            const std::size_t cell = width(row.cells[i]) + (i == 0 ? width(row.qualifier) : 0);
+            const std::size_t cell =
+                display_width(row.cells[i]) + (i == 0 ? display_width(row.qualifier) : 0);
             layout.widths[i] = std::max(layout.widths[i], cell);
         }
     }
@@ -144,9 +125,9 @@ Table::Layout Table::layout_within(std::size_t most) const {
     constexpr std::size_t shortest_elided = 11;
     Layout layout = natural_layout();
     std::vector<std::size_t>& widths = layout.widths;
-    const std::size_t wanted = std::exchange(widths.front(), width(columns_.front().title));
+    const std::size_t wanted = std::exchange(widths.front(), display_width(columns_.front().title));
     for (const Row& row : rows_) {
-        const std::size_t name = width(row.cells.front());
+        const std::size_t name = display_width(row.cells.front());
         if (name <= always_fits) widths.front() = std::max(widths.front(), name);
     }
     const auto elide = [&](std::size_t column, std::size_t least) {
@@ -168,9 +149,9 @@ std::string Table::row_text(const Row& row, const Layout& layout) const {
     std::string above;
     std::string below;
     std::string first = row.cells.front() + row.qualifier;
-    if (width(row.cells.front()) > widths.front()) {
+    if (display_width(row.cells.front()) > widths.front()) {
         above = coloured(std::exchange(first, ""), row.colour) + '\n';
-    } else if (width(first) > widths.front()) {
+    } else if (display_width(first) > widths.front()) {
         first = row.cells.front();
         below = coloured(" " + row.qualifier, row.colour) + '\n';
     }

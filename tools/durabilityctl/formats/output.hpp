@@ -2,6 +2,8 @@
 // everything else to stderr.
 #pragma once
 
+#include "durabilityctl/formats/wrapping.hpp"
+
 #include "durability/error.hpp"
 
 #include <chrono>
@@ -14,13 +16,15 @@
 namespace durability::ctl {
 
 void print(std::string_view text);
+// Sentences for people. On a terminal, long lines are wrapped; a script gets each as one line.
+void print_text(std::string_view text);
 // Sends out what was printed; false when standard output takes no more.
 bool flush();
 // The same at the end of the program. A reader that has gone is no error.
 Status check_output();
 // One a line.
 void print_lines(const std::set<std::string>& lines);
-// "durabilityctl: TEXT" on stderr.
+// "durabilityctl: TEXT" on stderr, wrapped likewise.
 void print_error(std::string_view text);
 
 // Only where standard output is a terminal, and the environment has no NO_COLOR (no-color.org).
@@ -33,11 +37,6 @@ enum class Colour : std::uint8_t {
 [[nodiscard]] std::string coloured(std::string_view text, Colour colour);
 // For tests: whatever standard output is.
 void set_colours(bool wanted);
-
-// As wide as every terminal is.
-inline constexpr std::size_t screen_width = 80;
-// The text in lines of at most `screen_width`, each behind so many blanks; ends with a line feed.
-[[nodiscard]] std::string wrapped(std::string_view text, std::size_t indent = 0);
 
 enum class Align : std::uint8_t {
     left,

@@ -58,7 +58,7 @@ std::string TopicSelector::command(std::string_view verb) const {
     std::string topic = exact_name(pattern_).value_or(pattern_);
     // A DDS name with a leading slash could be taken for a ROS 2 topic.
     if (topic.starts_with('/')) topic = pattern_;
-    return shell_command(fmt::format("durabilityctl {}", verb),
+    return shell_command(fmt::format("sudo durabilityctl {}", verb),
                          ros_topic_of_dds(topic).value_or(topic));
 }
 

@@ -1,11 +1,12 @@
 #include "durabilityctl/sources/message_files.hpp"
 
+#include "durabilityctl/sources/ros_environment.hpp"
+
 #include "base/regular_file.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <string_view>
 
@@ -30,8 +31,8 @@ bool is_type_name(std::string_view type) {
 
 std::vector<std::string> package_folders() {
     std::vector<std::string> folders;
-    const char* const variable = std::getenv("AMENT_PREFIX_PATH");
-    std::string_view rest = variable == nullptr ? "" : variable;
+    const std::string variable = callers_variable("AMENT_PREFIX_PATH");
+    std::string_view rest = variable;
     while (!rest.empty()) {
         const std::string_view folder = rest.substr(0, rest.find(':'));
         if (!folder.empty()) folders.emplace_back(folder);

@@ -13,7 +13,9 @@
 namespace durability::ctl {
 namespace {
 
-constexpr std::array<std::string_view, 10> ros_variable_names{"ROS_DISTRO",
+constexpr std::string_view workspace_variable = "AMENT_PREFIX_PATH";
+constexpr std::array<std::string_view, 11> ros_variable_names{workspace_variable,
+                                                              "ROS_DISTRO",
                                                               "RMW_IMPLEMENTATION",
                                                               "ROS_DOMAIN_ID",
                                                               "ROS_LOCALHOST_ONLY",
@@ -76,9 +78,7 @@ RosEnvironment environment_before_sudo() {
     return {};
 }
 
-}  // namespace
-
-RosEnvironment read_ros_environment() {
+RosEnvironment all_ros_variables() {
     RosEnvironment environment;
     for (const std::string_view name : ros_variable_names) {
         if (const char* const value = std::getenv(std::string(name).c_str()))
@@ -91,6 +91,21 @@ RosEnvironment read_ros_environment() {
         environment.merge(environment_before_sudo());
     std::erase_if(environment, is_empty);
     return environment;
+}
+
+}  // namespace
+
+RosEnvironment read_ros_environment() {
+    RosEnvironment environment = all_ros_variables();
+    environment.erase(std::string(workspace_variable));
+    return environment;
+}
+
+std::string callers_variable(std::string_view name) {
+    RosEnvironment environment = all_ros_variables();
+    if (name == workspace_variable) environment.merge(environment_before_sudo());
+    const auto found = environment.find(name);
+    return found == environment.end() ? std::string() : found->second.value;
 }
 
 }  // namespace durability::ctl

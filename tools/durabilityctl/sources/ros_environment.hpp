@@ -18,4 +18,7 @@ using RosEnvironment = std::map<std::string, RosVariable, std::less<>>;
 // middleware.
 [[nodiscard]] RosEnvironment read_ros_environment();
 
+// One of those variables, or AMENT_PREFIX_PATH; empty if it is not set.
+[[nodiscard]] std::string callers_variable(std::string_view name);
+
 }  // namespace durability::ctl

@@ -78,7 +78,7 @@ bool takes_lease(const Arguments& arguments) {
 }
 
 constexpr const char* in_use_remark =
-    "a daemon is using this store; the last moments may be missing";
+    "a daemon is using this store; the newest samples may be missing";
 
 bool has_topic(const std::vector<DomainStatus>& domains, std::string_view topic) {
     const auto is_it = [&](const auto& row) { return row.topic == topic; };
@@ -153,7 +153,7 @@ Result<control::Reply> ask_daemon(const Arguments& arguments, const control::Req
     if (error.code == Errc::unavailable) {
         error.detail += "; is durabilityd running? Name its socket with --socket";
         const Command* command = find_command(arguments.command);
-        if (command != nullptr && takes(command->options, Takes::state_dir)) {
+        if (command != nullptr && command->takes("state-dir")) {
             error.detail += ", or name its store with --state-dir";
         }
     }

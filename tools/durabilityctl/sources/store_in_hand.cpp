@@ -11,7 +11,7 @@ namespace durability::ctl {
 Error explain_lease(Error error, std::string_view command) {
     if (error.code != Errc::in_use) return error;
     error.detail += command == "repair"
-                        ? "; repair needs a store at rest: stop the daemon first"
+                        ? "; stop the daemon before a repair"
                         : fmt::format("; leave out --state-dir to have the daemon {}", command);
     return error;
 }
@@ -69,7 +69,7 @@ Result<std::uint64_t> StoreInHand::purge(const store::PurgeSamples& command) {
             return answer->samples;
         sync();
     }
-    return fail(Errc::unavailable, "purge: the disk did not take it");
+    return fail(Errc::unavailable, "purge: writing to the disk failed");
 }
 
 Status StoreInHand::compact(GroupHandle group, const std::function<void()>& step) {
@@ -83,7 +83,7 @@ Status StoreInHand::compact(GroupHandle group, const std::function<void()>& step
         if (!sync() && !worked) return {};
         if (step) step();
     }
-    return fail(Errc::unavailable, "compact: the disk does not take it; nothing is lost");
+    return fail(Errc::unavailable, "compact: writing to the disk failed; nothing is lost");
 }
 
 Status StoreInHand::close(std::vector<std::string>& remarks) {

@@ -3,6 +3,7 @@
 #include "durabilityctl/formats/topic_selector.hpp"
 #include "durabilityctl/views/wear.hpp"
 
+#include "base/invariant.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "model/ros_names.hpp"
@@ -11,6 +12,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <utility>
 
@@ -48,26 +50,29 @@ TopicLine line_of(const TopicStatus& topic, std::uint32_t domain, std::string na
 }
 
 std::string headline_of(const std::vector<TopicLine>& topics) {
-    if (topics.empty()) return "No latched topic was seen so far.";
+    if (topics.empty()) return "No latched topic has been seen yet.";
     // One that has several types has several lines.
     std::map<std::string_view, Survival> names;
     for (const TopicLine& line : topics) {
         Survival& best = names[line.name];
         best = std::max(best, line.survives);
     }
-    const auto count = [&](Survival least) {
-        return std::ranges::count_if(names, [&](const auto& one) { return one.second >= least; });
-    };
-    const auto reboot = count(Survival::reboot);
-    const auto node = count(Survival::launch);
-    const auto crash = count(Survival::crash) - node;
-    return fmt::format("{} of {} survive{} a reboot; {} survive{} the node{}.",
-                       reboot,
-                       counted(names.size(), "latched topic"),
-                       reboot == 1 ? "s" : "",
-                       node,
-                       node == 1 ? "s" : "",
-                       crash == 0 ? "" : fmt::format("; {} only a crash", crash));
+    // Each topic is counted once, under the most that it survives.
+    constexpr std::array<std::pair<Survival, std::string_view>, 5> classes{
+        {{Survival::reboot, "a reboot"},
+         {Survival::node, "any node exit but no reboot"},
+         {Survival::launch, "any node exit within a launch"},
+         {Survival::crash, "only a node crash"},
+         {Survival::nothing, "nothing"}}};
+    std::vector<std::string> parts;
+    for (const auto& kind : classes) {
+        const auto count =
+            std::ranges::count_if(names, [&](const auto& one) { return one.second == kind.first; });
+        if (count > 0)
+            parts.push_back(
+                fmt::format("{} survive{} {}", count, count == 1 ? "s" : "", kind.second));
+    }
+    return fmt::format("{}: {}.", counted(names.size(), "latched topic"), fmt::join(parts, ", "));
 }
 
 // A reader that something could be done for.
@@ -83,6 +88,12 @@ void add_unserved(const ReaderStatus& reader, std::vector<Concern>& concerns) {
 }
 
 void add_network(const DomainStatus& domain, Overview& overview) {
+    if (domain.participants == 0 && domain.hidden.empty()) {
+        overview.notes.push_back(
+            fmt::format("Idle: the daemon sees no node in domain {}. If one is running, 'sudo "
+                        "durabilityctl explain TOPIC' lists possible causes.",
+                        domain.domain));
+    }
     for (const DiscoveryServerStatus& server : domain.discovery_servers) {
         const std::string address = printable(server.address);
         if (server.connected) {
@@ -205,13 +216,23 @@ std::string last_heard(const EndpointOwner& owner) {
     return owner.silence.count() < 0 ? "gone" : brief_duration(owner.silence) + " ago";
 }
 
+Concern restart_concern(const std::vector<std::string>& options) {
+    invariant(!options.empty(), "a pending restart has a cause");
+    return {"",
+            fmt::format("The daemon needs a restart to apply a change of {}.",
+                        printable(fmt::format("{}", fmt::join(options, ", ")), 1'000)),
+            "sudo systemctl restart durabilityd"};
+}
+
 Overview overview_of(const ServiceStatus& status) {
     Overview overview;
+    if (!status.restart_pending.empty())
+        overview.concerns.push_back(restart_concern(status.restart_pending));
     if (!status.config_in_force) {
-        overview.concerns.push_back({"",
-                                     "The configuration that was read last has a mistake; the one "
-                                     "from before is in force.",
-                                     "'sudo durabilityctl reload' names the mistake"});
+        overview.concerns.push_back(
+            {"",
+             "The last reload failed, and the previous configuration stays in effect.",
+             "'sudo durabilityctl reload' prints the error"});
     }
     for (const DomainStatus& domain : status.domains)
         add_network(domain, overview);
@@ -226,7 +247,7 @@ Overview overview_of(const ServiceStatus& status) {
         for (const ReaderStatus& reader : domain.readers)
             add_unserved(reader, overview.concerns);
         for (const std::string& sentence : domain.hidden)
-            overview.concerns.push_back({"", printable(sentence, 400), ""});
+            overview.concerns.push_back({"", printable(sentence, 1'000), ""});
     }
     std::ranges::stable_sort(overview.topics, {}, &TopicLine::name);
     overview.headline = headline_of(overview.topics);

@@ -55,13 +55,15 @@ struct Overview {
 };
 
 [[nodiscard]] Overview overview_of(const ServiceStatus& status);
+// Names the options that take effect at the next start, which must be at least one.
+[[nodiscard]] Concern restart_concern(const std::vector<std::string>& options);
 
 // The topic has no publisher, and crash cover does not serve its samples.
 [[nodiscard]] bool is_withheld(const TopicStatus& topic);
 // The state for people: "kept, no publisher" or "withheld" where programs read "gone".
 [[nodiscard]] std::string_view state_label(TopicState state, bool withheld);
-// "durabilityctl keep /map" for "rt/map". Empty for a robot's description: an outdated one does
-// harm.
+// "sudo durabilityctl keep /map" for "rt/map". Empty for a robot's description: an outdated one
+// does harm.
 [[nodiscard]] std::string keep_suggestion(const std::string& topic);
 // What the operator can do about the topic's state; may be empty.
 [[nodiscard]] std::string advice_for(const TopicStatus& topic);

@@ -2,6 +2,7 @@
 
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/views/rates.hpp"
+#include "durabilityctl/views/terminal.hpp"
 #include "durabilityctl/views/wear.hpp"
 
 #include "base/text.hpp"
@@ -53,7 +54,7 @@ std::string rates_text(const Sum& before, const Sum& now, std::optional<double> 
         return rate_text(seconds && *seconds > 0 ? std::optional(per_second(from, to, *seconds))
                                                  : std::nullopt);
     };
-    return fmt::format("{} stored and {} replayed a second",
+    return fmt::format("{} stored and {} replayed per second",
                        rate(before.stored, now.stored),
                        rate(before.replayed, now.replayed));
 }
@@ -124,7 +125,7 @@ std::string withheld_text(const std::vector<TopicLine>& topics) {
             if (command.empty()) command = keep_suggestion(topic);
         }
         text += "\n" + wrapped(fmt::format("Withheld ({}): {}", fmt::join(shown, ", "), reason), 0);
-        if (!command.empty()) text += fmt::format("To serve a topic anyway: {}\n", command);
+        if (!command.empty()) text += wrapped("To serve a topic anyway: " + command);
     }
     return text;
 }
@@ -165,7 +166,9 @@ std::string topics_text(const std::vector<TopicLine>& topics) {
 }
 
 std::string overview_text(const Overview& overview) {
-    std::string text = coloured(overview.headline, Colour::bold) + "\n";
+    std::string text;
+    for (const std::string& line : lines_of(wrapped(overview.headline)))
+        text += coloured(line, Colour::bold) + "\n";
     const std::size_t shown = std::min(most_concerns, overview.concerns.size());
     if (shown > 0) text += "\n" + coloured("Needs attention", Colour::red) + "\n";
     for (std::size_t i = 0; i < shown; ++i) {
@@ -186,8 +189,8 @@ std::string overview_text(const Overview& overview) {
                !line.withheld && !is_trouble(line.state) && !keep_suggestion(line.topic).empty();
     });
     if (at_risk == overview.topics.end()) return text;
-    return text +
-           fmt::format("\nTo keep a topic over a reboot: {}\n", keep_suggestion(at_risk->topic));
+    return text + "\n" +
+           wrapped("To keep a topic across reboots: " + keep_suggestion(at_risk->topic));
 }
 
 std::string details_text(const ServiceStatus* before,

@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <charconv>
-#include <cstdlib>
 #include <fstream>
 #include <sstream>
 
@@ -24,12 +24,14 @@ std::string cure_for(const ServiceStatus& daemon,
     if (daemon.domains_origin == config::command_line) {
         return fmt::format(
             "add `--domain {}` to the command line of the daemon (`systemctl cat durabilityd` "
-            "shows it), then run `systemctl daemon-reload` and restart the daemon",
+            "shows it), then run `sudo systemctl daemon-reload` and restart the daemon",
             other);
     }
     served.insert(other);
-    return fmt::format("write `domains: [{}]` into durabilityd.yaml and restart the daemon",
-                       fmt::join(served, ", "));
+    return fmt::format(
+        "run 'sudo durabilityctl setup' in the shell of your ROS 2 nodes, or write `domains: [{}]` "
+        "into durabilityd.yaml and restart the daemon",
+        fmt::join(served, ", "));
 }
 
 std::string content_of(const char* file) {
@@ -65,6 +67,8 @@ std::set<std::uint32_t> domains_in_use(std::string_view table, const std::string
 }
 
 std::vector<Concern> concerns_of(const Surroundings& surroundings, const ServiceStatus& daemon) {
+    // The configuration names other domains already, and the pending restart is reported.
+    if (std::ranges::count(daemon.restart_pending, "domains") > 0) return {};
     std::set<std::uint32_t> served;
     for (const DomainStatus& domain : daemon.domains)
         served.insert(domain.domain);
@@ -91,11 +95,10 @@ std::vector<Concern> concerns_of(const Surroundings& surroundings, const Service
     return concerns;
 }
 
-Surroundings look_around() {
-    const char* const id = std::getenv("ROS_DOMAIN_ID");
+Surroundings look_around(std::string ros_domain_id) {
     return {domains_in_use(content_of("/proc/net/udp"),
                            content_of("/proc/sys/net/ipv4/ip_local_port_range")),
-            id == nullptr ? std::string() : std::string(id)};
+            std::move(ros_domain_id)};
 }
 
 }  // namespace durability::ctl

@@ -15,7 +15,7 @@ struct Surroundings {
     std::set<std::uint32_t> domains;  // in which a program on this machine takes part
     std::string ros_domain_id;        // of the caller; empty: not set
 };
-[[nodiscard]] Surroundings look_around();
+[[nodiscard]] Surroundings look_around(std::string ros_domain_id);
 
 // Pure. `table`: /proc/net/udp. Every participant listens on the port that belongs to its domain
 // (RTPS 2.5, 9.6.2.3). `handed_out`: ip_local_port_range; any program may have got one of these

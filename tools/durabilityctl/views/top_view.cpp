@@ -122,7 +122,8 @@ std::string total_text(const std::vector<Line>& lines) {
                                    rounded_size(all.files),
                                    rate_text(rate),
                                    rate_text(replay_rate));
-    if (troubled > 0) text += "; " + coloured(fmt::format("{} in trouble", troubled), Colour::red);
+    if (troubled > 0)
+        text += "; " + coloured(fmt::format("{} with problems", troubled), Colour::red);
     return text;
 }
 

@@ -105,7 +105,7 @@ function message(one, publishers) {
   const from = publishers.find(({id}) => id === one.publisher)?.name ?? one.publisher;
   return make('li', {class: 'message'},
     quiet(`${from} at ${clock(one.received_ms)}, ${one.size}`),
-    one.problem ? make('p', {}, 'Its content cannot be shown: ' + one.problem) : yaml(one.text),
+    one.problem ? make('p', {}, 'The message cannot be decoded: ' + one.problem) : yaml(one.text),
     one.grid ? drawing(one.grid) : '');
 }
 
@@ -120,7 +120,7 @@ async function look_at_messages(path, said) {
   const begun = Date.now();
   messages.next = begun + longest_wait;
   const {messages: list, older, problem} = await ask('/api/messages?' + path);
-  const remark = problem || (older ? `and ${older} older` : list.length ? '' : 'None is kept now.');
+  const remark = problem || (older ? `and ${older} older` : list.length ? '' : 'No message is stored.');
   messages = {version, list, remark, next: Date.now() + 1000 + 10 * (Date.now() - begun)};
   look();
 }
@@ -179,8 +179,8 @@ function line_of_time(said) {
     const sent = messages.list.filter(({publisher}) => publisher === one.id).map((message) => message.received_ms);
     const until = one.is_there ? said.now_ms : one.until_ms ?? Math.max(first, ...sent);
     const from = Math.min(until, one.from_ms ?? since, ...sent);
-    const when = (one.from_ms ? 'from ' : 'from before ') + clock(from);
-    const end = one.is_there ? '' : one.until_ms ? ' until ' + clock(until) : ', gone';
+    const when = (one.from_ms ? 'from ' : 'started before ') + clock(from);
+    const end = one.is_there ? '' : one.until_ms ? ' until ' + clock(until) : ', ended';
     return row(one.id, one.name, one.host,
       [quiet(one.text, one.state, when + end),
         one.reason ? make('p', {class: 'small'}, one.reason) : '',
@@ -200,13 +200,13 @@ function line_of_time(said) {
     [make('h3', {}, title), make('ul', {}, rows.length ? rows : make('li', {class: 'quiet'}, nobody))];
   const by_arrival = (one, other) => (one.from_ms ?? 0) - (other.from_ms ?? 0);
   return make('section', {id: 'time', class: 'time'},
-    make('h2', {}, 'Line of time'),
-    group('Publishers', said.publishers.sort(by_arrival).map(visit), 'Nobody publishes it.'),
-    group('Late readers', said.late_readers.sort(by_arrival).map(visit), 'None came so far.'),
+    make('h2', {}, 'Timeline'),
+    group('Publishers', said.publishers.sort(by_arrival).map(visit), 'No publisher.'),
+    group('Late readers', said.late_readers.sort(by_arrival).map(visit), 'No late reader yet.'),
     group('Daemon', [daemon]),
     draw.words(),
-    quiet('A full dot is a message that is kept, an open one a reader that came late and got messages. ' +
-      `Dashed is what nobody saw: this server has been looking since ${clock(since)}.`));
+    quiet('A filled dot is a stored message. An open dot is a late reader that got messages. ' +
+      `A dashed line marks unknown times before ${clock(since)}, when durabilityctl web was started.`));
 }
 
 // One topic
@@ -233,7 +233,7 @@ function topic(said) {
     latest_messages(said.publishers),
     line_of_time(said),
     said.events.length ? make('section', {id: 'events'},
-      make('h2', {}, 'What the daemon reported'), make('ul', {class: 'events'}, said.events.map(event))) : '');
+      make('h2', {}, 'Events'), make('ul', {class: 'events'}, said.events.map(event))) : '');
 }
 
 // What is looked at, again and again
@@ -245,7 +245,7 @@ let left = null;  // the topic that was open before, when another address was go
 
 async function ask(target) {
   const answer = await fetch(target, {signal: AbortSignal.timeout(longest_wait)}).catch(() => {
-    throw new Error('durabilityctl web does not answer. This page goes on when it is started again.');
+    throw new Error('durabilityctl web does not answer. This page resumes when it is restarted.');
   });
   if (!answer.ok) throw new Error(await answer.text());
   return answer.json();
@@ -259,8 +259,8 @@ function report(trouble, daemon) {
 
 function report_daemon({trouble, at_ms, daemon}) {
   if (!trouble) return report('', daemon);
-  const old = at_ms ? ` What is shown is from ${clock(at_ms)}.` : '';
-  report(`${trouble}.${old} This page goes on when the daemon is there.`, 'away');
+  const old = at_ms ? ` The data shown is from ${clock(at_ms)}.` : '';
+  report(`${trouble}.${old} This page resumes when the daemon is back.`, 'offline');
 }
 
 async function look() {
@@ -269,12 +269,12 @@ async function look() {
   try {
     const said = await ask(path ? '/api/topic?' + path : '/api/overview');
     if (path !== topic_path()) return;
-    if (path) look_at_messages(path, said).catch((error) => report(error.message, 'away'));
+    if (path) look_at_messages(path, said).catch((error) => report(error.message, 'offline'));
     if (path) topic(said); else overview(said);
     document.title = (path ? said.name + ' · ' : '') + 'What is kept';
     report_daemon(said);
   } catch (error) {
-    report(error.message, 'away');
+    report(error.message, 'offline');
   } finally {
     --looks;
   }

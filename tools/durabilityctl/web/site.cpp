@@ -60,7 +60,7 @@ std::variant<WebAnswer, Site::Later> Site::answer(const WebRequest& request, Wal
         return refusal(421, "This page is for this machine only: http://localhost, or --listen.");
     }
     if (request.method != "GET" && request.method != "HEAD")
-        return refusal(405, "This page is for reading: GET and HEAD.");
+        return refusal(405, "This page is read-only: it accepts GET and HEAD.");
     // Links from other programs often carry a query, which the page does not need.
     const std::string path = request.target.substr(0, request.target.find('?'));
     for (const PageFile& file : page_files) {

@@ -40,9 +40,9 @@ std::string what_survives(const TopicStatus& topic, const ServiceStatus& status)
     if (survival == Survival::nothing)
         return "Nothing: without its publisher a late reader gets no message.";
     if (survival == Survival::node && topic.storage == StorageKind::disk)
-        return "The end of its node. Not a reboot: the disk has not taken it.";
+        return "The end of its node. Not a reboot: writing it to the disk has failed.";
     const std::string command = keep_suggestion(topic.topic);
-    const std::string hint = command.empty() ? "" : " For that: " + command;
+    const std::string hint = command.empty() ? "" : " To keep it across reboots: " + command;
     if (survival == Survival::crash)
         return "A crash of its node. Not a clean exit, nor the end of its launch." + hint;
     if (survival == Survival::launch)
@@ -80,7 +80,7 @@ Json group_json(const TopicStatus& topic, const ServiceStatus& status) {
     json["state_text"] = state_label(topic.state, is_withheld(topic));
     json["is_trouble"] = is_trouble(topic.state);
     const bool is_unpublished = topic.state == TopicState::gone && topic.reason.empty();
-    json["reason"] = is_unpublished ? "nobody publishes it now" : printable(topic.reason, 400);
+    json["reason"] = is_unpublished ? "no node publishes it now" : printable(topic.reason, 400);
     // Names in the advice are quoted already; escaping or cutting it would change the command.
     json["cure"] = valid_utf8(advice_for(topic));
     json["changes"] = topic.stored + topic.retained_samples;
@@ -215,7 +215,7 @@ std::string overview_json(const Seen& seen) {
     const Overview overview = overview_of(seen.status);
     Json json = daemon_json(seen);
     const bool is_met = !seen.status.version.empty();
-    json["headline"] = is_met ? overview.headline : "No daemon was met so far.";
+    json["headline"] = is_met ? overview.headline : "The daemon has not answered yet.";
     json["concerns"] = Json::array();
     for (const Concern& concern : overview.concerns)
         json["concerns"].push_back(

@@ -152,7 +152,8 @@ std::string status_table(const std::vector<MemberRow>& rows) {
                 "{}: lacks the site's newest state of {}\n", row.name, printable(topic));
         if (!head.former.empty())
             notes += fmt::format(
-                "{0}: has a former state of {1}; see 'durability-fleet export {0} FILE --former'\n",
+                "{0}: has a former state of {1}; see 'sudo durability-fleet export {0} FILE "
+                "--former'\n",
                 row.name,
                 topics_text(head.former));
         for (const std::string& problem : row.problems)

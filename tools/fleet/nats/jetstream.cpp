@@ -58,7 +58,7 @@ Result<Json> answer_in(const Result<Connection::Reply>& reply) {
     if (!reply) return tl::unexpected(reply.error());
     Json json = parse_json(reply->bytes);
     if (!json.is_object()) return fail(Errc::unavailable, "the server's answer is not JSON");
-    if (!json.contains("error")) return json;
+    if (!json.contains("error")) return Result<Json>(std::move(json));
     const Json& error = member_of(json, "error");
     const std::string text = printable(text_of(error, "description"));
     switch (number_of(error, "err_code")) {
@@ -68,14 +68,15 @@ Result<Json> answer_in(const Result<Connection::Reply>& reply) {
         case stream_not_found:
             return fail(
                 Errc::not_found,
-                fmt::format("the server has no stream {}; run 'durability-fleet setup' at the site",
-                            stream_name));
+                fmt::format(
+                    "the server has no stream {}; run 'sudo durability-fleet setup' at the site",
+                    stream_name));
         case account_resources_exceeded:
         case insufficient_resources:
         case insufficient_storage:
         case store_failed:
             return fail(Errc::resource_limit,
-                        fmt::format("the server has no room ({}); at the site, see --max-bytes of "
+                        fmt::format("the server has no space ({}); at the site, see --max-bytes of "
                                     "'durability-fleet setup', and 'durability-fleet forget'",
                                     text));
         default:
@@ -106,7 +107,7 @@ Result<Connection::Reply> JetStream::request(const std::string& subject,
         return fail(
             Errc::unavailable,
             fmt::format("{}: the stream {} does not answer; JetStream is off, a cluster has no "
-                        "leader, or the site has yet to run 'durability-fleet setup'",
+                        "leader, or the site has yet to run 'sudo durability-fleet setup'",
                         connection_->server().text(),
                         stream_name));
     }

@@ -61,7 +61,7 @@ Status Ownership::read_head(MonoTime now) {
         }
         give_way("NameInUse",
                  fmt::format("another computer sends as {}; give each its own name, or stop the "
-                             "other one and run 'durability-fleet adopt' here",
+                             "other one and run 'sudo durability-fleet adopt' here",
                              context_.policy.name),
                  now);
         return {};
@@ -72,8 +72,9 @@ Status Ownership::read_head(MonoTime now) {
         accept({}, Authorship::own_older);
         return {};
     }
-    const std::string fix = fmt::format(
-        "; to start afresh, run 'durability-fleet forget {}' at the site", context_.policy.name);
+    const std::string fix =
+        fmt::format("; to start afresh, run 'sudo durability-fleet forget {}' at the site",
+                    context_.policy.name);
     give_way("HeadUnreadable", head.error().text() + (code == Errc::corrupt ? fix : ""), now);
     return {};
 }

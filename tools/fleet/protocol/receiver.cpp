@@ -30,7 +30,7 @@ void Receiver::watch_store() {
         context_.problems.raise("LocalPublisher",
                                 local.topic,
                                 "readers here get its value instead of the site's; stop it and run "
-                                "'durabilityctl purge', or take the topic out of 'receive'");
+                                "'sudo durabilityctl purge', or take the topic out of 'receive'");
     }
     context_.problems.keep_only("LocalPublisher", published);
 }

@@ -22,14 +22,14 @@ Status Restorer::watch_store() {
         if (local.is_damaged) {
             damaged.push_back(topic);
             context_.problems.raise(
-                "TopicDamaged", topic, "it is not sent; see 'durabilityctl verify'");
+                "TopicDamaged", topic, "it is not sent; see 'sudo durabilityctl verify'");
         } else {
             in_memory.push_back(topic);
             context_.problems.raise(
                 "NotOnDisk",
                 topic,
                 "it is not sent; run " +
-                    cited(shell_command("durabilityctl keep", shown_name(topic))));
+                    cited(shell_command("sudo durabilityctl keep", shown_name(topic))));
         }
         if (!context_.ledger.own.contains(topic)) continue;
         OwnTopic::Phase& phase = context_.ledger.own[topic].phase;
