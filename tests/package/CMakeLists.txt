@@ -7,7 +7,8 @@ if(NOT DURABILITYD_SANITIZE AND NOT DURABILITYD_COVERAGE AND NOT DURABILITYD_FUZ
     add_test(NAME package COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package.sh ${CMAKE_BINARY_DIR})
     add_test(NAME package_debian_13
         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/other_release.sh ${CMAKE_BINARY_DIR} trixie)
-    set_tests_properties(package package_debian_13
+    add_test(NAME package_systemd COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systemd.sh ${CMAKE_BINARY_DIR})
+    set_tests_properties(package package_debian_13 package_systemd
         PROPERTIES LABELS package SKIP_RETURN_CODE 77)
     # This test compares latencies, which the changing load of other tests would distort.
     set_tests_properties(package_debian_13 PROPERTIES RUN_SERIAL TRUE)

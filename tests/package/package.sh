@@ -120,7 +120,6 @@ holds() {
 holds "$package" <<'FILES'
 drwxr-xr-x root/root /etc/durabilityd/conf.d/
 -rw-r--r-- root/root /etc/durabilityd/conf.d/zz-ros2.yaml
--rw-r--r-- root/root /etc/durabilityd/durabilityd.yaml
 -rwxr-xr-x root/root /usr/bin/durabilityctl
 -rw-r--r-- root/root /usr/lib/systemd/catalog/durabilityd.catalog
 -rw-r--r-- root/root /usr/lib/systemd/system/durabilityd.service
@@ -139,6 +138,7 @@ drwxr-xr-x root/root /etc/durabilityd/conf.d/
 -rw-r--r-- root/root /usr/share/doc/durabilityd/examples/ros-domain.conf
 -rw-r--r-- root/root /usr/share/doc/durabilityd/examples/ros2.yaml
 -rw-r--r-- root/root /usr/share/doc/durabilityd/examples/store.conf
+-rw-r--r-- root/root /usr/share/durabilityd/durabilityd.yaml
 -rw-r--r-- root/root /usr/share/man/man1/durabilityctl.1.gz
 -rw-r--r-- root/root /usr/share/man/man5/durabilityd-dds.5.gz
 -rw-r--r-- root/root /usr/share/man/man5/durabilityd-deprecated.5.gz
@@ -148,6 +148,7 @@ drwxr-xr-x root/root /etc/durabilityd/conf.d/
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-events.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-guarantees.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-networks.7.gz
+-rw-r--r-- root/root /usr/share/man/man7/durabilityd-plain-dds.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-ros2.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-security.7.gz
 -rw-r--r-- root/root /usr/share/man/man8/durabilityd.8.gz
@@ -192,8 +193,7 @@ holds "$library" <<FILES
 -rw-r--r-- root/root /usr/share/doc/libdurability-dev/examples/CMakeLists.txt
 -rw-r--r-- root/root /usr/share/doc/libdurability-dev/examples/main.cpp
 FILES
-wanted=$'/etc/durabilityd/conf.d/zz-ros2.yaml\n/etc/durabilityd/durabilityd.yaml'
-[ "$(dpkg-deb -I "$package" conffiles)" = "$wanted" ] || {
+[ "$(dpkg-deb -I "$package" conffiles)" = /etc/durabilityd/conf.d/zz-ros2.yaml ] || {
     echo "conffiles: $(dpkg-deb -I "$package" conffiles)"
     status=1
 }
