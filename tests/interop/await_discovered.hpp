@@ -15,7 +15,10 @@ namespace durability::interop {
                                            const std::string& topic,
                                            std::size_t matches) {
     const auto has_ended = [&] {
-        return ask_daemon(world, {"readers", topic}).find("still checking") == std::string::npos;
+        // A check can lead to a resend, during which the reader is waiting or replaying again.
+        const std::string readers = ask_daemon(world, {"readers", topic});
+        const auto has = [&](const char* text) { return readers.find(text) != std::string::npos; };
+        return !has("still checking") && !has("\"waiting\"") && !has("\"replaying\"");
     };
     return await_served(world, topic, matches) && test::wait_until(has_ended, patience);
 }
