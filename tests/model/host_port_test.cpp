@@ -7,7 +7,7 @@
 namespace host_port_test {
 
 using namespace durability;
-using Catch::Matchers::Contains;
+using Catch::Contains;
 
 std::string error_of(const std::string& text) {
     CAPTURE(text);

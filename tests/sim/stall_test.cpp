@@ -11,7 +11,7 @@ namespace stall_test {
 
 using namespace durability;
 using namespace durability::test;
-using Catch::Matchers::Contains;
+using Catch::Contains;
 
 namespace {
 
