@@ -17,7 +17,7 @@ constexpr Duration patience = std::chrono::seconds{5};
 constexpr std::string_view secured_reason =
     "it uses DDS Security (SROS 2), and the daemon has no keystore: its writers and readers are "
     "not known";
-constexpr std::string_view cure = "set security.keystore: see durabilityd-security(7)";
+constexpr std::string_view keystore_advice = "set security.keystore: see durabilityd-security(7)";
 
 }  // namespace
 
@@ -45,7 +45,7 @@ void SecuredPeers::tick(Now now) {
                                               {{"participant", to_string(prefix)},
                                                {"name", remote->data.entity_name},
                                                {"reason", std::string(secured_reason)},
-                                               {"cure", std::string(cure)}}),
+                                               {"cure", std::string(keystore_advice)}}),
                         to_string(prefix),
                         now);
     }
@@ -72,7 +72,7 @@ std::vector<std::string> SecuredPeers::remarks(Now now) const {
                                      name.empty() ? "" : ", ",
                                      printable(name),
                                      secured_reason,
-                                     cure));
+                                     keystore_advice));
     }
     return result;
 }
