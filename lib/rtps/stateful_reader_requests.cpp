@@ -15,6 +15,8 @@ constexpr int heartbeat_patience = 16;
 // After so many pre-emptive ACKNACKs without an answer a writer may be one that is silent once
 // everything is acknowledged.
 constexpr std::uint32_t preemptive_patience = 6;
+// So many requests in a row without any answer are followed by one from the beginning.
+constexpr std::uint32_t requests_per_rewind = 4;
 
 constexpr FragmentNumber all_fragments{0xffffffffU};
 
@@ -245,7 +247,11 @@ void StatefulReader::tick_writer(Writer& writer,
     const Plan plan = this->plan(writer, now);
     if (!plan.asks_nothing()) {
         if (writer.unanswered >= options_.limits.repair_retries) return;
-        ++writer.unanswered;
+        // Fast DDS ignores requests for what this reader's earlier run has acknowledged, and has no
+        // reason to send another HEARTBEAT. Only a base of 0 makes it take that back.
+        if (++writer.unanswered % requests_per_rewind == 0 && writer.destination != nullptr &&
+            writer.destination->vendor == vendor::eprosima)
+            probe(writer.proxy.guid(), now, outbox);
         send_acknack(writer, plan, now, outbox);
         return;
     }

@@ -205,6 +205,25 @@ TEST_CASE(
     CHECK(to_returned.acknacks[1].state.base == sn(1));
 }
 
+// Such a writer ignores requests for what the reader's earlier run has acknowledged, and sends no
+// further HEARTBEAT. The one that came was caused by another reader.
+TEST_CASE("a Fast DDS writer that falls silent after one HEARTBEAT is rewound, more than once") {
+    const VendorId writers = GENERATE(vendor::eprosima, vendor::eclipse);
+    ReaderUnderTest r({}, {.expects_resume = GENERATE(false, true)}, writers);
+    r.heartbeat(1, 1);
+    const auto rewinds_within = [&r](Duration time) {
+        r.run_until(r.now + time);
+        const Sent sent = r.sent();
+        return std::ranges::count_if(sent.acknacks, [](const auto& acknack) {
+            return acknack.state.base == sn(0) && !acknack.final;
+        });
+    };
+    const bool is_fast_dds = writers == vendor::eprosima;
+    CHECK(rewinds_within(200ms) == (is_fast_dds ? 1 : 0));
+    CHECK(rewinds_within(1h) == (is_fast_dds ? 4 : 0));
+    CHECK(r.reader.next_deadline() == MonoTime::max());
+}
+
 // Dust DDS and RustDDS say nothing to a reader that has everything.
 TEST_CASE("a writer that knew the reader and stays silent is asked for its last sample once more") {
     ReaderUnderTest r({}, {.resume_after = sn(5)});
