@@ -352,6 +352,10 @@ void App::on_request(const control::Request& request, ControlServer::Answer answ
                 answer(groups ? encode_reply(fmt::format(R"({{"groups":{}}})", *groups))
                               : encode_reply(groups.error()));
             });
+        case Command::history:
+        case Command::pin:
+        case Command::unpin:
+            return transfers_->versions(request, std::move(answer));
         case Command::feed:
             return transfers_->feed(request, std::move(answer));
         case Command::get:  // these two go to TransferServer::take()

@@ -71,6 +71,8 @@ constexpr Row rows[] = {
     {EventKind::IgnoredByPeer, "8207327e300f4b5ab925263b52bfeb20"},
     {EventKind::OrderUnverified, "5f0c6a1be7d94c2e8b3a47d1c96e02f8"},
     {EventKind::ClockUnverified, "c41d7e93a6b2405f9d08e5173fba62c9"},
+    {EventKind::VersionSaved, "7b19e0d4c85a4f36a2d1f63e90b7c458"},
+    {EventKind::VersionLost, "e6a3528f0d1b47c9b5847a2c3d9f01e7"},
 };
 static_assert(std::size(rows) == event_kind_count);
 

@@ -43,6 +43,18 @@ void TransferServer::look(const std::shared_ptr<FeedWait>& wait, Duration delay)
         });
 }
 
+void TransferServer::versions(const control::Request& request, ControlServer::Answer answer) {
+    using Action = store::AskVersions::Action;
+    store::AskVersions question{.topic = request.topic, .number = request.number};
+    if (request.command == control::Command::pin) question.action = Action::pin;
+    if (request.command == control::Command::unpin) question.action = Action::unpin;
+    runtime_.versions(
+        request.domain, question, [answer = std::move(answer)](const Result<Histories>& all) {
+            answer(all ? control::encode_reply(control::encode_data(*all))
+                       : control::encode_reply(all.error()));
+        });
+}
+
 void TransferServer::take(const control::Request& request, UniqueFd socket, std::string input) {
     std::erase_if(sessions_, [](const auto& session) { return session->has_ended(); });
     const auto session = std::make_shared<TransferSession>(

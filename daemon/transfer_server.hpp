@@ -30,6 +30,8 @@ class TransferServer {
     ~TransferServer() { close(); }
 
     void feed(const control::Request& request, ControlServer::Answer answer);
+    // `history`, `pin` and `unpin`.
+    void versions(const control::Request& request, ControlServer::Answer answer);
     // `input` was read behind the request's line.
     void take(const control::Request& request, UniqueFd socket, std::string input);
     // Ends all connections. A put that was not committed changes nothing.

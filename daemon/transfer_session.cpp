@@ -117,10 +117,11 @@ void TransferSession::read_bytes(std::size_t count, std::function<void(Buffer)> 
 void TransferSession::fetch() {
     if (is_finishing_ || at_store_ > 0 || output_.size() >= pieces_in_flight) return;
     ++at_store_;
-    transfers_->get(request_.topic, cursor_, [self = shared_from_this()](auto piece) {
-        --self->at_store_;
-        if (!self->is_finishing_) self->on_piece(std::move(piece));
-    });
+    transfers_->get(
+        request_.topic, request_.number, cursor_, [self = shared_from_this()](auto piece) {
+            --self->at_store_;
+            if (!self->is_finishing_) self->on_piece(std::move(piece));
+        });
 }
 
 void TransferSession::on_piece(Result<runtime::Transfers::Piece> piece) {
@@ -140,8 +141,7 @@ void TransferSession::on_description(const Buffer& bytes) {
     if (!description || description->topic != request_.topic)
         return refuse(
             {Errc::invalid_argument, 0, "the description is malformed, or of another topic"});
-    const PutOptions options{
-        request_.restore ? PutMode::restore : PutMode::replace, request_.origin, request_.dry_run};
+    const PutOptions options{request_.mode, request_.origin, request_.dry_run};
     const auto put = transfers_->begin_put(*description, options);
     if (!put) return refuse(put.error());
     put_ = *put;

@@ -39,6 +39,8 @@ durability_layer(net LAYERS participant LIBRARIES Boost::headers Threads::Thread
 durability_layer(control LAYERS model LIBRARIES PRIVATE nlohmann_json::nlohmann_json)
 durability_layer(exchange LAYERS model LIBRARIES Threads::Threads PRIVATE PkgConfig::LIBZSTD PkgConfig::LIBLZ4
     PkgConfig::LIBDEFLATE)
+durability_layer(state LAYERS control exchange store config
+    LIBRARIES PRIVATE ${durabilityd_yaml_target} PkgConfig::LIBZSTD PkgConfig::SQLITE PkgConfig::LIBPNG)
 durability_layer(runtime LAYERS net service LIBRARIES Threads::Threads)
 
 target_compile_definitions(durability_model PRIVATE DURABILITYD_VERSION="${PROJECT_VERSION}")

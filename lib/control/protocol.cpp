@@ -277,6 +277,8 @@ void read_outcomes(const Json& data, Reply& reply) {
     purged.damaged_files = data.value("damaged_files", std::uint64_t{0});
     purged.writer_known = data.value("writer_known", false);
     purged.keyed = data.value("keyed", false);
+    purged.versions = data.value("versions", std::uint64_t{0});
+    purged.pinned_versions = data.value("pinned_versions", std::uint64_t{0});
     compaction.files = data.value("files", std::uint64_t{0});
     compaction.disk_bytes = data.value("disk_bytes", std::uint64_t{0});
     compaction.dead_bytes = data.value("dead_bytes", std::uint64_t{0});

@@ -15,6 +15,7 @@
 #include "model/sample.hpp"
 #include "model/shown_topic.hpp"
 #include "model/status.hpp"
+#include "model/transfer.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -50,7 +51,10 @@ enum class Command : std::uint8_t {
     rules,      // that hold for a topic, whether it is there or not
     adopt,      // serves samples that are withheld for their protection
     pending,    // the options that wait for a restart
-    feed,       // the revisions of all topics; this and the rest: transfer_client.hpp
+    history,    // a topic's versions; this and the rest: transfer_client.hpp
+    pin,
+    unpin,
+    feed,  // the revisions of all topics
     get,
     put,
     data,   // the next piece of a put
@@ -74,10 +78,11 @@ struct Request {
     std::string run{};
     // metrics: the text format of Prometheus 0.0.4 in place of OpenMetrics 1.0
     bool prometheus{false};
-    std::string state{};   // feed: as the last reply named it; the answer waits for another
-    bool restore{false};   // put: PutMode::restore
-    std::string origin{};  // put
-    std::size_t bytes{0};  // put, data: so many raw bytes follow the line
+    std::string state{};  // feed: as the last reply named it; the answer waits for another
+    PutMode mode{PutMode::replace};  // put
+    std::string origin{};            // put
+    std::size_t bytes{0};            // put, data: so many raw bytes follow the line
+    std::uint64_t number{0};         // get, pin, unpin: of a version
     friend bool operator==(const Request&, const Request&) = default;
 };
 

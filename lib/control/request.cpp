@@ -28,6 +28,7 @@ enum Member : std::uint32_t {
     mode = 1U << 10U,
     origin = 1U << 11U,
     bytes = 1U << 12U,
+    version_number = 1U << 13U,
 };
 // A run's name is short; another text names none of ours.
 constexpr std::size_t longest_run = 64;
@@ -56,11 +57,17 @@ constexpr std::array command_rules{
     Rule{"rules", topic, topic},
     Rule{"adopt", topic | domain, topic},
     Rule{"pending"},
+    Rule{"history", topic | domain, topic},
+    Rule{"pin", topic | domain | version_number, topic},
+    Rule{"unpin", topic | domain | version_number, topic},
     Rule{"feed", domain | state},
-    Rule{"get", topic | domain, topic},
+    Rule{"get", topic | domain | version_number, topic},
     Rule{"put", topic | domain | mode | origin | dry_run | bytes, topic | bytes},
     Rule{"data", bytes, bytes},
     Rule{"commit"}};
+
+// In the order of PutMode.
+constexpr std::array<std::string_view, 3> mode_names{"replace", "restore", "exact"};
 
 tl::unexpected<Error> refuse(std::string text) {
     return fail(Errc::invalid_argument, std::move(text));
@@ -84,7 +91,7 @@ Status read_domain(const Json& value, std::optional<std::uint32_t>& into) {
     return {};
 }
 
-// The members that only feed, put and data take.
+// The members that only the commands for moving state take.
 Status read_transfer_member(const std::string& key,
                             const Json& value,
                             Request& request,
@@ -99,9 +106,9 @@ Status read_transfer_member(const std::string& key,
     }
     if (key == "mode") {
         seen |= mode;
-        if (text != "replace" && text != "restore")
-            return refuse("mode is neither replace nor restore");
-        request.restore = text == "restore";
+        const auto* const found = std::ranges::find(mode_names, text);
+        if (found == mode_names.end()) return refuse("mode is not replace, restore or exact");
+        request.mode = static_cast<PutMode>(found - mode_names.begin());
         return {};
     }
     if (key == "origin") {
@@ -117,6 +124,12 @@ Status read_transfer_member(const std::string& key,
         if (!value.is_number_unsigned() || value.get<std::uint64_t>() > largest_description)
             return refuse(fmt::format("bytes is not a number up to {}", largest_description));
         request.bytes = value.get<std::size_t>();
+        return {};
+    }
+    if (key == "number") {
+        seen |= version_number;
+        if (!value.is_number_unsigned()) return refuse("number is not that of a version");
+        request.number = value.get<std::uint64_t>();
         return {};
     }
     return refuse(fmt::format("unknown member {}", quote_if_needed(key)));
@@ -212,6 +225,8 @@ std::string_view name_of(std::uint32_t member) {
             return "origin";
         case bytes:
             return "bytes";
+        case version_number:
+            return "number";
         default:
             return "domain";
     }
@@ -219,7 +234,7 @@ std::string_view name_of(std::uint32_t member) {
 
 Status check_members(const Request& request, std::uint32_t seen) {
     const Rule& rule = command_rules[static_cast<std::size_t>(request.command)];
-    for (std::uint32_t member = goodbye; member <= bytes; member <<= 1U) {
+    for (std::uint32_t member = goodbye; member <= version_number; member <<= 1U) {
         if ((seen & member & ~rule.takes) != 0)
             return refuse(fmt::format("{} takes no member {}", rule.name, name_of(member)));
         if ((rule.needs & member & ~seen) != 0)
@@ -281,7 +296,9 @@ std::string encode(const Request& request) {
     if (!request.run.empty()) json["run"] = request.run;
     if (request.prometheus) json["format"] = "prometheus";
     if (!request.state.empty()) json["state"] = request.state;
-    if (request.restore) json["mode"] = "restore";
+    if (request.mode != PutMode::replace)
+        json["mode"] = mode_names.at(static_cast<std::size_t>(request.mode));
+    if (request.number != 0) json["number"] = request.number;
     if (!request.origin.empty()) json["origin"] = request.origin;
     if (request.command == Command::put || request.command == Command::data)
         json["bytes"] = request.bytes;

@@ -301,6 +301,8 @@ std::string encode_data(const PurgeOutcome& outcome) {
     data["damaged_files"] = outcome.damaged_files;
     data["writer_known"] = outcome.writer_known;
     data["keyed"] = outcome.keyed;
+    data["versions"] = outcome.versions;
+    data["pinned_versions"] = outcome.pinned_versions;
     return to_text(data);
 }
 

@@ -58,17 +58,39 @@ Result<Feed> feed(const DaemonAddress& daemon, const std::string& known_state) {
     return decode_feed(*line);
 }
 
-Result<std::unique_ptr<ContentSource>> get(const DaemonAddress& daemon, const std::string& topic) {
+Result<std::unique_ptr<ContentSource>> get(const DaemonAddress& daemon,
+                                           const std::string& topic,
+                                           std::uint64_t version) {
     auto connection = Connection::open(daemon.socket_path, daemon.timeout);
     if (!connection) return tl::unexpected(connection.error());
     Buffer piece;
-    const Status sent = connection->send(transfer_request(Command::get, daemon, topic));
+    Request request = transfer_request(Command::get, daemon, topic);
+    request.number = version;
+    const Status sent = connection->send(request);
     const auto more = sent ? receive_piece(*connection, piece) : tl::unexpected(sent.error());
     if (!more) return tl::unexpected(more.error());
     auto description = decode_description(piece);
     if (!description)
         return fail(Errc::version, "the daemon describes the topic in an unknown form");
     return std::make_unique<DaemonContent>(*std::move(description), *std::move(connection), *more);
+}
+
+Result<Histories> history(const DaemonAddress& daemon, const std::string& topic) {
+    const auto line = exchange(
+        daemon.socket_path, transfer_request(Command::history, daemon, topic), daemon.timeout);
+    if (!line) return tl::unexpected(line.error());
+    return decode_histories(*line);
+}
+
+Result<Histories> set_pinned(const DaemonAddress& daemon,
+                             const std::string& topic,
+                             std::uint64_t version,
+                             bool is_pinned) {
+    Request request = transfer_request(is_pinned ? Command::pin : Command::unpin, daemon, topic);
+    request.number = version;
+    const auto line = exchange(daemon.socket_path, request, daemon.timeout);
+    if (!line) return tl::unexpected(line.error());
+    return decode_histories(*line);
 }
 
 struct Put::Impl {
@@ -112,7 +134,7 @@ Result<std::unique_ptr<Put>> Put::begin(const DaemonAddress& daemon,
     if (!connection) return tl::unexpected(connection.error());
     auto impl = std::make_unique<Impl>(Impl{*std::move(connection)});
     Request request = transfer_request(Command::put, daemon, description.topic);
-    request.restore = options.mode == PutMode::restore;
+    request.mode = options.mode;
     request.origin = options.origin.substr(0, longest_origin);
     request.dry_run = options.dry_run;
     request.bytes = encoded.size();

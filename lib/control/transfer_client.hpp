@@ -6,6 +6,7 @@
 #pragma once
 
 #include "base/time.hpp"
+#include "model/topic_history.hpp"
 #include "model/transfer.hpp"
 
 #include <memory>
@@ -27,9 +28,19 @@ struct DaemonAddress {
 // The topic's content at one moment, whatever is published while it is read. A topic without
 // samples has an empty description and is no error. The daemon ends a get that is not read for 30
 // s. Further errors, also of next(): unavailable (the topic was removed or moved meanwhile; ask
-// again), corrupt.
+// again), corrupt, not_found (no such version). Version 0 is the current state.
 [[nodiscard]] Result<std::unique_ptr<ContentSource>> get(const DaemonAddress& daemon,
-                                                         const std::string& topic);
+                                                         const std::string& topic,
+                                                         std::uint64_t version = 0);
+
+// The topic's versions in the domain, or else in each domain. An unknown topic is no error.
+[[nodiscard]] Result<Histories> history(const DaemonAddress& daemon, const std::string& topic);
+// Version 0 pins the current state, and unpins all versions. Further errors: not_found,
+// resource_limit.
+[[nodiscard]] Result<Histories> set_pinned(const DaemonAddress& daemon,
+                                           const std::string& topic,
+                                           std::uint64_t version,
+                                           bool is_pinned);
 
 // Sets a topic's state, over all its groups. Nothing changes before commit(), and that is all or
 // nothing. A put without samples empties the topic. The daemon ends a put that is silent for 30 s,

@@ -74,6 +74,54 @@ Result<PieceHeader> read_piece_header(const Json& data) {
     return PieceHeader{bytes, data.at("more")};
 }
 
+Json version_json(const TopicVersion& version) {
+    Json json;
+    json["number"] = version.number;
+    json["written_ns"] = version.written.time_since_epoch().count();
+    json["sources"] = version.sources;
+    json["samples"] = version.samples;
+    json["bytes"] = version.payload_bytes;
+    json["pinned"] = version.is_pinned;
+    json["current"] = version.is_current;
+    json["damaged"] = version.is_damaged;
+    return json;
+}
+
+Json versions_json(const std::vector<TopicVersion>& versions) {
+    Json rows = Json::array();
+    for (const TopicVersion& version : versions)
+        rows.push_back(version_json(version));
+    return rows;
+}
+
+TopicVersion read_version(const Json& json) {
+    const Json& written = json.at("written_ns");
+    return {whole_number(json, "number"),
+            WallTime{Duration{written.is_number_integer() ? written.get<std::int64_t>() : 0}},
+            json.at("sources").get<std::vector<std::string>>(),
+            whole_number(json, "samples"),
+            whole_number(json, "bytes"),
+            json.at("pinned"),
+            json.at("current"),
+            json.at("damaged")};
+}
+
+Result<Histories> read_histories(const Json& data) {
+    Histories histories;
+    for (const Json& row : data.at("histories")) {
+        TopicHistory& history = histories.domains.emplace_back();
+        history.domain = static_cast<std::uint32_t>(whole_number(row, "domain"));
+        history.topic = get_name(row, "topic");
+        history.is_stored = row.at("stored");
+        history.current = read_version(row.at("current"));
+        for (const Json& version : row.at("versions"))
+            history.versions.push_back(read_version(version));
+        for (const Json& version : row.value("changed", Json::array()))
+            history.changed.push_back(read_version(version));
+    }
+    return histories;
+}
+
 }  // namespace
 
 std::string encode_data(const Feed& feed) {
@@ -108,6 +156,27 @@ std::string encode_data(const PutOutcome& outcome) {
 
 std::string encode_data(const PieceHeader& header) {
     return fmt::format(R"({{"bytes":{},"more":{}}})", header.bytes, header.more);
+}
+
+std::string encode_data(const Histories& histories) {
+    Json rows = Json::array();
+    for (const TopicHistory& history : histories.domains) {
+        Json row;
+        row["domain"] = history.domain;
+        put_name(row, "topic", history.topic);
+        row["stored"] = history.is_stored;
+        row["current"] = version_json(history.current);
+        row["versions"] = versions_json(history.versions);
+        if (!history.changed.empty()) row["changed"] = versions_json(history.changed);
+        rows.push_back(std::move(row));
+    }
+    Json json;
+    json["histories"] = std::move(rows);
+    return to_text(json);
+}
+
+Result<Histories> decode_histories(std::string_view line) {
+    return decode_with(line, read_histories);
 }
 
 Result<Feed> decode_feed(std::string_view line) {

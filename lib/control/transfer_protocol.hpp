@@ -1,7 +1,8 @@
-// The replies of `feed`, `get` and `put` (lib/control/PROTOCOL.md). The encoders return the
-// `data` of a reply; the decoders take a whole line, and fail as decode_reply() does.
+// The replies of `feed`, `get`, `put` and `history` (lib/control/PROTOCOL.md). The encoders return
+// the `data` of a reply; the decoders take a whole line, and fail as decode_reply() does.
 #pragma once
 
+#include "model/topic_history.hpp"
 #include "model/transfer.hpp"
 
 #include <cstddef>
@@ -22,6 +23,8 @@ struct PieceHeader {
 [[nodiscard]] std::string encode_data(const Feed& feed);
 [[nodiscard]] std::string encode_data(const PutOutcome& outcome);
 [[nodiscard]] std::string encode_data(const PieceHeader& header);
+[[nodiscard]] std::string encode_data(const Histories& histories);
+[[nodiscard]] Result<Histories> decode_histories(std::string_view line);
 [[nodiscard]] Result<Feed> decode_feed(std::string_view line);
 [[nodiscard]] Result<PutOutcome> decode_put_outcome(std::string_view line);
 [[nodiscard]] Result<PieceHeader> decode_piece_header(std::string_view line);

@@ -15,6 +15,7 @@ namespace {
 constexpr std::size_t chunk_step = 6U << 20U;
 constexpr std::uint64_t largest_chunk = 4ULL << 30U;
 constexpr std::size_t longest_format_name = 64;
+constexpr std::size_t front_size = 8 + 8 + 8 + 4 + 4;
 
 }  // namespace
 
@@ -29,15 +30,21 @@ tl::unexpected<Error> ChunkInput::bad_chunk(std::string_view what) const {
     return damaged(offset_.value_or(0), fmt::format("the chunk {}", what));
 }
 
+bool ChunkInput::has_fields(std::uint64_t length) const {
+    // The names of the known formats have at most four letters.
+    return length <= file_.remaining() || file_.remaining() >= front_size + zstd_name.size() + 8;
+}
+
 Status ChunkInput::open(std::uint64_t length) {
     offset_ = file_.position() - record_prefix_size;
+    is_cut_ = length > file_.remaining();
+    length = std::min(length, file_.remaining());
     record_end_ = file_.position() + length;
     compressed_ = {};
     return read_fields(length);
 }
 
 Status ChunkInput::read_fields(std::uint64_t length) {
-    constexpr std::size_t front_size = 8 + 8 + 8 + 4 + 4;
     if (length < front_size + 8) return bad_chunk("is too short");
     const auto front = file_.take(front_size);
     if (!front) return tl::unexpected(front.error());
@@ -54,16 +61,36 @@ Status ChunkInput::read_fields(std::uint64_t length) {
     if (!back) return tl::unexpected(back.error());
     const std::string format(back->begin(), back->end() - 8);
     const std::uint64_t compressed = ByteReader(back->last(8)).u64();
-    if (compressed > record_end_ - file_.position()) return bad_chunk("is longer than its record");
-    data_end_ = file_.position() + compressed;
+    const std::uint64_t available = record_end_ - file_.position();
+    // A chunk whose data is whole only claims to reach beyond the end of the file.
+    if (is_cut_ && compressed <= available) return bad_chunk("is longer than the file");
+    if (!is_cut_ && compressed > available) return bad_chunk("is longer than its record");
+    data_end_ = file_.position() + std::min(compressed, available);
 
     if (!decompressor_ || format != format_) decompressor_ = Decompressor::create(format);
     if (!decompressor_)
         return bad_chunk(fmt::format("has the unknown compression '{}'", printable(format)));
     format_ = format;
     decompressor_->reset();
-    records_.open(0, uncompressed);
+    const auto size = is_cut_ ? measure(uncompressed) : uncompressed;
+    if (!size) return tl::unexpected(size.error());
+    records_.open(0, *size);
     return {};
+}
+
+Result<std::uint64_t> ChunkInput::measure(std::uint64_t most) {
+    const std::uint64_t begin = file_.position();
+    Buffer scratch(std::size_t{128} << 10U);
+    std::uint64_t size = 0;
+    for (std::span<std::uint8_t> unfilled; unfilled.empty() && size < most;) {
+        unfilled = scratch;
+        if (auto done = decompress(unfilled); !done) return tl::unexpected(done.error());
+        size += scratch.size() - unfilled.size();
+    }
+    file_.open(begin, record_end_);
+    compressed_ = {};
+    decompressor_->reset();
+    return std::min(size, most);
 }
 
 Status ChunkInput::decompress(std::span<std::uint8_t>& out) {

@@ -19,8 +19,13 @@ class ChunkInput {
     ChunkInput(const ChunkInput&) = delete;
     ChunkInput& operator=(const ChunkInput&) = delete;
 
-    // `file` must stand behind the prefix of a chunk record with `length` bytes of content.
+    // `file` must stand behind the prefix of a chunk record with `length` bytes of content. If the
+    // file ends before the record, records() has what can be decompressed, and no CRC covers it.
     Status open(std::uint64_t length);
+    // Whether the file has the fields that open() reads first.
+    [[nodiscard]] bool has_fields(std::uint64_t length) const;
+    // Whether the file ends inside the open chunk.
+    [[nodiscard]] bool is_cut() const { return is_cut_; }
     // Checks size and CRC, and leaves `file` behind the record. All records must have been read.
     Status close();
     // Gives up the open chunk without reading its rest.
@@ -32,6 +37,8 @@ class ChunkInput {
 
   private:
     Status read_fields(std::uint64_t length);
+    // How many bytes the data of a cut chunk decompresses to, up to `most`.
+    Result<std::uint64_t> measure(std::uint64_t most);
     // Decompresses until `out` is full or the data ends; `out` is then what was not filled.
     Status decompress(std::span<std::uint8_t>& out);
     [[nodiscard]] tl::unexpected<Error> bad_chunk(std::string_view what) const;
@@ -42,6 +49,7 @@ class ChunkInput {
     std::uint64_t data_end_{0};  // file offsets behind the compressed data and behind the record
     std::uint64_t record_end_{0};
     std::uint32_t expected_crc_{0};
+    bool is_cut_{false};
     ByteView compressed_;  // taken from `file_`, not yet decompressed
     std::string format_;
     std::unique_ptr<Decompressor> decompressor_;

@@ -16,6 +16,9 @@ class FileSource final : public Source {
     // Errors: not_found, permission, io, invalid_argument (not a regular file).
     [[nodiscard]] static Result<FileSource> open(const std::string& path);
 
+    // `path` names the open file in errors.
+    FileSource(std::string path, UniqueFd file);
+
     [[nodiscard]] std::uint64_t size() const override { return version_.size; }
     Status read(std::uint64_t offset, std::span<std::uint8_t> out) override;
 
@@ -26,7 +29,6 @@ class FileSource final : public Source {
         std::int64_t nanoseconds{0};
         friend bool operator==(const Version&, const Version&) = default;
     };
-    FileSource(std::string path, UniqueFd file);
     [[nodiscard]] Version present_version() const;
 
     std::string path_;

@@ -11,8 +11,8 @@ namespace durability::exchange {
 namespace {
 
 constexpr std::size_t file_read_ahead = 128U << 10U;
-constexpr std::string_view cut_short =
-    "the file ends too early; if its recorder was killed, 'mcap recover' can complete it";
+constexpr std::string_view cut_short = "the file ends too early";
+constexpr std::string_view zero_opcode = "a record has the opcode 0";
 constexpr std::string_view no_data_crc = "the data section has no CRC";
 
 // Records that are damage anywhere but directly in the data section.
@@ -37,13 +37,26 @@ tl::unexpected<Error> McapReader::bad_record(std::string_view what) const {
     return damaged(record_.place.offset, what);
 }
 
+tl::unexpected<Error> McapReader::cut_at(std::uint64_t offset) {
+    cut_ = offset;
+    return bad_record(cut_short);
+}
+
 Result<std::optional<Record>> McapReader::next() {
+    auto record = next_record();
+    if (record || !accepts_cut_ || !cut_) return record;
+    section_ = Section::end;
+    return std::optional<Record>();
+}
+
+Result<std::optional<Record>> McapReader::next_record() {
     if (section_ == Section::start) {
         if (auto started = read_start(); !started) return tl::unexpected(started.error());
     }
     while (section_ != Section::end) {
         Status done = input().skip(std::exchange(unread_, 0));
-        if (done && chunk_.offset() && chunk_.records().remaining() == 0) done = chunk_.close();
+        if (done && chunk_.offset() && chunk_.records().remaining() == 0 && !chunk_.is_cut())
+            done = chunk_.close();
         if (done) done = read_prefix();
         if (!done) return tl::unexpected(done.error());
         const auto is_wanted = read_record();
@@ -102,7 +115,10 @@ Status McapReader::seek(const Place& place) {
 Status McapReader::read_start() {
     const auto magic = file_.take(std::min<std::uint64_t>(mcap_magic.size(), file_.remaining()));
     if (!magic) return tl::unexpected(magic.error());
-    if (!std::ranges::equal(*magic, mcap_magic)) return damaged(0, "this is not an MCAP file");
+    if (std::ranges::all_of(*magic, [](std::uint8_t byte) { return byte == 0; }))
+        return read_zeros();
+    if (!std::equal(magic->begin(), magic->end(), mcap_magic.begin()))
+        return damaged(0, "this is not an MCAP file");
     if (auto read = read_prefix(); !read) return read;
     if (record_.opcode != Opcode::header) return bad_record("the header is missing");
     const auto bytes = content();
@@ -120,18 +136,34 @@ Status McapReader::read_prefix() {
     const auto chunk = chunk_.offset();
     record_.place = chunk ? Place{*chunk, static_cast<std::uint32_t>(in.position()), true}
                           : Place{in.position()};
-    const std::string_view too_long = chunk ? "a record is longer than its chunk" : cut_short;
-    if (in.remaining() < record_prefix_size) return bad_record(too_long);
+    const auto too_long = [&] {
+        return chunk && !chunk_.is_cut() ? bad_record("a record is longer than its chunk")
+                                         : cut_at(source_.size());
+    };
+    if (in.remaining() < record_prefix_size) return too_long();
     if (!chunk) crc_before_record_ = file_.crc();
     const auto prefix = in.take(record_prefix_size);
     if (!prefix) return tl::unexpected(prefix.error());
     ByteReader fields(*prefix);
     record_.opcode = Opcode{fields.u8()};
     record_.size = fields.u64();
-    if (record_.opcode == Opcode::invalid) return bad_record("a record has the opcode 0");
-    if (record_.size > in.remaining()) return bad_record(too_long);
+    if (record_.opcode == Opcode::invalid) return chunk ? bad_record(zero_opcode) : read_zeros();
+    if (record_.size > in.remaining() &&
+        (chunk || record_.opcode != Opcode::chunk || !accepts_cut_))
+        return too_long();
     unread_ = record_.size;
     return {};
+}
+
+// After a power cut, the end of a file that had not reached the disk may read as zeros.
+Status McapReader::read_zeros() {
+    while (file_.remaining() > 0) {
+        const auto bytes = file_.take(std::min<std::uint64_t>(file_.remaining(), file_read_ahead));
+        if (!bytes) return tl::unexpected(bytes.error());
+        if (std::ranges::any_of(*bytes, [](std::uint8_t byte) { return byte != 0; }))
+            return bad_record(zero_opcode);
+    }
+    return cut_at(record_.place.offset);
 }
 
 Result<bool> McapReader::read_record() {
@@ -192,6 +224,7 @@ Status McapReader::read_in_summary() {
 }
 
 Status McapReader::read_chunk() {
+    if (!chunk_.has_fields(unread_)) return cut_at(source_.size());
     if (auto opened = chunk_.open(std::exchange(unread_, 0)); !opened) return opened;
     total_size_ += chunk_.records().remaining();
     if (total_size_ <= limits_.total_size) return {};
@@ -314,7 +347,7 @@ Status McapReader::read_statistics() {
 
 Status McapReader::read_footer() {
     if (unread_ != footer_size) return bad_record("the footer is malformed");
-    if (file_.remaining() < footer_size + mcap_magic.size()) return bad_record(cut_short);
+    if (file_.remaining() < footer_size + mcap_magic.size()) return cut_at(source_.size());
     unread_ = 0;
     const auto offsets = file_.take(8 + 8);
     if (!offsets) return tl::unexpected(offsets.error());

@@ -51,6 +51,12 @@ class McapReader {
     // section then covers them, so a file without one counts as damaged.
     void skip_chunks() { pass_ = Pass::outline; }
 
+    // Before the first next(): a file that ends early, or in zeros, is read up to its last whole
+    // message, also inside a chunk.
+    void accept_cut() { accepts_cut_ = true; }
+    // Where the data of such a file ends; nothing if it is complete, or not read to its end.
+    [[nodiscard]] std::optional<std::uint64_t> cut() const { return cut_; }
+
     // Nothing at the end of a sound file.
     Result<std::optional<Record>> next();
     // The content of the record that next() gave; at most once for each. Valid until the next call.
@@ -84,6 +90,10 @@ class McapReader {
     [[nodiscard]] BufferedInput& input() { return chunk_.offset() ? chunk_.records() : file_; }
     [[nodiscard]] tl::unexpected<Error> bad_record(std::string_view what) const;
 
+    // Notes where the file is cut short, and returns the error for that.
+    [[nodiscard]] tl::unexpected<Error> cut_at(std::uint64_t offset);
+    Result<std::optional<Record>> next_record();
+    Status read_zeros();
     Status read_start();
     // Reads opcode and length of the record at input() into `record_`.
     Status read_prefix();
@@ -109,6 +119,8 @@ class McapReader {
     ChunkInput chunk_;
     Section section_{Section::start};
     Pass pass_{Pass::whole};
+    bool accepts_cut_{false};
+    std::optional<std::uint64_t> cut_;
     Record record_;
     std::uint64_t unread_{0};             // of the content of `record_`
     std::uint32_t crc_before_record_{0};  // of the file's section

@@ -34,6 +34,9 @@ class StateFile {
     [[nodiscard]] WallTime moment() const { return moment_; }
     // In the order of the file; no name occurs twice.
     [[nodiscard]] const std::vector<TopicDescription>& topics() const { return topics_; }
+    [[nodiscard]] const std::map<std::uint16_t, Schema>& schemas() const {
+        return reader_.schemas();
+    }
     // The content of topics()[index]. It is valid until the next call, and while this file lives.
     [[nodiscard]] std::unique_ptr<ContentSource> content(std::size_t index);
 

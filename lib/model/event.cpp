@@ -71,6 +71,8 @@ constexpr Row rows[] = {
     {EventKind::IgnoredByPeer, "IgnoredByPeer", Severity::warning},
     {EventKind::OrderUnverified, "OrderUnverified", Severity::notice},
     {EventKind::ClockUnverified, "ClockUnverified", Severity::notice},
+    {EventKind::VersionSaved, "VersionSaved", Severity::info},
+    {EventKind::VersionLost, "VersionLost", Severity::warning},
 };
 static_assert(std::size(rows) == event_kind_count);
 

@@ -38,6 +38,13 @@ struct GroupKey {
     friend auto operator<=>(const GroupKey&, const GroupKey&) = default;
 };
 
+// The text that defines a type, as a bag has it.
+struct MessageDefinition {
+    std::string encoding;  // "ros2msg", "ros2idl", "omgidl"
+    std::string text;      // empty: there is no definition
+    friend bool operator==(const MessageDefinition&, const MessageDefinition&) = default;
+};
+
 // Stored once per group, so that a restart needs no writer.
 struct GroupMeta {
     GroupKey key;
@@ -51,6 +58,7 @@ struct GroupMeta {
     std::vector<Buffer> type_objects;
     // The writers offer DisablePositiveACKs of Fast DDS, which a reader may require.
     bool disable_positive_acks{false};
+    MessageDefinition definition{};  // from an import
     friend bool operator==(const GroupMeta&, const GroupMeta&) = default;
 };
 

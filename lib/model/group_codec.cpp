@@ -169,14 +169,18 @@ void meta_fields(auto& io, auto& meta) {
     io.list(meta.type_objects, [&](auto& object) { io.octets(object); });
     io.octets(meta.key.type_hash);
     if (io.has_more()) io.flag(meta.key.stays_on_host);
-    const bool needs_format_5 =
-        meta.contract.cleanup != ContractCleanup::ended || meta.disable_positive_acks;
+    const bool needs_format_8 = !meta.definition.text.empty();
+    const bool needs_format_5 = meta.contract.cleanup != ContractCleanup::ended ||
+                                meta.disable_positive_acks || needs_format_8;
     const bool has_protection = needs_format_5 || !meta.key.protection.is_off();
     if (io.has_more(has_protection || !meta.key.offer.empty())) io.octets(meta.key.offer);
     if (io.has_more(has_protection)) protection_fields(io, meta.key.protection);
     if (!io.has_more(needs_format_5)) return;
     io.enumeration(meta.contract.cleanup, ContractCleanup::disposed);
     io.flag(meta.disable_positive_acks);
+    if (!io.has_more(needs_format_8)) return;
+    io.octets(meta.definition.encoding);
+    io.octets(meta.definition.text);
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include "durability/contract.hpp"
 #include "model/guid.hpp"
 #include "model/qos.hpp"
+#include "model/topic_history.hpp"
 
 #include <algorithm>
 #include <array>
@@ -54,13 +55,13 @@ struct DurationHistogram {
 
 // How a topic fares. The first one that holds counts. The names appear in output: never rename.
 enum class TopicState : std::uint8_t {
-    failed,    // the store cannot open it, and tries again
-    full,      // a limit leaves no room for what is sent, or for all of it where it belongs
-    degraded,  // its files do not take what is sent
-    damaged,   // some of its files were damaged, and are set aside
-    stalled,   // a matched writer or reader makes no progress
+    failed,      // the store cannot open it, and tries again
+    full,        // a limit leaves no room for what is sent, or for all of it where it belongs
+    degraded,    // its files do not take what is sent
+    damaged,     // some of its files were damaged, and are set aside
+    stalled,     // a matched writer or reader makes no progress
     incomplete,  // samples that its writers asked to keep were lost, evicted or rejected
-    stored,    // kept from before; the rules in force do not serve it
+    stored,      // kept from before; the rules in force do not serve it
     opening,
     left,  // another daemon serves its late readers
     gone,  // kept, and nobody publishes it any more
@@ -125,7 +126,7 @@ struct TopicStatus {
     bool withheld{false};     // crash cover keeps samples of ended publishers, and serves none
     // The store cannot write the topic. Also true where `state` names another problem first.
     bool degraded{false};
-    bool is_protected{false};  // recorded under DDS Security
+    bool is_protected{false};       // recorded under DDS Security
     bool until_launch_ends{false};  // with crash_cover: served after any end, within the launch
     bool local_readers{false};      // readers on other hosts are not served
     // Estimated bytes at the block device: since the start, and in a day at the present rate.
@@ -279,11 +280,20 @@ struct PurgeOutcome {
     bool writer_known{false};  // one of the groups has samples, or numbers, of that writer
     bool keyed{false};         // one of the groups has instances
     std::uint64_t latched{0};  // samples that stay, since publishers that are there latch them
-    std::uint64_t damaged_files{0};  // of that topic, before
+    std::uint64_t damaged_files{0};    // of that topic, before
+    std::uint64_t versions{0};         // deleted, or would be
+    std::uint64_t pinned_versions{0};  // of these
+    void add_versions(const std::vector<TopicVersion>& deleted) {
+        versions += deleted.size();
+        for (const TopicVersion& version : deleted)
+            pinned_versions += version.is_pinned ? 1U : 0U;
+    }
     PurgeOutcome& operator+=(const PurgeOutcome& other) {
         groups += other.groups;
         samples += other.samples;
         latched += other.latched;
+        versions += other.versions;
+        pinned_versions += other.pinned_versions;
         damaged_files += other.damaged_files;
         writer_known = writer_known || other.writer_known;
         keyed = keyed || other.keyed;

@@ -34,7 +34,9 @@ struct Feed {
 enum class PutMode : std::uint8_t {
     replace,
     // Changes nothing if a sample is retained that no put has brought.
-    restore
+    restore,
+    // Changes nothing if a live publisher's value would win over any of the samples.
+    exact
 };
 
 struct PutOptions {
@@ -48,7 +50,7 @@ struct PutOutcome {
     enum class Kind : std::uint8_t {
         stored,
         same,       // the topic has this content already
-        kept_local  // PutMode::restore gave way
+        kept_local  // the put gave way to local publishers
     };
     Kind kind{Kind::stored};
     Revision revision{};  // of the topic afterwards

@@ -1,5 +1,7 @@
 #include "runtime/domain_runtime.hpp"
 
+#include "types/value_digest.hpp"
+
 #include "base/clock.hpp"
 #include "runtime/boot_marker.hpp"
 #include "runtime/keystore.hpp"
@@ -83,6 +85,8 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     store_options.limits = config.limits;
     store_options.load_later = true;
     store_options.key_finders = service::key_finders(config);
+    store_options.versions = default_versions;
+    store_options.value_digest = types::value_digest;
     if (auto retired = retire_if_of_earlier_boot(store_options.memory_directory); !retired)
         return tl::unexpected(retired.error());
     // It lies in memory, and outlives the daemon.

@@ -288,6 +288,9 @@ std::function<void(Result<Outcome>)> or_not_found(std::string_view what,
                                                   std::function<void(Result<Outcome>)> done) {
     return [what = std::string(what), topic, done = std::move(done)](Result<Outcome> outcome) {
         if (!outcome || outcome->groups > 0 || topic.empty()) return done(std::move(outcome));
+        if constexpr (std::is_same_v<Outcome, PurgeOutcome>) {
+            if (outcome->versions > 0) return done(std::move(outcome));
+        }
         done(fail(
             Errc::not_found,
             fmt::format("{} {}: no such topic is stored; 'sudo durabilityctl topics' lists them",
@@ -410,6 +413,19 @@ Result<Transfers*> Runtime::transfers(std::optional<std::uint32_t> domain) {
     const auto domains = impl_->chosen(domain);
     if (!domains) return tl::unexpected(domains.error());
     return &domains->front()->transfers();
+}
+
+void Runtime::versions(std::optional<std::uint32_t> domain,
+                       const store::AskVersions& request,
+                       std::function<void(Result<Histories>)> done) {
+    const auto domains = impl_->chosen(domain);
+    if (!domains) return done(tl::unexpected(domains.error()));
+    // The number of a version means something else in each domain.
+    const std::size_t asked =
+        request.action == store::AskVersions::Action::list ? domains->size() : 1;
+    const auto add = gather<Histories>(asked, std::move(done));
+    for (std::size_t i = 0; i < asked; ++i)
+        (*domains)[i]->transfers().versions(request, add);
 }
 
 void Runtime::adopt(std::optional<std::uint32_t> domain,

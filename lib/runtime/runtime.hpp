@@ -94,6 +94,10 @@ class Runtime {
 
     // Of that domain, or of the first. It lives as long as the runtime. Error: not_found.
     [[nodiscard]] Result<Transfers*> transfers(std::optional<std::uint32_t> domain);
+    // Without `domain`, a list is of all domains, and a change is made in the first.
+    void versions(std::optional<std::uint32_t> domain,
+                  const store::AskVersions& request,
+                  std::function<void(Result<Histories>)> done);
     // Answers with the number of groups. Errors: not_found (nothing is withheld), permission.
     void adopt(std::optional<std::uint32_t> domain,
                const std::string& topic,

@@ -76,6 +76,8 @@ bool StoreRequests::complete(store::Completion& completion) {
         ticket = read->ticket;
     } else if (const auto* put = std::get_if<store::PutAnswered>(&completion)) {
         ticket = put->ticket;
+    } else if (const auto* versions = std::get_if<store::VersionsAnswered>(&completion)) {
+        ticket = versions->ticket;
     } else if (const auto* saved = std::get_if<store::RecordSaved>(&completion)) {
         ticket = saved->ticket > first_ticket ? saved->ticket : 0;
     } else {
@@ -141,9 +143,31 @@ void StoreRequests::purge(PurgeRequest request, PurgeDone done) {
             sum->latched += purged.latched;
             return {};
         };
-        round->done = answer_with(sum, done);
+        round->done = [this, request, sum, done](const Status& purged) {
+            if (!purged) return done(tl::unexpected(purged.error()));
+            purge_versions(request, *sum, done);
+        };
         ask_groups(round);
     });
+}
+
+void StoreRequests::purge_versions(const PurgeRequest& request,
+                                   PurgeOutcome outcome,
+                                   PurgeDone done) {
+    send<store::VersionsAnswered>(
+        store::AskVersions{0,
+                           request.topic,
+                           store::AskVersions::Action::purge,
+                           0,
+                           request.writer,
+                           request.instance,
+                           request.dry_run},
+        [outcome, done = std::move(done)](const Result<TopicHistory>& history) {
+            if (!history) return done(tl::unexpected(history.error()));
+            PurgeOutcome sum = outcome;
+            sum.add_versions(history->changed);
+            done(sum);
+        });
 }
 
 void StoreRequests::compact(std::string topic, CompactDone done) {

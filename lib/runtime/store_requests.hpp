@@ -80,6 +80,7 @@ class StoreRequests {
 
   private:
     [[nodiscard]] static tl::unexpected<Error> no_answer();
+    void purge_versions(const PurgeRequest& request, PurgeOutcome outcome, PurgeDone done);
     void ask_status(bool totals_only, StatusDone done);
     using Answered = std::function<void(store::Completion&)>;
     // False, and nothing is called later, when the store takes no more.

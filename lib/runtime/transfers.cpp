@@ -49,9 +49,10 @@ void Transfers::feed(std::function<void(Result<Feed>)> done) {
 }
 
 void Transfers::get(const std::string& topic,
+                    std::uint64_t version,
                     const Piece& before,
                     std::function<void(Result<Piece>)> done) {
-    requests_.send<store::ContentRead>(store::ReadContent{0, topic, before.snapshot},
+    requests_.send<store::ContentRead>(store::ReadContent{0, topic, before.snapshot, version},
                                        std::move(done));
 }
 
@@ -105,6 +106,18 @@ void Transfers::commit(std::uint64_t id, std::function<void(Result<PutOutcome>)>
 
 void Transfers::abort(std::uint64_t id) {
     if (puts_.erase(id) != 0) std::ignore = requests_.tell(store::AbortPut{id});
+}
+
+void Transfers::versions(store::AskVersions request, std::function<void(Result<Histories>)> done) {
+    // What live writers have sent so far reaches the store first.
+    turn_();
+    requests_.send<store::VersionsAnswered>(
+        std::move(request),
+        [domain = service_->domain(), done = std::move(done)](Result<TopicHistory> history) {
+            if (!history) return done(tl::unexpected(history.error()));
+            history->domain = domain;
+            done(Histories{{*std::move(history)}});
+        });
 }
 
 void Transfers::adopt(const std::string& topic, std::function<void(Result<std::uint64_t>)> done) {

@@ -1,5 +1,6 @@
-// `feed`, `get`, `put` and `adopt` in one domain: passes each step between service and store. Loop
-// thread. Every callback is called once, on the loop; a stuck disk can put that off without end.
+// `feed`, `get`, `put`, `adopt` and the requests about versions in one domain: passes each step
+// between service and store. Loop thread. Every callback is called once, on the loop; a stuck disk
+// can put that off without end.
 #pragma once
 
 #include "model/transfer.hpp"
@@ -31,8 +32,9 @@ class Transfers {
 
     void feed(std::function<void(Result<Feed>)> done);
     // The first piece is the topic's description. To get the next one, pass the last as `before`,
-    // unless its snapshot is null.
+    // unless its snapshot is null. Version 0 is the current state.
     void get(const std::string& topic,
+             std::uint64_t version,
              const Piece& before,
              std::function<void(Result<Piece>)> done);
 
@@ -43,6 +45,8 @@ class Transfers {
     // Every add() must have been answered.
     void commit(std::uint64_t id, std::function<void(Result<PutOutcome>)> done);
     void abort(std::uint64_t id);
+
+    void versions(store::AskVersions request, std::function<void(Result<Histories>)> done);
 
     // Answers with the number of groups that were withheld. Error: permission.
     void adopt(const std::string& topic, std::function<void(Result<std::uint64_t>)> done);

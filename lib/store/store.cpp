@@ -2,9 +2,10 @@
 
 #include "store/maintenance/expiry.hpp"
 #include "store/operations/put_table.hpp"
+#include "store/operations/version_keeper.hpp"
 #include "store/operations/write_retry.hpp"
 #include "store/read/describe.hpp"
-#include "store/read/topic_state.hpp"
+#include "store/read/topics.hpp"
 #include "store/recovery/loaded_store.hpp"
 #include "store/recovery/record_salvage.hpp"
 
@@ -27,18 +28,21 @@ bool SyncJob::empty() const {
 struct Store::Impl : LoadedStore {
     using LoadedStore::LoadedStore;
 
-    Quota quota{files, options, groups, segments};
+    Quota quota{files, options, groups, segments, versions};
     StoreClock clock{records, arrivals};
     SampleReader reader{context, arrivals};
     GroupHealth health{{context, records, recent, lock}};
     SegmentWriter writer{{context, quota, queue, health}};
     Committer committer{{context, records, recent, lock, arrivals, health, writer, queue}};
     WriteBuffer buffer{{context, lock, arrivals, quota, evictor, health, writer}};
-    Appender appender{{context, arrivals, quota, queue, evictor, writer, committer, buffer}};
+    Appender appender{
+        {context, arrivals, quota, queue, evictor, writer, committer, buffer, takeovers}};
     Compactor compactor{{context, quota, queue, writer}};
     WriterLifecycle writers{{context, evictor, writer, committer, appender, buffer, clock}};
     Expiry expiry{{context, clock, queue, evictor, buffer, writers}};
     Migration migration{{context, lock, quota, health, writer, compactor}};
+    VersionSaver saver{{context, records, lock, clock, versions, takeovers, quota, buffer}};
+    VersionKeeper keeper{{context, records, lock, clock, versions, saver}};
     GroupLifecycle lifecycle{{context,
                               records,
                               lock,
@@ -50,7 +54,8 @@ struct Store::Impl : LoadedStore {
                               migration,
                               recovery,
                               reader,
-                              buffer}};
+                              buffer,
+                              versions}};
     GroupFiles chores{{context, arrivals, quota, health, compactor, writers, lifecycle, buffer}};
     WriteRetry retry{{context,
                       records,
@@ -69,9 +74,13 @@ struct Store::Impl : LoadedStore {
                    health,
                    committer,
                    lifecycle,
-                   buffer}};
+                   buffer,
+                   saver}};
 
-    void execute(const OpenGroup& command, Out& out) { lifecycle.open_group(command, out); }
+    void execute(const OpenGroup& command, Out& out) {
+        lifecycle.open_group(command, out);
+        keeper.review(command.meta.key.topic);
+    }
     void execute(const RemoveGroup& command, Out& out) { lifecycle.remove_group(command, out); }
     void execute(const SetGroupType& command, Out& out) { lifecycle.set_group_type(command, out); }
     void execute(const PurgeSamples& command, Out& out) { lifecycle.purge(command, out); }
@@ -97,12 +106,14 @@ struct Store::Impl : LoadedStore {
         out.push_back(list_topics(context, records, command.ticket));
     }
     void execute(ReadContent& command, Out& out) {
-        out.push_back(read_content(context, records, std::move(command)));
+        out.push_back(read_content(context, records, versions, std::move(command)));
     }
     void execute(BeginPut& command, Out& /*out*/) { puts.begin(std::move(command)); }
     void execute(const PutSamples& command, Out& out) { puts.add(command, out); }
     void execute(CommitPut& command, Out& out) { puts.commit(std::move(command), out); }
     void execute(const AbortPut& command, Out& /*out*/) { puts.abort(command.id); }
+    void execute(const SaveVersion& command, Out& out) { saver.save_succeeded(command, out); }
+    void execute(AskVersions& command, Out& out) { keeper.ask(std::move(command), out); }
     void execute(const WithholdGroup& command, Out& /*out*/) {
         if (Group* const group = groups.find(command.key)) group->is_withheld = command.is_withheld;
     }
@@ -120,6 +131,7 @@ struct Store::Impl : LoadedStore {
         quota.poll(StorageKind::disk);
         if (recovery.is_loading()) return;
         expiry.sweep(command, out);
+        keeper.expire();
         if (quota.free_space(StorageKind::disk) > 0) writer.write_all_commit_frames(out);
         queue.consider_all();
         review_limits(out);
@@ -149,7 +161,7 @@ struct Store::Impl : LoadedStore {
     [[nodiscard]] StoreStatus status(bool totals_only) const {
         StoreStatus result = status_of(context, queue, committer.is_disk_stuck(), totals_only);
         result.highest_use.raise_to(quota.highest_use());
-        result.disk_bytes += records.size() + recent.size();
+        result.disk_bytes += records.size() + recent.size() + versions.bytes();
         result.failed_syncs = committer.failed_syncs();
         result.compactions = compactor.compactions();
         return result;
@@ -161,8 +173,12 @@ struct Store::Impl : LoadedStore {
             segments.check_invariants();
             groups.check_invariants();
         }
+        saver.save_takeovers(out);
         buffer.flush_due(out);
         quota.note_use();
+        if (!recovery.is_loading() && !lock.is_lost()) quota.bound_versions();
+        versions.report(out);
+        keeper.resume_waiting(out);
         if (!recovery.is_loading()) {
             compactor.bound_dead_frames(StorageKind::disk);
             compactor.bound_dead_frames(StorageKind::memory);
@@ -183,8 +199,11 @@ struct Store::Impl : LoadedStore {
         const bool all = committer.must_sync_all(interval_due);
         migration.begin(out);
         SyncWork job = committer.new_job();
+        if (!puts.is_replacing()) keeper.rotate();
         puts.add_work(job, out);
         add_group_work(job, out);
+        saver.add_work(job);
+        keeper.add_work(job);
         compactor.add_slice_sync(job);
         add_migration_step(job);
         retry.add_retried_groups(job, out);
@@ -215,6 +234,7 @@ struct Store::Impl : LoadedStore {
 
     Status close(Out& out) {
         writer.flush(out);
+        saver.save_takeovers(out);
         if (Group* const group = migration.stop()) retry.retry_group(*group, out);
         buffer.close(out);
         clock.save();
@@ -222,9 +242,12 @@ struct Store::Impl : LoadedStore {
         retry.request(out);
         writer.mark_all_dirty();
         // A job may leave work for the next.
-        constexpr int most_rounds = 6;
+        constexpr int most_rounds = 8;
         for (int round = 0; round < most_rounds; ++round) {
+            while (saver.work_due())
+                saver.do_slice(out);
             auto job = begin_sync(out, true);
+            if (!job && saver.work_due()) continue;
             if (!job) break;
             run_sync(*job);
             end_sync(*job, out);
@@ -254,7 +277,8 @@ struct Store::Impl : LoadedStore {
         for (const GroupHandle handle : groups.with_work()) {
             Group& group = *groups[handle];
             // WriteRetry plans the work of a group that is healing.
-            if (group.is_healing() || !segments.may_drop_frames(group)) continue;
+            if (group.is_healing() || !segments.may_drop_frames(group) || saver.holds(group))
+                continue;
             committer.add_files_of(job, group, out);
             // A file that cannot be opened has degraded the group by now.
             if (segments.may_drop_frames(group)) job.chores.push_back(chores.plan(group));
@@ -279,6 +303,7 @@ struct Store::Impl : LoadedStore {
             buffer.forget_group(handle);
             writer.forget_group(handle);
             quota.forget_group(handle);
+            versions.forget_group(handle);
             health.forget_group(handle);
             segments.forget_group(handle);
             const std::vector<OpenGroup> waiting = std::move(groups[handle]->opening);
@@ -318,6 +343,7 @@ Result<std::unique_ptr<Store>> Store::open(FileSystem& files,
     for (const auto& group : impl->groups)
         impl->buffer.adopt(*group);
     impl->arrivals.reserve(0);
+    impl->saver.save_takeovers(out);
     ensure_store_id(impl->records);
     std::ignore = impl->records.sync();
     return std::unique_ptr<Store>(new Store(std::move(impl)));
@@ -380,8 +406,8 @@ void Store::retry(std::vector<Completion>& out) {
 }
 
 bool Store::work_due() const {
-    return !impl_->lock.is_lost() &&
-           (impl_->recovery.is_loading() || impl_->compactor.work_due() || impl_->puts.work_due());
+    return !impl_->lock.is_lost() && (impl_->recovery.is_loading() || impl_->compactor.work_due() ||
+                                      impl_->puts.work_due() || impl_->saver.work_due());
 }
 bool Store::is_crowded() const {
     return !impl_->recovery.is_loading() && impl_->compactor.is_crowded();
@@ -389,10 +415,12 @@ bool Store::is_crowded() const {
 void Store::do_slice(std::vector<Completion>& out) {
     if (!work_due()) return;
     impl_->puts.do_slice(out);
+    if (impl_->saver.work_due()) return impl_->saver.do_slice(out);
     if (!impl_->recovery.is_loading()) return impl_->compactor.do_slice(out);
     Group* const loaded = impl_->recovery.load_slice(out);
     if (loaded == nullptr) return;
     impl_->buffer.adopt(*loaded);
+    impl_->saver.save_takeovers(out);
     impl_->lifecycle.answer_waiting(*loaded, out);
 }
 void Store::idle(std::vector<Completion>& out) {
@@ -400,6 +428,7 @@ void Store::idle(std::vector<Completion>& out) {
 }
 void Store::on_slow_disk(bool report, std::vector<Completion>& out) {
     impl_->committer.on_slow_disk(report, out);
+    impl_->keeper.on_slow_disk(out);
 }
 Status Store::close(std::vector<Completion>& out) {
     return impl_->close(out);
@@ -407,12 +436,14 @@ Status Store::close(std::vector<Completion>& out) {
 
 void Store::execute(Command command, std::vector<Completion>& out) {
     std::visit([&](auto& one) { impl_->execute(one, out); }, command);
+    impl_->saver.save_takeovers(out);
 }
 
 void Store::check_invariants() const {
     impl_->groups.check_invariants();
     impl_->segments.check_invariants();
     impl_->quota.check_invariants();
+    impl_->versions.check_invariants();
     impl_->evictor.check_invariants();
     impl_->health.check_invariants();
     impl_->writer.check_invariants();

@@ -3,7 +3,8 @@
 #include "store/log/put_folder.hpp"
 #include "store/read/describe.hpp"
 #include "store/read/sample_reader.hpp"
-#include "store/read/topic_state.hpp"
+#include "store/read/topics.hpp"
+#include "store/read/version_list.hpp"
 #include "store/recovery/loaded_store.hpp"
 
 namespace durability::store {
@@ -18,6 +19,15 @@ struct StoreReader::Impl : LoadedStore {
     using LoadedStore::LoadedStore;
     SampleReader reader{context, arrivals};
     std::optional<RecordFile::Table> publishers;  // read on first use
+
+    // Without the records only the names of the nodes are missing.
+    const RecordFile::Table& publisher_records() {
+        if (publishers) return *publishers;
+        RecordFile::Table& table = publishers.emplace();
+        std::ignore =
+            scan_path(files, join(options.disk_directory, layout::records), record_sink(table));
+        return table;
+    }
 };
 
 StoreReader::StoreReader(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -74,19 +84,18 @@ void StoreReader::for_each(GroupHandle group,
     }
 }
 
-std::unique_ptr<ContentSource> StoreReader::content(const std::string& topic) {
-    if (has_unfinished_put(impl_->files, impl_->options)) {
+std::unique_ptr<ContentSource> StoreReader::content(const std::string& topic,
+                                                    std::uint64_t version) {
+    if (version == 0 && has_unfinished_put(impl_->files, impl_->options)) {
         return std::make_unique<SnapshotContent>(fail(
             Errc::unavailable, "an import was interrupted; start the daemon once to complete it"));
     }
-    std::optional<RecordFile::Table>& records = impl_->publishers;
-    if (!records) {
-        // Without the records only the names of the nodes are missing.
-        std::ignore = scan_path(impl_->files,
-                                join(impl_->options.disk_directory, layout::records),
-                                record_sink(records.emplace()));
-    }
-    return std::make_unique<SnapshotContent>(take_snapshot(impl_->context, *records, topic));
+    return std::make_unique<SnapshotContent>(
+        open_content(impl_->context, impl_->publisher_records(), impl_->versions, topic, version));
+}
+
+TopicHistory StoreReader::history(const std::string& topic) {
+    return history_of_topic(impl_->context, impl_->publisher_records(), impl_->versions, topic);
 }
 
 }  // namespace durability::store

@@ -42,9 +42,12 @@ class StoreReader {
                   const std::function<bool(const ReadSample&)>& visit,
                   std::vector<Completion>& out);
 
-    // The same content as `get` gives from a daemon; empty for an unknown topic. The source must
-    // not outlive this reader. Error of its next(): corrupt (a sample cannot be read).
-    [[nodiscard]] std::unique_ptr<ContentSource> content(const std::string& topic);
+    // The same content as `get` gives from a daemon; empty for an unknown topic. Version 0 is the
+    // current state. The source must not outlive this reader. Errors of its next(): corrupt (a
+    // sample cannot be read), not_found (no such version).
+    [[nodiscard]] std::unique_ptr<ContentSource> content(const std::string& topic,
+                                                         std::uint64_t version = 0);
+    [[nodiscard]] TopicHistory history(const std::string& topic);
 
   private:
     struct Impl;

@@ -12,6 +12,7 @@ namespace durability::wire {
 namespace {
 
 struct Transform {
+    std::string parent;
     std::string frame;
     ByteView names;  // the time, the parent frame and the child frame
     ByteView pose;
@@ -38,7 +39,7 @@ TransformMessage parse_transforms(ByteView payload) {
         in.align(4);
         const ByteView rest = body.last(in.remaining());
         in.skip(8);  // the time
-        read_text(in);
+        transform.parent = read_text(in);
         transform.frame = read_text(in);
         // tf2 ignores a leading slash.
         if (transform.frame.starts_with('/')) transform.frame.erase(0, 1);
@@ -56,6 +57,17 @@ std::set<std::string> placed_frames(ByteView payload) {
     for (const Transform& transform : parse_transforms(payload).transforms)
         frames.insert(transform.frame);
     return frames;
+}
+
+Buffer timeless_transforms(ByteView payload) {
+    Buffer result;
+    ByteWriter out(result);
+    for (const Transform& transform : parse_transforms(payload).transforms) {
+        write_text(out, transform.parent);
+        write_text(out, transform.frame);
+        out.bytes(transform.pose);
+    }
+    return result;
 }
 
 Buffer without_frames(ByteView payload, const std::set<std::string>& frames) {

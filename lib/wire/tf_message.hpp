@@ -12,6 +12,8 @@ inline constexpr std::size_t max_transforms = 10'000;  // of one message, and of
 
 // The child frames of the message; empty if the payload is no TFMessage, or has too many.
 [[nodiscard]] std::set<std::string> placed_frames(ByteView payload);
+// The frames and poses of the message, without its times and padding; empty likewise.
+[[nodiscard]] Buffer timeless_transforms(ByteView payload);
 // The same message without the transforms of these child frames.
 [[nodiscard]] Buffer without_frames(ByteView payload, const std::set<std::string>& frames);
 

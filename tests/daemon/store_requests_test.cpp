@@ -21,6 +21,12 @@ struct Store {
     }};
 
     void answer(store::Completion completion) { CHECK(requests.complete(completion)); }
+    // The last question is about the versions, of which the purge deletes `count`.
+    void answer_versions(std::size_t count) {
+        TopicHistory history;
+        history.changed.resize(count);
+        answer(store::VersionsAnswered{std::get<store::AskVersions>(asked.back()).ticket, history});
+    }
     // The groups of the last question about status.
     void answer_status(const std::vector<std::string>& topics, std::uint64_t dead_bytes = 0) {
         store::StatusReport report;
@@ -56,10 +62,12 @@ TEST_CASE("a purge asks every group of that topic and adds up") {
     store.answer(store::SamplesPurged{999, 2, std::uint64_t{5}});
     CHECK_FALSE(outcome.has_value());
     store.answer(store::SamplesPurged{first.ticket, 0, std::uint64_t{2}});
+    store.answer_versions(3);
     REQUIRE(outcome.has_value());
     REQUIRE(outcome->has_value());
     CHECK((*outcome)->groups == 2U);
     CHECK((*outcome)->samples == 7U);
+    CHECK((*outcome)->versions == 3U);
 }
 
 TEST_CASE("a group that refuses does not keep the others from it, and is heard of") {
@@ -86,6 +94,7 @@ TEST_CASE("a group that goes before it is asked is none of the topic") {
     store.answer_status({"a"});
     store.answer(
         store::SamplesPurged{std::get<store::PurgeSamples>(store.asked.back()).ticket, 0, gone});
+    store.answer_versions(0);
     REQUIRE(purged.has_value());
     REQUIRE(purged->has_value());
     CHECK((*purged)->groups == 0U);
@@ -151,6 +160,7 @@ TEST_CASE("more groups than questions may wait: each is asked, a few at a time")
     store.answer_status(std::vector<std::string>(groups, "a"));
     ++answered;
     answer_all([&](const store::Command& command) {
+        if (std::holds_alternative<store::AskVersions>(command)) return store.answer_versions(0);
         const auto& asked = std::get<store::PurgeSamples>(command);
         store.answer(store::SamplesPurged{asked.ticket, asked.group, std::uint64_t{2}});
     });

@@ -3,15 +3,15 @@ durabilityd_add_test(exchange_test LABELS unit
     SOURCES mcap_test.cpp state_file_test.cpp
     LIBS durability::exchange PkgConfig::LIBLZ4)
 durabilityd_add_test(exchange_commands_test LABELS tools PRIVATE_NETWORK BY_CASE
-    SOURCES bag_test.cpp commands_test.cpp
-    LIBS durability_ctl PkgConfig::LIBLZ4)
+    SOURCES bag_test.cpp commands_test.cpp bag_kinds_test.cpp map_test.cpp versions_test.cpp
+    LIBS durability_ctl PkgConfig::LIBLZ4 PkgConfig::LIBZSTD PkgConfig::SQLITE PkgConfig::LIBPNG)
 add_dependencies(exchange_commands_test durabilityd durabilityctl)
 
 # Files by other authors, which are not part of the repository:
 #   DURABILITYD_MCAP_CORPUS=FOLDER cmake --preset release && ctest --preset release -R mcap_corpus
 if(DEFINED ENV{DURABILITYD_MCAP_CORPUS})
     durabilityd_add_test(mcap_corpus_test LABELS unit SOURCES corpus_test.cpp
-        LIBS durability_ctl nlohmann_json::nlohmann_json)
+        LIBS durability::state nlohmann_json::nlohmann_json)
     set_tests_properties(mcap_corpus_test PROPERTIES ENVIRONMENT "DURABILITYD_MCAP_CORPUS=$ENV{DURABILITYD_MCAP_CORPUS}")
 endif()
 

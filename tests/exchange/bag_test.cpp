@@ -1,8 +1,8 @@
 // Which messages of a user's bag make up its state.
-#include "durabilityctl/bag/bag_metadata.hpp"
-#include "durabilityctl/bag/open_recording.hpp"
 #include "durabilityctl/formats/moment.hpp"
 #include "foreign_mcap.hpp"
+#include "state/file/bag_metadata.hpp"
+#include "state/file/open_recording.hpp"
 #include "test_content.hpp"
 
 #include "support/scratch_folder.hpp"
@@ -12,6 +12,7 @@
 namespace durability::ctl::bag_test {
 namespace {
 
+using namespace state;
 using Catch::Contains;
 using test::ForeignMcap;
 using test::offering;
@@ -22,14 +23,22 @@ constexpr std::uint64_t one_second = 1'000'000'000;
 constexpr const char* string_type = "std_msgs/msg/String";
 
 Result<std::unique_ptr<Recording>> opened(const std::string& path, const std::string& at = "") {
-    ProgressLine progress("test", false);
-    return open_recording(path, at, progress);
+    RecordingOptions options;
+    options.time_text = [](WallTime time) {
+        return std::to_string(time.time_since_epoch().count());
+    };
+    options.moment = [&at](WallTime start) -> std::optional<WallTime> {
+        const auto moment = parse_moment(at, start.time_since_epoch().count());
+        return moment ? std::optional(WallTime{Duration{*moment}}) : std::nullopt;
+    };
+    return open_recording(path, options);
 }
 
 // By DDS name: why a topic is not taken by default.
-std::map<std::string, std::string> verdicts(const Recording& recording) {
+std::map<std::string, std::string> verdicts(Recording& recording) {
     std::map<std::string, std::string> all;
-    for (const RecordedTopic& topic : recording.topics())
+    const std::vector<TopicSummary> topics = recording.topics().value();
+    for (const TopicSummary& topic : topics)
         all[topic.topic] = topic.obstacle.empty() ? topic.reservation : topic.obstacle;
     return all;
 }
@@ -37,7 +46,8 @@ std::map<std::string, std::string> verdicts(const Recording& recording) {
 test::Content first_topic(const std::string& path, const std::string& at = "") {
     const auto recording = opened(path, at);
     if (!recording) FAIL(recording.error().text());
-    return test::Content(*(*recording)->content(0).value());
+    return test::Content(
+        *(*recording)->content((*recording)->topics().value().at(0).topic, 0).value());
 }
 
 TEST_CASE("QoS profiles are read in numbers and in words") {
@@ -162,9 +172,7 @@ TEST_CASE("metadata that cannot be used is refused with the reason") {
             .text();
     };
     const std::string no_topics = "  topics_with_message_count: []\n";
-    CHECK_THAT(error_of(no_topics + "  storage_identifier: sqlite3"),
-               Contains("storage is sqlite3") && Contains("ros2 bag convert"));
-    CHECK_THAT(error_of(no_topics + "  compression_mode: MESSAGE"), Contains("compressed"));
+    CHECK_THAT(error_of(no_topics + "  storage_identifier: rosbag_v2"), Contains("rosbag_v2"));
     CHECK_THAT(error_of(""), Contains("lacks the list"));
     CHECK_THAT(error_of("  topics_with_message_count: [3]"),
                Contains("(line 3): a topic has no name"));

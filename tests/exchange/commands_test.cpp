@@ -1,15 +1,9 @@
 // export, import and play on the command line, with the real daemon. tests/interop/mcap has the
 // cases with DDS peers.
-#include "foreign_mcap.hpp"
-#include "test_content.hpp"
+#include "robot.hpp"
 
-#include "control/transfer_client.hpp"
 #include "exchange/crc32.hpp"
-#include "exchange/file_stream.hpp"
-#include "exchange/state_file.hpp"
 #include "support/file_content.hpp"
-#include "support/run_tool.hpp"
-#include "support/scratch_folder.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -18,82 +12,11 @@
 namespace durability::test::commands_test {
 namespace {
 
+using namespace offline;
 using Catch::Contains;
 using Words = std::vector<std::string>;
 using Payloads = std::vector<Buffer>;
 namespace fs = std::filesystem;
-
-std::string succeeded(const Ran& ran) {
-    INFO(ran.output);
-    REQUIRE(ran.status == 0);
-    return ran.output;
-}
-
-std::string failed(int status, const Ran& ran) {
-    INFO(ran.output);
-    REQUIRE(ran.status == status);
-    return ran.output;
-}
-
-std::vector<Content> topics_in(const std::string& path) {
-    auto source = exchange::FileSource::open(path).value();
-    const auto file = exchange::StateFile::open(source).value();
-    std::vector<Content> topics;
-    for (std::size_t i = 0; i < file->topics().size(); ++i)
-        topics.emplace_back(*file->content(i));
-    return topics;
-}
-
-Content latched(const std::string& topic, const std::string& text) {
-    Content content(topic);
-    content.add(string_message(text));
-    return content;
-}
-
-// A daemon in domain 7 that keeps every topic but /refused.
-class Robot {
-  public:
-    Robot() {
-        folder.write("durabilityd.yaml",
-                     "topics:\n"
-                     "  - {topic: /refused, serve: never}\n"
-                     "  - {topic: many, serve: transient_local, contract: {history: keep_all}}\n"
-                     "  - {topic: '/*', storage: disk}\n");
-    }
-
-    void start() {
-        daemon_ = std::make_unique<Process>(Launch{program_path("durabilityd"),
-                                                   {"--config=" + folder.path("durabilityd.yaml"),
-                                                    "--state-dir=" + store(),
-                                                    "--runtime-dir=" + folder.path("run"),
-                                                    "--domain=7",
-                                                    "--interface=lo"},
-                                                   {}});
-        if (!daemon_->wait_line("event=Ready", patience)) FAIL(daemon_->output());
-    }
-    void stop() {
-        daemon_->kill(SIGTERM);
-        REQUIRE(daemon_->wait(patience).value_or(Ended{}).status == 0);
-    }
-
-    [[nodiscard]] std::string store() const { return folder.path("store"); }
-    [[nodiscard]] std::string socket() const { return folder.path("run/control.sock"); }
-    [[nodiscard]] Ran tool(Words words) const {
-        words.push_back("--socket=" + socket());
-        return run_tool(std::move(words));
-    }
-    [[nodiscard]] Payloads payloads(const std::string& topic) const {
-        return Content(*control::get({socket()}, topic).value()).payloads();
-    }
-    [[nodiscard]] std::string file_with(const std::vector<Content>& topics) const {
-        return folder.write("in.mcap", text_of(state_file_of(topics)));
-    }
-
-    ScratchFolder folder;
-
-  private:
-    std::unique_ptr<Process> daemon_;
-};
 
 TEST_CASE("import and export give equal bytes, with a daemon and without") {
     Content many("many", "Plain");
@@ -152,8 +75,6 @@ TEST_CASE("a damaged file or a refused topic changes nothing") {
     ++bytes[bytes.size() / 2];
     CHECK_THAT(failed(65, robot.tool({"import", robot.folder.write("bad.mcap", text_of(bytes))})),
                Contains("bad.mcap: damaged at offset ") && Contains("the chunk fails its CRC"));
-    CHECK_THAT(failed(65, robot.tool({"import", robot.folder.write("a.db3", "SQLite format 3")})),
-               Contains("offset 0: this is not an MCAP file"));
     failed(69, robot.tool({"import", robot.folder.path("absent.mcap")}));
 
     const std::string file = robot.file_with({latched("rt/a", "new"), latched("rt/refused", "x")});

@@ -1,6 +1,6 @@
 // Reads every MCAP file and bag below the folder DURABILITYD_MCAP_CORPUS, also inside *.zip. A file
 // NAME.json beside NAME.mcap lists its records, as in the conformance suite of MCAP.
-#include "durabilityctl/bag/open_recording.hpp"
+#include "state/file/open_recording.hpp"
 #include "test_content.hpp"
 
 #include "exchange/file_stream.hpp"
@@ -105,15 +105,14 @@ TEST_CASE("every file is read, and has the messages that its listing names") {
 TEST_CASE("every topic of every bag has content") {
     for (const fs::path& metadata : files_below(corpus_folder(), "metadata.yaml")) {
         CAPTURE(metadata);
-        ctl::ProgressLine progress("test", false);
-        const auto bag = ctl::open_recording(metadata.parent_path(), "", progress);
+        const auto bag = state::open_recording(metadata.parent_path(), {});
         if (!bag) FAIL(bag.error().text());
-        const auto topics = (*bag)->topics();
+        const auto topics = (*bag)->topics().value();
         CHECK_FALSE(topics.empty());
         for (std::size_t i = 0; i < topics.size(); ++i) {
             CAPTURE(topics[i].topic);
             REQUIRE(topics[i].obstacle == "");
-            const auto content = (*bag)->content(i);
+            const auto content = (*bag)->content(topics[i].topic, 0);
             if (!content) FAIL(content.error().text());
             CHECK_FALSE(Content(**content).samples.empty());
         }

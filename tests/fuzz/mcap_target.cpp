@@ -1,8 +1,8 @@
 // Bytes as a bag's MCAP file, as a state file, and as the YAML of a bag. Damage is reported with an
 // offset, and what passed the check can be read.
-#include "durabilityctl/bag/bag_content.hpp"
-#include "durabilityctl/bag/bag_metadata.hpp"
-#include "durabilityctl/bag/bag_scan.hpp"
+#include "state/file/bag_content.hpp"
+#include "state/file/bag_metadata.hpp"
+#include "state/file/bag_scan.hpp"
 
 #include "exchange/state_file.hpp"
 #include "exchange/state_writer.hpp"
@@ -59,14 +59,14 @@ void read_quickly(exchange::Source& source) {
 }
 
 void read_as_bag(const std::shared_ptr<exchange::Source>& source) {
-    ctl::BagScan scan({}, "");
-    require(scan.add_file(source).has_value());
-    const auto bag = ctl::recording_of(scan.finish().value());
-    const auto topics = bag->topics();
-    for (std::size_t i = 0; i < topics.size(); ++i) {
-        if (!topics[i].obstacle.empty()) continue;
-        const auto content = bag->content(i);
-        content ? require_round_trip(**content) : require_offset(content.error());
+    const state::RecordingOptions options;
+    state::BagScan scan({}, options);
+    if (!scan.add_file(state::mcap_bag_file(source))) return;
+    const auto bag = state::recording_of(scan.finish().value());
+    const auto topics = bag->topics().value();
+    for (const state::TopicSummary& topic : topics) {
+        if (!topic.obstacle.empty()) continue;
+        if (const auto content = bag->content(topic.topic, 0)) require_round_trip(**content);
     }
 }
 
@@ -76,8 +76,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     if (size > 0 && data[0] != exchange::mcap_magic[0]) {
         const std::string_view text(reinterpret_cast<const char*>(data), size);
-        require(ctl::parse_offered_qos(text).depth <= ctl::most_bag_messages);
-        for (const auto& file : ctl::parse_bag_metadata(text).value_or(ctl::BagMetadata{}).files)
+        require(state::parse_offered_qos(text).depth <= state::most_bag_messages);
+        for (const auto& file :
+             state::parse_bag_metadata(text).value_or(state::BagMetadata{}).files)
             require(file.find('/') == std::string::npos);
         return 0;
     }

@@ -202,7 +202,7 @@ FILES
 dpkg-deb -x "$package" "$scratch/tree"
 dpkg-deb -x "$fleet" "$scratch/tree"
 for program in usr/sbin/durabilityd usr/bin/durabilityctl usr/bin/durability-fleet; do
-    common='lib(c|m|stdc\+\+|gcc_s|systemd)\.so\.[0-9]+|libcrypto\.so\.3|libexpat\.so\.1|ld-linux.*'
+    common='lib(c|m|stdc\+\+|gcc_s|systemd)\.so\.[0-9]+|libcrypto\.so\.3|libexpat\.so\.1|libsqlite3\.so\.0|libpng16\.so\.16|ld-linux.*'
     [ $program != usr/bin/durability-fleet ] || common+="|$libnats"
     needed=$(readelf -d "$scratch/tree/$program" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p' |
         grep -vxE "$common" || true)

@@ -9,6 +9,8 @@ namespace location_test {
 
 using namespace durability;
 using namespace durability::test;
+using discovery::could_discover;
+using discovery::could_reach;
 using discovery::Location;
 using discovery::ParticipantFound;
 
@@ -166,9 +168,9 @@ TEST_CASE("a location is decoded whole or not at all") {
     for (const Location& location :
          {host.hear(1, {wired + 1}), host.hear(2, {loopback, loopback, loopback})}) {
         const Buffer bytes = encode(location);
-        CHECK(discovery::decode_location(bytes) == location);
+        CHECK(decode_location(bytes) == location);
         for (std::size_t size = 0; size < bytes.size(); ++size)
-            CHECK_FALSE(discovery::decode_location(ByteView(bytes).first(size)));
+            CHECK_FALSE(decode_location(ByteView(bytes).first(size)));
     }
 }
 

@@ -1,5 +1,5 @@
 // Stores of every released format open whole; see formats/README.md.
-#include "store_world.hpp"
+#include "upload.hpp"
 
 #include "base/sha256.hpp"
 #include "service/core/identity.hpp"
@@ -145,7 +145,7 @@ TEST_CASE("a store of format 5 opens with its disposes, its loss and its reader'
     }
     CHECK(losses.all().at(table.meta.key).limit == "max_instances");
     CHECK(publishers.of(kept.back().writer).autodisposed_at.value == 3);
-    CHECK(publishers.of(kept.back().writer).seen_clock == service::WriterClock::synchronized);
+    CHECK(publishers.of(kept.back().writer).seen_clock == WriterClock::synchronized);
     CHECK(std::ranges::any_of(world.store->records(RecordKind::readers), [](const Record& record) {
         const auto process = service::decode_covered(record.key, record.value);
         return process && std::ranges::any_of(process->readers, [](const auto& reader) {
@@ -172,15 +172,15 @@ TEST_CASE("a store of format 6 opens with its launches, and with the ends of the
     std::map<std::string, service::LaunchMember> members;
     for (const Record& record : world.store->records(RecordKind::identity)) {
         publishers.restore(record);
-        if (!service::source_of_key(service::SourceRecord::launch, record.key)) continue;
+        if (!source_of_key(SourceRecord::launch, record.key)) continue;
         const auto member = service::decode_launch_member(record.value).value();
         members[member.node] = member;
     }
     const auto publisher_of = [&](const std::string& topic) {
         return publishers.of(world.kept(world.opened(topic).handle).at(0).writer);
     };
-    CHECK(publisher_of("rt/enable").cover_end == service::Publisher::CoverEnd::launch_ended);
-    CHECK(publisher_of("rt/map").cover_end == service::Publisher::CoverEnd::none);
+    CHECK(publisher_of("rt/enable").cover_end == Publisher::CoverEnd::launch_ended);
+    CHECK(publisher_of("rt/map").cover_end == Publisher::CoverEnd::none);
     CHECK(publisher_of("rt/map").ended_at != MonoTime::min());
     CHECK(publisher_of("rt/mode").location.is_in_container);
     REQUIRE(members.size() == 3);
@@ -213,6 +213,25 @@ TEST_CASE("a store of format 7 opens with its write buffer, and with what it cou
     CHECK_FALSE(repair(stored.files, {world.options.disk_directory}, world.out).value().remains());
     REQUIRE(world.open());
     CHECK(texts_of("rt/zones") == Texts{"west", "east"});
+}
+
+TEST_CASE("a store of format 8 opens with its versions, its pin, and an imported definition") {
+    Unpacked stored("store/formats/format-8");
+    StoreWorld& world = stored.world;
+    CHECK(world.opened("rt/note").meta.definition == MessageDefinition{"ros2msg", "int32 x"});
+    world.tell(AskVersions{1, "rt/map"});
+    const TopicHistory history = last_result<VersionsAnswered>(world).value();
+    REQUIRE(history.versions.size() == 2);
+    std::set<Buffer> maps{world.kept(world.opened("rt/map").handle).at(0).payload};
+    for (const TopicVersion& version : history.versions) {
+        CHECK(version.is_pinned == (version.number == 1));
+        CHECK(version.sources == std::vector<std::string>{"/slam"});
+        world.tell(ReadContent{1, "rt/map", nullptr, version.number});
+        SnapshotContent content(last_result<ContentRead>(world).value().snapshot);
+        maps.insert(read_all(content).value().at(0));
+    }
+    CHECK(maps.size() == 3);
+    CHECK(world.count(EventKind::CorruptLog) + world.count(EventKind::ForeignFile) == 0);
 }
 
 }  // namespace formats_test

@@ -1,8 +1,6 @@
 // A topic's state leaves the store as a snapshot, and is replaced whole or not at all.
-#include "store_world.hpp"
+#include "upload.hpp"
 
-#include "model/put_writer.hpp"
-#include "model/sample_decoder.hpp"
 #include "store/log/log_format.hpp"
 #include "store/read/snapshot.hpp"
 #include "store/store_reader.hpp"
@@ -20,8 +18,8 @@ using namespace durability::test;
 
 namespace {
 
-using Payloads = std::vector<Buffer>;
 using Kind = PutOutcome::Kind;
+using Payloads = std::vector<Buffer>;
 
 Payloads payloads(std::int64_t first, std::int64_t count, std::size_t size = 24) {
     Payloads all;
@@ -30,73 +28,8 @@ Payloads payloads(std::int64_t first, std::int64_t count, std::size_t size = 24)
     return all;
 }
 
-template <class Answer>
-auto last_result(StoreWorld& world) -> decltype(Answer::result) {
-    for (auto at = world.out.rbegin(); at != world.out.rend(); ++at) {
-        if (const auto* answer = std::get_if<Answer>(&*at)) return answer->result;
-    }
-    return fail(Errc::internal, "no answer");
-}
-
-// One writer for each group; the samples go to the writers in turn.
-struct Upload {
-    Upload(StoreWorld& target,
-           std::uint64_t put_id,
-           std::vector<GroupMeta> groups,
-           PutMode mode = PutMode::replace)
-        : world(target), id(put_id), writers(static_cast<std::uint32_t>(groups.size())) {
-        BeginPut begin{.id = id, .description = {"t", std::move(groups)}, .mode = mode};
-        for (std::uint32_t i = 0; i < writers; ++i)
-            begin.description.writers.push_back({i, put_writer_guid(id, i, false)});
-        begin.now = wall_at(1'800'000'000);
-        world.store->execute(std::move(begin), world.out);
-    }
-    // With `keyed`, sample N is of instance N.
-    Upload& add(const Payloads& samples, std::size_t piece_size = 1'000, bool keyed = false) {
-        Buffer bytes;
-        for (std::uint32_t i = 0; i < samples.size(); ++i) {
-            ContentSample sample{.writer = i % writers, .payload = samples[i]};
-            if (keyed) sample.meta.key = InstanceKey{key_of(i)};
-            encode_sample_header(sample, bytes);
-            bytes.insert(bytes.end(), samples[i].begin(), samples[i].end());
-        }
-        for (ByteView rest = bytes; !rest.empty() && outcome;) {
-            const ByteView piece = rest.first(std::min(piece_size, rest.size()));
-            rest = rest.subspan(piece.size());
-            world.store->execute(PutSamples{1, id, {piece.begin(), piece.end()}}, world.out);
-            if (syncs) world.sync();
-            outcome = last_result<PutAnswered>(world);
-        }
-        return *this;
-    }
-    Result<Kind> commit(std::set<Guid> live = {}) {
-        if (!outcome) return tl::unexpected(outcome.error());
-        world.out.clear();
-        world.store->execute(CommitPut{1, id, std::move(live)}, world.out);
-        world.work();
-        return last_result<PutAnswered>(world).map(
-            [](const PutResult& result) { return result.kind; });
-    }
-
-    StoreWorld& world;
-    std::uint64_t id;
-    std::uint32_t writers;
-    bool syncs{true};  // after each piece
-    Result<PutResult> outcome{PutResult{}};
-};
-
-Result<Payloads> read_all(ContentSource& content) {
-    Payloads all;
-    for (;;) {
-        const auto sample = content.next();
-        if (!sample) return tl::unexpected(sample.error());
-        if (*sample == nullptr) return all;
-        all.emplace_back((*sample)->payload.begin(), (*sample)->payload.end());
-    }
-}
-
 // Null for an empty topic.
-std::shared_ptr<Snapshot> snapshot_of(StoreWorld& world) {
+std::shared_ptr<ContentStream> snapshot_of(StoreWorld& world) {
     world.store->execute(ReadContent{1, "t", nullptr}, world.out);
     const auto first = last_result<ContentRead>(world);
     REQUIRE(first);

@@ -15,7 +15,9 @@ struct StoreTables {
     store::StoreOptions options{"disk", "mem", SyncPolicy::commit, {}};
     store::GroupTable groups;
     store::SegmentTable segments{files, options, groups};
-    store::Quota quota{files, options, groups, segments};
+    store::Reporter reporter;
+    store::VersionTable versions{files, options, reporter};
+    store::Quota quota{files, options, groups, segments, versions};
     store::Group& group{groups.add(std::make_unique<store::Group>())};
     store::Out out;
 
@@ -39,7 +41,6 @@ struct StoreTables {
 struct WritableTables : StoreTables {
     store::RecordFile records;
     store::RecentFile recent;
-    store::Reporter reporter;
     store::DirectoryLock lock{files, options};
     store::CompactionQueue queue{options, segments};
     store::StoreContext context{files, options, reporter, groups, segments};

@@ -113,8 +113,8 @@ TEST_CASE("the help groups the commands and fits 80 columns") {
         CHECK(line.size() <= 80);
         if (line.ends_with(" commands:")) headings.push_back(line.substr(0, line.find(' ')));
     }
-    CHECK(headings ==
-          std::vector<std::string>{"Monitoring", "Diagnostic", "Data", "Control", "Maintenance"});
+    CHECK(headings == std::vector<std::string>{
+                          "Monitoring", "Diagnostic", "Data", "Version", "Control", "Maintenance"});
 }
 
 TEST_CASE("option values are read as in the configuration") {

@@ -84,7 +84,7 @@ expect "durabilityctl ver" "verify"
 expect "durabilityctl nothing" ""
 for verb in $verbs; do
     options=$("$durabilityctl" "$verb" --help | grep -oE '^  --[a-z-]+' | tr -d ' ')
-    expect "durabilityctl $verb -" "$(printf '%s\n' "$options" --help --version | sed '/^$/d' | sort | xargs)"
+    expect "durabilityctl $verb -" "$(printf '%s\n' "$options" --help --version | sed '/^$/d' | sort -u | xargs)"
 done
 expect "durabilityctl stop --g" "--goodbye"
 expect "durabilityctl --json --sock" "--socket"

@@ -49,7 +49,7 @@ TEST_CASE("purge takes samples out of a store at rest, bytes and all") {
                                "--writer",
                                to_string(prepared_writer(1))});
     CHECK(one.status == 0);
-    CHECK(one.output == "10 samples of /map removed\n");
+    CHECK(one.output == "10 samples of /map and 1 version removed\n");
     CHECK(bytes_of_logs(folder.state()) + 20'000 <= before);
     CHECK_THAT(run_tool({"topics", "--json", "--state-dir", folder.state()}).output,
                Contains("\"retained_samples\":10"));

@@ -55,7 +55,8 @@ std::vector<std::string> typed(const Command& command, std::vector<std::string> 
 
 bool changes_store(const Command& command) {
     return command.name == "purge" || command.name == "compact" || command.name == "repair" ||
-           command.name == "import";
+           command.name == "import" || command.name == "rollback" || command.name == "pin" ||
+           command.name == "unpin";
 }
 
 class Store {
@@ -137,10 +138,11 @@ TEST_CASE("values of options are refused by name") {
 TEST_CASE("every command says what can be done where no daemon answers") {
     for (const Command* command : commands_with("socket")) {
         CAPTURE(command->name);
-        // These look at files, and need no daemon; top wants a terminal first, and web waits.
+        // These look at files, and need no daemon; top wants a terminal first, and web and wait
+        // wait.
         if (command->name == "verify" || command->name == "repair" || command->name == "dump" ||
             command->name == "play" || command->name == "setup" || command->name == "top" ||
-            command->name == "web") {
+            command->name == "web" || command->name == "wait") {
             continue;
         }
         const Ran ran = run_tool(typed(*command, {"--socket", "/nonexistent/control.sock"}));
@@ -175,6 +177,7 @@ TEST_CASE("what writes is refused on a store in use; what reads is not") {
     REQUIRE(lease.has_value());
     for (const Command* command : commands_with("state-dir")) {
         CAPTURE(command->name);
+        if (command->name == "rollback") continue;  // needs a version: see tests/exchange
         const Ran ran = run_tool(typed(*command, {"--state-dir", store.state()}));
         CHECK(ran.status == (changes_store(*command) ? 75 : 0));
         if (!changes_store(*command)) {

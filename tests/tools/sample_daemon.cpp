@@ -267,6 +267,9 @@ std::string sample_answer(const control::Request& request) {
         case Command::put:
         case Command::data:
         case Command::commit:
+        case Command::history:
+        case Command::pin:
+        case Command::unpin:
             return control::encode_reply(Error{Errc::unsupported, 0, "the sample has no store"});
         case Command::status:
         case Command::topics:

@@ -1,5 +1,5 @@
 // The program on a store that a Store wrote, whole and wounded.
-#include "durabilityctl/sources/store_at_rest.hpp"
+#include "state/store_at_rest.hpp"
 
 #include "base/clock.hpp"
 #include "store/fs/posix_file_system.hpp"

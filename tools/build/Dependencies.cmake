@@ -14,6 +14,8 @@ find_package(EXPAT REQUIRED)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(LIBZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(LIBLZ4 REQUIRED IMPORTED_TARGET liblz4)
+pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
+pkg_check_modules(LIBPNG REQUIRED IMPORTED_TARGET libpng)
 # Older packages of libdeflate have no pkg-config file.
 pkg_check_modules(LIBDEFLATE IMPORTED_TARGET libdeflate)
 if(NOT LIBDEFLATE_FOUND)
@@ -49,9 +51,9 @@ else()
 endif()
 
 # The shared libraries of Boost, fmt and yaml-cpp have another name in each release of a distribution. Portable programs
-# need only the C and C++ runtime, libsystemd, OpenSSL and Expat (tests/package checks that); the last two stay shared so
-# that they get the system's security updates. Where a distribution ships no archive, the shared library stays, and the
-# package depends on it.
+# need only the C and C++ runtime, libsystemd, OpenSSL, Expat, SQLite and libpng (tests/package checks that); the last
+# four stay shared so that they get the system's security updates. Where a distribution ships no archive, the shared
+# library stays, and the package depends on it.
 if(DURABILITYD_PORTABLE)
     find_library(DURABILITYD_YAML_ARCHIVE libyaml-cpp.a)
     if(DURABILITYD_YAML_ARCHIVE)

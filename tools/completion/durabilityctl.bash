@@ -40,7 +40,7 @@ _durabilityctl() {
                 ((i++))
                 ;;
             --socket=* | --state-dir=* | --domain=*) where+=("$(dequote "${words[i]}" 2>/dev/null)") ;;
-            --writer | --instance | --related | --payload | --since | --event | --topic | --format | --listen | --config | -c | --at | --bag | --flush)
+            --writer | --instance | --related | --payload | --since | --event | --topic | --format | --listen | --config | -c | --at | --bag | --flush | --map | --timeout | --version)
                 # A word of its own in COMP_WORDS where "=" stands between.
                 [[ ${words[i + 1]-} == = ]] && ((i++))
                 ((i++))
@@ -52,7 +52,7 @@ _durabilityctl() {
     # xargs removes quotes and backslashes without expanding anything.
     topic=$(xargs printf %s <<<"$topic" 2>/dev/null)
     case $prev in
-        --socket | --config | -c)
+        --socket | --config | -c | --map)
             _filedir
             return
             ;;
@@ -89,13 +89,13 @@ _durabilityctl() {
             mapfile -t COMPREPLY < <(compgen -W "$(_durabilityctl_help "$program" events | sed -n '/^Events:/,/^$/s/^  //p')" -- "$cur")
             return
             ;;
-        --domain | -d | --since | --listen | --at | --flush) return ;;
+        --domain | -d | --since | --listen | --at | --flush | --timeout) return ;;
     esac
     $split && return
     if [[ $cur == -* && -z $options_ended ]]; then
         mapfile -t COMPREPLY < <(compgen -W "$(
             _durabilityctl_help "$program" ${command:+"$command"} | grep -oE '^  --[a-z-]+'
-        ) --help --version" -- "$cur")
+        ) --help --version" -- "$cur" | awk '!seen[$0]++')
     elif [[ -z $command ]]; then
         mapfile -t COMPREPLY < <(compgen -W "$(
             _durabilityctl_help "$program" | sed -n '/ commands:$/,/^$/s/^  \([a-z-]*\) .*/\1/p'
@@ -104,7 +104,8 @@ _durabilityctl() {
         usage=$(_durabilityctl_help "$program" "$command" | head -n 1)
         case $usage in
             *TOPIC*) _durabilityctl_topics "$program" topics "${where[@]}" ;;
-            *FILE* | *PATH*) _filedir mcap ;;
+            *FILE*) _filedir mcap ;;
+            *PATH*) _filedir '@(mcap|db3|zstd|yaml|yml)' ;;
         esac
     fi
 }

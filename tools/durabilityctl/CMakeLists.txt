@@ -14,8 +14,7 @@ add_library(durability_ctl STATIC ${durabilityctl_sources} ${CMAKE_CURRENT_BINAR
 target_include_directories(durability_ctl PUBLIC ${PROJECT_SOURCE_DIR}/tools)
 target_link_libraries(durability_ctl
     PRIVATE durability_warnings nlohmann_json::nlohmann_json ${durabilityd_yaml_target}
-    PUBLIC durability::store durability::types durability::config durability::control durability::exchange
-        Boost::program_options)
+    PUBLIC durability::state Boost::program_options)
 target_precompile_headers(durability_ctl REUSE_FROM durability_base)
 durabilityd_verify_headers(durability_ctl ${PROJECT_SOURCE_DIR}/tools *.hpp)
 

@@ -167,6 +167,8 @@ struct ContractOverride {
     [[nodiscard]] bool empty() const { return *this == ContractOverride{}; }
 };
 
+inline constexpr std::uint64_t default_versions = 3;
+
 struct TopicRule {
     std::string topic{"*"};  // globs as fnmatch(3)
     std::string type{"*"};
@@ -192,6 +194,8 @@ struct TopicRule {
     // A KEEP_LAST topic on disk is acknowledged in memory, and written to the disk at most this
     // often. Zero: each sample is written.
     std::chrono::nanoseconds flush{0};
+    // How many replaced states of a KEEP_LAST topic on disk are kept, besides pinned ones.
+    std::uint64_t versions{default_versions};
     friend bool operator==(const TopicRule&, const TopicRule&) = default;
 };
 

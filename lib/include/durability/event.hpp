@@ -78,9 +78,11 @@ enum class EventKind : std::uint8_t {
     IgnoredByPeer,
     OrderUnverified,
     ClockUnverified,
+    VersionSaved,
+    VersionLost,
 };
 inline constexpr std::size_t event_kind_count =
-    static_cast<std::size_t>(EventKind::ClockUnverified) + 1;
+    static_cast<std::size_t>(EventKind::VersionLost) + 1;
 
 struct Event {
     EventKind kind{};

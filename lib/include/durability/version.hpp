@@ -10,6 +10,6 @@ namespace durability {
 // DURABILITYD_RT.
 [[nodiscard]] bool has_realtime();
 // The version of the log format this build writes (lib/store/LOG-FORMAT.md).
-inline constexpr unsigned store_format_version = 7;
+inline constexpr unsigned store_format_version = 8;
 
 }  // namespace durability

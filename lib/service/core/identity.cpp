@@ -119,20 +119,6 @@ Buffer covered_key(EntityId replay_writer, const GuidPrefix& process) {
     return process_key(key_covered, replay_writer, process);
 }
 
-Buffer source_key(SourceRecord kind, const Guid& source) {
-    Buffer key;
-    ByteWriter out(key);
-    out.u8(static_cast<std::uint8_t>(kind));
-    out.bytes(to_octets(source));
-    return key;
-}
-std::optional<Guid> source_of_key(SourceRecord kind, ByteView key) {
-    ByteReader in(key);
-    if (in.u8() != static_cast<std::uint8_t>(kind)) return std::nullopt;
-    const Guid source = guid_from_octets(in.octets<16>());
-    return finished(in, source);
-}
-
 Buffer peer_key(const GuidPrefix& prefix) {
     return {prefix.octets.begin(), prefix.octets.end()};
 }

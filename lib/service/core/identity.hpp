@@ -7,6 +7,7 @@
 #include "discovery/participant_data.hpp"
 #include "discovery/sighting.hpp"
 #include "model/guid.hpp"
+#include "model/publisher.hpp"
 #include "model/sample.hpp"
 #include "model/sequence_number.hpp"
 #include "rtps/replay_numbers.hpp"
@@ -90,18 +91,6 @@ enum class Standpoint : std::uint8_t {
 };
 [[nodiscard]] Buffer standpoint_key(Standpoint standpoint, const GuidPrefix& participant);
 [[nodiscard]] std::optional<std::pair<Standpoint, GuidPrefix>> standpoint_of_key(ByteView key);
-// The kinds of record about a source writer.
-enum class SourceRecord : std::uint8_t {
-    relayed = 'r',    // a router or another daemon sends its samples
-    author = 'n',     // its ROS 2 node, in store format 2
-    publisher = 'P',  // see Publisher
-    repaired = 'Q',   // the same, as `repair` has found it in a quarantined file
-    scope = 'S',      // the publisher's discovery::Scope, unless it is the default
-    launch = 'G',     // the GUID is a participant's: see LaunchMember
-};
-[[nodiscard]] Buffer source_key(SourceRecord kind, const Guid& source);
-// Nothing for a key of another kind.
-[[nodiscard]] std::optional<Guid> source_of_key(SourceRecord kind, ByteView key);
 [[nodiscard]] Buffer peer_key(const GuidPrefix& prefix);
 
 // A peer as the next run meets it again.

@@ -10,8 +10,8 @@
 #include "discovery/location.hpp"
 #include "durability/config.hpp"
 #include "model/group.hpp"
+#include "model/publisher.hpp"
 #include "service/core/coherent_sets.hpp"
-#include "service/core/publisher.hpp"
 #include "service/core/relayed_samples.hpp"
 #include "service/core/sample_pace.hpp"
 #include "service/core/serve_policy.hpp"
@@ -129,7 +129,7 @@ struct ServedGroup {
     std::uint64_t samples_taken{0};  // in this run
     // No stored sample has a later source timestamp. For those of earlier runs it is an estimate.
     WallTime last_written{WallTime::min()};
-    bool has_data{false};            // a writer has shown that it has samples, stored or not
+    bool has_data{false};  // a writer has shown that it has samples, stored or not
     // A reader of the topic is being served that must hear of what living writers write meanwhile.
     bool is_minded{false};
     bool lacks_newest{false};   // that was larger than limits.sample_size

@@ -102,8 +102,8 @@ void GroupOpener::ask_store(ServedGroup& group, GroupMeta meta) {
     readers_.reserve(group);
     group.ticket = context_.next_ticket();
     asked_.emplace(group.ticket, group.meta.key);
-    context_.commands.emplace_back(
-        store::OpenGroup{group.ticket, std::move(meta), flush_of(group.rule)});
+    context_.commands.emplace_back(store::OpenGroup{
+        group.ticket, std::move(meta), flush_of(group.rule), versions_of(group.rule)});
 }
 
 ServedGroup* GroupOpener::on_group_opened(const store::GroupOpened& opened, Now now) {

@@ -3,8 +3,8 @@
 // the values that one reader may have. Pure.
 #pragma once
 
+#include "model/publisher.hpp"
 #include "model/sample.hpp"
-#include "service/core/publisher.hpp"
 #include "service/core/writer_news.hpp"
 
 #include <cstdint>

@@ -86,6 +86,9 @@ ShownGroup show_group(const GroupReport& group, const Config& config) {
     if (rule != nullptr && status.flush.count() > 0)
         result.values.push_back(
             {"flush", format_duration(status.flush), ValueOrigin::rule, rule->origin});
+    if (rule != nullptr && rule->versions != default_versions)
+        result.values.push_back(
+            {"versions", std::to_string(rule->versions), ValueOrigin::rule, rule->origin});
     const auto append = [&result](std::vector<ShownValue> more) {
         std::move(more.begin(), more.end(), std::back_inserter(result.values));
     };

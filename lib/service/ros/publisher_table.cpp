@@ -38,7 +38,7 @@ void PublisherTable::restore(const store::Record& record) {
     if (const auto source = source_of_key(SourceRecord::scope, record.key)) {
         // A scope that cannot be read overlaps no other.
         lives_[*source].publisher.location.scope =
-            discovery::decode_scope(record.value).value_or(discovery::Scope{.has_udp = false});
+            decode_scope(record.value).value_or(discovery::Scope{.has_udp = false});
         return;
     }
     has_lost_records_ = has_lost_records_ || record.key == Buffer{store::records_lost_key};
@@ -380,6 +380,7 @@ void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
     std::vector<const PublisherLife*> news = lives;
     std::erase_if(news, [&](const PublisherLife* life) { return !changed.contains(life); });
     std::vector<Guid> succeeded;
+    std::vector<Guid> outdated;  // also by another node, whose samples are kept beside theirs
     for (const Guid& source : group.authors) {
         const auto found = lives_.find(source);
         if (found == lives_.end()) continue;
@@ -392,9 +393,14 @@ void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
         };
         if (life.publisher.is_live() && std::ranges::any_of(news, is_namesake))
             probes.push_back(source);
-        if (!group.is_relayed(source) && is_succeeded(life, others, has_one_value))
-            succeeded.push_back(source);
+        if (group.is_relayed(source)) continue;
+        const bool is_replaced = is_succeeded(life, others, has_one_value);
+        if (is_replaced) succeeded.push_back(source);
+        const auto is_newer = [&](const PublisherLife* other) { return follows(life, *other); };
+        if (is_replaced || (has_one_value && std::ranges::any_of(others, is_newer)))
+            outdated.push_back(source);
     }
+    save_versions(group, outdated);
     for (const Guid& source : succeeded) {
         context_.commands.emplace_back(store::PurgeSamples{0, group.handle, source, {}});
         group.authors.erase(source);
@@ -402,6 +408,29 @@ void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
         forget(source);
     }
     if (!succeeded.empty()) record_frames(group);
+}
+
+void PublisherTable::save_versions(const ServedGroup& group, const std::vector<Guid>& outdated) {
+    if (outdated.empty() || group.meta.storage != StorageKind::disk) return;
+    const bool has_one_value = keeps_one_value(group);
+    std::set<Guid> successors;
+    for (const ServedGroup* const other : context_.groups.of_topic(group.meta.key.topic)) {
+        for (const Guid& author : other->authors) {
+            const auto is_outdated = [&](const Guid& source) {
+                return outdates(life_of(source), life_of(author), has_one_value);
+            };
+            if (std::ranges::any_of(outdated, is_outdated)) successors.insert(author);
+        }
+    }
+    // Oldest first, because a publisher may have succeeded one and been succeeded by another.
+    std::vector<Guid> sources = outdated;
+    std::ranges::stable_sort(
+        sources, {}, [this](const Guid& one) { return life_of(one).first_write; });
+    for (const Guid& source : sources) {
+        successors.erase(source);
+        context_.commands.emplace_back(
+            store::SaveVersion{group.handle, source, successors, has_one_value});
+    }
 }
 
 void PublisherTable::end_cover_of_replaced(const ServedGroup& group) {

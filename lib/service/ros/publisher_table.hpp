@@ -103,6 +103,8 @@ class PublisherTable {
     void pass_frames_on(const ServedGroup& group, const PublisherLife& purged);
     void record_frames(const ServedGroup& group);
     void note_namesake(const ServedGroup& group, const SourceWriter& writer, const Publisher& seen);
+    // Has the store keep the state that these publishers left.
+    void save_versions(const ServedGroup& group, const std::vector<Guid>& outdated);
     void end_cover_of_replaced(const ServedGroup& group);
     [[nodiscard]] std::vector<Guid> sources_of(const GuidPrefix& participant) const;
 

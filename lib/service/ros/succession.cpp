@@ -59,6 +59,21 @@ bool is_successor(const PublisherLife& earlier, const PublisherLife& later, bool
     return is_return && later.appeared >= earlier.ended;
 }
 
+bool follows(const PublisherLife& earlier, const PublisherLife& later) {
+    return &earlier != &later && !earlier.publisher.is_live() && later.first_write &&
+           later.first_write > earlier.first_write && later.appeared >= earlier.ended &&
+           later.publisher.origin != Publisher::Origin::put;
+}
+
+bool outdates(const PublisherLife& earlier, const PublisherLife& later, bool has_one_value) {
+    if (is_successor(earlier, later, has_one_value)) return true;
+    const auto is_repeated = [&](const auto& frame) {
+        return later.publisher.frames.contains(frame.first);
+    };
+    return follows(earlier, later) &&
+           (has_one_value || std::ranges::any_of(earlier.publisher.frames, is_repeated));
+}
+
 bool has_same_identity(const Publisher& earlier, const Publisher& later) {
     const bool is_same_host = earlier.location.is_local == later.location.is_local &&
                               earlier.location.host == later.location.host;

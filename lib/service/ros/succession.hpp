@@ -2,7 +2,7 @@
 // lib/semantics.md. Pure.
 #pragma once
 
-#include "service/core/publisher.hpp"
+#include "model/publisher.hpp"
 
 #include <optional>
 #include <span>
@@ -38,6 +38,14 @@ struct PublisherLife {
 [[nodiscard]] bool is_successor(const PublisherLife& earlier,
                                 const PublisherLife& later,
                                 bool has_one_value);
+
+// Whether `later` began after `earlier` had ended, and has written.
+[[nodiscard]] bool follows(const PublisherLife& earlier, const PublisherLife& later);
+
+// Whether the samples of `later` outdate some of those of `earlier`, which has ended.
+[[nodiscard]] bool outdates(const PublisherLife& earlier,
+                            const PublisherLife& later,
+                            bool has_one_value);
 
 // Whether `later` is the node of `earlier`, which may have started again in another container.
 [[nodiscard]] bool is_same_node(const Publisher& earlier,

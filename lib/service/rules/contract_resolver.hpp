@@ -79,6 +79,10 @@ struct ServeReason {
 [[nodiscard]] inline Duration flush_of(const TopicRule* rule) {
     return rule == nullptr ? Duration{} : rule->flush;
 }
+// See TopicRule::versions.
+[[nodiscard]] inline std::uint64_t versions_of(const TopicRule* rule) {
+    return rule == nullptr ? default_versions : rule->versions;
+}
 
 // Calls `visit` with each field of a contract, where a contract has it, and where a rule does.
 template <class Visit>

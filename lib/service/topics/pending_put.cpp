@@ -2,12 +2,17 @@
 
 #include "service/ros/static_transforms.hpp"
 
+#include <algorithm>
+
 namespace durability::service {
 
 PendingPut::PendingPut(const store::BeginPut& put,
                        std::string put_origin,
                        std::uint64_t largest_payload)
-    : id(put.id), description(put.description), origin(std::move(put_origin)) {
+    : id(put.id),
+      description(put.description),
+      origin(std::move(put_origin)),
+      is_exact(put.mode == PutMode::exact) {
     for (const ContentWriter& writer : description.writers) {
         publishers.push_back({.origin = Publisher::Origin::put,
                               .end = Publisher::End::exit,
@@ -33,6 +38,13 @@ void PendingPut::inspect(ByteView piece) {
                 frames[frame] = {inspected};
         }
     }
+}
+
+bool PendingPut::shares_frame(const Publisher& other) const {
+    const auto is_shared = [&](const auto& frame) { return other.frames.contains(frame.first); };
+    return std::ranges::any_of(publishers, [&](const Publisher& own) {
+        return std::ranges::any_of(own.frames, is_shared);
+    });
 }
 
 }  // namespace durability::service

@@ -2,8 +2,8 @@
 // outlives a change of participants.
 #pragma once
 
+#include "model/publisher.hpp"
 #include "model/sample_decoder.hpp"
-#include "service/core/publisher.hpp"
 #include "store/api/commands.hpp"
 
 #include <optional>
@@ -22,10 +22,13 @@ struct PendingPut {
     // Notes the frames in the next piece of the samples, on a tf_static topic. The store refuses
     // what is malformed.
     void inspect(ByteView piece);
+    // Whether the publisher has published one of the put's frames.
+    [[nodiscard]] bool shares_frame(const Publisher& other) const;
 
     std::uint64_t id;
     TopicDescription description;
     std::string origin;
+    bool is_exact;  // PutMode::exact
     // By writer. Until the commit, the order of frames counts from the put's first sample.
     std::vector<Publisher> publishers;
     std::uint64_t inspected{0};          // samples

@@ -72,6 +72,8 @@ store::CommitPut PutHandler::commit_command(PendingPut& put) {
              source_key(SourceRecord::publisher, put.description.writers[i].guid),
              encode(put.publishers[i])});
     }
+    command.has_live_frames = std::ranges::any_of(
+        command.live, [&](const Guid& source) { return put.shares_frame(publishers_.of(source)); });
     command.records.push_back(undelivered_record(put));
     return command;
 }
@@ -81,6 +83,8 @@ PutOutcome PutHandler::on_answer(const PendingPut& put, const store::PutResult& 
     if (result.has_changed && phase_ != Phase::ended) on_stored(put, result, now);
     for (const Guid& source : live_sources(put.description.topic)) {
         const std::string& node = publishers_.of(source).node;
+        // Of the broadcasters on tf_static, an exact put concerns only those with its frames.
+        if (put.is_exact && put.decoder && !put.shares_frame(publishers_.of(source))) continue;
         outcome.publishers.push_back(node.empty() ? to_string(source) : node);
     }
     for (const GroupMeta& group : put.description.groups) {

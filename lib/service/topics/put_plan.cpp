@@ -92,6 +92,10 @@ Result<GroupMeta> receiving_group(const Context& context,
                                   bool is_beside_kept) {
     GroupMeta meta = given;
     meta.key = receiving_key(context, given);
+    // The samples are of use without their definition.
+    if (meta.definition.text.size() + meta.definition.encoding.size() >
+        context.config.limits.type_bytes)
+        meta.definition = {};
     if (!can_be_announced(meta, context.config.limits))
         return fail(Errc::invalid_argument, "a name, QoS or type description is empty or too long");
     // The replay writer announces these if the key has none, and only the key's are checked.

@@ -259,7 +259,8 @@ std::vector<TopicEffect::Kind> TopicManager::apply_rule(ServedGroup& group, cons
         storage = storage_of_stored(rule, group.meta);
     const bool moves = std::exchange(group.meta.storage, storage) != storage;
     if (moves) changes.push_back(storage == StorageKind::disk ? Kind::to_disk : Kind::to_memory);
-    const bool has_other_flush = flush_of(group.rule) != flush_of(rule);
+    const bool is_stored_otherwise =
+        flush_of(group.rule) != flush_of(rule) || versions_of(group.rule) != versions_of(rule);
     set_rule(group, rule);
     const ResolvedContract wanted =
         resolve(group.rule, group.meta.qos.durability_service, context_.config.default_contract);
@@ -270,7 +271,7 @@ std::vector<TopicEffect::Kind> TopicManager::apply_rule(ServedGroup& group, cons
         changes.push_back(Kind::contract);
         ingest_.losses().on_contract_changed(group.meta, wanted.contract);
     }
-    if (!is_same || moves || has_other_flush) ingest_.opener().change_contract(group, wanted);
+    if (!is_same || moves || is_stored_otherwise) ingest_.opener().change_contract(group, wanted);
     for (const auto& [guid, writer] : group.writers)
         ingest_.writers().update_qos(group, writer, wanted.contract);
     return changes;

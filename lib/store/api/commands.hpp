@@ -11,6 +11,7 @@
 #include "durability/event.hpp"
 #include "model/group.hpp"
 #include "model/sample.hpp"
+#include "model/topic_history.hpp"
 #include "model/transfer.hpp"
 #include "store/api/key_finder.hpp"
 #include "store/api/store_status.hpp"
@@ -146,6 +147,8 @@ struct OpenGroup {
     // Samples of a KEEP_LAST group on disk are committed in the memory folder, and go to the disk
     // at most this often (WriteBuffer). Zero: each sample goes there.
     Duration flush{};
+    // How many unpinned versions of the topic are kept. Empty: the setting stays as it is.
+    std::optional<std::uint64_t> versions{};
 };
 // The service needs the group no more (see EmptyGroups). When nothing has come to it meanwhile it
 // goes, and its folder with it; an OpenGroup behind this begins anew. Else the answer is GroupKept.
@@ -158,6 +161,7 @@ struct SetGroupType {
     GroupHandle group{0};
     Buffer type_information;
     std::vector<Buffer> type_objects;
+    MessageDefinition definition{};  // empty: the stored one stays
 };
 struct Append {
     AppendBatch batch;
@@ -290,13 +294,14 @@ struct WithholdGroup {
 struct ListTopics {
     std::uint64_t ticket{0};
 };
-class Snapshot;
+class ContentStream;
 // Without a snapshot, takes one and answers with its encoded description. With it, answers with the
 // next piece of its encoded samples. One command at a time may use a snapshot.
 struct ReadContent {
     std::uint64_t ticket{0};
     std::string topic;
-    std::shared_ptr<Snapshot> snapshot;
+    std::shared_ptr<ContentStream> snapshot;
+    std::uint64_t version{0};  // 0: the current state
 };
 // A put replaces the samples of a topic, in all its groups. It ends with the first error, with the
 // answer to CommitPut, or with AbortPut; only a commit changes anything.
@@ -321,9 +326,36 @@ struct CommitPut {
     std::uint64_t id{0};
     std::set<Guid> live{};          // source writers whose samples stay
     std::vector<Record> records{};  // saved before the put takes effect, if it does
+    bool has_live_frames{false};    // a live writer has published a frame of the put
 };
 struct AbortPut {
     std::uint64_t id{0};
+};
+
+// Publishers that began after `source` ended have written on its topic. The state that `source`
+// left becomes a version, unless one has it already, or the successors have repeated its values.
+struct SaveVersion {
+    GroupHandle group{0};
+    Guid source;
+    std::set<Guid> successors;
+    bool has_one_value{false};  // any newer sample outdates the older ones
+};
+// An operator's request about a topic's versions. It waits for versions that are being saved, and
+// a change is answered when a power cut cannot undo it.
+struct AskVersions {
+    enum class Action : std::uint8_t {
+        list,
+        pin,    // `number`, or else the current state
+        unpin,  // `number`, or else all
+        purge   // those with a sample of `writer` and of `instance`, where these are set
+    };
+    std::uint64_t ticket{0};
+    std::string topic;
+    Action action{Action::list};
+    std::uint64_t number{0};
+    std::optional<Guid> writer{};
+    std::optional<KeyHash> instance{};
+    bool dry_run{false};  // of a purge
 };
 using Command = std::variant<OpenGroup,
                              RemoveGroup,
@@ -350,7 +382,9 @@ using Command = std::variant<OpenGroup,
                              BeginPut,
                              PutSamples,
                              CommitPut,
-                             AbortPut>;
+                             AbortPut,
+                             SaveVersion,
+                             AskVersions>;
 
 struct KnownWriter {
     Guid source_writer;
@@ -546,7 +580,7 @@ struct StatusReport {
 };
 struct Inventory {
     std::vector<OpenedGroup> groups;
-    std::vector<Record> records;  // of all kinds but the store's own
+    std::vector<Record> records;     // of all kinds but the store's own
     bool has_unread_folders{false};  // of further groups
 };
 struct TopicsListed {
@@ -554,7 +588,7 @@ struct TopicsListed {
     Result<Feed> result;  // without domain and state, and without what live writers add
 };
 struct ContentPiece {
-    std::shared_ptr<Snapshot> snapshot{};  // null: this piece is the last
+    std::shared_ptr<ContentStream> snapshot{};  // null: this piece is the last
     Buffer bytes{};
 };
 struct ContentRead {
@@ -572,6 +606,11 @@ struct PutResult {
 struct PutAnswered {
     std::uint64_t ticket{0};
     Result<PutResult> result;
+};
+// Errors: not_found (no such version, or nothing to pin), resource_limit, unavailable, io.
+struct VersionsAnswered {
+    std::uint64_t ticket{0};
+    Result<TopicHistory> result;  // without its domain
 };
 using Completion = std::variant<GroupOpened,
                                 EmptyGroups,
@@ -596,6 +635,7 @@ using Completion = std::variant<GroupOpened,
                                 ContentRead,
                                 PutAnswered,
                                 SamplesDropped,
-                                GroupPurged>;
+                                GroupPurged,
+                                VersionsAnswered>;
 
 }  // namespace durability::store

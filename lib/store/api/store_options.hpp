@@ -1,6 +1,7 @@
 // The options of a store.
 #pragma once
 
+#include "base/md5.hpp"
 #include "durability/config.hpp"
 #include "store/api/key_finder.hpp"
 
@@ -12,6 +13,8 @@ namespace durability::store {
 
 // The greatest that limits.sample_size can be.
 inline constexpr std::uint64_t largest_sample = 1ULL << 30U;
+
+using Digest = std::array<std::uint8_t, 16>;
 
 struct StoreOptions {
     // The domain's own folders; made when missing (their parents too). They must differ.
@@ -30,6 +33,13 @@ struct StoreOptions {
     bool load_later{false};
     // Empty: keys are known as received only.
     KeyFinders key_finders{};
+    // OpenGroup::versions of a group that no command has opened yet. Such a group loses none.
+    std::uint64_t versions{0};
+    // Equal for payloads with the same value. The timestamp is the sample's source timestamp.
+    Digest (*value_digest)(const GroupKey&, Timestamp, ByteView){
+        [](const GroupKey& /*key*/, Timestamp /*written*/, ByteView payload) {
+            return md5(payload);
+        }};
 };
 
 // Called while open() makes progress: a sentence for a status line. May be empty.

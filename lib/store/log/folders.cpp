@@ -26,6 +26,11 @@ Status write_file(FileSystem& files, const std::string& path, ByteView content, 
     return written && sync ? (*file)->sync() : written;
 }
 
+Status sync_file(FileSystem& files, const std::string& path) {
+    const auto file = files.open(path, OpenMode::read_write);
+    return file ? (*file)->sync() : tl::unexpected(file.error());
+}
+
 Status write_and_rename(FileSystem& files,
                         const std::string& path,
                         ByteView content,

@@ -18,6 +18,8 @@ namespace durability::store {
 
 // Creates or empties the file, and writes it as a whole.
 Status write_file(FileSystem& files, const std::string& path, ByteView content, bool sync);
+// Syncs a file that was written and closed.
+Status sync_file(FileSystem& files, const std::string& path);
 // Writes a temporary file beside `path`, and renames it (LOG-FORMAT.md, rule 2). `durable` is false
 // for a memory folder, where a power cut takes everything anyway. The folder is left to be synced.
 Status write_and_rename(FileSystem& files, const std::string& path, ByteView content, bool durable);

@@ -91,7 +91,8 @@ HeaderVerdict decode_file_header(ByteView bytes, FileHeader& header) {
         (!has_salt && size_or_salt != file_header_size)) {
         return HeaderVerdict::newer;
     }
-    if (type < 1 || type > static_cast<std::uint8_t>(FileType::recent)) return HeaderVerdict::newer;
+    if (type < 1 || type > static_cast<std::uint8_t>(FileType::version))
+        return HeaderVerdict::newer;
     header.type = static_cast<FileType>(type);
     return HeaderVerdict::good;
 }

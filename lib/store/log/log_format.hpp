@@ -30,6 +30,7 @@ enum class FileType : std::uint8_t {
     checkpoint = 3,
     records = 4,
     recent = 5,
+    version = 6,
 };
 
 // The one incompatible flag: the samples were recorded under DDS Security.
@@ -81,6 +82,8 @@ enum class FrameKind : std::uint8_t {
     set = 10,         // the samples that follow are a coherent set: there as a whole, or not at all
     writer_qos = 11,  // see writer_policies.hpp
     unread = 12,      // what a checkpoint says about files that were not read
+    version = 13,     // see version_file.hpp
+    content = 14,     // a version's description, or a piece of its samples
 };
 
 // Bits of a sample frame's flags. The other kinds have none.
@@ -131,7 +134,7 @@ struct FrameHeader {
 // A kind, flag or reserved bit that only a newer version can have written.
 [[nodiscard]] constexpr bool is_from_newer_version(const FrameHeader& header) {
     return header.reserved != 0 || header.kind < FrameKind::sample ||
-           header.kind > FrameKind::unread ||
+           header.kind > FrameKind::content ||
            (header.kind != FrameKind::sample && header.flags != 0);
 }
 
@@ -201,7 +204,7 @@ void encode_marks(const NumberSet& numbers, Buffer& out);
 struct ExpiryFrame {
     bool retired{false};  // false: the writer is back, the rest means nothing
     WallTime date{};
-    Duration delay{};  // what the date was computed from
+    Duration delay{};     // what the date was computed from
     Arrival ended_in{0};  // Date::arrival of the writer's end; 0 in files before format 7
 };
 void encode_expiry(const ExpiryFrame& expiry, Buffer& out);

@@ -19,6 +19,7 @@ void GroupLifecycle::open_group(const OpenGroup& command, Out& out) {
         group.opening.push_back(command);
         return;
     }
+    if (command.versions) versions_.set_limit(group.handle, *command.versions);
     if (!group.is_loaded()) {
         if (recovery_.has_failed())
             return refuse({Errc::unavailable, 0, "the store could not be loaded"});
@@ -85,10 +86,14 @@ bool GroupLifecycle::apply_contract(Group& group, const GroupMeta& meta) {
 void GroupLifecycle::set_group_type(const SetGroupType& command, Out& out) {
     if (!groups_.contains(command.group)) return;
     Group& group = *groups_[command.group];
-    if (!group.is_loaded() || (group.meta.type_objects == command.type_objects &&
-                               group.meta.qos.type_information == command.type_information)) {
-        return;
+    if (!group.is_loaded()) return;
+    if (!command.definition.text.empty() && command.definition != group.meta.definition) {
+        group.meta.definition = command.definition;
+        groups_.schedule_work(group).meta = true;
     }
+    if (group.meta.type_objects == command.type_objects &&
+        group.meta.qos.type_information == command.type_information)
+        return;
     group.meta.qos.type_information = command.type_information;
     group.meta.type_objects = command.type_objects;
     if (options_.key_finders) group.keys = options_.key_finders(group.meta);

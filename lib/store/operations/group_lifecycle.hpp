@@ -21,6 +21,7 @@ struct GroupLifecycleParts : StoreContext {
     Recovery& recovery_;
     SampleReader& reader_;
     WriteBuffer& buffer_;
+    VersionTable& versions_;
 };
 
 class GroupLifecycle : private GroupLifecycleParts {

@@ -1,7 +1,7 @@
 #include "store/operations/put_table.hpp"
 
 #include "store/read/describe.hpp"
-#include "store/read/topic_state.hpp"
+#include "store/read/topics.hpp"
 
 #include <fmt/format.h>
 
@@ -9,11 +9,6 @@
 
 namespace durability::store {
 namespace {
-
-Status sync_path(FileSystem& files, const std::string& path) {
-    const auto file = files.open(path, OpenMode::read_write);
-    return file ? (*file)->sync() : tl::unexpected(file.error());
-}
 
 tl::unexpected<Error> unknown_put() {
     return fail(Errc::unavailable, "the put has ended");
@@ -69,28 +64,40 @@ void PutTable::abort_all() {
 
 // --- equal content
 
-bool PutTable::begin_comparing(Put& put) {
-    StagedPut& staged = put.staged;
-    const TopicDescription& description = staged.request().description;
-    const FeedTopic state = state_of_topic(*this, description.topic);
+Result<std::shared_ptr<Snapshot>> PutTable::snapshot_of(StagedPut& staged) const {
     std::vector<const SampleIndex*> indexes;
-    std::uint64_t payload_bytes = 0;
     for (const Group& group : staged.groups()) {
-        for (const auto& history : group.histories) {
+        for (const auto& history : group.histories)
             indexes.push_back(&history->index);
-            payload_bytes += history->index.payload_bytes();
-        }
     }
-    if (state.is_damaged || state.revision.samples != staged.samples() ||
-        state.payload_bytes != payload_bytes)
-        return false;
     const auto origin_of = [&](LogId id) {
         const StagedSegment& segment = staged.segments()[id];
         const auto open = [&] { return files_.open(segment.path, OpenMode::read_only); };
         return Snapshot::Origin{open, segment.path, segment.salt, segment.writer};
     };
-    auto stored = take_snapshot(*this, records_.table(), description.topic);
-    auto given = Snapshot::make(description, indexes, origin_of, options_.limits.open_files / 4);
+    return Snapshot::make(staged.request().description,
+                          std::span<const SampleIndex* const>(indexes),
+                          origin_of,
+                          options_.limits.open_files / 4);
+}
+
+bool PutTable::begin_comparing(Put& put) {
+    StagedPut& staged = put.staged;
+    const std::string& topic = staged.request().description.topic;
+    const FeedTopic state = state_of_topic(*this, topic);
+    std::uint64_t payload_bytes = 0;
+    for (const Group& group : staged.groups()) {
+        for (const auto& history : group.histories)
+            payload_bytes += history->index.payload_bytes();
+        // Equal samples with a new definition are stored again, so that the definition is.
+        const Group* const known = groups_.find(group.meta.key);
+        if (known != nullptr && known->meta.definition != group.meta.definition) return false;
+    }
+    if (state.is_damaged || state.revision.samples != staged.samples() ||
+        state.payload_bytes != payload_bytes)
+        return false;
+    auto stored = take_snapshot(*this, records_.table(), topic);
+    auto given = snapshot_of(staged);
     if (!stored || !given) return false;
     put.comparison = std::make_unique<SnapshotComparison>(*std::move(stored), *std::move(given));
     put.stage = Stage::comparing;
@@ -123,9 +130,12 @@ std::optional<Result<PutOutcome::Kind>> PutTable::judge(Put& put, TopicReplaceme
     if (request.mode == PutMode::restore &&
         state_of_topic(*this, request.description.topic).has_local_writer)
         return PutOutcome::Kind::kept_local;
-    const bool had_samples = put.staged.samples() > 0;
+    const std::uint64_t given = put.staged.samples();
     change.yield_to_staying();
-    if (had_samples && put.staged.samples() == 0) return PutOutcome::Kind::kept_local;
+    const std::uint64_t left = put.staged.samples();
+    if (left == 0 && given > 0) return PutOutcome::Kind::kept_local;
+    if (request.mode == PutMode::exact && (left < given || put.request.has_live_frames))
+        return PutOutcome::Kind::kept_local;
     if (auto fits = change.check_limits(); !fits) return tl::unexpected(fits.error());
     if (request.dry_run) return PutOutcome::Kind::stored;
     return std::nullopt;
@@ -154,7 +164,9 @@ Status PutTable::open_groups(Put& put, Out& out) {
     for (const Group& staged : put.staged.groups()) {
         if (is_abandoned(staged)) continue;
         Out answers;
-        lifecycle_.open_group({0, staged.meta}, answers);
+        const Group* const known = groups_.find(staged.meta.key);
+        lifecycle_.open_group(
+            {0, staged.meta, known == nullptr ? Duration{} : known->flush.interval}, answers);
         for (Completion& answer : answers) {
             const auto* const opened = std::get_if<GroupOpened>(&answer);
             if (opened != nullptr && !opened->result) return tl::unexpected(opened->result.error());
@@ -164,8 +176,11 @@ Status PutTable::open_groups(Put& put, Out& out) {
         if (group == nullptr || group->is_leaving()) continue;  // is_quiet() refuses the put
         ++group->puts;
         put.pinned.push_back(group->handle);
-        lifecycle_.set_group_type(
-            {group->handle, staged.meta.qos.type_information, staged.meta.type_objects}, out);
+        lifecycle_.set_group_type({group->handle,
+                                   staged.meta.qos.type_information,
+                                   staged.meta.type_objects,
+                                   staged.meta.definition},
+                                  out);
     }
     return {};
 }
@@ -184,7 +199,7 @@ Result<bool> PutTable::is_quiet(Put& put) const {
             return fail(Errc::unavailable,
                         fmt::format("{} is not writable at the moment; try again", group->folder));
         }
-        has_work = has_work || groups_.has_work(*group);
+        has_work = has_work || groups_.has_work(*group) || saver_.holds(*group);
     }
     return !has_work;
 }
@@ -206,7 +221,7 @@ void PutTable::add_work(SyncWork& job, Out& out) {
             // One segment at a time, so that acknowledgements never wait for a whole put.
             Chore& chore = job.chores.emplace_back();
             chore.steps.emplace_back([path = put.staged.unsynced().front()](FileSystem& files) {
-                return sync_path(files, path);
+                return sync_file(files, path);
             });
             put.staged.unsynced().pop_front();
             chore.done = [this, id](const Status& outcome, Out& /*out*/) {
@@ -215,6 +230,17 @@ void PutTable::add_work(SyncWork& job, Out& out) {
             };
         }
     }
+}
+
+bool PutTable::is_replacing() const {
+    return std::ranges::any_of(puts_, [](const auto& one) { return one.second->has_saved; });
+}
+
+bool PutTable::save_replaced(Put& put, const TopicReplacement& change, Out& out) {
+    if (std::exchange(put.has_saved, true)) return true;
+    saver_.save_before_put(
+        put.staged.request().description.topic, change.staying(), snapshot_of(put.staged), out);
+    return is_quiet(put).value_or(false);
 }
 
 void PutTable::add_commit(Put& put, SyncWork& job, Out& out) {
@@ -230,6 +256,7 @@ void PutTable::add_commit(Put& put, SyncWork& job, Out& out) {
     TopicReplacement& change = put.replacement.emplace(
         static_cast<const TopicReplacementParts&>(*this), put.staged, put.request.live);
     if (const auto verdict = judge(put, change)) return finish(put, *verdict, out);
+    if (!save_replaced(put, change, out)) return;
     Chore chore;
     Status staged = put.staged.drop_empty_writers();
     if (staged) staged = change.stage_group_files(chore);
@@ -237,7 +264,7 @@ void PutTable::add_commit(Put& put, SyncWork& job, Out& out) {
     if (chore.steps.empty()) return finish(put, PutOutcome::Kind::same, out);
 
     for (const std::string& path : put.staged.unsynced())
-        chore.steps.emplace_back([path](FileSystem& files) { return sync_path(files, path); });
+        chore.steps.emplace_back([path](FileSystem& files) { return sync_file(files, path); });
     for (Group* const group : groups_of_topic(groups_, put.staged.request().description.topic)) {
         // A checkpoint must not list a sample that a power cut could still take.
         committer_.add_files_of(job, *group, out);
@@ -265,6 +292,11 @@ void PutTable::end_commit(Put& put, const Status& outcome, bool may_be_committed
         group->is_being_replaced = false;
     if (outcome && put.replacement) {
         put.replacement->apply();
+        // Another put of the topic now replaces this one's samples.
+        for (const auto& [id, other] : puts_) {
+            if (other->staged.request().description.topic == put.staged.request().description.topic)
+                other->has_saved = false;
+        }
         quota_.offer_space(out);
         return finish(put, PutOutcome::Kind::stored, out);
     }

@@ -2,6 +2,7 @@
 // sync job, one at a time.
 #pragma once
 
+#include "store/maintenance/version_saver.hpp"
 #include "store/operations/topic_replacement.hpp"
 #include "store/read/snapshot_comparison.hpp"
 
@@ -18,6 +19,7 @@ struct PutTableParts : TopicReplacementParts {
     Committer& committer_;
     GroupLifecycle& lifecycle_;
     WriteBuffer& buffer_;
+    VersionSaver& saver_;
 };
 
 class PutTable : private PutTableParts {
@@ -39,6 +41,8 @@ class PutTable : private PutTableParts {
     // Adds the sync of a finished segment, or the commit of a put. It must come before the groups'
     // own work, because a commit waits for a job without any.
     void add_work(SyncWork& job, Out& out);
+    // A put has begun to save the state that it replaces, and is not finished.
+    [[nodiscard]] bool is_replacing() const;
 
   private:
     enum class Stage : std::uint8_t {
@@ -57,9 +61,11 @@ class PutTable : private PutTableParts {
         std::vector<GroupHandle> pinned{};                 // the groups that get samples
         std::unique_ptr<SnapshotComparison> comparison{};  // while comparing
         std::optional<TopicReplacement> replacement{};     // while committing
+        bool has_saved{false};  // the state that it replaces was given to the VersionSaver
     };
 
     void proceed(Put& put, Out& out);
+    [[nodiscard]] Result<std::shared_ptr<Snapshot>> snapshot_of(StagedPut& staged) const;
     [[nodiscard]] bool begin_comparing(Put& put);
     [[nodiscard]] bool must_defer(const Put& put) const;
     void prepare(Put& put, Out& out);
@@ -69,6 +75,8 @@ class PutTable : private PutTableParts {
     // Whether the topic's groups have no file operations pending. The error says why waiting cannot
     // help.
     [[nodiscard]] Result<bool> is_quiet(Put& put) const;
+    // False until the state that the put replaces is a durable version, or needs none.
+    [[nodiscard]] bool save_replaced(Put& put, const TopicReplacement& change, Out& out);
     void add_commit(Put& put, SyncWork& job, Out& out);
     void end_commit(Put& put, const Status& outcome, bool may_be_committed, Out& out);
     // Answers, and destroys `put`.

@@ -3,7 +3,7 @@
 #include "model/put_writer.hpp"
 #include "store/log/checkpoint.hpp"
 #include "store/log/group_meta.hpp"
-#include "store/read/topic_state.hpp"
+#include "store/read/topics.hpp"
 
 #include <fmt/format.h>
 
@@ -58,9 +58,9 @@ void TopicReplacement::yield_to_staying() {
     if (staying_.empty() || put_.request().has_frames) return;
     for (Group& staged : put_.groups()) {
         const Contract& contract = staged.meta.contract;
-        if (contract.history != ContractHistory::keep_last ||
-            contract.scope == ContractScope::writer)
-            continue;
+        const bool has_own_history = contract.history != ContractHistory::keep_last ||
+                                     contract.scope == ContractScope::writer;
+        if (has_own_history && put_.request().mode != PutMode::exact) continue;
         const auto yield = [&](const Group& group, const auto& entry, const SampleIndex& index) {
             const bool is_value = holds_value(entry.flags) || disposes(entry.flags);
             if (!is_value || entry.instance == SampleIndex::none || !stays(group, entry)) return;

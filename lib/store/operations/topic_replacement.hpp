@@ -26,6 +26,7 @@ class TopicReplacement : private TopicReplacementParts {
                      StagedPut& put,
                      const std::set<Guid>& live);
 
+    [[nodiscard]] const std::set<Guid>& staying() const { return staying_; }
     // Drops the staged samples that would compete with a value that stays (rule H2).
     void yield_to_staying();
     // The error names the limit over all topics that the new state would exceed.

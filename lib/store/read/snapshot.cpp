@@ -57,10 +57,11 @@ void encode_header_of(const SampleFrame& frame, std::uint32_t writer, Buffer& ou
 
 }  // namespace
 
-Result<std::shared_ptr<Snapshot>> Snapshot::make(TopicDescription description,
-                                                 std::span<const SampleIndex* const> indexes,
-                                                 const std::function<Origin(LogId)>& origin_of,
-                                                 std::size_t max_open) {
+template <class ForEach>
+Result<std::shared_ptr<Snapshot>> Snapshot::collect(TopicDescription description,
+                                                    ForEach for_each,
+                                                    const std::function<Origin(LogId)>& origin_of,
+                                                    std::size_t max_open) {
     auto snapshot = std::make_shared<Snapshot>();
     snapshot->description_ = std::move(description);
     snapshot->description_.revision = {};
@@ -68,7 +69,7 @@ Result<std::shared_ptr<Snapshot>> Snapshot::make(TopicDescription description,
     std::vector<Source>& sources = snapshot->sources_;
     std::unordered_map<LogId, std::uint32_t> places;
     auto place = places.end();
-    visit_by_arrival(indexes, [&](const SampleIndex::Entry& entry) {
+    for_each([&](const SampleIndex::Entry& entry) {
         if (place == places.end() || place->first != entry.log) {
             place = places.try_emplace(entry.log, static_cast<std::uint32_t>(sources.size())).first;
             if (place->second == sources.size())
@@ -79,6 +80,22 @@ Result<std::shared_ptr<Snapshot>> Snapshot::make(TopicDescription description,
     if (auto opened = snapshot->open_sources(max_open); !opened)
         return tl::unexpected(opened.error());
     return snapshot;
+}
+
+Result<std::shared_ptr<Snapshot>> Snapshot::make(TopicDescription description,
+                                                 std::span<const SampleIndex* const> indexes,
+                                                 const std::function<Origin(LogId)>& origin_of,
+                                                 std::size_t max_open) {
+    const auto for_each = [indexes](auto visit) { visit_by_arrival(indexes, visit); };
+    return collect(std::move(description), for_each, origin_of, max_open);
+}
+
+Result<std::shared_ptr<Snapshot>> Snapshot::make(TopicDescription description,
+                                                 std::span<const SampleIndex::Entry> entries,
+                                                 const std::function<Origin(LogId)>& origin_of,
+                                                 std::size_t max_open) {
+    const auto for_each = [entries](auto visit) { std::ranges::for_each(entries, visit); };
+    return collect(std::move(description), for_each, origin_of, max_open);
 }
 
 void Snapshot::add(std::uint32_t source, const SampleIndex::Entry& entry) {
@@ -223,7 +240,7 @@ void Snapshot::end_run() {
     if (is_last || source.window.size() > window_size_) source.window = Buffer{};
 }
 
-SnapshotContent::SnapshotContent(Result<std::shared_ptr<Snapshot>> snapshot)
+SnapshotContent::SnapshotContent(Result<std::shared_ptr<ContentStream>> snapshot)
     : DecodedContent(snapshot ? (*snapshot)->description() : TopicDescription{}),
       snapshot_(std::move(snapshot)) {}
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "model/sample_decoder.hpp"
+#include "store/api/content_stream.hpp"
 #include "store/fs/file_system.hpp"
 #include "store/index/sample_index.hpp"
 #include "store/log/log_file.hpp"
@@ -18,7 +19,7 @@
 
 namespace durability::store {
 
-class Snapshot {
+class Snapshot final : public ContentStream {
   public:
     struct Origin {
         std::function<Result<std::shared_ptr<File>>()> open;
@@ -33,12 +34,16 @@ class Snapshot {
         std::span<const SampleIndex* const> indexes,
         const std::function<Origin(LogId)>& origin_of,
         std::size_t max_open);
+    // The same of single entries, which ascend by arrival.
+    [[nodiscard]] static Result<std::shared_ptr<Snapshot>> make(
+        TopicDescription description,
+        std::span<const SampleIndex::Entry> entries,
+        const std::function<Origin(LogId)>& origin_of,
+        std::size_t max_open);
 
-    [[nodiscard]] const TopicDescription& description() const { return description_; }
-    [[nodiscard]] bool at_end() const { return runs_.empty(); }
-    // Replaces the content of `piece` with the next bytes, less than 1 MiB. A piece never ends
-    // inside a header. Errors: corrupt, io.
-    [[nodiscard]] Status read(Buffer& piece);
+    [[nodiscard]] const TopicDescription& description() const override { return description_; }
+    [[nodiscard]] bool at_end() const override { return runs_.empty(); }
+    [[nodiscard]] Status read(Buffer& piece) override;
 
   private:
     struct Source {
@@ -63,6 +68,13 @@ class Snapshot {
         std::uint32_t expected_crc{0};
     };
 
+    // `for_each` calls its argument with each entry.
+    template <class ForEach>
+    [[nodiscard]] static Result<std::shared_ptr<Snapshot>> collect(
+        TopicDescription description,
+        ForEach for_each,
+        const std::function<Origin(LogId)>& origin_of,
+        std::size_t max_open);
     void add(std::uint32_t source, const SampleIndex::Entry& entry);
     [[nodiscard]] Status open_sources(std::size_t max_open);
     [[nodiscard]] Result<ByteView> bytes_of(Source& source, std::uint64_t at, std::uint64_t size);
@@ -78,16 +90,16 @@ class Snapshot {
     std::uint64_t window_size_{0};
 };
 
-// The samples of a snapshot.
+// The samples of a snapshot or version.
 class SnapshotContent final : public DecodedContent {
   public:
     // Of a snapshot that could not be taken, next() returns the error.
-    explicit SnapshotContent(Result<std::shared_ptr<Snapshot>> snapshot);
+    explicit SnapshotContent(Result<std::shared_ptr<ContentStream>> snapshot);
 
   private:
     [[nodiscard]] Result<bool> read_piece(Buffer& piece) override;
 
-    Result<std::shared_ptr<Snapshot>> snapshot_;
+    Result<std::shared_ptr<ContentStream>> snapshot_;
 };
 
 }  // namespace durability::store

@@ -93,6 +93,8 @@ class GroupLoader::Sink {
             case FrameKind::checkpoint:
                 return is_buffer() && decode_arrivals(body, evicted);
             case FrameKind::unread:
+            case FrameKind::version:
+            case FrameKind::content:
             case FrameKind::checkpoint_end:
             case FrameKind::record:
             case FrameKind::record_erased:
@@ -162,6 +164,7 @@ Result<bool> GroupLoader::step(Out& out) {
 }
 
 void GroupLoader::reset() {
+    takeovers_.take(group_.handle);
     for (SourceWriter& writer : group_.writers) {
         while (!writer.logs.empty())
             segments_.release(writer.logs.front());
@@ -486,6 +489,7 @@ void GroupLoader::feed(std::size_t at) {
     arrivals_.note_recovered(entry.arrival);
     Segment& log = segments_[entry.log];
     History& history = history_of(group_, group_.writers[log.writer]);
+    group_.writers[log.writer].note_arrival(entry.arrival);
     const bool keyed = group_.meta.key.keyed;
     const InstanceKey* const key = keyed ? usable(history.index, collected_.keys[at]) : nullptr;
     const bool is_listed = take_listed(entry.arrival);
@@ -498,6 +502,7 @@ void GroupLoader::feed(std::size_t at) {
     if (is_listed && !checkpoint_.is_partial) {
         history.index.append(entry, key);
     } else {
+        if (!is_listed) takeovers_.note(group_, entry, key, std::nullopt);
         retain(history.index,
                keyed,
                group_.writers[log.writer].policies.contract(group_.meta),
@@ -537,6 +542,8 @@ bool GroupLoader::feed_together(std::size_t begin, std::size_t end) {
     }
     History& history = history_of(group_, group_.writers[log.writer]);
     if (!has_room_for(history.index, contract, row.size(), payload)) return false;
+    group_.writers[log.writer].note_arrival(row.front().arrival);
+    takeovers_.note(group_, row.front(), nullptr, std::nullopt);
     history.index.append(row);
     const auto received = std::span(collected_.received).subspan(begin, end - begin);
     history.note_received(last, received.back(), contract.max_age);

@@ -7,6 +7,7 @@
 #include "store/recovery/write_ahead_replay.hpp"
 #include "store/tables/arrival_counter.hpp"
 #include "store/tables/evictor.hpp"
+#include "store/tables/takeovers.hpp"
 
 #include <map>
 #include <set>
@@ -21,6 +22,8 @@ struct RecoveryParts : StoreContext {
     ArrivalCounter& arrivals_;
     CompactionQueue& queue_;
     Evictor& evictor_;
+    VersionTable& versions_;
+    Takeovers& takeovers_;
 
     // A CorruptLog event for the place where the scan ended, with `more` fields.
     void report_damage(Out& out,
@@ -120,7 +123,7 @@ class GroupLoader : private RecoveryParts {
     std::size_t next_log_{0};
     std::vector<FoundLog> found_;
     std::vector<DirectoryEntry> listing_;  // of the folder
-    std::set<std::string> skipped_;  // left in place: unreadable, misplaced, or we only look on
+    std::set<std::string> skipped_;      // left in place: unreadable, misplaced, or we only look on
     std::vector<UnreadSegment> unread_;  // skipped or quarantined
     std::map<Guid, std::uint32_t> next_segment_;
     Checkpoint checkpoint_;  // covers nothing if the group has none

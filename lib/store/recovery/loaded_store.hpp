@@ -25,7 +25,9 @@ struct LoadedStore {
     StoreContext context{files, options, reporter, groups, segments};
     CompactionQueue queue{options, segments};
     Evictor evictor{groups, segments, queue};
-    Recovery recovery{{context, records, recent, arrivals, queue, evictor}};
+    VersionTable versions{files, options, reporter};
+    Takeovers takeovers{options, segments, versions};
+    Recovery recovery{{context, records, recent, arrivals, queue, evictor, versions, takeovers}};
 };
 
 }  // namespace durability::store

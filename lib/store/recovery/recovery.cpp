@@ -93,6 +93,7 @@ Status Recovery::recover(const Progress& progress, Out& out) {
         };
         if (auto done = recover_puts(files_, options_, on_unreadable); !done) return done;
     }
+    versions_.load(segments_.is_read_only(), out);
     if (auto done = recover_folder(StorageKind::disk, progress, out); !done) return done;
     return recover_folder(StorageKind::memory, progress, out);
 }
@@ -246,7 +247,8 @@ Status Recovery::recover_folder(StorageKind storage, const Progress& progress, O
             progress(fmt::format("recovering {}: {} of {}", parent, ++done, entries->size()));
         const std::string path = join(parent, entry.name);
         if (entry.kind == FileKind::directory &&
-            (PutFolders::parse_name(entry.name) || parse_buffer_folder(entry.name)))
+            (PutFolders::parse_name(entry.name) || parse_buffer_folder(entry.name) ||
+             entry.name == layout::versions))
             continue;
         const auto hash = parse_group_folder(entry.name);
         if (entry.kind == FileKind::directory && hash) {

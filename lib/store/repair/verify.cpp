@@ -3,6 +3,7 @@
 #include "store/log/group_meta.hpp"
 #include "store/log/layout.hpp"
 #include "store/log/record_file.hpp"
+#include "store/log/version_file.hpp"
 #include "store/log/writer_policies.hpp"
 
 #include <charconv>
@@ -40,6 +41,8 @@ class CheckingSink final : public FrameSink {
             case FrameKind::set:
             case FrameKind::checkpoint:
             case FrameKind::unread:
+            case FrameKind::version:
+            case FrameKind::content:
                 return true;
             case FrameKind::checkpoint_end:
                 has_end = true;
@@ -51,7 +54,7 @@ class CheckingSink final : public FrameSink {
         return false;
     }
     std::uint64_t samples{0};
-    bool has_end{false};  // of a checkpoint
+    bool has_end{false};  // of a checkpoint or version
     Arrival last_arrival{0};
     std::string topic;
 };
@@ -96,7 +99,8 @@ class Verifier {
     }
 
     static bool is_folder_of_ours(std::string_view name) {
-        if (parse_group_folder(name) || parse_buffer_folder(name)) return true;
+        if (parse_group_folder(name) || parse_buffer_folder(name) || name == layout::versions)
+            return true;
         unsigned domain = 0;
         const auto parsed = std::from_chars(name.data(), name.data() + name.size(), domain);
         return parsed.ec == std::errc{} && parsed.ptr == name.data() + name.size();
@@ -108,6 +112,8 @@ class Verifier {
         if (name == layout::checkpoint) return FileRole::checkpoint;
         if (name == layout::records) return FileRole::records;
         if (name == layout::recent) return FileRole::recent;
+        if (parse_version_name(name)) return FileRole::version;
+        if (is_unfinished_version(name)) return FileRole::leftover;
         if (is_repaired(name)) return FileRole::repaired;
         if (is_set_aside(name)) return FileRole::set_aside;
         return is_leftover(name) || name == layout::incomplete ? FileRole::leftover
@@ -151,7 +157,8 @@ class Verifier {
         if (scan.verdict != TailVerdict::clean && scan.verdict != TailVerdict::torn) return false;
         const bool is_torn = scan.verdict == TailVerdict::torn;
         if (one.role == FileRole::meta) return is_torn || scan.frames == 0;
-        if (one.role == FileRole::checkpoint) return is_torn || !sink.has_end;
+        if (one.role == FileRole::checkpoint || one.role == FileRole::version)
+            return is_torn || !sink.has_end;
         return one.role == FileRole::records && !scan.header_read;
     }
 
@@ -215,6 +222,8 @@ std::string_view name(FileRole role) {
             return "records";
         case FileRole::recent:
             return "recent";
+        case FileRole::version:
+            return "version";
         case FileRole::set_aside:
             return "set aside";
         case FileRole::repaired:

@@ -20,6 +20,7 @@ enum class FileRole : std::uint8_t {
     meta,
     checkpoint,
     records,
+    version,
     recent,
     set_aside,  // damaged; `repair` has not dealt with it yet
     repaired,   // damaged; what could be saved of it is in the store again, or was purged

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <cerrno>
+#include <tuple>
 
 namespace durability::store {
 
@@ -51,9 +52,43 @@ std::string_view Quota::exceeded_limit_after_move(const Group& group) {
 bool Quota::reserve_space(const Group& group, std::uint64_t size) {
     std::uint64_t& room = budget_[group.place()];
     if (size > room) poll(group.place());
+    if (size > room && group.on_disk() && versions_.bytes() > 0 &&
+        versions_.give_way(excess_over_reserve(size), true, "limits.reserve_disk"))
+        poll(group.place());
     if (size > room) return false;
     room -= size;
     return true;
+}
+
+std::string_view Quota::reserve_version(std::uint64_t size) {
+    const std::uint64_t over_limit = excess_over_limit(size);
+    const std::uint64_t over_reserve = excess_over_reserve(size);
+    const std::string_view limit =
+        over_limit >= over_reserve ? "limits.total_bytes_disk" : "limits.reserve_disk";
+    if (!versions_.give_way(std::max(over_limit, over_reserve), false, limit)) return limit;
+    poll(StorageKind::disk);
+    budget_.disk = std::min(budget_.disk, space_below(free_space(StorageKind::disk), size));
+    return "";
+}
+
+void Quota::bound_versions() {
+    if (versions_.bytes() == 0) return;
+    const std::uint64_t excess = excess_over_limit(0);
+    if (excess == 0) return;
+    std::ignore = versions_.give_way(
+        std::min(excess, versions_.saved_bytes()), true, "limits.total_bytes_disk");
+}
+
+std::uint64_t Quota::excess_over_limit(std::uint64_t size) const {
+    return space_below(segments_.usage().disk.live + versions_.bytes() + size,
+                       byte_limit(StorageKind::disk));
+}
+
+std::uint64_t Quota::excess_over_reserve(std::uint64_t size) const {
+    const auto free = files_.free_bytes(options_.disk_directory);
+    if (!free) return 0;
+    const std::uint64_t reserve = std::min(options_.limits.reserve_disk, unlimited - size);
+    return space_below(reserve + size, *free);
 }
 
 bool Quota::reserve_buffer(std::uint64_t size) {

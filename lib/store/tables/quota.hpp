@@ -5,6 +5,7 @@
 #pragma once
 
 #include "store/tables/segment_table.hpp"
+#include "store/tables/version_table.hpp"
 
 #include <algorithm>
 #include <map>
@@ -28,17 +29,27 @@ class Quota {
     Quota(FileSystem& files,
           const StoreOptions& options,
           const GroupTable& groups,
-          const SegmentTable& segments)
-        : files_(files), options_(options), groups_(groups), segments_(segments) {}
+          const SegmentTable& segments,
+          VersionTable& versions)
+        : files_(files),
+          options_(options),
+          groups_(groups),
+          segments_(segments),
+          versions_(versions) {}
 
     // The name of the limit that `cost` would exceed; empty if it fits.
     [[nodiscard]] std::string_view exceeded_limit(const Group& group, const Cost& cost);
     // The same for moving the whole group to the other storage.
     [[nodiscard]] std::string_view exceeded_limit_after_move(const Group& group);
-    // False if `size` more bytes would use up the file system's reserve.
+    // False if `size` more bytes would use up the file system's reserve. Versions give way first.
     [[nodiscard]] bool reserve_space(const Group& group, std::uint64_t size);
     // The same for a write buffer, which also counts against the limit of the memory folder.
     [[nodiscard]] bool reserve_buffer(std::uint64_t size);
+    // Makes space for a new version at the cost of older, unpinned ones. Returns the name of the
+    // limit that prevents this; empty on success.
+    [[nodiscard]] std::string_view reserve_version(std::uint64_t size);
+    // Removes versions until they fit into what the samples leave of limits.total_bytes_disk.
+    void bound_versions();
     [[nodiscard]] Error no_space_error(const Group& group) const;
     // Asks the file system how much is free.
     void poll(StorageKind storage);
@@ -77,6 +88,9 @@ class Quota {
     void check_invariants() const;
 
   private:
+    // By how much `size` more bytes would exceed the limit of the disk, and eat into its reserve.
+    [[nodiscard]] std::uint64_t excess_over_limit(std::uint64_t size) const;
+    [[nodiscard]] std::uint64_t excess_over_reserve(std::uint64_t size) const;
     struct Paused {
         Cost cost;
         bool was_told{false};  // that its sample fits now
@@ -90,6 +104,7 @@ class Quota {
     const StoreOptions& options_;
     const GroupTable& groups_;
     const SegmentTable& segments_;
+    VersionTable& versions_;
     // Bytes that may be written before the file system is polled again.
     ByStorage<std::uint64_t> budget_;
     // Two thirds of the bytes available to the store. They bound dead frames, and retained samples

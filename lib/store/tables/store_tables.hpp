@@ -61,15 +61,16 @@ struct History {
 
 struct SourceWriter {
     Guid guid;
-    NumberSet known;          // numbers that are, or once were, stored or refused
-    std::vector<LogId> logs;  // ascending segments
+    NumberSet known;             // numbers that are, or once were, stored or refused
+    std::vector<LogId> logs;     // ascending segments
     std::vector<LogId> buffers;  // ascending segments in the write buffer
     // The least number among its samples that only the write buffer has.
     std::optional<SequenceNumber> first_buffered;
     std::uint32_t next_segment{1};
     std::uint32_t history{0};
-    bool in_use{true};    // false: a free place in the table
-    bool leaving{false};  // its history has expired; its logs wait to be removed
+    Arrival first_arrival{0};  // of its oldest frame that this run has seen; 0: none
+    bool in_use{true};         // false: a free place in the table
+    bool leaving{false};       // its history has expired; its logs wait to be removed
     bool retired{false};
     bool is_overdue{false};  // its date seems to have come, and its samples are withheld (Expiry)
     Arrival ended_in{0};     // Date::arrival of its end
@@ -81,7 +82,7 @@ struct SourceWriter {
     SequenceNumber passed;           // the greatest that it sent and that needs no storing
     SequenceNumber synced;           // everything known up to it was on disk together
     WriterPolicies policies;
-    std::uint64_t rejected{0};  // samples, since the store was opened
+    std::uint64_t rejected{0};   // samples, since the store was opened
     bool is_overwritten{false};  // see SamplesListed::overwritten
 
     [[nodiscard]] ExpiryFrame expiry() const { return {retired, expires, delay, ended_in}; }
@@ -90,6 +91,9 @@ struct SourceWriter {
         return first_buffered ? known.below(*first_buffered) : known;
     }
 
+    void note_arrival(Arrival arrival) {
+        if (first_arrival == 0) first_arrival = arrival;
+    }
     // Makes the sample's number known.
     void note_number(const SampleIndex::Entry& sample) {
         known.insert(sample.number);
@@ -159,8 +163,8 @@ struct Group {
     GroupHandle handle{0};
     GroupMeta meta;
     GroupHash hash{};
-    KeyFinder keys;                        // empty: keys are known as received only
-    std::string stays;                     // why it cannot go there; see Migration
+    KeyFinder keys;     // empty: keys are known as received only
+    std::string stays;  // why it cannot go there; see Migration
     std::string folder;
     std::vector<std::unique_ptr<History>> histories;
     std::vector<SourceWriter> writers;
@@ -185,7 +189,7 @@ struct Group {
     MoveStage move_stage{MoveStage::none};
     Health health{Health::healthy};
     bool lacks_space{false};  // it is degraded only because the disk is full down to the reserve
-    std::string trouble;             // why; empty: it is being moved
+    std::string trouble;      // why; empty: it is being moved
     std::uint64_t damaged_files{0};  // that await repair, as they were found at the start
     std::uint64_t set_aside{0};      // of these: logs that have another name now
     std::string forbidden;           // why one of these may not be read; empty: all may

@@ -369,6 +369,8 @@ void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
     sample.indexed.offset8 = static_cast<std::uint32_t>(segment.file.end() / 8);
     if (is_exclusive(group))
         Arbiter(group, segments_.slots()).record(sample.candidate(group), sample.ruling);
+    writer.note_arrival(sample.indexed.arrival);
+    takeovers_.note(group, sample.indexed, key, sample.entry->payload);
     const Displaced displaced = retain(history.index,
                                        group.meta.key.keyed,
                                        sample.contract(group),

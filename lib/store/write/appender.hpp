@@ -3,6 +3,7 @@
 
 #include "store/tables/arbiter.hpp"
 #include "store/tables/evictor.hpp"
+#include "store/tables/takeovers.hpp"
 #include "store/write/committer.hpp"
 #include "store/write/write_buffer.hpp"
 
@@ -21,6 +22,7 @@ struct AppenderParts : StoreContext {
     SegmentWriter& writer_;
     Committer& committer_;
     WriteBuffer& buffer_;
+    Takeovers& takeovers_;
 };
 
 class Appender : private AppenderParts {

@@ -53,6 +53,7 @@ void StagedPut::add_group(const GroupMeta& given) {
             group.meta.contract = given.contract;
             group.meta.contract_source = given.contract_source;
         }
+        if (!given.definition.text.empty()) group.meta.definition = given.definition;
         if (known->meta.type_objects.empty() && !given.type_objects.empty()) {
             group.meta.type_objects = given.type_objects;
             group.meta.qos.type_information = given.qos.type_information;

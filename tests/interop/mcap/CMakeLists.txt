@@ -3,7 +3,8 @@ durabilityd_add_test(mcap_interop_test
     PRIVATE_NETWORK
     LABELS interop
     BY_CASE
-    SOURCES peers_test.cpp readers_test.cpp ../harness.cpp ../instances.cpp ../security/secured_world.cpp
+    SOURCES peers_test.cpp readers_test.cpp versions_test.cpp
+        ../harness.cpp ../instances.cpp ../security/secured_world.cpp
     LIBS durability::exchange durability_test_keystore PkgConfig::LIBLZ4)
 add_dependencies(mcap_interop_test durabilityd durabilityctl peer_cyclone peer_fastdds)
 

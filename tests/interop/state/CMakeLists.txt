@@ -8,6 +8,7 @@ durabilityd_add_test(state_test
     LIBS durability::base)
 add_dependencies(state_test durabilityd durabilityctl peer_cyclone peer_fastdds)
 
+add_test(NAME "demo: robot" COMMAND ${CMAKE_SOURCE_DIR}/tools/demo)
 add_test(NAME "demo: dds" COMMAND ${CMAKE_SOURCE_DIR}/tools/demo dds)
-set_tests_properties("demo: dds" PROPERTIES LABELS interop
+set_tests_properties("demo: robot" "demo: dds" PROPERTIES LABELS interop
     ENVIRONMENT DURABILITYD_DEMO_PROGRAMS=${CMAKE_RUNTIME_OUTPUT_DIRECTORY})

@@ -53,6 +53,10 @@ struct Arguments {
     bool until_launch_ends{false};
     std::optional<std::chrono::nanoseconds> flush;
     bool full_length{false};
+    std::uint64_t kept_version{0};  // of a topic; 0: its current state
+    std::string map;                // empty: not given
+    bool partial{false};
+    std::optional<std::chrono::nanoseconds> timeout;
     bool help{false};
     bool version{false};
 };
@@ -92,6 +96,11 @@ Outcome run_dump(const Arguments& arguments);
 Outcome run_export(const Arguments& arguments);
 Outcome run_import(const Arguments& arguments);
 Outcome run_play(const Arguments& arguments);
+Outcome run_history(const Arguments& arguments);
+Outcome run_rollback(const Arguments& arguments);
+Outcome run_pin(const Arguments& arguments);
+Outcome run_unpin(const Arguments& arguments);
+Outcome run_wait(const Arguments& arguments);
 Outcome run_verify(const Arguments& arguments);
 Outcome run_repair(const Arguments& arguments);
 Outcome run_purge(const Arguments& arguments);

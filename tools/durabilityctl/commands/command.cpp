@@ -115,7 +115,7 @@ constexpr std::array all_commands{
             "Print the stored messages like `ros2 topic echo`.",
             1,
             1,
-            "socket state-dir json domain utc full-length",
+            "socket state-dir json domain utc full-length version",
             run_echo},
     Command{"Data",
             "dump",
@@ -123,7 +123,7 @@ constexpr std::array all_commands{
             "Print the stored samples, one JSON object per line.",
             1,
             1,
-            "socket state-dir payload domain writer instance related",
+            "socket state-dir payload domain writer instance related version",
             run_dump},
     Command{"Data",
             "instances",
@@ -136,18 +136,18 @@ constexpr std::array all_commands{
     Command{"Data",
             "export",
             "[FILE]",
-            "Write the stored topics to an MCAP file or a ROS 2 bag.",
+            "Write stored topics as an MCAP file, a bag or a Nav2 map.",
             0,
             1,
-            "socket domain topic progress state-dir bag force",
+            "socket domain topic progress state-dir bag map force version",
             run_export},
     Command{"Data",
             "import",
             "PATH",
-            "Store the latched topics of an MCAP file or a bag.",
+            "Store a Nav2 map, or the latched topics of a file or bag.",
             1,
             1,
-            "socket domain topic progress state-dir at dry-run",
+            "socket domain topic progress state-dir at dry-run partial",
             run_import},
     Command{"Data",
             "play",
@@ -157,6 +157,46 @@ constexpr std::array all_commands{
             1,
             "socket domain topic progress at",
             run_play},
+    Command{"Data",
+            "wait",
+            "TOPIC",
+            "Wait until the topic has a value.",
+            1,
+            1,
+            "socket domain timeout",
+            run_wait},
+    Command{"Version",
+            "history",
+            "TOPIC",
+            "List the earlier states of a topic.",
+            1,
+            1,
+            "socket state-dir json domain utc",
+            run_history},
+    Command{"Version",
+            "rollback",
+            "TOPIC [N]",
+            "Make version N current, or else the last one.",
+            1,
+            2,
+            "socket state-dir domain dry-run",
+            run_rollback},
+    Command{"Version",
+            "pin",
+            "TOPIC [N]",
+            "Protect version N, or the current state, from rotation.",
+            1,
+            2,
+            "socket state-dir json domain",
+            run_pin},
+    Command{"Version",
+            "unpin",
+            "TOPIC [N]",
+            "End the protection of version N, or of all.",
+            1,
+            2,
+            "socket state-dir json domain",
+            run_unpin},
     Command{"Control",
             "setup",
             "",
@@ -253,8 +293,26 @@ po::options_description described() {
             add(names.c_str(), po::value<std::string>(), "");
         }
     }
-    add("help,h", "")("version,V", "")("word", po::value<Texts>(), "");
+    add("help,h", "")("program-version,V", "")("word", po::value<Texts>(), "");
     return options;
+}
+
+// `--version` asks for the program's version, unless a command that takes it precedes or follows
+// it, and it has a value.
+Texts with_version_resolved(int argc, const char* const* argv) {
+    Texts words(argv + std::min(argc, 1), argv + argc);
+    const auto end = std::ranges::find(words, "--");
+    const auto takes_version = [](const std::string& word) {
+        const Command* const command = find_command(word);
+        return command != nullptr && command->takes("version");
+    };
+    const bool may_select = std::any_of(words.begin(), end, takes_version);
+    for (auto word = words.begin(); word != end; ++word) {
+        const bool has_value =
+            word + 1 != end && !word[1].starts_with("--") && !takes_version(word[1]);
+        if (*word == "--version" && !(may_select && has_value)) *word = "-V";
+    }
+    return words;
 }
 
 // One for each time that the option was given; that of a switch is empty.
@@ -307,7 +365,7 @@ Status check(const Command& command, const Arguments& arguments, const po::varia
 Result<Arguments> collect(const po::variables_map& map) {
     Arguments arguments;
     arguments.help = map.count("help") > 0;
-    arguments.version = map.count("version") > 0;
+    arguments.version = map.count("program-version") > 0;
     for (const CommandOption& option : command_options()) {
         for (const std::string& value : values_given(option, map)) {
             if (auto read = option.read(value, arguments); !read)
@@ -376,7 +434,7 @@ Result<Arguments> parse_arguments(int argc, const char* const* argv) {
         words.add("word", -1);
         const po::options_description options = described();
         po::variables_map map;
-        po::store(po::command_line_parser(argc, argv)
+        po::store(po::command_line_parser(with_version_resolved(argc, argv))
                       .options(options)
                       .positional(words)
                       .style(unix_style & ~allow_guessing)
@@ -400,7 +458,7 @@ std::string help_text() {
         if (command.group != group) text += fmt::format("\n{} commands:\n", command.group);
         group = command.group;
         text += fmt::format(
-            "  {:<18}{}\n", fmt::format("{} {}", command.name, command.words), command.help);
+            "  {:<20}{}\n", fmt::format("{} {}", command.name, command.words), command.help);
     }
     text += "\nOptions ('durabilityctl COMMAND --help' lists those of one command):\n";
     for (const CommandOption& option : command_options())

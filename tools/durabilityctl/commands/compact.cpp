@@ -75,7 +75,7 @@ Result<Compacted> compact_by_daemon(const Arguments& arguments) {
 }
 
 Status compact_domain(store::FileSystem& files,
-                      const DomainFolder& folder,
+                      const state::DomainFolder& folder,
                       const Arguments& arguments,
                       ProgressLine& progress,
                       Compacted& sum) {
@@ -116,11 +116,11 @@ Result<Compacted> compact_at_rest(const Arguments& arguments) {
     store::PosixFileSystem files;
     const std::string directory = store_directory(arguments);
     if (auto acting = act_as_owner_of(directory); !acting) return tl::unexpected(acting.error());
-    const auto folders = domain_folders(files, directory, arguments.domain);
+    const auto folders = state::domain_folders(files, directory, arguments.domain);
     if (!folders) return tl::unexpected(folders.error());
     Compacted sum;
     ProgressLine progress("compact", arguments.progress);
-    for (const DomainFolder& folder : *folders) {
+    for (const state::DomainFolder& folder : *folders) {
         if (auto done = compact_domain(files, folder, arguments, progress, sum); !done)
             return tl::unexpected(done.error());
     }

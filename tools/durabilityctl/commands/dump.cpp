@@ -1,7 +1,7 @@
 // durabilityctl dump TOPIC
 #include "durabilityctl/formats/output.hpp"
-#include "durabilityctl/sources/source.hpp"
-#include "durabilityctl/sources/stored_topic.hpp"
+#include "durabilityctl/formats/sample_json.hpp"
+#include "durabilityctl/sources/topic_sources.hpp"
 
 #include "base/bytes.hpp"
 #include "base/text.hpp"
@@ -23,36 +23,40 @@ bool is_wanted(const SampleMeta& sample, const Arguments& arguments) {
 }  // namespace
 
 Outcome run_dump(const Arguments& arguments) {
-    const StoreDirectories directories = store_directories(arguments);
     const std::string& topic = arguments.words.front();
+    const auto sources = find_topic(arguments, topic, WithoutDaemon::read_store);
+    if (!sources) return tl::unexpected(sources.error());
+    if (sources->domains.empty()) {
+        return fail(
+            Errc::not_found,
+            fmt::format("dump {}: {} has no such topic", quote_if_needed(topic), sources->place));
+    }
+    if (auto checked = check_version(*sources, arguments.kept_version); !checked)
+        return tl::unexpected(checked.error());
     std::uint64_t seen = 0;
     std::uint64_t shown = 0;
-    const auto stored =
-        for_each_group(directories, arguments.domain, topic, [&](const StoredGroup& group) {
-            group.store.for_each_sample(group.status.handle, [&](const store::ReadSample& sample) {
-                ++seen;
-                if (!is_wanted(sample.meta, arguments)) return true;
-                ++shown;
-                const std::string payload =
-                    arguments.payload ? fmt::format(R"(,"payload":"{}")", to_hex(sample.payload))
-                                      : "";
-                print(fmt::format("{{{}{}}}\n", sample_members(group, sample), payload));
-                return true;
-            });
-        });
-    if (!stored) return tl::unexpected(stored.error());
-    if (!stored->is_found) {
-        return fail(Errc::not_found,
-                    fmt::format("dump {}: the store in {} has no such topic",
-                                quote_if_needed(topic),
-                                directories.disk));
+    for (const TopicSource& domain : sources->domains) {
+        const auto show = [&](const state::VisitedSample& one) {
+            ++seen;
+            if (!is_wanted(one.sample.meta, arguments)) return true;
+            ++shown;
+            const std::string payload =
+                arguments.payload ? fmt::format(R"(,"payload":"{}")", to_hex(one.sample.payload))
+                                  : "";
+            print(fmt::format("{{{}{}}}\n", sample_members(domain.history.domain, one), payload));
+            return true;
+        };
+        if (auto walked =
+                state::for_each_sample({*domain.source, topic, arguments.kept_version}, show);
+            !walked)
+            return tl::unexpected(walked.error());
     }
     // Nothing on stdout is what a program reads; a person wants to know why.
     if (shown == 0 && seen > 0) {
         print_error(fmt::format(
             "dump {}: none of {} samples matches the options", quote_if_needed(topic), seen));
     }
-    return stored->is_damaged ? exit_status(Errc::corrupt) : 0;
+    return sources->is_damaged ? exit_status(Errc::corrupt) : 0;
 }
 
 }  // namespace durability::ctl

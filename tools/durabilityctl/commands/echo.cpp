@@ -1,10 +1,12 @@
 // durabilityctl echo TOPIC
 #include "durabilityctl/formats/json_value.hpp"
 #include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/formats/sample_json.hpp"
 #include "durabilityctl/formats/yaml_text.hpp"
 #include "durabilityctl/formats/yaml_value.hpp"
-#include "durabilityctl/sources/source.hpp"
-#include "durabilityctl/sources/stored_message.hpp"
+#include "durabilityctl/sources/ros_environment.hpp"
+#include "durabilityctl/sources/topic_sources.hpp"
+#include "state/message_reader.hpp"
 
 #include "base/clock.hpp"
 #include "base/quoting.hpp"
@@ -13,7 +15,7 @@
 
 #include <fmt/format.h>
 
-#include <map>
+#include <memory>
 
 namespace durability::ctl {
 namespace {
@@ -21,44 +23,50 @@ namespace {
 // As many elements and characters as `ros2 topic echo` shows.
 constexpr std::size_t usual_length = 128;
 
-// Which node each writer is of, where that is known.
-using Nodes = std::map<Guid, std::string>;
-
 class Echo {
   public:
-    Echo(const Arguments& arguments, Nodes nodes)
-        : nodes_(std::move(nodes)),
+    explicit Echo(const Arguments& arguments)
+        : version_(arguments.kept_version),
+          names_nodes_(arguments.state_dir.empty()),
           longest_(arguments.full_length || arguments.json ? 0 : usual_length),
           json_(arguments.json) {}
 
     [[nodiscard]] bool has_shown() const { return has_shown_; }
 
-    void show(const StoredGroup& group) {
-        const MessageReader reader(group.status.meta);
-        const WallTime now = system_now().wall;
-        constexpr std::size_t all = SIZE_MAX;
-        for_each_message(group, now, all, [&](const store::ReadSample& sample) {
+    Status show(const TopicSource& domain) {
+        domain_ = domain.history.domain;
+        const auto show_one = [this](const state::VisitedSample& one) {
+            if (one.is_first_of_group)
+                reader_ = std::make_unique<state::MessageReader>(one.group, packages_);
             has_shown_ = true;
-            json_ ? show_json(group, sample, reader) : show_yaml(group, sample, reader);
+            json_ ? show_json(one) : show_yaml(one);
             return flush();
-        });
+        };
+        constexpr std::size_t all = SIZE_MAX;
+        return state::for_each_message({*domain.source, domain.history.topic, version_},
+                                       system_now().wall,
+                                       all,
+                                       show_one)
+            .map([](std::size_t /*left_out*/) {});
     }
 
   private:
+    // Empty if it is not known.
+    [[nodiscard]] std::string node_of(const state::VisitedSample& one) const {
+        return names_nodes_ ? printable(one.writer.node) : "";
+    }
+
     // The comment is for people; what reads YAML passes over it.
-    void show_yaml(const StoredGroup& group,
-                   const store::ReadSample& sample,
-                   const MessageReader& reader) const {
-        const Guid& writer = sample.meta.id.writer;
-        const auto node = nodes_.find(writer);
-        const std::string domain =
-            group.domain == 0 ? "" : fmt::format(", domain {}", group.domain);
+    void show_yaml(const state::VisitedSample& one) const {
+        const ContentSample& sample = one.sample;
+        const std::string node = node_of(one);
+        const std::string domain = domain_ == 0 ? "" : fmt::format(", domain {}", domain_);
         print(fmt::format("# from {}, {}{}\n",
-                          node == nodes_.end() ? to_string(writer) : printable(node->second),
+                          node.empty() ? to_string(one.writer.guid) : node,
                           local_time(sample.received.time_since_epoch().count()),
                           domain));
         YamlValue value(print);
-        const std::string problem = reader.read(sample.payload, longest_, value);
+        const std::string problem = reader_->read(sample.payload, longest_, value);
         if (!problem.empty()) {
             const bool is_cut = longest_ != 0 && 2 * sample.payload.size() > longest_;
             const std::size_t shown = is_cut ? longest_ / 2 : sample.payload.size();
@@ -70,14 +78,13 @@ class Echo {
         print("---\n");
     }
 
-    void show_json(const StoredGroup& group,
-                   const store::ReadSample& sample,
-                   const MessageReader& reader) const {
-        print("{" + sample_members(group, sample));
-        const auto node = nodes_.find(sample.meta.id.writer);
-        if (node != nodes_.end()) print(",\"node\":" + json_text(printable(node->second)));
+    void show_json(const state::VisitedSample& one) const {
+        const ContentSample& sample = one.sample;
+        print("{" + sample_members(domain_, one));
+        if (const std::string node = node_of(one); !node.empty())
+            print(",\"node\":" + json_text(node));
         JsonValue value(print, ",\"value\":");
-        const std::string problem = reader.read(sample.payload, longest_, value);
+        const std::string problem = reader_->read(sample.payload, longest_, value);
         if (!problem.empty()) {
             print(fmt::format(
                 R"(,"payload":"{}","reason":{})", to_hex(sample.payload), json_text(problem)));
@@ -85,49 +92,36 @@ class Echo {
         print("}\n");
     }
 
-    Nodes nodes_;
+    std::uint64_t version_;
+    bool names_nodes_;
     std::size_t longest_;
     bool json_;
     bool has_shown_{false};
+    std::vector<std::string> packages_{callers_packages()};
+    std::uint32_t domain_{0};
+    std::unique_ptr<state::MessageReader> reader_;  // of the group that is being shown
 };
-
-// Where the store is, and whose samples are in it.
-Result<StoreDirectories> find_store(const Arguments& arguments, Nodes& nodes) {
-    if (!arguments.state_dir.empty()) return store_directories(arguments);
-    Arguments all = arguments;
-    all.words.clear();
-    const auto reply = ask_daemon(all, control::Request{});
-    if (!reply) return tl::unexpected(reply.error());
-    for (const DomainStatus& domain : reply->status.domains) {
-        for (const WriterStatus& writer : domain.writers)
-            if (!writer.owner.node.empty()) nodes.emplace(writer.guid, writer.owner.node);
-    }
-    return StoreDirectories{reply->status.store_directory, reply->status.runtime_directory};
-}
 
 }  // namespace
 
 Outcome run_echo(const Arguments& arguments) {
-    Nodes nodes;
-    const auto directories = find_store(arguments, nodes);
-    if (!directories) return tl::unexpected(directories.error());
-    Echo echo(arguments, std::move(nodes));
-    const auto show_all = [&](const std::string& topic) {
-        return for_each_group(*directories, arguments.domain, topic, [&](const StoredGroup& group) {
-            echo.show(group);
-        });
-    };
     const std::string& typed = arguments.words.front();
-    auto stored = show_all(typed);
-    if (stored && !stored->is_found && !check_ros_topic(typed))
-        stored = show_all(dds_topic_of_ros(typed));
-    if (!stored) return tl::unexpected(stored.error());
-    if (!stored->is_found) {
+    auto sources = find_topic(arguments, typed);
+    if (sources && sources->domains.empty() && !check_ros_topic(typed))
+        sources = find_topic(arguments, dds_topic_of_ros(typed));
+    if (!sources) return tl::unexpected(sources.error());
+    if (sources->domains.empty()) {
         return fail(
             Errc::not_found,
             fmt::format("echo {}: no such topic is stored; if the daemon is running, {} says why",
                         quote_if_needed(typed),
                         cited(shell_command("sudo durabilityctl explain", typed))));
+    }
+    if (auto checked = check_version(*sources, arguments.kept_version); !checked)
+        return tl::unexpected(checked.error());
+    Echo echo(arguments);
+    for (const TopicSource& domain : sources->domains) {
+        if (auto shown = echo.show(domain); !shown) return tl::unexpected(shown.error());
     }
     // Nothing on stdout is what a program reads; a person wants to know why.
     if (!echo.has_shown())

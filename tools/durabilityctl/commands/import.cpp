@@ -1,10 +1,10 @@
-// durabilityctl import FILE.mcap | DIR
-#include "durabilityctl/bag/import_plan.hpp"
-#include "durabilityctl/bag/private_daemon.hpp"
+// durabilityctl import FILE | DIR
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/source.hpp"
-#include "durabilityctl/sources/state_source.hpp"
-#include "durabilityctl/sources/store_at_rest.hpp"
+#include "durabilityctl/sources/topic_sources.hpp"
+#include "durabilityctl/transfer/import_plan.hpp"
+#include "durabilityctl/transfer/private_daemon.hpp"
+#include "state/store_at_rest.hpp"
 
 #include "base/text.hpp"
 #include "store/fs/posix_file_system.hpp"
@@ -57,7 +57,7 @@ Outcome import_by_daemon(const Arguments& arguments) {
 
 Outcome import_at_rest(const Arguments& arguments) {
     store::PosixFileSystem files;
-    const auto folders = domain_folders(files, arguments.state_dir, arguments.domain);
+    const auto folders = state::domain_folders(files, arguments.state_dir, arguments.domain);
     if (!folders && folders.error().code != Errc::not_found) return tl::unexpected(folders.error());
     std::vector<std::uint32_t> domains = folders ? domains_in(*folders) : configured_domains();
     if (arguments.domain >= 0) domains = {static_cast<std::uint32_t>(arguments.domain)};

@@ -1,7 +1,7 @@
 // durabilityctl instances TOPIC
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/source.hpp"
-#include "durabilityctl/sources/store_at_rest.hpp"
+#include "state/store_at_rest.hpp"
 
 #include "base/quoting.hpp"
 #include "base/text.hpp"
@@ -20,11 +20,11 @@ Result<InstanceList> list_at_rest(const Arguments& arguments) {
     store::PosixFileSystem files;
     const std::string& topic = arguments.words.front();
     const std::string directory = store_directory(arguments);
-    const auto folders = domain_folders(files, directory, arguments.domain);
+    const auto folders = state::domain_folders(files, directory, arguments.domain);
     if (!folders) return tl::unexpected(folders.error());
     InstanceList list;
-    for (const DomainFolder& folder : *folders) {
-        auto store = StoreAtRest::open(files, folder);
+    for (const state::DomainFolder& folder : *folders) {
+        auto store = state::StoreAtRest::open(files, folder);
         if (!store) return tl::unexpected(store.error());
         for (const store::GroupStatus& group : store->groups()) {
             if (group.meta.key.topic == topic) list += store->instances(group);

@@ -141,6 +141,23 @@ Status read_event_option(const std::string& value, Arguments& arguments) {
     return bad_option(text + "; durabilityd-events(7) lists them");
 }
 
+Status read_version_option(const std::string& value, Arguments& arguments) {
+    return parse_version_number(value).map(
+        [&](std::uint64_t number) { arguments.kept_version = number; });
+}
+
+Status read_timeout_option(const std::string& value, Arguments& arguments) {
+    // As for timeout(1), a bare number counts seconds.
+    const bool is_bare = value.find_first_not_of("0123456789.") == std::string::npos;
+    const auto duration = config::read_duration(is_bare ? value + "s" : value);
+    if (!duration) {
+        return bad_option(fmt::format("--timeout {} is no duration, such as 30s or 2min",
+                                      quote_if_needed(value)));
+    }
+    arguments.timeout = *duration;
+    return {};
+}
+
 Status read_topic_option(const std::string& value, Arguments& arguments) {
     arguments.topics.push_back(value);
     return {};
@@ -170,6 +187,11 @@ constexpr auto all_options = std::to_array<CommandOption>({
     {"topic", "TOPIC", "select a topic; may be repeated", read_topic_option, 0, true},
     {"at", "TIME", "take the state at 10:42, or 90s after the bag's start", read_at_option},
     {"bag", "DIR", "write a ROS 2 bag into the new folder DIR", copy_to<&Arguments::bag>},
+    {"map", "NAME", "write a Nav2 map: NAME.yaml and NAME.pgm", copy_to<&Arguments::map>},
+    {"partial", "", "take the whole messages of a bag that is cut short",
+     turn_on<&Arguments::partial>},
+    {"version", "N", "select a version that `history` lists", read_version_option},
+    {"timeout", "DURATION", "give up after this time, such as 30s", read_timeout_option},
     {"force", "", "replace FILE if it exists", turn_on<&Arguments::force>},
     {"watch", "", "refresh every second, until q is pressed", turn_on<&Arguments::watch>},
     {"format", "KIND", "openmetrics (default) or prometheus", read_format_option},
@@ -195,6 +217,16 @@ constexpr auto all_options = std::to_array<CommandOption>({
 
 std::span<const CommandOption> command_options() {
     return all_options;
+}
+
+Result<std::uint64_t> parse_version_number(const std::string& text) {
+    std::uint64_t number = 0;
+    const char* const end = text.data() + text.size();
+    const auto parsed = std::from_chars(text.data() + (text.starts_with('+') ? 1 : 0), end, number);
+    if (parsed.ec == std::errc{} && parsed.ptr == end && number > 0) return number;
+    return bad_option(
+        fmt::format("{} is not the number of a version; 'durabilityctl history' lists them",
+                    quote_if_needed(text)));
 }
 
 Status check_combinations(const Arguments& arguments) {

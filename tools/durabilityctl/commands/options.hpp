@@ -22,6 +22,9 @@ struct CommandOption {
 
 [[nodiscard]] std::span<const CommandOption> command_options();
 
+// The number of a version, as `history` prints it. Error: invalid_argument.
+[[nodiscard]] Result<std::uint64_t> parse_version_number(const std::string& text);
+
 // Options that exclude each other. Errors: invalid_argument.
 [[nodiscard]] Status check_combinations(const Arguments& arguments);
 

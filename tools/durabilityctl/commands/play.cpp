@@ -1,9 +1,9 @@
-// durabilityctl play FILE.mcap | DIR --domain N
-#include "durabilityctl/bag/import_plan.hpp"
-#include "durabilityctl/bag/private_daemon.hpp"
+// durabilityctl play FILE | DIR --domain N
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/ros_environment.hpp"
 #include "durabilityctl/sources/source.hpp"
+#include "durabilityctl/transfer/import_plan.hpp"
+#include "durabilityctl/transfer/private_daemon.hpp"
 
 #include "base/quoting.hpp"
 

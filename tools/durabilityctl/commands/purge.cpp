@@ -38,7 +38,7 @@ std::string why_nothing(const Arguments& arguments, const PurgeOutcome& outcome)
 }
 
 Result<PurgeOutcome> purge_domain(store::FileSystem& files,
-                                  const DomainFolder& folder,
+                                  const state::DomainFolder& folder,
                                   const Arguments& arguments) {
     auto hand = StoreInHand::open(files, folder, {});
     if (!hand) return tl::unexpected(explain_lease(hand.error(), "purge"));
@@ -62,6 +62,15 @@ Result<PurgeOutcome> purge_domain(store::FileSystem& files,
         if (auto compacted = (*hand)->compact(group.handle, {}); !compacted)
             return tl::unexpected(compacted.error());
     }
+    const auto history = (*hand)->ask({0,
+                                       arguments.words.front(),
+                                       store::AskVersions::Action::purge,
+                                       0,
+                                       arguments.writer,
+                                       arguments.instance,
+                                       arguments.dry_run});
+    if (!history) return tl::unexpected(history.error());
+    outcome.add_versions(history->changed);
     std::vector<std::string> remarks;
     if (auto closed = (*hand)->close(remarks); !closed) return tl::unexpected(closed.error());
     for (const std::string& remark : remarks)
@@ -73,15 +82,15 @@ Result<PurgeOutcome> purge_at_rest(const Arguments& arguments) {
     store::PosixFileSystem files;
     const std::string directory = store_directory(arguments);
     if (auto acting = act_as_owner_of(directory); !acting) return tl::unexpected(acting.error());
-    const auto folders = domain_folders(files, directory, arguments.domain);
+    const auto folders = state::domain_folders(files, directory, arguments.domain);
     if (!folders) return tl::unexpected(folders.error());
     PurgeOutcome sum;
-    for (const DomainFolder& folder : *folders) {
+    for (const state::DomainFolder& folder : *folders) {
         const auto one = purge_domain(files, folder, arguments);
         if (!one) return one;
         sum += *one;
     }
-    if (sum.groups > 0) return sum;
+    if (sum.groups > 0 || sum.versions > 0) return sum;
     return fail(
         Errc::not_found,
         fmt::format("purge {}: the store in {} has no such topic on disk; {} lists them",
@@ -111,6 +120,8 @@ std::string what_goes(const Arguments& arguments, const PurgeOutcome& outcome) {
     std::string text = fmt::format(
         "{} of {}", counted(outcome.samples, "sample"), people_name(arguments.words.front()));
     if (outcome.groups > 1) text += fmt::format(" in {}", counted(outcome.groups, "group"));
+    if (outcome.versions > 0) text += fmt::format(" and {}", counted(outcome.versions, "version"));
+    if (outcome.pinned_versions > 0) text += fmt::format(" ({} pinned)", outcome.pinned_versions);
     return text;
 }
 
@@ -128,7 +139,7 @@ Result<bool> is_wanted(const Arguments& arguments) {
     trial.dry_run = true;
     const auto outcome = purge(trial);
     if (!outcome) return tl::unexpected(outcome.error());
-    if (outcome->samples == 0) return true;
+    if (outcome->samples == 0 && outcome->versions == 0) return true;
     print_text(fmt::format("This removes {}{}.\nContinue? [y/N] ",
                            what_goes(arguments, *outcome),
                            what_stays(*outcome)));
@@ -159,7 +170,7 @@ Outcome run_purge(const Arguments& arguments) {
                                    what_goes(arguments, *outcome),
                                    arguments.dry_run ? "would be removed" : "removed",
                                    what_stays(*outcome));
-    if (outcome->samples == 0 && outcome->latched == 0)
+    if (outcome->samples == 0 && outcome->latched == 0 && outcome->versions == 0)
         text += ": " + why_nothing(arguments, *outcome);
     print_text(text + "\n");
     if (outcome->damaged_files > 0 && (arguments.writer || arguments.instance)) {

@@ -86,7 +86,7 @@ Outcome run_repair(const Arguments& arguments) {
         if (auto acting = act_as_owner_of(directory); !acting)
             return tl::unexpected(acting.error());
     }
-    const auto folders = domain_folders(files, directory, arguments.domain);
+    const auto folders = state::domain_folders(files, directory, arguments.domain);
     if (!folders) return tl::unexpected(folders.error());
     store::RepairReport sum;
     std::vector<std::string> remarks;
@@ -95,11 +95,11 @@ Outcome run_repair(const Arguments& arguments) {
         const auto on_work = [&](const store::WorkProgress& work) {
             progress.show_bytes(work.done, work.total, work.file);
         };
-        for (const DomainFolder& folder : *folders) {
+        for (const state::DomainFolder& folder : *folders) {
             std::vector<store::Completion> out;
             auto report = store::repair(
-                files, {folder.path, arguments.dry_run, keys_by_type()}, out, on_work);
-            keep_remarks(out, remarks);
+                files, {folder.path, arguments.dry_run, state::keys_by_type()}, out, on_work);
+            state::keep_remarks(out, remarks);
             if (!report) return tl::unexpected(explain_lease(report.error(), "repair"));
             std::ranges::move(report->files, std::back_inserter(sum.files));
         }

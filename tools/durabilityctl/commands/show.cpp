@@ -1,8 +1,8 @@
 // durabilityctl show TOPIC
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/source.hpp"
-#include "durabilityctl/sources/store_at_rest.hpp"
 #include "durabilityctl/views/overview.hpp"
+#include "state/store_at_rest.hpp"
 #include "types/topic_keys.hpp"
 #include "types/type_values.hpp"
 
@@ -59,12 +59,12 @@ Result<Shown> show_at_rest(const Arguments& arguments) {
     store::PosixFileSystem files;
     const std::string& topic = arguments.words.front();
     const std::string directory = store_directory(arguments);
-    const auto folders = domain_folders(files, directory, arguments.domain);
+    const auto folders = state::domain_folders(files, directory, arguments.domain);
     if (!folders) return tl::unexpected(folders.error());
     Shown shown;
     std::set<std::string> known;
-    for (const DomainFolder& folder : *folders) {
-        const auto store = StoreAtRest::open(files, folder);
+    for (const state::DomainFolder& folder : *folders) {
+        const auto store = state::StoreAtRest::open(files, folder);
         if (!store) return tl::unexpected(store.error());
         ShownTopic found{folder.domain, topic, {}};
         for (const store::GroupStatus& group : store->groups()) {

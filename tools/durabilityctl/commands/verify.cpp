@@ -3,8 +3,8 @@
 
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/source.hpp"
-#include "durabilityctl/sources/store_at_rest.hpp"
 #include "durabilityctl/views/progress.hpp"
+#include "state/store_at_rest.hpp"
 
 #include "base/text.hpp"
 #include "store/fs/posix_file_system.hpp"
@@ -85,6 +85,11 @@ Checked to_checked(const store::FileReport& report, const std::string& root) {
             checked.verdict = "foreign";
             checked.text = "not a file of the store";
             break;
+        case FileRole::version:
+            judge(report, checked);
+            if (checked.damage)
+                checked.text = "damaged version, which repair cannot mend; delete it";
+            break;
         case FileRole::log:
         case FileRole::meta:
         case FileRole::checkpoint:
@@ -145,7 +150,7 @@ void print_table(const std::vector<Checked>& files, std::size_t damaged) {
 Outcome run_verify(const Arguments& arguments) {
     store::PosixFileSystem files;
     const std::string directory = store_directory(arguments);
-    const auto folders = domain_folders(files, directory, arguments.domain);
+    const auto folders = state::domain_folders(files, directory, arguments.domain);
     if (!folders) return tl::unexpected(folders.error());
     std::vector<Checked> checked;
     {
@@ -153,7 +158,7 @@ Outcome run_verify(const Arguments& arguments) {
         const auto on_work = [&](const store::WorkProgress& work) {
             progress.show_bytes(work.done, work.total, work.file);
         };
-        for (const DomainFolder& folder : *folders) {
+        for (const state::DomainFolder& folder : *folders) {
             const auto report = store::verify(files, folder.path, on_work);
             if (!report) return tl::unexpected(report.error());
             for (const store::FileReport& file : report->files)

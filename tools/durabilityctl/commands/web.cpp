@@ -19,7 +19,7 @@ Outcome run_web(const Arguments& arguments) {
         if (!parsed) return tl::unexpected(parsed.error());
         at = *parsed;
     }
-    Site site(is_loopback(at), arguments.show_protected);
+    Site site(is_loopback(at), arguments.show_protected, socket_path(arguments));
     const auto look = [&]() -> std::function<void()> {
         auto status = ask_again(arguments, control::Request{});
         std::vector<control::Reply::EventText> events;

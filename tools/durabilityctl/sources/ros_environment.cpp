@@ -1,5 +1,7 @@
 #include "durabilityctl/sources/ros_environment.hpp"
 
+#include "state/schema/message_files.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -106,6 +108,10 @@ std::string callers_variable(std::string_view name) {
     if (name == workspace_variable) environment.merge(environment_before_sudo());
     const auto found = environment.find(name);
     return found == environment.end() ? std::string() : found->second.value;
+}
+
+std::vector<std::string> callers_packages() {
+    return state::package_folders(callers_variable(workspace_variable));
 }
 
 }  // namespace durability::ctl

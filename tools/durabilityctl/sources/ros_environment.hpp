@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace durability::ctl {
 
@@ -20,5 +21,8 @@ using RosEnvironment = std::map<std::string, RosVariable, std::less<>>;
 
 // One of those variables, or AMENT_PREFIX_PATH; empty if it is not set.
 [[nodiscard]] std::string callers_variable(std::string_view name);
+
+// The folders in which the caller's ROS 2 packages are installed, the first choice first.
+[[nodiscard]] std::vector<std::string> callers_packages();
 
 }  // namespace durability::ctl

@@ -1,7 +1,7 @@
 #include "durabilityctl/sources/source.hpp"
 
 #include "durabilityctl/formats/output.hpp"
-#include "durabilityctl/sources/store_at_rest.hpp"
+#include "state/store_at_rest.hpp"
 
 #include "config/default_file.hpp"
 #include "config/loader.hpp"
@@ -74,7 +74,8 @@ bool is_in_use(const std::string& directory) {
 // These take the lease themselves, and say who has it.
 bool takes_lease(const Arguments& arguments) {
     return arguments.command == "purge" || arguments.command == "compact" ||
-           (arguments.command == "repair" && !arguments.dry_run);
+           arguments.command == "pin" || arguments.command == "unpin" ||
+           arguments.command == "rollback" || (arguments.command == "repair" && !arguments.dry_run);
 }
 
 constexpr const char* in_use_remark =
@@ -149,7 +150,10 @@ Result<control::Reply> ask_daemon(const Arguments& arguments, const control::Req
                                 arguments.domain,
                                 fmt::join(known, ", ")));
     }
-    Error error = line.error();
+    return with_advice(arguments, line.error());
+}
+
+tl::unexpected<Error> with_advice(const Arguments& arguments, Error error) {
     if (error.code == Errc::unavailable) {
         error.detail += "; is durabilityd running? Name its socket with --socket";
         const Command* command = find_command(arguments.command);
@@ -203,10 +207,11 @@ Result<control::Reply> snapshot(const Arguments& arguments, control::Command com
     control::Reply reply;
     reply.status.version = version();
     reply.status.store_directory = store_directory(arguments);
-    const auto folders = domain_folders(files, reply.status.store_directory, arguments.domain);
+    const auto folders =
+        state::domain_folders(files, reply.status.store_directory, arguments.domain);
     if (!folders) return tl::unexpected(folders.error());
-    for (const DomainFolder& folder : *folders) {
-        const auto store = StoreAtRest::open(files, folder);
+    for (const state::DomainFolder& folder : *folders) {
+        const auto store = state::StoreAtRest::open(files, folder);
         if (!store) return tl::unexpected(store.error());
         for (const std::string& remark : store->remarks())
             print_error(remark);

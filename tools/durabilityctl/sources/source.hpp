@@ -43,7 +43,10 @@ struct StoreDirectories {
 [[nodiscard]] Result<control::Reply> ask_daemon(const Arguments& arguments,
                                                 const control::Request& request);
 
-// The same for whoever asks again and again: with little patience, and without advice.
+// An error on the way to the daemon, with what can be done.
+[[nodiscard]] tl::unexpected<Error> with_advice(const Arguments& arguments, Error error);
+
+// ask_daemon() for whoever asks again and again: with little patience, and without advice.
 [[nodiscard]] Result<control::Reply> ask_again(const Arguments& arguments,
                                                const control::Request& request);
 

@@ -1,5 +1,7 @@
 #include "durabilityctl/sources/store_in_hand.hpp"
 
+#include "types/value_digest.hpp"
+
 #include "base/clock.hpp"
 
 #include <fmt/format.h>
@@ -17,7 +19,7 @@ Error explain_lease(Error error, std::string_view command) {
 }
 
 Result<std::unique_ptr<StoreInHand>> StoreInHand::open(store::FileSystem& files,
-                                                       const DomainFolder& folder,
+                                                       const state::DomainFolder& folder,
                                                        const store::Progress& progress) {
     std::unique_ptr<StoreInHand> hand(new StoreInHand);
     std::error_code failed;
@@ -29,7 +31,9 @@ Result<std::unique_ptr<StoreInHand>> StoreInHand::open(store::FileSystem& files,
     options.disk_directory = folder.path;
     options.memory_directory = name + "/memory";
     options.limits.sample_size = store::largest_sample;
-    options.key_finders = keys_by_type();
+    options.key_finders = state::keys_by_type();
+    options.versions = default_versions;
+    options.value_digest = types::value_digest;
     auto store = store::Store::open(files, options, system_now().wall, hand->out_, progress);
     if (!store) return tl::unexpected(store.error());
     hand->store_ = std::move(*store);
@@ -59,17 +63,31 @@ const Answer* StoreInHand::answer_to(std::uint64_t ticket) const {
     return nullptr;
 }
 
+template <class Answer>
+const Answer* StoreInHand::await_answer(std::uint64_t ticket) {
+    for (int jobs = 0; answer_to<Answer>(ticket) == nullptr && jobs < 4; ++jobs) {
+        while (store_->work_due())
+            store_->do_slice(out_);
+        sync();
+    }
+    return answer_to<Answer>(ticket);
+}
+
 Result<std::uint64_t> StoreInHand::purge(const store::PurgeSamples& command) {
     store::PurgeSamples asked = command;
     asked.ticket = ++last_ticket_;
     store_->execute(asked, out_);
-    // The answer may have to wait for the disk.
-    for (int rounds = 0; rounds < 3; ++rounds) {
-        if (const auto* answer = answer_to<store::SamplesPurged>(asked.ticket))
-            return answer->samples;
-        sync();
-    }
+    const auto* const answer = await_answer<store::SamplesPurged>(asked.ticket);
+    if (answer != nullptr) return answer->samples;
     return fail(Errc::unavailable, "purge: writing to the disk failed");
+}
+
+Result<TopicHistory> StoreInHand::ask(store::AskVersions request) {
+    request.ticket = ++last_ticket_;
+    store_->execute(std::move(request), out_);
+    const auto* const answer = await_answer<store::VersionsAnswered>(last_ticket_);
+    if (answer != nullptr) return answer->result;
+    return fail(Errc::unavailable, "writing to the disk failed");
 }
 
 Status StoreInHand::compact(GroupHandle group, const std::function<void()>& step) {
@@ -90,7 +108,7 @@ Status StoreInHand::close(std::vector<std::string>& remarks) {
     sync();
     const Status done = store_->close(out_);
     store_.reset();
-    keep_remarks(out_, remarks);
+    state::keep_remarks(out_, remarks);
     return done;
 }
 

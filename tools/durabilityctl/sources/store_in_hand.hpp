@@ -2,7 +2,7 @@
 // the lease, and with recovery first. Topics in memory are not at rest and not here.
 #pragma once
 
-#include "durabilityctl/sources/store_at_rest.hpp"
+#include "state/store_at_rest.hpp"
 
 #include "store/store.hpp"
 
@@ -22,7 +22,7 @@ class StoreInHand {
   public:
     // Errors: in_use (a daemon holds the lease), version, permission, io. `progress` may be empty.
     static Result<std::unique_ptr<StoreInHand>> open(store::FileSystem& files,
-                                                     const DomainFolder& folder,
+                                                     const state::DomainFolder& folder,
                                                      const store::Progress& progress);
     StoreInHand(const StoreInHand&) = delete;
     StoreInHand& operator=(const StoreInHand&) = delete;
@@ -31,6 +31,7 @@ class StoreInHand {
     [[nodiscard]] std::vector<store::GroupStatus> groups() const { return store_->status().groups; }
     // Samples taken out of one group.
     Result<std::uint64_t> purge(const store::PurgeSamples& command);
+    [[nodiscard]] Result<TopicHistory> ask(store::AskVersions request);
     // Rewrites what holds dead frames of the group; calls `step` after every megabyte or so.
     Status compact(GroupHandle group, const std::function<void()>& step);
     // Ends the work: everything is synced, the lease given back. `remarks` get what was found
@@ -43,6 +44,9 @@ class StoreInHand {
     bool sync();
     template <class Answer>
     const Answer* answer_to(std::uint64_t ticket) const;
+    // Works until the store has answered. Null if the disk prevents that.
+    template <class Answer>
+    const Answer* await_answer(std::uint64_t ticket);
 
     // Where topics in memory would be; this program has none.
     std::filesystem::path scratch_;

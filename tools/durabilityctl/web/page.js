@@ -119,9 +119,9 @@ async function look_at_messages(path, said) {
   if (is_other) messages = {version: path + ' ', list: []};
   const begun = Date.now();
   messages.next = begun + longest_wait;
-  const {messages: list, older, problem} = await ask('/api/messages?' + path);
+  const {messages: list, older, problem, versions} = await ask('/api/messages?' + path);
   const remark = problem || (older ? `and ${older} older` : list.length ? '' : 'No message is stored.');
-  messages = {version, list, remark, next: Date.now() + 1000 + 10 * (Date.now() - begun)};
+  messages = {version, list, versions, remark, next: Date.now() + 1000 + 10 * (Date.now() - begun)};
   look();
 }
 
@@ -132,6 +132,24 @@ function latest_messages(publishers) {
     make('ul', {id: 'messages', 'data-version': messages.version},
       is_shown ? [] : messages.list.map((one) => message(one, publishers))),
     messages.remark ? quiet(messages.remark) : '');
+}
+
+// The versions of a topic, side by side
+
+function version_card(one) {
+  return make('li', {},
+    make('p', {}, make('strong', {}, one.name), one.marks && make('span', {class: 'quiet small'}, ' ' + one.marks)),
+    one.grid ? drawing(one.grid) : '',
+    quiet(one.source, one.written_ms && clock(one.written_ms), one.size),
+    cure(one.command ?? ''));
+}
+
+function versions_section() {
+  const is_shown = document.getElementById('versions')?.dataset.version === messages.version;
+  return messages.versions?.length ? make('section', {id: 'earlier'},
+    make('h2', {}, 'Versions'),
+    make('ul', {id: 'versions', 'data-version': messages.version},
+      is_shown ? [] : messages.versions.map(version_card))) : '';
 }
 
 // The line of time
@@ -231,6 +249,7 @@ function topic(said) {
     make('h1', {tabindex: -1}, said.name),
     said.groups.map(facts),
     latest_messages(said.publishers),
+    versions_section(),
     line_of_time(said),
     said.events.length ? make('section', {id: 'events'},
       make('h2', {}, 'Events'), make('ul', {class: 'events'}, said.events.map(event))) : '');

@@ -1,8 +1,12 @@
 #include "durabilityctl/web/site.hpp"
 
 #include "durabilityctl/web/files.hpp"
+#include "durabilityctl/web/messages.hpp"
+#include "state/store_sources.hpp"
 
 #include "config/quantity.hpp"
+
+#include <fmt/format.h>
 
 namespace durability::ctl {
 namespace {
@@ -70,9 +74,14 @@ std::variant<WebAnswer, Site::Later> Site::answer(const WebRequest& request, Wal
     if (const auto id = topic_behind("/api/topic?", request.target))
         return json_answer(topic_json(seen_, *id, now));
     if (const auto id = topic_behind("/api/messages?", request.target)) {
-        const StoreDirectories store{seen_.status.store_directory, seen_.status.runtime_directory};
-        return [store, id, now, all = shows_protected_] {
-            return json_answer(messages_json(store, *id, now, all));
+        const state::DomainFolder folder{
+            id->domain,
+            fmt::format("{}/{}", seen_.status.store_directory, id->domain),
+            fmt::format("{}/{}", seen_.status.runtime_directory, id->domain)};
+        return [socket = socket_, folder, topic = id->topic, now, all = shows_protected_] {
+            const auto source =
+                state::daemon_state({socket, folder.domain}, [&folder] { return folder; });
+            return json_answer(messages_json(*source, topic, now, all));
         };
     }
     return refusal(404, "There is no such page.");

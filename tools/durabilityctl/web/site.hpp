@@ -30,9 +30,9 @@ class Site {
 
     // `is_local`: reached from this machine only. A page of others, whose name was made to mean
     // this machine (DNS rebinding), is then known by the host that it names, and gets nothing.
-    // `shows_protected`: see messages_json().
-    explicit Site(bool is_local, bool shows_protected = false)
-        : is_local_(is_local), shows_protected_(shows_protected) {}
+    // `shows_protected`: see messages_json(). `socket` is the daemon's.
+    explicit Site(bool is_local, bool shows_protected = false, std::string socket = {})
+        : is_local_(is_local), shows_protected_(shows_protected), socket_(std::move(socket)) {}
 
     // What the daemon said, and its latest events.
     void learn(const Result<control::Reply>& status,
@@ -45,6 +45,7 @@ class Site {
   private:
     bool is_local_;
     bool shows_protected_;
+    std::string socket_;
     Seen seen_;
 };
 

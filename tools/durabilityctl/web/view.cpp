@@ -1,16 +1,13 @@
 #include "durabilityctl/web/view.hpp"
 
-#include "durabilityctl/sources/stored_message.hpp"
 #include "durabilityctl/views/overview.hpp"
 #include "durabilityctl/views/wear.hpp"
-#include "durabilityctl/web/brief_value.hpp"
-#include "durabilityctl/web/grid_picture.hpp"
+#include "durabilityctl/web/json.hpp"
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <charconv>
@@ -19,21 +16,9 @@
 namespace durability::ctl {
 namespace {
 
-using Json = nlohmann::ordered_json;
+using Json = PageJson;
 
-constexpr std::size_t most_messages = 10;
-constexpr std::size_t longest_message = 64U << 10U;
 constexpr std::size_t most_events = 20;
-
-// What is no UTF-8 after all does not keep the rest from being shown.
-std::string text_of(const Json& json) {
-    return json.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
-
-Json time_json(std::optional<WallTime> time) {
-    if (!time) return nullptr;
-    return std::chrono::duration_cast<std::chrono::milliseconds>(time->time_since_epoch()).count();
-}
 
 std::string what_survives(const TopicStatus& topic, const ServiceStatus& status) {
     const Survival survival = survival_of(topic);
@@ -147,25 +132,6 @@ Json late_reader_json(const Guid& guid, const Visit& visit) {
     return json;
 }
 
-Json message_json(const store::ReadSample& sample, const MessageReader& reader, bool is_grid) {
-    Json json;
-    json["publisher"] = to_string(sample.meta.id.writer);
-    json["received_ms"] = time_json(sample.received);
-    json["size"] = rounded_size(sample.payload.size());
-    std::string text;
-    BriefValue value([&text](std::string_view more) {
-        if (text.size() < longest_message) text += more;
-    });
-    json["problem"] = reader.read(sample.payload, 0, value);
-    if (text.size() >= longest_message) text += "...\n";
-    json["text"] = valid_utf8(text);
-    if (!is_grid) return json;
-    GridPicture grid;
-    if (!reader.read(sample.payload, 0, grid).empty() || grid.cells().empty()) return json;
-    json["grid"] = {{"width", grid.width()}, {"height", grid.height()}, {"cells", grid.cells()}};
-    return json;
-}
-
 // Whether the daemon answers, and since when what is shown is old.
 Json daemon_json(const Seen& seen) {
     Json json;
@@ -256,35 +222,6 @@ std::string topic_json(const Seen& seen, const TopicId& id, WallTime now) {
     for (const auto& [from, until] : seen.attendance.runs())
         json["runs"].push_back({{"from_ms", time_json(from)}, {"until_ms", time_json(until)}});
     json["events"] = events_json(seen.events, id.topic);
-    return text_of(json);
-}
-
-std::string messages_json(const StoreDirectories& store,
-                          const TopicId& id,
-                          WallTime now,
-                          bool shows_protected) {
-    std::string problem;
-    std::deque<Json> messages;
-    std::size_t older = 0;
-    const auto stored = for_each_group(store, id.domain, id.topic, [&](const StoredGroup& group) {
-        const GroupMeta& meta = group.status.meta;
-        if (!meta.key.protection.is_off() && !shows_protected) {
-            problem =
-                "DDS Security protects these messages. To show them to everybody who can open this "
-                "page, start it with --show-protected.";
-            return;
-        }
-        const MessageReader reader(meta);
-        const bool is_grid = people_type(meta.key.type) == "nav_msgs/msg/OccupancyGrid";
-        older += for_each_message(group, now, most_messages, [&](const auto& sample) {
-            messages.push_front(message_json(sample, reader, is_grid));
-            return true;
-        });
-    });
-    Json json;
-    json["problem"] = stored ? problem : printable(stored.error().text(), 400);
-    json["older"] = older;
-    json["messages"] = messages;
     return text_of(json);
 }
 

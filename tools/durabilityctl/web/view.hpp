@@ -1,11 +1,11 @@
 // What the page of `durabilityctl web` is told, as JSON. Words are made here, the page lays them
-// out. Text from the network was made safe by printable(). Pure but for messages_json().
+// out. Text from the network was made safe by printable(). Pure.
 #pragma once
 
-#include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/web/attendance.hpp"
 
 #include "base/time.hpp"
+#include "control/protocol.hpp"
 
 #include <cstdint>
 #include <string>
@@ -34,11 +34,4 @@ struct TopicId {
 [[nodiscard]] std::string overview_json(const Seen& seen);
 // Empty when there is no such topic.
 [[nodiscard]] std::string topic_json(const Seen& seen, const TopicId& id, WallTime now);
-// The latest messages that are kept. Reads the store, which may take long. Those that were recorded
-// under DDS Security are left out unless `shows_protected` is set.
-[[nodiscard]] std::string messages_json(const StoreDirectories& store,
-                                        const TopicId& id,
-                                        WallTime now,
-                                        bool shows_protected = false);
-
 }  // namespace durability::ctl

@@ -1,0 +1,67 @@
+// Where a participant is and how it is reached, seen from the daemon's host, and the encodings in
+// which the store keeps that. Plain values.
+#pragma once
+
+#include "base/bytes.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace durability {
+
+// Names a configured discovery server. Unlike its GUID prefix, the id survives its restarts.
+using ServerId = std::uint32_t;
+
+struct Scope {
+    // The servers that have listed the participant. Empty: it uses simple discovery.
+    std::vector<ServerId> servers{};
+    // The transports on which the participant receives samples.
+    bool has_udp{true};
+    bool has_tcp{false};
+    friend bool operator==(const Scope&, const Scope&) = default;
+};
+
+// An IPv4 address with its netmask, in host byte order.
+struct Network {
+    std::uint32_t address{0};
+    std::uint32_t netmask{0};
+    [[nodiscard]] bool contains(std::uint32_t other) const {
+        return ((address ^ other) & netmask) == 0;
+    }
+    friend bool operator==(const Network&, const Network&) = default;
+};
+
+// The default is a participant on this host that is on every network.
+struct Location {
+    bool is_local{true};
+    // The participant communicates within its own host only.
+    bool is_confined{false};
+    // Empty for this host and for an unknown one. Otherwise the host's address: robots that were
+    // installed from one image have the same host name.
+    std::string host{};
+    // The participant announces loopback addresses only, perhaps because the host had no others.
+    bool has_only_loopback{false};
+    // A local participant: it uses no multicast, and so meets only the unicast peers of other
+    // hosts. A remote one: it is such a peer.
+    bool is_unicast_peer{false};
+    // The subnets of the daemon's host at that time, split into those that the participant is on
+    // and the rest. Both are empty if that is unknown.
+    std::vector<Network> networks{};
+    std::vector<Network> other_networks{};
+    Scope scope{};  // not part of encode(): it is stored in a record of its own
+    // Not local, but in another network namespace of this machine, behind one of its bridges.
+    bool is_in_container{false};
+
+    // The participant shares the daemon's kernel, so no link between the two can fail.
+    [[nodiscard]] bool is_on_this_machine() const { return is_local || is_in_container; }
+    friend bool operator==(const Location&, const Location&) = default;
+};
+
+[[nodiscard]] Buffer encode(const Location& location);
+[[nodiscard]] std::optional<Location> decode_location(ByteView bytes);
+[[nodiscard]] Buffer encode(const Scope& scope);
+[[nodiscard]] std::optional<Scope> decode_scope(ByteView bytes);
+
+}  // namespace durability

@@ -1,0 +1,234 @@
+#include "state/map/map_image.hpp"
+
+#include "base/text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <csetjmp>
+#include <new>
+#include <optional>
+#include <string>
+
+#include <png.h>
+
+namespace durability::state {
+namespace {
+
+Status check_image_size(std::uint64_t width, std::uint64_t height, std::uint64_t most_pixels) {
+    if (width == 0 || height == 0) return fail(Errc::corrupt, "the image has no pixels");
+    if (width <= most_pixels / height) return {};
+    return fail(
+        Errc::resource_limit,
+        fmt::format(
+            "the image has {} x {} pixels, and a map may have {}", width, height, most_pixels));
+}
+
+// `channels` are grey; or red, green and blue; or these and alpha.
+Pixel pixel_of(std::span<const std::uint32_t> channels, std::uint32_t white) {
+    const std::size_t colours = std::min<std::size_t>(channels.size(), 3);
+    double sum = 0;
+    for (const std::uint32_t channel : channels.first(colours))
+        sum += channel;
+    Pixel pixel{sum / static_cast<double>(colours) / white, channels.size() > colours};
+    if (pixel.has_alpha) pixel.alpha = static_cast<double>(channels.back()) / white;
+    return pixel;
+}
+
+// The Netpbm formats P2 and P5 (grey), and P3 and P6 (colour).
+class NetpbmReader {
+  public:
+    explicit NetpbmReader(ByteView file)
+        : file_(file),
+          is_binary_(file[1] >= '5'),
+          channels_(file[1] == '2' || file[1] == '5' ? 1 : 3) {}
+
+    Status read(std::uint64_t most_pixels, PixelSink& sink) {
+        const auto width = number();
+        const auto height = number();
+        white_ = number().value_or(0);
+        if (!width || !height || white_ == 0 || white_ > UINT16_MAX)
+            return damage("the header is malformed");
+        if (auto fits = check_image_size(*width, *height, most_pixels); !fits) return fits;
+        ++at_;  // one blank ends the header
+        // Checked first, so that a short file cannot claim much memory.
+        if (std::uint64_t{*width} * *height * channels_ >
+            file_.size() - std::min(at_, file_.size()))
+            return damage("the image ends too early");
+        sink.begin(*width, *height);
+        for (std::uint32_t row = 0; row < *height; ++row) {
+            for (std::uint32_t column = 0; column < *width; ++column) {
+                const auto pixel = next_pixel();
+                if (!pixel) return damage("a pixel is missing or out of range");
+                sink.set(column, row, *pixel);
+            }
+        }
+        return {};
+    }
+
+  private:
+    [[nodiscard]] tl::unexpected<Error> damage(std::string_view what) const {
+        return fail(Errc::corrupt,
+                    fmt::format("damaged at offset {}: {}", std::min(at_, file_.size()), what));
+    }
+
+    // A decimal number behind blanks and comments.
+    std::optional<std::uint32_t> number() {
+        constexpr std::string_view blanks = " \t\r\n\v\f";
+        for (bool is_comment = false; at_ < file_.size(); ++at_) {
+            const auto byte = static_cast<char>(file_[at_]);
+            is_comment = byte == '#' || (is_comment && byte != '\n' && byte != '\r');
+            if (!is_comment && blanks.find(byte) == std::string_view::npos) break;
+        }
+        const std::size_t begin = at_;
+        std::uint64_t value = 0;
+        for (; at_ < file_.size() && file_[at_] >= '0' && file_[at_] <= '9' && value <= UINT32_MAX;
+             ++at_)
+            value = 10 * value + file_[at_] - '0';
+        if (at_ == begin || value > UINT32_MAX) return std::nullopt;
+        return static_cast<std::uint32_t>(value);
+    }
+
+    std::optional<std::uint32_t> binary_number() {
+        const std::size_t size = white_ > UINT8_MAX ? 2 : 1;
+        if (at_ + size > file_.size()) return std::nullopt;
+        at_ += size;
+        return size == 1 ? file_[at_ - 1] : 256U * file_[at_ - 2] + file_[at_ - 1];
+    }
+
+    std::optional<Pixel> next_pixel() {
+        std::array<std::uint32_t, 3> values{};
+        for (std::size_t i = 0; i < channels_; ++i) {
+            const auto value = is_binary_ ? binary_number() : number();
+            if (!value || *value > white_) return std::nullopt;
+            values.at(i) = *value;
+        }
+        return pixel_of(std::span(values).first(channels_), white_);
+    }
+
+    ByteView file_;
+    bool is_binary_;
+    std::size_t channels_;
+    std::size_t at_{2};
+    std::uint32_t white_{0};
+};
+
+// libpng reports an error by longjmp(), so the frames between guarded() and the library hold no
+// object with a destructor.
+class PngReader {
+  public:
+    explicit PngReader(ByteView file) : rest_(file) {
+        if (info_ == nullptr) throw std::bad_alloc();
+        ::png_set_read_fn(png_, this, read_bytes);
+    }
+    PngReader(const PngReader&) = delete;
+    PngReader& operator=(const PngReader&) = delete;
+    ~PngReader() { ::png_destroy_read_struct(&png_, &info_, nullptr); }
+
+    Status read(std::uint64_t most_pixels, PixelSink& sink) {
+        if (!guarded([this] { read_header(); })) return damage();
+        if (auto fits = check_image_size(width_, height_, most_pixels); !fits) return fits;
+        row_.resize(::png_get_rowbytes(png_, info_));
+        sink.begin(width_, height_);
+        if (!guarded([&] { read_pixels(sink); })) return damage();
+        return {};
+    }
+
+  private:
+    // The pixels of one pass; an image that is not interlaced has one with all of them.
+    struct Pass {
+        std::uint32_t column;
+        std::uint32_t row;
+        std::uint32_t column_step;
+        std::uint32_t row_step;
+    };
+
+    template <class Work>
+    bool guarded(Work work) {
+        if (setjmp(png_jmpbuf(png_)) != 0) return false;
+        work();
+        return true;
+    }
+    [[nodiscard]] tl::unexpected<Error> damage() const {
+        return fail(Errc::corrupt, fmt::format("the image is damaged: {}", printable(message_)));
+    }
+    static void on_error(png_structp png, png_const_charp message) {
+        static_cast<PngReader*>(::png_get_error_ptr(png))->message_ = message;
+        ::png_longjmp(png, 1);
+    }
+    static void read_bytes(png_structp png, png_bytep out, std::size_t count) {
+        ByteView& rest = static_cast<PngReader*>(::png_get_io_ptr(png))->rest_;
+        if (count > rest.size()) ::png_error(png, "the file ends too early");
+        std::copy_n(rest.begin(), count, out);
+        rest = rest.subspan(count);
+    }
+
+    // Every kind of image becomes 16-bit colour. No gamma is applied, as in map_server.
+    void read_header() {
+        ::png_set_keep_unknown_chunks(png_, PNG_HANDLE_CHUNK_NEVER, nullptr, -1);
+        ::png_read_info(png_, info_);
+        width_ = ::png_get_image_width(png_, info_);
+        height_ = ::png_get_image_height(png_, info_);
+        ::png_set_expand_16(png_);
+        ::png_set_gray_to_rgb(png_);
+        ::png_read_update_info(png_, info_);
+    }
+
+    void read_pixels(PixelSink& sink) {
+        // Adam7 (PNG specification, 8.2).
+        static constexpr auto interlaced = std::to_array<Pass>({{0, 0, 8, 8},
+                                                                {4, 0, 8, 8},
+                                                                {0, 4, 4, 8},
+                                                                {2, 0, 4, 4},
+                                                                {0, 2, 2, 4},
+                                                                {1, 0, 2, 2},
+                                                                {0, 1, 1, 2}});
+        if (::png_get_interlace_type(png_, info_) == PNG_INTERLACE_NONE)
+            return read_pass({0, 0, 1, 1}, sink);
+        for (const Pass& pass : interlaced) {
+            if (pass.column < width_) read_pass(pass, sink);
+        }
+    }
+
+    void read_pass(const Pass& pass, PixelSink& sink) {
+        const std::size_t channels = ::png_get_channels(png_, info_);
+        std::array<std::uint32_t, 4> values{};
+        for (std::uint32_t row = pass.row; row < height_; row += pass.row_step) {
+            ::png_read_row(png_, row_.data(), nullptr);
+            std::size_t at = 0;
+            for (std::uint32_t column = pass.column; column < width_; column += pass.column_step) {
+                for (std::size_t i = 0; i < channels; ++i, at += 2)
+                    values.at(i) = 256U * row_[at] + row_[at + 1];
+                sink.set(column, row, pixel_of(std::span(values).first(channels), UINT16_MAX));
+            }
+        }
+    }
+
+    ByteView rest_;
+    std::string message_;
+    png_structp png_{
+        ::png_create_read_struct(PNG_LIBPNG_VER_STRING,
+                                 this,
+                                 on_error,
+                                 [](png_structp /*png*/, png_const_charp /*warning*/) {})};
+    png_infop info_{::png_create_info_struct(png_)};
+    std::uint32_t width_{0};
+    std::uint32_t height_{0};
+    Buffer row_;
+};
+
+}  // namespace
+
+Status read_image(ByteView file, std::uint64_t most_pixels, PixelSink& sink) {
+    constexpr std::size_t png_signature = 8;
+    constexpr std::string_view netpbm_kinds = "2356";
+    if (file.size() >= png_signature && ::png_sig_cmp(file.data(), 0, png_signature) == 0)
+        return PngReader(file).read(most_pixels, sink);
+    if (file.size() > 2 && file[0] == 'P' &&
+        netpbm_kinds.find(static_cast<char>(file[1])) != std::string_view::npos)
+        return NetpbmReader(file).read(most_pixels, sink);
+    return fail(Errc::unsupported, "the image is not PGM, PPM or PNG; convert it to one of these");
+}
+
+}  // namespace durability::state

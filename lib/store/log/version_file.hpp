@@ -1,0 +1,75 @@
+// The file of one version: a replaced state of a topic, complete in itself (LOG-FORMAT.md, section
+// 10d). Names, encoding and reading.
+#pragma once
+
+#include "store/api/content_stream.hpp"
+#include "store/api/store_options.hpp"
+#include "store/fs/file_system.hpp"
+#include "store/log/log_format.hpp"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace durability::store {
+
+using TopicHash = std::array<std::uint8_t, 16>;
+[[nodiscard]] TopicHash hash_of_topic(std::string_view topic);
+
+struct VersionName {
+    TopicHash topic{};
+    std::uint64_t number{0};
+    bool is_pinned{false};
+};
+// 32 hex digits, a dash, the number, and ".version" or ".pinned"
+[[nodiscard]] std::string version_file_name(const VersionName& name);
+[[nodiscard]] std::optional<VersionName> parse_version_name(std::string_view name);
+// Such a name with ".tmp".
+[[nodiscard]] bool is_unfinished_version(std::string_view name);
+
+// What a version's file says besides the content.
+struct VersionSummary {
+    WallTime written{};   // when the newest sample was received
+    Arrival saved_in{0};  // with the next field, the Date of the replacement
+    WallTime saved{};
+    Digest digest{};  // of the values
+    // If a put has replaced the state: the prefix of its writers, and the digest of its values.
+    GuidPrefix put{};
+    Digest put_digest{};
+    std::vector<std::string> sources{};
+};
+
+// A file is its front, a content frame for each piece of the samples, and its end.
+[[nodiscard]] Buffer encode_version_front(const VersionSummary& summary,
+                                          const TopicDescription& description);
+[[nodiscard]] Buffer encode_version_end(const Revision& revision);
+
+class VersionReader final : public ContentStream {
+  public:
+    // Errors: those of the file system, corrupt, version.
+    [[nodiscard]] static Result<std::shared_ptr<VersionReader>> open(FileSystem& files,
+                                                                     const std::string& path);
+
+    [[nodiscard]] const VersionSummary& summary() const { return summary_; }
+    [[nodiscard]] std::uint64_t file_size() const { return size_; }
+    [[nodiscard]] const TopicDescription& description() const override { return description_; }
+    [[nodiscard]] bool at_end() const override { return offset_ >= content_end_; }
+    [[nodiscard]] Status read(Buffer& piece) override;
+
+  private:
+    [[nodiscard]] Status read_front();
+    // Reads the body of the frame at `offset`, and moves `offset` behind the frame.
+    [[nodiscard]] Status read_frame(std::uint64_t& offset, FrameKind kind, Buffer& body) const;
+    [[nodiscard]] tl::unexpected<Error> damaged(std::uint64_t offset) const;
+
+    std::string path_;
+    std::shared_ptr<File> file_;
+    std::uint64_t size_{0};
+    std::uint64_t offset_{file_header_size};
+    std::uint64_t content_end_{0};
+    VersionSummary summary_;
+    TopicDescription description_;
+};
+
+}  // namespace durability::store

@@ -1,0 +1,253 @@
+#include "store/maintenance/version_saver.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <tuple>
+
+namespace durability::store {
+namespace {
+
+// Each save that waits for its turn holds files open.
+constexpr std::size_t most_waiting_saves = 16;
+
+}  // namespace
+
+VersionSaver::Entries VersionSaver::entries_of(const std::string& topic,
+                                               const Wanted& is_wanted) const {
+    Entries entries;
+    for (const Group* const group : groups_of_topic(groups_, topic)) {
+        if (!group->on_disk() || !group->is_loaded()) continue;
+        visit_retained(*group, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
+            if (is_wanted(group->writers[segments_[entry.log].writer], entry))
+                entries.push_back(entry);
+        });
+    }
+    return entries;
+}
+
+Result<std::shared_ptr<Snapshot>> VersionSaver::snapshot_of(const std::string& topic,
+                                                            Entries entries) const {
+    std::ranges::sort(entries, {}, &SampleIndex::Entry::arrival);
+    return take_snapshot(*this, records_.table(), topic, entries);
+}
+
+bool VersionSaver::needs_version(const Group& group, const SourceWriter& writer) const {
+    if (writer.retained == 0 || !versions_.is_versioned(group, writer)) return false;
+    const SampleIndex& index = group.histories[writer.history]->index;
+    for (auto at = index.end_position(); at != index.begin_position();) {
+        const SampleIndex::Entry& entry = index.at(--at);
+        if (!entry.dead && &group.writers[segments_[entry.log].writer] == &writer)
+            return !versions_.covers(group.meta.key.topic, writer.guid, entry.arrival);
+    }
+    return false;
+}
+
+void VersionSaver::save_takeovers(Out& out) {
+    std::set<GroupHandle> handles;
+    for (const Takeover& takeover : takeovers_.pending())
+        handles.insert(takeover.group);
+    for (const GroupHandle handle : handles) {
+        Group& group = *groups_[handle];
+        const std::string& topic = group.meta.key.topic;
+        if (!std::ranges::all_of(groups_of_topic(groups_, topic), &Group::is_loaded)) continue;
+        for (const Takeover& takeover : takeovers_.take(handle)) {
+            Entries state = entries_of(topic, [&](const auto& /*writer*/, const auto& entry) {
+                return segments_[entry.log].group != handle && entry.arrival < takeover.arrival;
+            });
+            state.insert(state.end(), takeover.state.begin(), takeover.state.end());
+            enqueue(topic, std::move(state), std::make_shared<Save>(), out);
+        }
+        // Behind this checkpoint, recovery does not see the takeover again.
+        buffer_.flush(group, out);
+        groups_.schedule_work(group).checkpoint = true;
+    }
+}
+
+void VersionSaver::save_succeeded(const SaveVersion& command, Out& out) {
+    if (!groups_.contains(command.group)) return;
+    Group& group = *groups_[command.group];
+    const SourceWriter* const source = find_writer(group, command.source);
+    if (source == nullptr || !needs_version(group, *source)) return;
+    const std::string& topic = group.meta.key.topic;
+    const bool has_end = command.has_one_value && source->retired && source->ended_in != 0;
+    const auto is_successor = [&](const SourceWriter& writer, const SampleIndex::Entry& entry) {
+        // The writers of one put have ended before their samples arrived.
+        return command.successors.contains(writer.guid) ||
+               (has_end && entry.arrival >= source->ended_in &&
+                writer.guid.prefix != source->guid.prefix);
+    };
+    const auto save = std::make_shared<Save>();
+    if (const auto successors = snapshot_of(topic, entries_of(topic, is_successor))) {
+        save->successor.emplace(options_, **successors);
+        save->replaced = {command.source};
+    }
+    enqueue(topic, entries_of(topic, std::not_fn(is_successor)), save, out);
+}
+
+void VersionSaver::save_before_put(const std::string& topic,
+                                   const std::set<Guid>& staying,
+                                   const Result<std::shared_ptr<Snapshot>>& put,
+                                   Out& out) {
+    const auto save = std::make_shared<Save>();
+    bool is_needed = false;
+    for (const Group* const group : groups_of_topic(groups_, topic)) {
+        for (const SourceWriter& writer : group->writers) {
+            if (writer.retained == 0 || staying.contains(writer.guid)) continue;
+            save->replaced.insert(writer.guid);
+            is_needed = is_needed || needs_version(*group, writer);
+        }
+    }
+    if (!is_needed) return;
+    if (put && !(*put)->description().writers.empty()) {
+        save->successor.emplace(options_, **put);
+        save->summary.put = (*put)->description().writers.front().guid.prefix;
+    }
+    enqueue(topic, entries_of(topic, [](const auto&, const auto&) { return true; }), save, out);
+}
+
+void VersionSaver::save_pinned(const std::string& topic, Done done, Out& out) {
+    Entries state = entries_of(topic, [](const auto&, const auto&) { return true; });
+    if (state.empty()) return done(fail(Errc::not_found, "nothing of it is kept on disk"), out);
+    const auto save = std::make_shared<Save>();
+    save->is_pinned = true;
+    save->done = std::move(done);
+    enqueue(topic, std::move(state), save, out);
+}
+
+void VersionSaver::enqueue(const std::string& topic,
+                           Entries state,
+                           std::shared_ptr<Save> save,
+                           Out& out) {
+    if (state.empty()) return;
+    const Arrival newest = std::ranges::max(state, {}, &SampleIndex::Entry::arrival).arrival;
+    auto snapshot = snapshot_of(topic, std::move(state));
+    if (!snapshot) {
+        if (save->done) return save->done(tl::unexpected(snapshot.error()), out);
+        return versions_.note_lost(topic, newest, {{"reason", snapshot.error().text()}});
+    }
+    save->state = *std::move(snapshot);
+    save->values.emplace(options_, *save->state);
+    save->version = &versions_.plan(save->state->description(), save->is_pinned);
+    const Date now = clock_.date_of(reporter_.now());
+    save->summary.saved_in = now.arrival;
+    save->summary.saved = now.wall;
+    save->summary.sources = source_names(records_.table(), save->version->writers);
+    copying_.push_back(std::move(save));
+    while (copying_.size() > most_waiting_saves)
+        do_slice(out);
+}
+
+// A put must give the same values. Successors may add their own.
+bool VersionSaver::is_repeated(const Save& save) {
+    if (!save.successor || !save.values) return false;
+    if (save.summary.put == GuidPrefix{})
+        return save.values->is_within(*save.successor, save.replaced);
+    return save.values->digest(save.replaced) == save.successor->digest();
+}
+
+void VersionSaver::do_slice(Out& out) {
+    const std::shared_ptr<Save> save = copying_.front();
+    Status done;
+    if (save->successor && !save->successor->is_complete()) {
+        if (!save->successor->step()) save->successor.reset();
+    } else if (save->values && !save->values->is_complete()) {
+        done = save->values->step();
+    } else if (is_repeated(*save)) {
+        copying_.pop_front();
+        changed_.insert(save->version->topic);
+        std::ignore = versions_.remove(*save->version);
+    } else {
+        done = save->file ? copy_piece(*save) : begin_file(*save);
+    }
+    if (done && save->state) return;
+    copying_.pop_front();
+    if (done) return written_.push_back(save);
+    finish(*save, done, out);
+}
+
+Status VersionSaver::begin_file(Save& save) {
+    if (lock_.is_lost()) return fail(Errc::unavailable, "the store has lost its folder");
+    if (save.values) {
+        save.summary.written = save.values->last_received();
+        save.summary.digest = save.values->digest();
+    }
+    if (save.successor) save.summary.put_digest = save.successor->digest();
+    save.values.reset();
+    save.successor.reset();
+    const TopicDescription& description = save.state->description();
+    const Buffer front = encode_version_front(save.summary, description);
+    // A piece of the samples has at least 256 KiB, unless it is the last.
+    const std::uint64_t samples =
+        description.payload_bytes + description.revision.samples * largest_sample_header;
+    const std::uint64_t size = front.size() + samples + frame_size(16) * (2 + (samples >> 18U));
+    if (const std::string_view limit = quota_.reserve_version(size); !limit.empty())
+        return fail(Errc::resource_limit, fmt::format("{} leaves no space for the version", limit));
+    versions_.begin(*save.version, save.summary, size);
+    if (auto made = files_.make_directory(versions_.folder()); !made) return made;
+    auto file = files_.open(temporary_path(save), OpenMode::create);
+    if (!file) return tl::unexpected(file.error());
+    save.file = *std::move(file);
+    return append(save, front);
+}
+
+Status VersionSaver::copy_piece(Save& save) {
+    if (save.state->at_end()) {
+        Status done = append(save, encode_version_end(save.version->revision));
+        save.state.reset();
+        save.file.reset();
+        return done;
+    }
+    Buffer piece;
+    if (auto done = save.state->read(piece); !done) return done;
+    Buffer frame;
+    encode_frame(FrameKind::content, 0, piece, frame);
+    return append(save, frame);
+}
+
+Status VersionSaver::append(Save& save, ByteView bytes) {
+    return save.file->write(std::exchange(save.size, save.size + bytes.size()), bytes);
+}
+
+std::string VersionSaver::temporary_path(const Save& save) const {
+    return versions_.path_of(save.version->name) + std::string(layout::temporary_suffix);
+}
+
+void VersionSaver::add_work(SyncWork& job) {
+    for (const std::shared_ptr<Save>& save : std::exchange(written_, {})) {
+        Chore& chore = job.chores.emplace_back();
+        chore.steps.emplace_back([from = temporary_path(*save),
+                                  to = versions_.path_of(save->version->name)](FileSystem& files) {
+            const Status synced = sync_file(files, from);
+            return synced ? files.rename(from, to) : synced;
+        });
+        chore.sync_directory(versions_.folder());
+        chore.sync_directory(options_.disk_directory);
+        chore.done = [this, save](const Status& outcome, Out& out) { finish(*save, outcome, out); };
+    }
+}
+
+void VersionSaver::finish(Save& save, const Status& outcome, Out& out) {
+    const StoredVersion& version = *save.version;
+    changed_.insert(version.topic);
+    if (!outcome) {
+        if (!save.done)
+            versions_.note_lost(
+                version.topic, version.revision.newest, {{"reason", outcome.error().text()}});
+        save.file.reset();
+        std::ignore = versions_.remove(version);
+        if (save.done) save.done(tl::unexpected(outcome.error()), out);
+        return;
+    }
+    versions_.set_saved(version, save.size);
+    reporter_.report(out,
+                     EventKind::VersionSaved,
+                     {{"topic", version.topic},
+                      {"version", std::to_string(version.name.number)},
+                      {"source", fmt::format("{}", fmt::join(version.summary.sources, ","))},
+                      {"samples", std::to_string(version.revision.samples)}});
+    if (save.done) save.done(version.name.number, out);
+}
+
+}  // namespace durability::store

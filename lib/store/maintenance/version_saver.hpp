@@ -1,0 +1,95 @@
+// Turns a replaced state into a version: compares it with its replacement, copies it in slices, and
+// has a sync job make the file durable. Until then the topic's segments keep the state's frames.
+#pragma once
+
+#include "store/read/fingerprint.hpp"
+#include "store/read/version_list.hpp"
+#include "store/tables/quota.hpp"
+#include "store/tables/takeovers.hpp"
+#include "store/write/sync_work.hpp"
+#include "store/write/write_buffer.hpp"
+
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace durability::store {
+
+struct VersionSaverParts : StoreContext {
+    const RecordFile& records_;
+    const DirectoryLock& lock_;
+    const StoreClock& clock_;
+    VersionTable& versions_;
+    Takeovers& takeovers_;
+    Quota& quota_;
+    WriteBuffer& buffer_;
+};
+
+class VersionSaver : private VersionSaverParts {
+  public:
+    using Entries = std::vector<SampleIndex::Entry>;
+    // Gets the version's number, or why there is none.
+    using Done = std::function<void(const Result<std::uint64_t>& number, Out& out)>;
+
+    explicit VersionSaver(const VersionSaverParts& parts) : VersionSaverParts(parts) {}
+
+    // Call it after each command, and after a group is loaded.
+    void save_takeovers(Out& out);
+    void save_succeeded(const SaveVersion& command, Out& out);
+    // Before a put with that content replaces the samples of all writers but `staying`.
+    void save_before_put(const std::string& topic,
+                         const std::set<Guid>& staying,
+                         const Result<std::shared_ptr<Snapshot>>& put,
+                         Out& out);
+    void save_pinned(const std::string& topic, Done done, Out& out);
+
+    // Whether the group's files must stay as they are, because a version is not durable yet.
+    [[nodiscard]] bool holds(const Group& group) const {
+        return versions_.is_saving(group.meta.key.topic) || takeovers_.has_any(group.handle);
+    }
+    [[nodiscard]] bool work_due() const { return !copying_.empty(); }
+    // Compares or copies about a megabyte.
+    void do_slice(Out& out);
+    void add_work(SyncWork& job);
+    // The topics for which a save has ended since the last call.
+    [[nodiscard]] std::set<std::string> take_changed() { return std::exchange(changed_, {}); }
+
+  private:
+    struct Save {
+        // What replaces the samples of `replaced`. Empty: the state is saved in any case.
+        std::optional<Fingerprint> successor{};
+        std::set<Guid> replaced{};
+        VersionSummary summary{};
+        bool is_pinned{false};
+        Done done{};
+        const StoredVersion* version{nullptr};
+        std::shared_ptr<Snapshot> state{};
+        std::optional<Fingerprint> values{};  // of `state`
+        std::shared_ptr<File> file{};         // while it is written
+        std::uint64_t size{0};
+    };
+    using Wanted = std::function<bool(const SourceWriter&, const SampleIndex::Entry&)>;
+
+    // The wanted samples of the topic's loaded groups on disk.
+    [[nodiscard]] Entries entries_of(const std::string& topic, const Wanted& is_wanted) const;
+    [[nodiscard]] Result<std::shared_ptr<Snapshot>> snapshot_of(const std::string& topic,
+                                                                Entries entries) const;
+    // Whether the writer has samples that become a version, and that no version has yet.
+    [[nodiscard]] bool needs_version(const Group& group, const SourceWriter& writer) const;
+    void enqueue(const std::string& topic, Entries state, std::shared_ptr<Save> save, Out& out);
+    [[nodiscard]] static bool is_repeated(const Save& save);
+    [[nodiscard]] Status begin_file(Save& save);
+    [[nodiscard]] Status copy_piece(Save& save);
+    [[nodiscard]] static Status append(Save& save, ByteView bytes);
+    [[nodiscard]] std::string temporary_path(const Save& save) const;
+    void finish(Save& save, const Status& outcome, Out& out);
+
+    std::deque<std::shared_ptr<Save>> copying_;  // the first is at work
+    std::deque<std::shared_ptr<Save>> written_;  // they wait for a sync job
+    std::set<std::string> changed_;
+};
+
+}  // namespace durability::store

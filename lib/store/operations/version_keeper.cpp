@@ -1,0 +1,173 @@
+#include "store/operations/version_keeper.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace durability::store {
+
+bool VersionKeeper::must_wait(const std::string& topic) const {
+    return std::ranges::any_of(groups_of_topic(groups_, topic), [this](const Group* group) {
+        return !group->is_loaded() || saver_.holds(*group);
+    });
+}
+
+void VersionKeeper::ask(AskVersions command, Out& out) {
+    waiting_.push_back(std::move(command));
+    resume_waiting(out);
+}
+
+void VersionKeeper::resume_waiting(Out& out) {
+    for (AskVersions& command : std::exchange(waiting_, {})) {
+        if (must_wait(command.topic)) {
+            waiting_.push_back(std::move(command));
+        } else {
+            execute(command, out);
+        }
+    }
+}
+
+void VersionKeeper::on_slow_disk(Out& out) {
+    std::erase_if(waiting_, [&](const AskVersions& command) {
+        if (command.action == AskVersions::Action::list) answer(command, {}, out);
+        return command.action == AskVersions::Action::list;
+    });
+}
+
+void VersionKeeper::execute(const AskVersions& command, Out& out) {
+    using Action = AskVersions::Action;
+    if (command.action == Action::list) return answer(command, {}, out);
+    if (lock_.is_lost())
+        return answer(command, fail(Errc::unavailable, "the store has lost its folder"), out);
+    if (command.action == Action::purge) return conclude(command, purge(command), out);
+    if (command.number != 0) return conclude(command, set_pinned(command, command.number), out);
+    if (command.action == Action::unpin) return conclude(command, unpin_all(command), out);
+    pin_current(command, out);
+}
+
+void VersionKeeper::pin_current(const AskVersions& command, Out& out) {
+    const VersionList list = list_versions(*this, versions_, command.topic);
+    if (!list.current.empty())
+        return conclude(command, set_pinned(command, list.current.front()->name.number), out);
+    const auto on_saved = [this, command](const Result<std::uint64_t>& number, Out& to) {
+        answer(command, number ? set_pinned(command, *number) : tl::unexpected(number.error()), to);
+    };
+    saver_.save_pinned(command.topic, on_saved, out);
+}
+
+VersionKeeper::Changed VersionKeeper::set_pinned(const AskVersions& command, std::uint64_t number) {
+    const StoredVersion* const version = versions_.find(command.topic, number);
+    if (version == nullptr) return no_such_version(number);
+    const bool is_pinned = command.action == AskVersions::Action::pin;
+    if (auto done = versions_.set_pinned(*version, is_pinned); !done)
+        return tl::unexpected(done.error());
+    review(command.topic);
+    return std::vector{shown_version(*version)};
+}
+
+VersionKeeper::Changed VersionKeeper::unpin_all(const AskVersions& command) {
+    std::vector<TopicVersion> changed;
+    for (const StoredVersion& version : versions_.of(command.topic)) {
+        if (!version.is_saved || !version.name.is_pinned) continue;
+        auto one = set_pinned(command, version.name.number);
+        if (!one) return one;
+        changed.push_back(one->front());
+    }
+    return changed;
+}
+
+VersionKeeper::Changed VersionKeeper::purge(const AskVersions& command) {
+    const VersionList list = list_versions(*this, versions_, command.topic);
+    std::vector<TopicVersion> changed;
+    for (const StoredVersion* const version : list.kept) {
+        if (!is_purged(*version, command)) continue;
+        changed.push_back(shown_version(*version));
+        if (auto done = command.dry_run ? Status{} : versions_.remove(*version); !done)
+            return tl::unexpected(done.error());
+    }
+    // The purge must not free a place for a version that was no longer listed.
+    for (const StoredVersion* const version : list.surplus) {
+        if (auto done = command.dry_run ? Status{} : versions_.remove(*version); !done)
+            return tl::unexpected(done.error());
+    }
+    return changed;
+}
+
+// A version that cannot be read may have such a sample.
+bool VersionKeeper::is_purged(const StoredVersion& version, const AskVersions& command) const {
+    if (version.is_damaged) return true;
+    if (command.writer && !version.writers.contains(*command.writer)) return false;
+    if (!command.instance) return true;
+    SnapshotContent content(VersionReader::open(files_, versions_.path_of(version.name)));
+    for (;;) {
+        const auto sample = content.next();
+        if (!sample || *sample == nullptr) return !sample;
+        const SampleMeta& meta = (*sample)->meta;
+        const TopicDescription& topic = content.description();
+        const bool is_keyed = topic.groups[topic.writers[(*sample)->writer].group].key.keyed;
+        if (is_keyed && (!meta.key || meta.key->hash == *command.instance) &&
+            command.writer.value_or(meta.id.writer) == meta.id.writer)
+            return true;
+    }
+}
+
+void VersionKeeper::conclude(const AskVersions& command, Changed changed, Out& out) {
+    if (!changed || changed->empty() || command.dry_run)
+        return answer(command, std::move(changed), out);
+    unsynced_.push_back({command, std::move(changed)});
+}
+
+void VersionKeeper::answer(const AskVersions& command, Changed changed, Out& out) const {
+    if (!changed)
+        return out.push_back(VersionsAnswered{command.ticket, tl::unexpected(changed.error())});
+    TopicHistory history = history_of_topic(*this, records_.table(), versions_, command.topic);
+    history.changed = *std::move(changed);
+    out.push_back(VersionsAnswered{command.ticket, std::move(history)});
+}
+
+void VersionKeeper::add_work(SyncWork& job) {
+    if (unsynced_.empty()) return;
+    Chore& chore = job.chores.emplace_back();
+    chore.sync_directory(versions_.folder());
+    chore.done = [this, all = std::exchange(unsynced_, {})](const Status& outcome, Out& out) {
+        for (const auto& [command, changed] : all)
+            answer(command, outcome ? changed : tl::unexpected(outcome.error()), out);
+    };
+}
+
+void VersionKeeper::rotate() {
+    to_review_.merge(saver_.take_changed());
+    if (lock_.is_lost()) return;
+    const auto is_unsettled = [this](const Group* group) {
+        return group->is_degraded() || groups_.has_work(*group);
+    };
+    std::erase_if(to_review_, [&](const std::string& topic) {
+        if (versions_.of(topic).empty()) return true;
+        if (must_wait(topic) || std::ranges::any_of(groups_of_topic(groups_, topic), is_unsettled))
+            return false;
+        // A file that stays is no longer listed, and the next review tries again.
+        for (const StoredVersion* const version : list_versions(*this, versions_, topic).surplus)
+            std::ignore = versions_.remove(*version);
+        return true;
+    });
+}
+
+void VersionKeeper::expire() {
+    if (lock_.is_lost()) return;
+    const auto has_passed = [this](Duration period, const Date& since) {
+        return period != infinite_duration && clock_.age_of(since).certain >= period;
+    };
+    std::vector<const StoredVersion*> expired;
+    for (const auto& [topic, versions] : versions_.all()) {
+        for (const StoredVersion& version : versions) {
+            const VersionSummary& summary = version.summary;
+            if (version.is_saved && !version.name.is_pinned &&
+                (has_passed(version.max_age, {version.revision.newest, summary.written}) ||
+                 has_passed(version.cleanup_delay, {summary.saved_in, summary.saved})))
+                expired.push_back(&version);
+        }
+    }
+    for (const StoredVersion* const version : expired)
+        std::ignore = versions_.remove(*version);
+}
+
+}  // namespace durability::store

@@ -1,0 +1,135 @@
+#include "store/read/version_list.hpp"
+
+#include <algorithm>
+
+namespace durability::store {
+namespace {
+
+std::set<Guid> retained_writers(const std::vector<Group*>& groups) {
+    std::set<Guid> writers;
+    for (const Group* const group : groups) {
+        for (const SourceWriter& writer : group->writers) {
+            if (writer.retained > 0) writers.insert(writer.guid);
+        }
+    }
+    return writers;
+}
+
+// The greatest of the groups' limits; none until one of them has been opened.
+std::uint64_t limit_of_topic(const VersionTable& versions, const std::vector<Group*>& groups) {
+    std::optional<std::uint64_t> limit;
+    for (const Group* const group : groups)
+        limit = std::max(limit, versions.limit_of(*group));
+    return limit.value_or(unlimited);
+}
+
+// The epoch if the sample's frame cannot be read.
+WallTime time_of_reception(SegmentTable& segments,
+                           const std::vector<Group*>& groups,
+                           Arrival arrival) {
+    for (const Group* const group : groups) {
+        for (const auto& history : group->histories) {
+            const SampleIndex& index = history->index;
+            const auto at = index.lower_bound(arrival);
+            if (at == index.end_position() || index.at(at).arrival != arrival) continue;
+            const SampleIndex::Entry& entry = index.at(at);
+            Segment& segment = segments[entry.log];
+            Buffer fields(sample_fixed_size + optional_size(entry.flags));
+            SampleFrame frame;
+            if ((!segment.file.exists() || segments.open(segment)) &&
+                segment.file.read(entry.offset() + frame_header_size, fields) &&
+                decode_sample(entry.flags, fields, frame))
+                return frame.received;
+        }
+    }
+    return {};
+}
+
+}  // namespace
+
+VersionList list_versions(const StoreContext& store,
+                          const VersionTable& versions,
+                          const std::string& topic) {
+    const std::vector<Group*> groups = groups_of_topic(store.groups_, topic);
+    const Revision revision = state_of_topic(store, topic).revision;
+    const std::set<Guid> writers = retained_writers(groups);
+    std::uint64_t places = limit_of_topic(versions, groups);
+    const auto is_put_of = [&](const VersionSummary& summary) {
+        const auto is_its = [&](const Guid& writer) { return writer.prefix == summary.put; };
+        return !writers.empty() && std::ranges::all_of(writers, is_its);
+    };
+    VersionList list;
+    std::set<Digest> newer;
+    std::optional<Digest> current_digest;
+    const VersionTable::Versions& all = versions.of(topic);
+    for (auto at = all.rbegin(); at != all.rend(); ++at) {
+        const StoredVersion& version = *at;
+        if (!version.is_saved) continue;
+        if (is_put_of(version.summary)) current_digest = version.summary.put_digest;
+        const bool is_whole = !version.is_damaged;
+        const bool is_not_replaced = is_whole && version.revision == revision;
+        // The version that a rollback has brought back takes no other version's place.
+        const bool is_restored = is_whole && current_digest == version.summary.digest;
+        const bool is_repeated = is_whole && !newer.insert(version.summary.digest).second;
+        // A file that could not be read may be whole: of a newer format, or behind an I/O error.
+        bool is_kept = version.name.is_pinned || !is_whole;
+        if (!is_kept && !is_not_replaced && !is_repeated) {
+            is_kept = is_restored || places > 0;
+            if (!is_restored && is_kept) --places;
+        }
+        // A version that goes does not stand in for an older one with its content.
+        if (!is_kept && is_not_replaced && !is_repeated) newer.erase(version.summary.digest);
+        (is_kept ? list.kept : list.surplus).push_back(&version);
+        if (is_kept && (is_not_replaced || is_restored)) list.current.push_back(&version);
+    }
+    return list;
+}
+
+TopicVersion shown_version(const StoredVersion& version) {
+    return {.number = version.name.number,
+            .written = version.summary.written,
+            .sources = version.summary.sources,
+            .samples = version.revision.samples,
+            .payload_bytes = version.payload_bytes,
+            .is_pinned = version.name.is_pinned,
+            .is_damaged = version.is_damaged};
+}
+
+TopicHistory history_of_topic(const StoreContext& store,
+                              const RecordFile::Table& records,
+                              const VersionTable& versions,
+                              const std::string& topic) {
+    const std::vector<Group*> groups = groups_of_topic(store.groups_, topic);
+    const FeedTopic state = state_of_topic(store, topic);
+    TopicHistory history{.topic = topic};
+    history.is_stored =
+        state.revision.samples > 0 || std::ranges::any_of(groups, &Group::has_folder);
+    history.current = {.written = time_of_reception(store.segments_, groups, state.revision.newest),
+                       .sources = source_names(records, retained_writers(groups)),
+                       .samples = state.revision.samples,
+                       .payload_bytes = state.payload_bytes,
+                       .is_current = true,
+                       .is_damaged = state.is_damaged};
+    const VersionList list = list_versions(store, versions, topic);
+    for (const StoredVersion* const version : list.kept) {
+        history.versions.push_back(shown_version(*version));
+        history.versions.back().is_current = std::ranges::count(list.current, version) > 0;
+    }
+    return history;
+}
+
+std::vector<std::string> source_names(const RecordFile::Table& records,
+                                      const std::set<Guid>& writers) {
+    constexpr std::size_t most_names = 100;
+    std::set<std::string> names;
+    for (const Guid& writer : writers) {
+        const Publisher publisher = find_publisher(records, writer).value_or(Publisher{});
+        const bool is_node = publisher.origin != Publisher::Origin::put && !publisher.node.empty();
+        const std::string& name = is_node ? publisher.node : publisher.program;
+        names.insert(name.empty() ? to_string(writer) : name);
+        if (names.size() == most_names) break;
+    }
+    return {names.begin(), names.end()};
+}
+
+}  // namespace durability::store

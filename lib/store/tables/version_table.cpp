@@ -1,0 +1,238 @@
+#include "store/tables/version_table.hpp"
+
+#include "base/invariant.hpp"
+#include "store/log/folders.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace durability::store {
+
+void StoredVersion::describe(const TopicDescription& description) {
+    topic = description.topic;
+    revision = description.revision;
+    payload_bytes = description.payload_bytes;
+    for (const ContentWriter& writer : description.writers)
+        writers.insert(writer.guid);
+    for (const GroupMeta& group : description.groups) {
+        max_age = std::min(max_age, group.contract.max_age);
+        cleanup_delay = std::min(cleanup_delay, delay_after_writer(group.contract));
+    }
+}
+
+void VersionTable::load(bool is_read_only, Out& out) {
+    if (options_.disk_directory.empty()) return;
+    const auto entries = files_.list(folder());
+    if (!entries) {
+        if (entries.error().code == Errc::not_found) return;
+        return reporter_.report(
+            out, EventKind::CorruptLog, {{"file", folder()}, {"reason", entries.error().text()}});
+    }
+    for (const auto& [file, kind] : *entries) {
+        const auto name = kind == FileKind::regular ? parse_version_name(file) : std::nullopt;
+        if (name) {
+            load_file(*name, out);
+        } else if (!is_unfinished_version(file)) {
+            reporter_.report(out, EventKind::ForeignFile, {{"file", join(folder(), file)}});
+        } else if (!is_read_only) {
+            std::ignore = files_.remove(join(folder(), file));
+        }
+    }
+    for (auto& [topic, versions] : topics_)
+        versions.sort([](const auto& a, const auto& b) { return a.name.number < b.name.number; });
+}
+
+void VersionTable::load_file(const VersionName& name, Out& out) {
+    StoredVersion version{.name = name, .is_saved = true};
+    const auto reader = VersionReader::open(files_, path_of(name));
+    // Beside a daemon a file may go between listing and opening.
+    if (!reader && reader.error().code == Errc::not_found) return;
+    if (reader && hash_of_topic((*reader)->description().topic) != name.topic) {
+        return reporter_.report(
+            out,
+            EventKind::ForeignFile,
+            {{"file", path_of(name)}, {"reason", "the file is a version of another topic"}});
+    }
+    if (reader) {
+        version.describe((*reader)->description());
+        version.summary = (*reader)->summary();
+        version.file_size = (*reader)->file_size();
+    } else {
+        version.is_damaged = true;
+        if (const auto file = files_.open(path_of(name), OpenMode::read_only))
+            version.file_size = (*file)->size().value_or(0);
+        reporter_.report(out,
+                         EventKind::CorruptLog,
+                         {{"file", path_of(name)},
+                          {"reason", reader.error().text()},
+                          {"action", "the version cannot be used, and may be deleted"}});
+    }
+    bytes_ += version.file_size;
+    last_numbers_[name.topic] = std::max(last_numbers_[name.topic], name.number);
+    topics_[name.topic].push_back(std::move(version));
+}
+
+std::string VersionTable::folder() const {
+    return join(options_.disk_directory, layout::versions);
+}
+
+std::string VersionTable::path_of(const VersionName& name) const {
+    return join(folder(), version_file_name(name));
+}
+
+const VersionTable::Versions& VersionTable::of(const std::string& topic) const {
+    static const Versions none;
+    const auto found = topics_.find(hash_of_topic(topic));
+    return found == topics_.end() ? none : found->second;
+}
+
+const StoredVersion* VersionTable::find(const std::string& topic, std::uint64_t number) const {
+    for (const StoredVersion& version : of(topic)) {
+        if (version.is_saved && version.name.number == number) return &version;
+    }
+    return nullptr;
+}
+
+bool VersionTable::covers(const std::string& topic, const Guid& writer, Arrival arrival) const {
+    const auto lost = lost_through_.find(topic);
+    if (lost != lost_through_.end() && arrival <= lost->second) return true;
+    return std::ranges::any_of(of(topic), [&](const StoredVersion& version) {
+        return arrival <= version.revision.newest && version.writers.contains(writer);
+    });
+}
+
+std::optional<std::uint64_t> VersionTable::limit_of(const Group& group) const {
+    const auto found = limits_.find(group.handle);
+    return found == limits_.end() ? std::nullopt : std::optional(found->second);
+}
+
+bool VersionTable::is_versioned(const Group& group, const SourceWriter& writer) const {
+    return group.on_disk() && limit_of(group).value_or(options_.versions) > 0 &&
+           writer.policies.contract(group.meta).history == ContractHistory::keep_last;
+}
+
+const StoredVersion& VersionTable::plan(const TopicDescription& description, bool is_pinned) {
+    const TopicHash topic = hash_of_topic(description.topic);
+    StoredVersion& version = topics_[topic].emplace_back();
+    version.name = {topic, 0, is_pinned};
+    version.describe(description);
+    unsaved_.insert(version.topic);
+    return version;
+}
+
+VersionTable::Versions::iterator VersionTable::locate(const StoredVersion& version) {
+    Versions& versions = topics_.at(version.name.topic);
+    return std::ranges::find_if(versions,
+                                [&](const StoredVersion& one) { return &one == &version; });
+}
+
+void VersionTable::begin(const StoredVersion& version, VersionSummary summary, std::uint64_t size) {
+    invariant(version.name.number == 0, "a version gets one number");
+    StoredVersion& row = *locate(version);
+    row.name.number = ++last_numbers_[row.name.topic];
+    row.summary = std::move(summary);
+    row.file_size = size;
+    bytes_ += size;
+}
+
+void VersionTable::end_saving(const std::string& topic) {
+    unsaved_.erase(unsaved_.find(topic));
+}
+
+void VersionTable::set_saved(const StoredVersion& version, std::uint64_t size) {
+    invariant(version.name.number != 0 && !version.is_saved, "a begun version is saved once");
+    StoredVersion& row = *locate(version);
+    bytes_ += size - std::exchange(row.file_size, size);
+    row.is_saved = true;
+    end_saving(row.topic);
+}
+
+Status VersionTable::set_pinned(const StoredVersion& version, bool is_pinned) {
+    const VersionName next{version.name.topic, version.name.number, is_pinned};
+    if (version.name.is_pinned == is_pinned) return {};
+    Status renamed = files_.rename(path_of(version.name), path_of(next));
+    if (renamed) locate(version)->name = next;
+    return renamed;
+}
+
+Status VersionTable::remove(const StoredVersion& version) {
+    const std::string path = path_of(version.name);
+    if (version.is_saved) {
+        if (auto removed = remove_if_present(files_, path); !removed) return removed;
+    } else {
+        end_saving(version.topic);
+    }
+    // After a failed save the file may have either name. The next start removes what stays.
+    if (!version.is_saved && version.name.number != 0) {
+        std::ignore = files_.remove(path + std::string(layout::temporary_suffix));
+        std::ignore = files_.remove(path);
+    }
+    bytes_ -= version.file_size;
+    const auto topic = topics_.find(version.name.topic);
+    topic->second.erase(locate(version));
+    if (topic->second.empty()) topics_.erase(topic);
+    return {};
+}
+
+void VersionTable::note_lost(const std::string& topic, Arrival newest, Fields fields) {
+    lost_through_[topic] = std::max(lost_through_[topic], newest);
+    fields.insert(fields.begin(), {"topic", topic});
+    reporter_.report(events_, EventKind::VersionLost, std::move(fields));
+}
+
+std::uint64_t VersionTable::saved_bytes() const {
+    std::uint64_t sum = 0;
+    for (const auto& [topic, versions] : topics_) {
+        for (const StoredVersion& version : versions)
+            sum += version.is_saved ? version.file_size : 0;
+    }
+    return sum;
+}
+
+bool VersionTable::give_way(std::uint64_t bytes, bool takes_pinned, std::string_view limit) {
+    if (bytes == 0) return true;
+    std::vector<const StoredVersion*> candidates;
+    std::uint64_t available = 0;
+    for (const auto& [topic, versions] : topics_) {
+        for (const StoredVersion& version : versions) {
+            if (!version.is_saved || (version.name.is_pinned && !takes_pinned)) continue;
+            candidates.push_back(&version);
+            available += version.file_size;
+        }
+    }
+    if (available < bytes) return false;
+    std::ranges::sort(candidates, {}, [](const StoredVersion* version) {
+        return std::pair(version->name.is_pinned, version->summary.saved_in);
+    });
+    for (const StoredVersion* const version : candidates) {
+        const StoredVersion gone = *version;
+        if (!remove(*version)) continue;
+        note_lost(gone.topic,
+                  gone.revision.newest,
+                  {{"version", std::to_string(gone.name.number)},
+                   {"reason", "its space is needed for newer data"},
+                   {"limit", std::string(limit)}});
+        if (gone.file_size >= bytes) return true;
+        bytes -= gone.file_size;
+    }
+    return false;
+}
+
+void VersionTable::report(Out& out) {
+    for (Completion& event : std::exchange(events_, {}))
+        out.push_back(std::move(event));
+}
+
+void VersionTable::check_invariants() const {
+    std::uint64_t sum = 0;
+    std::size_t unsaved = 0;
+    for (const auto& [topic, versions] : topics_) {
+        for (const StoredVersion& version : versions) {
+            sum += version.file_size;
+            unsaved += version.is_saved ? 0U : 1U;
+        }
+    }
+    invariant(sum == bytes_ && unsaved == unsaved_.size(), "the totals are those of the versions");
+}
+
+}  // namespace durability::store

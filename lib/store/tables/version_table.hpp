@@ -1,0 +1,102 @@
+// The versions of all topics: which files exist, which are being saved, and which go first when
+// space is needed. It alone removes and renames their files.
+#pragma once
+
+#include "store/api/reporter.hpp"
+#include "store/log/version_file.hpp"
+#include "store/tables/store_tables.hpp"
+
+#include <list>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace durability::store {
+
+struct StoredVersion {
+    // Takes over what the table needs of the version's content.
+    void describe(const TopicDescription& description);
+
+    VersionName name{};  // the number is 0 until the file is begun
+    std::string topic{};
+    VersionSummary summary{};
+    Revision revision{};
+    std::uint64_t payload_bytes{0};
+    std::set<Guid> writers{};
+    // The periods of the topic's contract; a version does not outlive them.
+    Duration max_age{infinite_duration};
+    Duration cleanup_delay{infinite_duration};
+    std::uint64_t file_size{0};  // an upper bound until the file is saved
+    bool is_saved{false};        // a power cut cannot take the file
+    bool is_damaged{false};      // only `name` and `file_size` are known
+};
+
+class VersionTable {
+  public:
+    using Versions = std::list<StoredVersion>;  // oldest first
+
+    VersionTable(FileSystem& files, const StoreOptions& options, const Reporter& reporter)
+        : files_(files), options_(options), reporter_(reporter) {}
+
+    // Reads the front of each file. Unless `is_read_only`, removes unfinished files.
+    void load(bool is_read_only, Out& out);
+
+    [[nodiscard]] std::string folder() const;
+    [[nodiscard]] std::string path_of(const VersionName& name) const;
+    [[nodiscard]] const std::map<TopicHash, Versions>& all() const { return topics_; }
+    [[nodiscard]] const Versions& of(const std::string& topic) const;
+    // Null unless that version is saved.
+    [[nodiscard]] const StoredVersion* find(const std::string& topic, std::uint64_t number) const;
+    [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
+    // Whether the samples of an unsaved version are still needed in the topic's segments.
+    [[nodiscard]] bool is_saving(const std::string& topic) const {
+        return unsaved_.contains(topic);
+    }
+    // Whether a version has the sample, or had to be given up after the sample arrived.
+    [[nodiscard]] bool covers(const std::string& topic, const Guid& writer, Arrival arrival) const;
+
+    void set_limit(GroupHandle group, std::uint64_t versions) { limits_[group] = versions; }
+    void forget_group(GroupHandle group) { limits_.erase(group); }
+    // Nothing: no command has said how many versions the group keeps.
+    [[nodiscard]] std::optional<std::uint64_t> limit_of(const Group& group) const;
+    // Whether the samples of that writer become a version when they are replaced.
+    [[nodiscard]] bool is_versioned(const Group& group, const SourceWriter& writer) const;
+
+    // A version is planned, gets its number, and is saved. The reference is valid until remove().
+    [[nodiscard]] const StoredVersion& plan(const TopicDescription& description, bool is_pinned);
+    void begin(const StoredVersion& version, VersionSummary summary, std::uint64_t size);
+    void set_saved(const StoredVersion& version, std::uint64_t size);
+    // These two leave the folder to be synced.
+    [[nodiscard]] Status set_pinned(const StoredVersion& version, bool is_pinned);
+    [[nodiscard]] Status remove(const StoredVersion& version);
+    // Reports that a state up to that arrival is no version, and does not try it again.
+    void note_lost(const std::string& topic, Arrival newest, Fields fields);
+
+    // Removes the oldest versions until they have freed `bytes`, the pinned ones last and only with
+    // `takes_pinned`. False if they are too small for that; none is removed then.
+    [[nodiscard]] bool give_way(std::uint64_t bytes, bool takes_pinned, std::string_view limit);
+    // The bytes of the saved versions.
+    [[nodiscard]] std::uint64_t saved_bytes() const;
+    void report(Out& out);
+    void check_invariants() const;
+
+  private:
+    void load_file(const VersionName& name, Out& out);
+    [[nodiscard]] Versions::iterator locate(const StoredVersion& version);
+    void end_saving(const std::string& topic);
+
+    FileSystem& files_;
+    const StoreOptions& options_;
+    const Reporter& reporter_;
+    std::map<TopicHash, Versions> topics_;  // none is empty
+    std::map<TopicHash, std::uint64_t> last_numbers_;
+    std::multiset<std::string> unsaved_;  // a topic for each version that is not saved
+    std::map<std::string, Arrival> lost_through_;
+    std::map<GroupHandle, std::uint64_t> limits_;
+    std::uint64_t bytes_{0};
+    Out events_;
+};
+
+}  // namespace durability::store

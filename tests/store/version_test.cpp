@@ -1,0 +1,281 @@
+// A state that another source replaces becomes a version.
+#include "upload.hpp"
+
+#include "store/read/snapshot.hpp"
+
+#include <catch2/catch.hpp>
+
+#include <cerrno>
+#include <random>
+
+namespace version_test {
+
+using namespace durability;
+using namespace durability::store;
+using namespace durability::test;
+
+namespace {
+
+using Action = AskVersions::Action;
+using Values = std::vector<int>;
+
+// The topic "t" keeps one value, which is a number from 1 to 999.
+struct MapStore {
+    explicit MapStore(Duration interval = {}) : flush(interval) {
+        world.options.segment_bytes = 4'096;
+        world.options.versions = 3;
+        REQUIRE(world.open());
+        open_group();
+    }
+    void open_group() {
+        world.store->execute(OpenGroup{1, meta, flush, limit}, world.out);
+        world.work();
+        group = world.opened("t").handle;
+    }
+    void restart(PowerCut cut, std::uint64_t seed = 1) {
+        world.drop();
+        files.restart(cut, seed);
+        world.out.clear();
+        REQUIRE(world.open());
+        open_group();
+    }
+
+    [[nodiscard]] Buffer payload(int value) const { return payload_of(value, size); }
+    void update(int value) {
+        world.append(group, writer_guid(writer), ++number, payload(value));
+        world.work();
+    }
+    void publish_anew(int value) {
+        ++writer;
+        number = 0;
+        update(value);
+    }
+    bool put(int value) {
+        return Upload(world, ++puts, {meta}).add({payload(value)}).commit().has_value();
+    }
+
+    Result<TopicHistory> ask(Action action = Action::list, std::uint64_t version = 0) {
+        world.store->execute(AskVersions{1, "t", action, version}, world.out);
+        world.work();
+        return last_result<VersionsAnswered>(world);
+    }
+    // 0 if the topic is empty, and -1 if the content is not one value.
+    int value_of(std::uint64_t version) {
+        world.store->execute(ReadContent{1, "t", nullptr, version}, world.out);
+        const auto first = last_result<ContentRead>(world);
+        REQUIRE(first);
+        if (!first->snapshot) return 0;
+        SnapshotContent content(first->snapshot);
+        const auto samples = read_all(content).value();
+        for (int value = 1; value < 1'000 && samples.size() == 1; ++value) {
+            if (samples.front() == payload(value)) return value;
+        }
+        return -1;
+    }
+    // The current value, then those of the versions, newest first.
+    Values values() {
+        world.store->check_invariants();
+        const TopicHistory history = ask().value();
+        Values all{value_of(0)};
+        for (const TopicVersion& version : history.versions)
+            all.push_back(value_of(version.number));
+        return all;
+    }
+    [[nodiscard]] std::vector<std::string> version_files() const {
+        std::vector<std::string> paths = files.files();
+        std::erase_if(paths, [](const std::string& path) {
+            return path.find("/versions/") == std::string::npos;
+        });
+        return paths;
+    }
+
+    FaultyFileSystem files;
+    StoreWorld world{files};
+    GroupMeta meta = unkeyed_topic("t", keep_last(1));
+    Duration flush;
+    std::uint64_t limit{3};
+    std::size_t size{600};
+    GroupHandle group{0};
+    std::uint8_t writer{0};
+    std::int64_t number{0};
+    std::uint64_t puts{0};
+};
+
+struct Plain : MapStore {};
+
+}  // namespace
+
+TEST_CASE("the versions are the last states that other sources have replaced") {
+    const unsigned seed = GENERATE(range(1U, 21U));
+    CAPTURE(seed);
+    std::mt19937 random(seed);
+    MapStore map(seed % 2 == 0 ? Duration{} : std::chrono::seconds{10});
+    map.limit = seed % 5;
+    map.open_group();
+    map.publish_anew(1);
+    Values expected{1};
+    bool has_writer = true;
+    for (int value = 2; value < 50; ++value) {
+        const auto step = random() % 7;
+        CAPTURE(value, step);
+        if (step == 0 || step == 1) {
+            has_writer = step == 0;
+            has_writer ? map.publish_anew(value) : static_cast<void>(map.put(value));
+            expected.insert(expected.begin(), value);
+            expected.resize(std::min<std::size_t>(expected.size(), 1 + map.limit));
+        } else if (step == 2) {
+            map.publish_anew(expected.front());
+            has_writer = true;
+        } else if (step == 3) {
+            map.restart(PowerCut::keep_everything);
+        } else if (has_writer) {
+            map.update(expected.front() = value);
+        }
+        REQUIRE(map.values() == expected);
+        REQUIRE(map.version_files().size() == expected.size() - 1);
+    }
+}
+
+TEST_CASE("a crash at any point leaves the old or the new state, and loses no version") {
+    const bool is_put = GENERATE(false, true);
+    const PowerCut cut =
+        GENERATE(PowerCut::drop_unsynced, PowerCut::keep_everything, PowerCut::mangle);
+    const Values before{4, 3, 2, 1};
+    const Values after{5, 4, 3, 2};
+    std::set<Values> seen;
+    bool was_complete = false;
+    for (std::uint64_t call = 1; !was_complete; ++call) {
+        CAPTURE(is_put, cut, call);
+        MapStore map;
+        for (const int value : {1, 2, 3, 4})
+            map.publish_anew(value);
+        const std::uint64_t end = map.files.calls() + call;
+        map.files.power_off_at(end);
+        bool was_answered = false;
+        if (is_put) {
+            was_answered = map.put(5);
+        } else {
+            map.publish_anew(5);
+            was_answered = map.world.committed(map.group, writer_guid(map.writer)) == 1;
+        }
+        was_complete = map.files.calls() < end;
+        map.restart(cut, call);
+        const Values found = map.values();
+        CAPTURE(found);
+        REQUIRE((found == after || (found == before && !was_answered)));
+        seen.insert(found);
+        map.restart(PowerCut::drop_unsynced);
+        REQUIRE(map.values() == found);
+    }
+    CHECK(seen.size() == 2);
+}
+
+TEST_CASE_METHOD(Plain, "a pinned state outlasts a node that respawns in a loop") {
+    CHECK(ask(Action::pin).error().code == Errc::not_found);
+    publish_anew(1);
+    const std::uint64_t pinned = ask(Action::pin).value().changed.at(0).number;
+    restart(PowerCut::drop_unsynced);
+    for (int value = 2; value <= 9; ++value)
+        publish_anew(value);
+    CHECK(values() == Values{9, 8, 7, 6, 1});
+    CHECK(ask().value().versions.back().number == pinned);
+    CHECK(ask(Action::pin, 77).error().code == Errc::not_found);
+    CHECK(ask(Action::unpin).value().changed.size() == 1);
+    CHECK(values() == Values{9, 8, 7, 6});
+}
+
+TEST_CASE_METHOD(Plain, "going back and forth between two states flushes no other version") {
+    for (const int value : {1, 2, 3, 4})
+        publish_anew(value);
+    for (int round = 0; round < 4; ++round) {
+        REQUIRE(put(3));
+        REQUIRE(put(4));
+    }
+    CHECK(values() == Values{4, 3, 4, 2, 1});
+}
+
+TEST_CASE_METHOD(Plain, "a purge deletes the versions for good, pinned ones too") {
+    for (const int value : {1, 2, 3})
+        publish_anew(value);
+    REQUIRE(ask(Action::pin, 1));
+    AskVersions of_writer{1, "t", Action::purge, 0, writer_guid(2)};
+    world.tell(of_writer);
+    CHECK(values() == Values{3, 1});
+    CHECK(ask(Action::purge).value().changed.size() == 1);
+    restart(PowerCut::drop_unsynced);
+    CHECK(values() == Values{3});
+    CHECK(version_files().empty());
+}
+
+TEST_CASE_METHOD(Plain, "versions give way before current data, and pinned ones last") {
+    size = 100'000;
+    for (const int value : {1, 2, 3, 4})
+        publish_anew(value);
+    REQUIRE(ask(Action::pin, 1));
+    Limits limits;
+    limits.total_bytes_disk = 250'000;
+    world.reload(limits);
+    update(5);
+    CHECK(values() == Values{5, 1});
+    limits.total_bytes_disk = 150'000;
+    world.reload(limits);
+    update(6);
+    CHECK(values() == Values{6});
+    world.tell(Sweep{wall_at(1'800'000'001)});
+    CHECK(world.count(EventKind::VersionLost) > 0);
+}
+
+TEST_CASE("only a KEEP_LAST topic on disk has versions") {
+    FaultyFileSystem files;
+    StoreWorld world{files};
+    world.options.versions = 3;
+    REQUIRE(world.open());
+    GroupMeta in_memory = unkeyed_topic("m", keep_last(1));
+    in_memory.storage = StorageKind::memory;
+    for (const GroupMeta& meta : {in_memory, unkeyed_topic("a", keep_all(2))}) {
+        const GroupHandle group = world.group(meta);
+        for (std::uint8_t writer = 1; writer <= 4; ++writer) {
+            world.append(group, writer_guid(writer), 1, payload_of(writer));
+            world.work();
+        }
+    }
+    CHECK(world.count(EventKind::VersionSaved) == 0);
+}
+
+TEST_CASE_METHOD(Plain, "a damaged version is never read as a value, and harms no other") {
+    for (const int value : {1, 2, 3})
+        publish_anew(value);
+    const std::string path = version_files().at(0);
+    const Buffer sound = files.content(path).value();
+    for (std::size_t at = 0; at < sound.size(); at += 13) {
+        CAPTURE(at);
+        Buffer damaged = sound;
+        ++damaged[at];
+        files.put(path, damaged);
+        restart(PowerCut::keep_everything);
+        CHECK(value_of(0) == 3);
+        CHECK(value_of(2) == 2);
+        world.store->execute(ReadContent{1, "t", nullptr, 1}, world.out);
+        const auto first = last_result<ContentRead>(world);
+        if (!first) continue;
+        SnapshotContent content(first->snapshot);
+        const std::vector<Buffer> right{payload(1)};
+        CHECK(read_all(content).value_or(right) == right);
+    }
+}
+
+TEST_CASE_METHOD(Plain, "rotation deletes no version that could not be read") {
+    for (const int value : {1, 2, 3, 4})
+        publish_anew(value);
+    const std::string path = version_files().at(0);
+    files.make_unreadable(path, EACCES, false);
+    REQUIRE(world.reopen());
+    open_group();
+    for (const int value : {5, 6, 7, 8})
+        publish_anew(value);
+    files.make_unreadable(path, 0, false);
+    REQUIRE(world.reopen());
+    CHECK(value_of(1) == 1);
+}
+
+}  // namespace version_test

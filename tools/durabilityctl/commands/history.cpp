@@ -1,0 +1,36 @@
+// durabilityctl history TOPIC
+#include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/sources/topic_sources.hpp"
+#include "durabilityctl/views/history_view.hpp"
+
+#include "base/text.hpp"
+#include "control/transfer_protocol.hpp"
+
+#include <fmt/format.h>
+
+namespace durability::ctl {
+
+Outcome run_history(const Arguments& arguments) {
+    const std::string& topic = arguments.words.front();
+    const auto sources = find_topic(arguments, topic);
+    if (!sources) return tl::unexpected(sources.error());
+    if (sources->domains.empty()) return no_such_topic(arguments);
+    Histories all;
+    for (const TopicSource& domain : sources->domains)
+        all.domains.push_back(domain.history);
+    if (arguments.json) {
+        print(control::encode_data(all) + "\n");
+        return 0;
+    }
+    for (const TopicHistory& history : all.domains) {
+        if (all.domains.size() > 1) print(fmt::format("Domain {}:\n", history.domain));
+        print(history_text(history, screen_width));
+        if (!history.versions.empty()) continue;
+        print_text(
+            "No version yet. A KEEP_LAST topic on disk gets one when another source replaces its "
+            "content.\n");
+    }
+    return 0;
+}
+
+}  // namespace durability::ctl
