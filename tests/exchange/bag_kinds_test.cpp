@@ -87,6 +87,20 @@ std::string bag_bytes(bool is_sqlite, bool packs_messages, int count, std::size_
     return text_of(bag.finish());
 }
 
+std::string metadata_of(bool is_sqlite, const std::string& mode, const std::string& file) {
+    return fmt::format(
+        "rosbag2_bagfile_information:\n"
+        "  storage_identifier: {}\n"
+        "  compression_format: '{}'\n"
+        "  compression_mode: '{}'\n"
+        "  relative_file_paths: [{}]\n"
+        "  topics_with_message_count: []\n",
+        is_sqlite ? "sqlite3" : "mcap",
+        mode.empty() ? "" : "zstd",
+        mode,
+        file);
+}
+
 TEST_CASE("each storage and compression of a bag gives the same state") {
     Robot robot;
     robot.start();
@@ -103,19 +117,7 @@ TEST_CASE("each storage and compression of a bag gives the same state") {
                 }
                 const ScratchFolder bag;
                 const std::string file = bag.write(name, bytes);
-                if (!is_bare) {
-                    bag.write("metadata.yaml",
-                              fmt::format("rosbag2_bagfile_information:\n"
-                                          "  storage_identifier: {}\n"
-                                          "  compression_format: '{}'\n"
-                                          "  compression_mode: '{}'\n"
-                                          "  relative_file_paths: [{}]\n"
-                                          "  topics_with_message_count: []\n",
-                                          is_sqlite ? "sqlite3" : "mcap",
-                                          mode.empty() ? "" : "zstd",
-                                          mode,
-                                          name));
-                }
+                if (!is_bare) bag.write("metadata.yaml", metadata_of(is_sqlite, mode, name));
                 succeeded(robot.tool({"import", is_bare ? file : bag.path().string()}));
                 CHECK(robot.payloads("rt/note") == Payloads{note(count - 1)});
                 CHECK(robot.payloads("rt/chatter").empty());

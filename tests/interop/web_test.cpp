@@ -28,7 +28,7 @@ using Catch::Contains;
 using test::Process;
 
 // A room with a table, as a node of ROS 2 sends it.
-std::string occupancy_grid() {
+std::string occupancy_grid(std::uint32_t aisle) {
     constexpr std::uint32_t side = 40;
     std::string message{'\0', std::endian::native == std::endian::little, '\0', '\0'};
     const auto put = [&message](auto... values) {
@@ -39,7 +39,7 @@ std::string occupancy_grid() {
     for (std::uint32_t i = 0; i < side * side; ++i) {
         const auto from_wall =
             std::min({i % side, i / side, side - 1 - i % side, side - 1 - i / side});
-        message += from_wall == 0 || from_wall > 15 ? '\x64' : '\0';
+        message += from_wall == 0 || from_wall > aisle ? '\x64' : '\0';
     }
     return message;
 }
@@ -107,9 +107,9 @@ class Web {
 constexpr std::string_view all_latched = "  - { topic: /*, serve: transient_local }\n";
 
 // A node that latches a map, and is killed when the daemon has it.
-void publish_map(const World& world) {
+void publish_map(const World& world, std::uint32_t aisle = 15) {
     const std::string file = (world.directory() / "map.cdr").string();
-    std::ofstream(file, std::ios::binary) << occupancy_grid();
+    std::ofstream(file, std::ios::binary) << occupancy_grid(aisle);
     const auto node = world.publisher(Vendor::fastdds,
                                       {"--topic",
                                        "rt/map",
@@ -250,6 +250,28 @@ std::string layout_at_400_px(const World& world, std::string drawn) {
            "<iframe src=page.html width=400 height=2000></iframe>";
     return open_in_browser(
         world, "file://" + (world.directory() / "frame.html").string(), {"--dump-dom"});
+}
+
+TEST_CASE("a browser shows the versions of a map side by side", "[web]") {
+    if (std::system("command -v chromium >/dev/null") != 0) {  // NOLINT(concurrency-mt-unsafe)
+        test::skip_test("chromium is not installed");
+        return;
+    }
+    World world(all_latched);
+    world.start_daemon();
+    const Web web(world);
+    publish_map(world, 5);
+    publish_map(world);
+    CHECK_THAT(run_tool_until(world, {"history", "/map"}, {"\n1 "}), Contains("\n1 "));
+    const std::string id = fmt::format("{}/rt/map", world.domain());
+    CHECK_THAT(web.get_until("/api/messages?" + id, {"Version 1"}), Contains("rollback /map 1"));
+    const std::string drawn = browse(world, web, "#/topic/" + id, {"--dump-dom"});
+    REQUIRE_THAT(drawn, Contains("id=\"versions\""));
+    const std::string cards = drawn.substr(drawn.find("id=\"versions\""));
+    CHECK_THAT(cards.substr(0, cards.find("Version 1")),
+               Contains("Current") && Contains("<canvas"));
+    CHECK_THAT(cards.substr(cards.find("Version 1")), Contains("<canvas"));
+    CHECK_THAT(layout_at_400_px(world, drawn), Contains("<title>400 px: fits</title>"));
 }
 
 TEST_CASE("a browser shows the topics, and one of them with its map", "[web]") {

@@ -16,7 +16,7 @@ if [ "${1:-}" != --unshared ]; then
     [ -x "$build/bin/peer_fastdds" ] || skip "the stock peers are not built"
     grep -qx VERSION_CODENAME=bookworm /etc/os-release || skip "the peers of this build do not run on Debian 12"
     base=$("$here/../support/debian_root.sh" bookworm systemd systemd-sysv dbus sudo iproute2 procps openssl \
-        nats-server libprotobuf-c1 libddsc0debian libfastrtps2.9 libfmt9)
+        nats-server libprotobuf-c1 libddsc0debian libfastrtps2.9 libfmt9 libpng16-16 libsqlite3-0)
     scratch=$(mktemp -d)
     trap 'rm -rf "$scratch"' EXIT
     cp -a "$base" "$scratch/root"

@@ -1,5 +1,5 @@
 // What a flush interval spares the disk, and what the store says that a topic writes.
-#include "store_world.hpp"
+#include "upload.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -60,6 +60,15 @@ TEST_CASE_METHOD(Robot, "a topic with a flush interval is synced once in each in
     publish(630);
     CHECK(files.calls(Call::sync) + files.calls(Call::sync_directory) == syncs + 10);
     CHECK(after_power_cut() == Numbers{601});
+}
+
+TEST_CASE_METHOD(Robot, "a put leaves the flush interval as it is") {
+    start(60s);
+    REQUIRE(Upload(world, 7, {unkeyed_topic("t", keep_last(1))}).add({payload_of(0)}).commit());
+    publish(2);
+    const std::uint64_t syncs = files.calls(Call::sync);
+    publish(50);
+    CHECK(files.calls(Call::sync) <= syncs + 1);
 }
 
 TEST_CASE_METHOD(Robot, "the end of the publisher or of the store flushes the newest value") {

@@ -7,6 +7,7 @@
 #include "service/ingest/loss_table.hpp"
 #include "service/ros/publisher_table.hpp"
 #include "store/fs/posix_file_system.hpp"
+#include "store/read/snapshot.hpp"
 #include "store/repair/repair.hpp"
 #include "store/store_reader.hpp"
 #include "support/places.hpp"

@@ -23,6 +23,12 @@ std::uint64_t limit_of_topic(const VersionTable& versions, const std::vector<Gro
     return limit.value_or(unlimited);
 }
 
+// Whether all retained samples are those of the put that replaced the version.
+bool is_put_of(const VersionSummary& summary, const std::set<Guid>& writers) {
+    const auto is_its = [&](const Guid& writer) { return writer.prefix == summary.put; };
+    return !writers.empty() && std::ranges::all_of(writers, is_its);
+}
+
 // The epoch if the sample's frame cannot be read.
 WallTime time_of_reception(SegmentTable& segments,
                            const std::vector<Group*>& groups,
@@ -53,11 +59,8 @@ VersionList list_versions(const StoreContext& store,
     const std::vector<Group*> groups = groups_of_topic(store.groups_, topic);
     const Revision revision = state_of_topic(store, topic).revision;
     const std::set<Guid> writers = retained_writers(groups);
-    std::uint64_t places = limit_of_topic(versions, groups);
-    const auto is_put_of = [&](const VersionSummary& summary) {
-        const auto is_its = [&](const Guid& writer) { return writer.prefix == summary.put; };
-        return !writers.empty() && std::ranges::all_of(writers, is_its);
-    };
+    const std::uint64_t places = limit_of_topic(versions, groups);
+    std::uint64_t places_taken = 0;
     VersionList list;
     std::set<Digest> newer;
     std::optional<Digest> current_digest;
@@ -65,7 +68,7 @@ VersionList list_versions(const StoreContext& store,
     for (auto at = all.rbegin(); at != all.rend(); ++at) {
         const StoredVersion& version = *at;
         if (!version.is_saved) continue;
-        if (is_put_of(version.summary)) current_digest = version.summary.put_digest;
+        if (is_put_of(version.summary, writers)) current_digest = version.summary.put_digest;
         const bool is_whole = !version.is_damaged;
         const bool is_not_replaced = is_whole && version.revision == revision;
         // The version that a rollback has brought back takes no other version's place.
@@ -74,8 +77,7 @@ VersionList list_versions(const StoreContext& store,
         // A file that could not be read may be whole: of a newer format, or behind an I/O error.
         bool is_kept = version.name.is_pinned || !is_whole;
         if (!is_kept && !is_not_replaced && !is_repeated) {
-            is_kept = is_restored || places > 0;
-            if (!is_restored && is_kept) --places;
+            is_kept = is_restored || places_taken++ < places;
         }
         // A version that goes does not stand in for an older one with its content.
         if (!is_kept && is_not_replaced && !is_repeated) newer.erase(version.summary.digest);

@@ -141,7 +141,7 @@ function version_card(one) {
     make('p', {}, make('strong', {}, one.name), one.marks && make('span', {class: 'quiet small'}, ' ' + one.marks)),
     one.grid ? drawing(one.grid) : '',
     quiet(one.source, one.written_ms && clock(one.written_ms), one.size),
-    cure(one.command ?? ''));
+    one.command ? make('p', {class: 'small'}, 'To restore it: ', make('code', {}, one.command)) : '');
 }
 
 function versions_section() {
