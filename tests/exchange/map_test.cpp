@@ -130,6 +130,7 @@ TEST_CASE("a map with a mistake is refused with the key or the file") {
     CHECK_THAT(failed(65, import("0.05", "0,05")), Contains("line 3: 'resolution'"));
     CHECK_THAT(failed(65, import("negate: 0\n", "")), Contains("lacks 'negate'"));
     CHECK_THAT(failed(65, import(", 1.5]", "]")), Contains("x, y and yaw"));
+    CHECK_THAT(failed(65, import(saved_map, "")), Contains("the file is empty"));
     CHECK_THAT(failed(69, import("floor.pgm", "absent.pgm")), Contains("absent.pgm"));
 }
 

@@ -86,6 +86,9 @@ Status scan_file(const OpenedFile& file, BagScan& scan, bool& is_cut) {
 // Null if the file is a bag's.
 Result<std::unique_ptr<Recording>> open_single(const OpenedFile& file,
                                                const RecordingOptions& options) {
+    // Any other empty file may be that of a recorder that has crashed.
+    if (file.source->size() == 0 && (file.path.ends_with(".yaml") || file.path.ends_with(".yml")))
+        return fail(Errc::corrupt, "the file is empty");
     if (file.kind == FileKind::text) {
         auto map = open_map_recording(file.path, options);
         if (map && *map == nullptr) return foreign_file("");
