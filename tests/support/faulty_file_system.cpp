@@ -135,7 +135,7 @@ class FaultyFile final : public store::File {
         if (const int reason = state_->refusal(path_, true)) return refused("read", path_, reason);
         if (offset >= node_->live.size()) return std::size_t{0};
         const std::size_t count = std::min<std::size_t>(out.size(), node_->live.size() - offset);
-        std::memcpy(out.data(), node_->live.data() + offset, count);
+        if (!out.empty()) std::memcpy(out.data(), node_->live.data() + offset, count);
         return count;
     }
     Status write(std::uint64_t offset, ByteView bytes) override {
