@@ -196,6 +196,15 @@ TEST_CASE("the write-ahead log of a killed recorder is read, and its definitions
     CHECK_THAT(content_of(file), Contains("string remark"));
 }
 
+TEST_CASE("a write-ahead log that cannot be read is not passed over") {
+    const ScratchFolder folder;
+    const std::string file = folder.write("bag_0.db3", bag_bytes(true, false, 1));
+    std::filesystem::create_symlink(file + "-wal", file + "-wal");
+    const Ran ran = run_tool({"import", file, "--state-dir", folder.path("store"), "-d", "7"});
+    CHECK(ran.status != 0);
+    CHECK_THAT(ran.output, Contains("bag_0.db3-wal"));
+}
+
 TEST_CASE("an intact file of another kind is not called damaged") {
     const ScratchFolder folder;
     SqliteBag(folder.path("other.db3")).run("DROP TABLE messages");

@@ -68,12 +68,16 @@ Result<OpenedFile> open_file(const std::string& path, const RecordingOptions& op
     return file;
 }
 
+// The newest messages may be in the write-ahead log alone, so it must be read if it exists.
+Result<std::unique_ptr<BagFile>> open_database(const OpenedFile& file) {
+    const auto log = open_source(file.path + "-wal");
+    if (!log && log.error().code != Errc::not_found) return tl::unexpected(log.error());
+    return sqlite_bag_file(file.source, log.value_or(nullptr));
+}
+
 Status scan_file(const OpenedFile& file, BagScan& scan, bool& is_cut) {
     if (file.kind == FileKind::text) return foreign_file("");
-    auto bag =
-        file.kind == FileKind::mcap
-            ? mcap_bag_file(file.source)
-            : sqlite_bag_file(file.source, open_source(file.path + "-wal").value_or(nullptr));
+    auto bag = file.kind == FileKind::mcap ? mcap_bag_file(file.source) : open_database(file);
     if (!bag) return tl::unexpected(bag.error());
     const std::shared_ptr<BagFile> shared = *std::move(bag);
     if (auto scanned = scan.add_file(shared); !scanned) return scanned;
