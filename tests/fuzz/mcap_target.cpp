@@ -24,6 +24,12 @@ void require_offset(const Error& error) {
     require(error.code != Errc::corrupt || error.detail.find("offset") != std::string::npos);
 }
 
+// McapReader does not look into messages, so a sound file may have such a message.
+bool is_about_compressed_message(const Error& error) {
+    return error.detail.starts_with("a compressed message is") ||
+           error.detail.starts_with("a message decompresses to");
+}
+
 void require_round_trip(ContentSource& content) {
     const auto bytes = exchange::to_state_file(content, WallTime{});
     require(bytes.has_value());
@@ -61,12 +67,18 @@ void read_quickly(exchange::Source& source) {
 void read_as_bag(const std::shared_ptr<exchange::Source>& source) {
     const state::RecordingOptions options;
     state::BagScan scan({}, options);
-    if (!scan.add_file(state::mcap_bag_file(source))) return;
+    if (const auto added = scan.add_file(state::mcap_bag_file(source)); !added)
+        return require(is_about_compressed_message(added.error()));
     const auto bag = state::recording_of(scan.finish().value());
     const auto topics = bag->topics().value();
     for (const state::TopicSummary& topic : topics) {
         if (!topic.obstacle.empty()) continue;
-        if (const auto content = bag->content(topic.topic, 0)) require_round_trip(**content);
+        const auto content = bag->content(topic.topic, 0);
+        if (content) {
+            require_round_trip(**content);
+        } else if (!is_about_compressed_message(content.error())) {
+            require_offset(content.error());
+        }
     }
 }
 
