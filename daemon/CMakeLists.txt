@@ -9,6 +9,7 @@ target_link_libraries(durability_daemon
     PUBLIC durability::runtime durability::control durability::config Boost::program_options)
 target_precompile_headers(durability_daemon REUSE_FROM durability_base)
 durabilityd_verify_headers(durability_daemon ${PROJECT_SOURCE_DIR} *.hpp)
+durabilityd_optimize_less(durability_daemon)
 
 add_executable(durabilityd main.cpp)
 target_link_libraries(durabilityd PRIVATE durability_warnings durability_daemon)

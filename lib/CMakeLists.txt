@@ -43,6 +43,11 @@ durability_layer(state LAYERS control exchange store config
     LIBRARIES PRIVATE ${durabilityd_yaml_target} PkgConfig::LIBZSTD PkgConfig::SQLITE PkgConfig::LIBPNG)
 durability_layer(runtime LAYERS net service LIBRARIES Threads::Threads)
 
+if(durabilityd_compiles_fmt)
+    set_source_files_properties(base/fmt_library.cpp PROPERTIES COMPILE_DEFINITIONS DURABILITYD_COMPILE_FMT)
+endif()
+durabilityd_optimize_less(durability_config durability_control durability_state)
+
 target_compile_definitions(durability_model PRIVATE DURABILITYD_VERSION="${PROJECT_VERSION}")
 # The few files that differ, so that a change of the option costs little.
 if(DURABILITYD_RT)

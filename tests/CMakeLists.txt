@@ -10,6 +10,11 @@ endif()
 # Test programs are not packaged, and compile faster against fmt's shared library.
 remove_definitions(-DFMT_HEADER_ONLY)
 
+# Catch2's macros take long to optimize, and a test's time goes into the product. Peers and benchmarks undo this.
+if(NOT DURABILITYD_COVERAGE)
+    add_compile_options(-Og)
+endif()
+
 # Nothing of the tests goes into a shared library, and programs and libraries share a precompiled header.
 set(CMAKE_POSITION_INDEPENDENT_CODE OFF)
 
@@ -66,6 +71,14 @@ function(durabilityd_add_test name)
         add_test(NAME ${name} COMMAND ${name})
         set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 LABELS "${ARG_LABELS}")
     endif()
+endfunction()
+
+# Adds a benchmark, which only the target `benchmarks` or its own name builds.
+add_custom_target(benchmarks)
+function(durabilityd_add_benchmark name)
+    add_executable(${name} EXCLUDE_FROM_ALL ${ARGN})
+    target_compile_options(${name} PRIVATE $<$<CONFIG:Release,RelWithDebInfo>:-O2>)
+    add_dependencies(benchmarks ${name})
 endfunction()
 
 # One folder per layer, and the suites above them; a folder has its own CMakeLists.txt.

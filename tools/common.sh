@@ -69,13 +69,22 @@ configure() {
     (cd "$root" && cmake --preset "$preset" -DDURABILITYD_WARNINGS_AS_ERRORS=$strict "$@" </dev/null)
 }
 
+# One compiler for each processor, but no more than fit into the free memory, at 1.5 GB each.
+build_jobs() {
+    local jobs fitting
+    jobs=$(nproc)
+    fitting=$(awk '$1 == "MemAvailable:" { print int($2 / 1500000) }' /proc/meminfo)
+    [ "${fitting:-$jobs}" -ge "$jobs" ] || jobs=$fitting
+    echo "${CMAKE_BUILD_PARALLEL_LEVEL:-$((jobs > 0 ? jobs : 1))}"
+}
+
 # build PRESET [ninja targets]: progress goes to standard error, which leaves standard output to the program built.
 build() {
     local preset=$1
     shift
     local targets=()
     [ $# -gt 0 ] && targets=(--target "$@")
-    (cd "$root" && cmake --build --preset "$preset" "${targets[@]}" </dev/null >&2)
+    (cd "$root" && cmake --build --preset "$preset" --parallel "$(build_jobs)" "${targets[@]}" </dev/null >&2)
 }
 
 # Runs a command, says nothing while all is well, shows its output when it fails.

@@ -7,7 +7,7 @@ namespace durability::rtps {
 
 namespace {
 
-constexpr Duration any_count_after = std::chrono::milliseconds{500};
+constexpr Duration any_request_count_after = std::chrono::milliseconds{500};
 
 }  // namespace
 
@@ -22,7 +22,7 @@ ReaderProxy::ReaderProxy(const Guid& guid, DestinationPtr destination, SequenceN
 bool ReaderProxy::Counted::accept(std::int32_t count, MonoTime now) {
     const auto bits = static_cast<std::uint32_t>(count);
     const bool newer = static_cast<std::int32_t>(bits - last) > 0;
-    if (accepted_at && !newer && now - *accepted_at < any_count_after) return false;
+    if (accepted_at && !newer && now - *accepted_at < any_request_count_after) return false;
     last = bits;
     accepted_at = now;
     return true;

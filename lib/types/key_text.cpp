@@ -16,7 +16,7 @@ namespace durability::types {
 namespace {
 
 // Keys of more parts than this are cut; the line is for a person.
-constexpr std::size_t max_elements = 64;
+constexpr std::size_t max_shown_elements = 64;
 constexpr std::size_t max_text = 256;
 
 std::uint64_t number_of(const std::uint8_t* octets, std::size_t width) {
@@ -163,8 +163,8 @@ class KeyText {
         } else {
             add(index, std::string(), true);
         }
-        if (number == max_elements) text_.replace(length, std::string::npos, ", ...");
-        if (number > max_elements) text_.resize(length);
+        if (number == max_shown_elements) text_.replace(length, std::string::npos, ", ...");
+        if (number > max_shown_elements) text_.resize(length);
     }
 
     const Shape& shape_;

@@ -145,7 +145,7 @@ Lines ingest_batched(const Settings& settings) {
 
 Lines ingest_large(const Settings& settings) {
     const std::vector<Goal> goals{
-        durable_goal(), {"100ms", 0.9}, {.sync = "commit", .target = 0.9, .in_memory = true}};
+        durable_goal(), {"100ms", 0.9}, {.sync = "commit", .target = 0.95, .in_memory = true}};
     return measure_ingests(settings,
                            {{"P2", 10'000, 16 * 1'024, goals}, {"P2", 200, 1'024 * 1'024, goals}});
 }

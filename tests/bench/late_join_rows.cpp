@@ -101,18 +101,38 @@ Lines measure(const Settings& settings, const Case& what) {
                     at_least(reference / own, target)};
     };
     // The target of P6 holds for every run.
-    Lines lines{
-        row == "P6"
-            ? line(", match to last, our slowest run",
-                   median(theirs.last_ms),
-                   std::ranges::max(ours.last_ms),
-                   what.target)
-            : line(", match to last", median(theirs.last_ms), median(ours.last_ms), what.target)};
-    // Only P5 has a target for the first sample: a Fast DDS reader asks in its own time.
-    if (row == "P5" && what.size <= 1024 && median(theirs.last_ms) < given_up_ms)
-        lines.push_back(
-            line(", match to first", median(theirs.first_ms), median(ours.first_ms), 1));
-    return lines;
+    if (row == "P6") {
+        return {line(", match to last, our slowest run",
+                     median(theirs.last_ms),
+                     std::ranges::max(ours.last_ms),
+                     what.target)};
+    }
+    return {line(", match to last", median(theirs.last_ms), median(ours.last_ms), what.target)};
+}
+
+// Milliseconds from the match to the first sample. A Fast DDS reader would ask in its own time.
+double first_sample_ms(const Settings& settings, std::uint32_t count) {
+    World world(settings.directory);
+    world.start_daemon();
+    world.leave_history(Vendor::cyclone, count, 100);
+    std::vector<double> times;
+    for (std::size_t i = 0; i < 3 * settings.runs; ++i)
+        times.push_back(world.join_late(Vendor::cyclone, count).first_ms);
+    world.stop_daemon();
+    return median(times);
+}
+
+Line first_sample_line(const Settings& settings) {
+    const std::uint32_t count = settings.samples(100'000);
+    const double of_few = first_sample_ms(settings, std::max(count / 100, 1U));
+    const double of_many = first_sample_ms(settings, count);
+    return {"P5",
+            fmt::format("late join, Cyclone reader, {} of 100 B, match to first", grouped(count)),
+            fmt::format("of a hundredth as many {:.1f} ms", of_few),
+            fmt::format("{:.1f} ms, {:.1f} times as long", of_many, of_many / of_few),
+            fmt::format("{:.2f}", of_few / of_many),
+            "2 times as long at most",
+            at_most(of_many / of_few, 2)};
 }
 
 Lines measure_all(const Settings& settings, const std::vector<Case>& cases) {
@@ -127,13 +147,15 @@ Lines measure_all(const Settings& settings, const std::vector<Case>& cases) {
 }  // namespace
 
 Lines late_join_cyclone(const Settings& settings) {
-    return measure_all(settings,
+    Lines lines = measure_all(settings,
                        {{"P5", Vendor::cyclone, 10'000, 100, 2.0},
                         {"P5", Vendor::cyclone, 100'000, 100, 5.0},
                         {"P5", Vendor::cyclone, 10'000, 1024, 4.0},
                         {"P5", Vendor::cyclone, 100'000, 1024, 8.0},
                         {"P5", Vendor::cyclone, 2'000, 16 * 1024, 2.0},
                         {"P5", Vendor::cyclone, 50, 1024 * 1024, 2.0}});
+    lines.push_back(first_sample_line(settings));
+    return lines;
 }
 
 Lines late_join_map(const Settings& settings, std::string_view row, double target) {

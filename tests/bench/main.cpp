@@ -38,6 +38,8 @@ const std::vector<Named<Lines>>& rows() {
                                                {"R2", map_with_loss},
                                                {"R3", live_map},
                                                {"R4", late_join_over_tcp},
+                                               {"R5", map_over_a_link},
+                                               {"R6", large_launch},
                                                {"S1", ingest_secured},
                                                {"W1", wear}};
     return all;

@@ -9,7 +9,7 @@ namespace durability::bench {
 namespace {
 
 constexpr double sample_target = 56;      // bytes
-constexpr double idle_target = 8 * 1024;  // KiB
+constexpr double idle_target = 1.1;       // of a Cyclone DDS participant
 
 // Of a stock writer that holds `count` samples of 100 B itself.
 double writer_kib(const World& world, Vendor vendor, std::uint32_t count) {
@@ -76,8 +76,8 @@ Lines memory(const Settings& settings) {
          fmt::format("Cyclone participant {:.1f} MiB", stock_idle / 1024),
          fmt::format("{:.1f} MiB", idle / 1024),
          fmt::format("{:.2f}", idle / stock_idle),
-         fmt::format("{:.0f} MiB", idle_target / 1024),
-         at_most(idle, idle_target)}};
+         fmt::format("{:.1f} times as much at most", idle_target),
+         at_most(idle / stock_idle, idle_target)}};
 }
 
 }  // namespace durability::bench

@@ -17,7 +17,7 @@ namespace {
 constexpr int rest_publishers = 10;
 constexpr int topics_each = 10;
 constexpr int rest_readers = 20;
-constexpr double rest_target = 0.47;  // of a Cyclone DDS reader's processor time
+constexpr double rest_target = 0.3;  // of a Cyclone DDS reader's processor time
 
 double cpu_seconds(const test::Process& process) {
     const auto seconds = process.cpu_seconds();

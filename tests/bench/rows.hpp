@@ -43,5 +43,9 @@ namespace durability::bench {
 [[nodiscard]] Lines late_join_over_tcp(const Settings& settings);
 // What crash cover adds to the latency of a live subscriber, against a second stock subscriber.
 [[nodiscard]] Lines live_map(const Settings& settings);
+// A 16 MB map to a late reader on another host, against the rate of the link.
+[[nodiscard]] Lines map_over_a_link(const Settings& settings);
+// 60 nodes until all are matched, against the same without the daemon.
+[[nodiscard]] Lines large_launch(const Settings& settings);
 
 }  // namespace durability::bench

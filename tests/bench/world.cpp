@@ -51,7 +51,7 @@ std::string_view name(Vendor vendor) {
     return "?";
 }
 
-World::World(const std::string& parent, const Service& service) : domain_(next_domain()) {
+World::World(const std::string& parent, const Service& service) : domain_(service.has_packaged_rules ? 0 : next_domain()) {
     std::string pattern = (fs::path(parent) / "durability-bench-XXXXXX").string();
     if (::mkdtemp(pattern.data()) == nullptr)
         throw std::system_error(errno, std::generic_category(), "mkdtemp " + pattern);
@@ -59,6 +59,10 @@ World::World(const std::string& parent, const Service& service) : domain_(next_d
     fs::create_directory(state_directory());
     fs::create_directory(directory_ / "run");
     std::ofstream config(directory_ / "durabilityd.yaml");
+    if (service.has_packaged_rules) {
+        config << std::ifstream(test::source_path("config/conf.d/zz-ros2.yaml")).rdbuf();
+        return;
+    }
     config << fmt::format(
         "store: {{ sync: {} }}\n"
         "topics:\n"
@@ -87,6 +91,12 @@ World::~World() {
     fs::remove_all(directory_, ignored);
 }
 
+void World::move_to(Words entry, std::string interface, std::string address) {
+    entry_ = std::move(entry);
+    interface_ = std::move(interface);
+    peer_options_ = {"--address", std::move(address)};
+}
+
 double World::start_daemon() {
     const auto started = Clock::now();
     daemon_ = start(test::program_path("durabilityd"),
@@ -99,7 +109,7 @@ double World::start_daemon() {
                      "--domain",
                      std::to_string(domain_),
                      "--interface",
-                     "lo"});
+                     interface_});
     need_line(*daemon_, "event=Ready");
     return std::chrono::duration<double>(Clock::now() - started).count();
 }
@@ -144,7 +154,9 @@ std::uint64_t World::stored_bytes() const {
 }
 
 std::unique_ptr<Process> World::start(const std::string& program, Words arguments) const {
-    return std::make_unique<Process>(Launch{program, std::move(arguments), {}});
+    arguments.insert(arguments.begin(), program);
+    arguments.insert(arguments.begin(), entry_.begin(), entry_.end());
+    return std::make_unique<Process>(Launch{arguments.front(), {arguments.begin() + 1, arguments.end()}, {}});
 }
 
 std::unique_ptr<Process> World::publisher(Vendor vendor, const Words& options) const {

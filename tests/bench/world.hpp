@@ -51,6 +51,7 @@ struct Service {
     std::string after{"any_end"};
     std::string flush{"0s"};
     bool secured{false};  // the daemon and all peers, with the governance of SROS 2
+    bool has_packaged_rules{false};  // in place of all of the above, in the domain of ros_node
 };
 
 // What a daemon retains, over all topics.
@@ -75,6 +76,10 @@ class World {
     void add_peer_options(const Words& options) {
         peer_options_.insert(peer_options_.end(), options.begin(), options.end());
     }
+
+    // From now on processes start by this command, such as nsenter, and use this address and its
+    // interface in place of loopback.
+    void move_to(Words entry, std::string interface, std::string address);
 
     // Starts the daemon and waits until it serves; answers the seconds that took.
     double start_daemon();
@@ -123,6 +128,8 @@ class World {
     std::uint32_t domain_;
     std::filesystem::path directory_;
     Words peer_options_;
+    Words entry_;
+    std::string interface_{"lo"};
     std::optional<test::Keystore> keystore_;
     std::unique_ptr<test::Process> daemon_;
 };

@@ -16,7 +16,7 @@ if(DEFINED ENV{DURABILITYD_MCAP_CORPUS})
 endif()
 
 if(DURABILITYD_BENCH)
-    add_executable(bench_exchange bench_main.cpp)
+    durabilityd_add_benchmark(bench_exchange bench_main.cpp)
     target_link_libraries(bench_exchange PRIVATE durability_warnings durability::exchange durability::control)
     add_dependencies(bench_exchange durabilityd durabilityctl)
 endif()

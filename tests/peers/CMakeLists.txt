@@ -1,3 +1,6 @@
+# The peers are the references of the benchmarks, and are optimized as the product is.
+add_compile_options($<$<CONFIG:Release,RelWithDebInfo>:-O2>)
+
 # The test peers: one program per stock DDS implementation, the same command line in both.
 #
 #   peer_cyclone   Debian's cyclonedds-dev

@@ -77,7 +77,12 @@ if(DURABILITYD_PORTABLE)
         endforeach()
         set_target_properties(PkgConfig::${module} PROPERTIES INTERFACE_LINK_LIBRARIES "${files}")
     endforeach()
+    # As a header-only library, fmt adds 4 s to each unit. lib/base/fmt_library.cpp compiles the versions that it knows once.
+    if(fmt_VERSION VERSION_GREATER_EQUAL 9 AND fmt_VERSION VERSION_LESS 12)
+        set(durabilityd_compiles_fmt ON)
+    else()
+        add_definitions(-DFMT_HEADER_ONLY)
+    endif()
     # spdlog's target always names fmt's shared library; the linker drops it as unused.
-    add_definitions(-DFMT_HEADER_ONLY)
     add_link_options(LINKER:--as-needed)
 endif()

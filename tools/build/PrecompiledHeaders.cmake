@@ -1,10 +1,22 @@
-# Most of a build's time goes into headers of the standard library, fmt and Catch2. So they are compiled once, and several
-# files of a target go into one unit (CMAKE_UNITY_BUILD).
+# Most of a build's time goes into templates of the standard library, fmt and Catch2, which each unit instantiates and
+# optimizes anew. So their headers are compiled once, and many files of a target go into one unit (CMAKE_UNITY_BUILD).
+# A unit of this size takes up to 1.5 GB.
+if(NOT DEFINED CMAKE_UNITY_BUILD_BATCH_SIZE)
+    set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
+endif()
 set(durabilityd_common_headers
     <algorithm> <array> <chrono> <cstdint> <cstring> <deque> <functional> <map> <memory> <mutex> <optional> <set> <span>
     <string> <string_view> <unordered_map> <utility> <variant> <vector> <fmt/format.h> <tl/expected.hpp>)
 
-# This hides that a header forgets an include. The target all_verify_interface_header_sets finds it: each header is
+# For code that no sample passes through on its way to the store or to a reader.
+#   durabilityd_optimize_less(TARGET...)
+function(durabilityd_optimize_less)
+    foreach(target IN LISTS ARGN)
+        target_compile_options(${target} PRIVATE $<$<CONFIG:Release,RelWithDebInfo>:-O1>)
+    endforeach()
+endfunction()
+
+# Precompiled headers hide that a header forgets an include. The target all_verify_interface_header_sets finds it: each header is
 # compiled by itself there (tools/test --ci), with CMake 3.24 or later.
 #   durabilityd_verify_headers(TARGET FOLDER PATTERN)
 set(CMAKE_VERIFY_INTERFACE_HEADER_SETS ${DURABILITYD_DEVELOPER})

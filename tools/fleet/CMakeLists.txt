@@ -10,7 +10,7 @@ function(durability_fleet_library name)
     target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR}/tools)
     target_link_libraries(${name} PRIVATE durability_warnings PUBLIC nlohmann_json::nlohmann_json ${ARG_LIBS})
     target_precompile_headers(${name} REUSE_FROM durability_base)
-    set_target_properties(${name} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+    durabilityd_optimize_less(${name})
 endfunction()
 
 durability_fleet_library(durability_fleet_protocol FOLDERS protocol settings LIBS durability::config)
@@ -20,9 +20,9 @@ if(DURABILITYD_FLEET_OBSTACLE)
     return()
 endif()
 
-durability_fleet_library(durability_fleet_program FOLDERS nats local commands
-    LIBS durability_fleet_protocol durability::control durability::exchange
-         PRIVATE ${DURABILITYD_NATS_LIBRARY} PkgConfig::LIBSYSTEMD Boost::program_options)
+durability_fleet_library(durability_fleet_program FOLDERS pki nats local provisioning commands
+    LIBS durability_fleet_protocol durability::state
+         PRIVATE durability_ctl_caller OpenSSL::Crypto ${DURABILITYD_NATS_LIBRARY} PkgConfig::LIBSYSTEMD Boost::program_options)
 target_include_directories(durability_fleet_program SYSTEM PRIVATE ${DURABILITYD_NATS_INCLUDE})
 add_executable(durability-fleet main.cpp)
 target_link_libraries(durability-fleet PRIVATE durability_warnings durability_fleet_program)

@@ -86,7 +86,7 @@ void sort(std::vector<Line>& lines, TopOrder order) {
 }
 
 // So that on 80 columns names and rates are seen. The end tells more than the beginning.
-std::string shortened(const std::string& topic) {
+std::string shortened_name(const std::string& topic) {
     constexpr std::size_t longest = 32;
     if (topic.size() <= longest) return topic;
     return "..." + topic.substr(topic.size() - (longest - 3));
@@ -166,7 +166,7 @@ std::vector<std::string> top_lines(const ServiceStatus& before,
     for (std::size_t i = 0; i < std::min(room, topics.size()); ++i) {
         const Line& line = topics[i];
         table.add({std::to_string(line.domain),
-                   shortened(people_name(line.topic)),
+                   shortened_name(people_name(line.topic)),
                    rate_text(line.rate),
                    rate_text(line.replay_rate),
                    rounded_size(line.files),

@@ -18,7 +18,7 @@ namespace {
 
 using Json = PageJson;
 
-constexpr std::size_t most_events = 20;
+constexpr std::size_t most_page_events = 20;
 
 std::string what_survives(const TopicStatus& topic, const ServiceStatus& status) {
     const Survival survival = survival_of(topic);
@@ -91,7 +91,7 @@ Json events_json(const std::vector<control::Reply::EventText>& events, const std
         if (event.topic != topic) continue;
         latest.push_back(
             {{"at_ms", event.wall_ns / 1'000'000}, {"name", event.name}, {"line", event.line}});
-        if (latest.size() > most_events) latest.pop_front();
+        if (latest.size() > most_page_events) latest.pop_front();
     }
     return latest;
 }
