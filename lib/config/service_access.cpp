@@ -17,8 +17,6 @@
 namespace durability::config {
 namespace {
 
-constexpr const char* service_user = "durabilityd";
-
 // The path as it is written, and with its links resolved.
 std::array<std::filesystem::path, 2> both_spellings(const std::string& path) {
     std::error_code ignored;
@@ -49,16 +47,16 @@ bool permits(const Account& account, const std::filesystem::path& path, mode_t f
 
 }  // namespace
 
-std::optional<Account> service_account() {
+std::optional<Account> service_account(const char* user) {
     passwd entry{};
     passwd* found = nullptr;
     std::array<char, 4'096> texts{};
-    ::getpwnam_r(service_user, &entry, texts.data(), texts.size(), &found);
+    ::getpwnam_r(user, &entry, texts.data(), texts.size(), &found);
     if (found == nullptr) return std::nullopt;
     int count = 256;
     Account account{
         entry.pw_uid, std::vector<gid_t>(static_cast<std::size_t>(count)), entry.pw_gid};
-    if (::getgrouplist(service_user, entry.pw_gid, account.groups.data(), &count) >= 0)
+    if (::getgrouplist(user, entry.pw_gid, account.groups.data(), &count) >= 0)
         account.groups.resize(static_cast<std::size_t>(count));
     return account;
 }
@@ -89,7 +87,7 @@ std::optional<std::string> first_closed_directory(const Account& account, const 
 std::string access_advice(const std::string& path, const std::string& rights) {
     return "give the daemon's user access with " +
            cited(fmt::format("sudo chgrp {0} {1} && sudo chmod g+{2} {1}",
-                             service_user,
+                             daemon_user,
                              shell_word(path),
                              rights));
 }

@@ -16,8 +16,10 @@ struct Account {
     gid_t primary_group{0};
 };
 
-// The user of the systemd unit; nothing where the package is not installed.
-[[nodiscard]] std::optional<Account> service_account();
+inline constexpr const char* daemon_user = "durabilityd";
+
+// The user of a systemd unit; nothing where its package is not installed.
+[[nodiscard]] std::optional<Account> service_account(const char* user = daemon_user);
 
 // Whether the path, or what it links to, lies in a home directory, which the unit cannot see.
 [[nodiscard]] bool is_in_home(const std::string& path);

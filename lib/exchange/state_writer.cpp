@@ -180,12 +180,12 @@ Status StateWriter::finish() {
     return started ? mcap_.finish() : started;
 }
 
-Result<Buffer> to_state_file(ContentSource& content, WallTime moment) {
+Result<Buffer> to_state_file(ContentSource& content, WallTime moment, SchemaFinder find_schema) {
     const bool is_ros_only = std::ranges::all_of(
         content.description().groups,
         [](const GroupMeta& group) { return is_ros_topic(group.key.topic, group.key.type); });
     MemorySink sink;
-    StateWriter writer(sink, {moment, is_ros_only});
+    StateWriter writer(sink, {moment, is_ros_only, std::move(find_schema)});
     Status written = writer.add(content);
     if (written) written = writer.finish();
     if (!written) return tl::unexpected(written.error());

@@ -16,13 +16,15 @@
 
 namespace durability::exchange {
 
+using SchemaFinder = std::function<Schema(const GroupMeta&)>;
+
 struct StateFileOptions {
     // The log time of every message. A sample whose lifespan had ended by then is no message.
     WallTime moment{};
     // Declares the profile "ros2". Only for files in which every topic passes is_ros_topic().
     bool is_ros_only{false};
     // Without it, schemas have a name and no definition.
-    std::function<Schema(const GroupMeta&)> find_schema{};
+    SchemaFinder find_schema{};
 };
 
 // For a sample that was stored before its type was known, and so without its key hash.
@@ -76,7 +78,9 @@ class StateWriter {
     std::vector<WrittenChannel> channels_;  // by id, which starts at 1
 };
 
-// One topic as a state file in memory.
-[[nodiscard]] Result<Buffer> to_state_file(ContentSource& content, WallTime moment);
+// One topic as a state file in memory. Its profile follows from the topic.
+[[nodiscard]] Result<Buffer> to_state_file(ContentSource& content,
+                                           WallTime moment,
+                                           SchemaFinder find_schema = {});
 
 }  // namespace durability::exchange

@@ -29,6 +29,7 @@ TEST_CASE("a head with a wrong value is refused whole") {
          {R"("incarnation":"0000000000000002")", R"("incarnation":"*")"},
          {R"("topics")", R"("misspelt")"},
          {R"("former":[])", R"("former":)" + std::string(1'000, '[') + std::string(1'000, ']')},
+         {R"("older":[])", R"("older":7)"},
          {R"("version":1)", R"("version":2)"}}));
     CAPTURE(to);
     const Buffer bytes = encode_head(sound_head());

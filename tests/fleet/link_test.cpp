@@ -44,7 +44,7 @@ TEST_CASE_METHOD(Fleet, "a new card restores, and sends nothing again") {
     CHECK((robot.daemon.value("dock") == large('d')));
     CHECK(robot.daemon.value("site_map") == "site 1");
     CHECK(robot.bytes_up - sent < part_size);
-    CHECK(head("r1").former.empty());
+    CHECK(head("r1").versions.empty());
 }
 
 TEST_CASE_METHOD(Fleet, "a store that is replaced under a running link is no delete") {
@@ -169,7 +169,7 @@ TEST_CASE_METHOD(Fleet,
     Member& other = copy_card(robot);
     is_copy ? other.start() : other.wipe();
     run_for(3s);
-    robot.daemon.publish("map", "of the first");
+    robot.daemon.publish("map", "of the first", "a new node");
     other.daemon.publish("map", "of the second");
     run_for(2min);
     CHECK(robot.count("NameInUse") == 1);
@@ -196,6 +196,73 @@ TEST_CASE_METHOD(Fleet, "an outdated copy of a card does not displace the origin
     CHECK(copy.count("NameInUse") == 1);
     CHECK(robot.count("NameInUse") == 0);
     CHECK(stored("r1", "map") == "map 2");
+}
+
+TEST_CASE_METHOD(Fleet, "a card from an older image is shown to the site, and adopt restores") {
+    const bool has_unsent_change = GENERATE(false, true);
+    if (has_unsent_change) robot.daemon.publish("map", "map 1, a moment later");
+    Member& image = copy_card(robot);
+    // More runs than the server keeps versions of.
+    for (const std::string run : {"2", "3", "4", "5", "6"}) {
+        robot.daemon.publish("map", "map " + run, run);
+        run_for(3s);
+    }
+    robot.stop();
+    const auto has_notice = [this] {
+        return is_rival_notice_for(stream.messages[rival_subject("r1")].bytes, head("r1"));
+    };
+    CHECK(!has_notice());
+    image.start();
+    run_for(3s);
+    CHECK(has_notice());
+
+    check = [this] { REQUIRE(stored("r1", "map") == "map 6"); };
+    image.link().adopt();
+    REQUIRE(run_until([&] { return !has_notice(); }));
+    // A crash before the restore does not forget the adoption.
+    REQUIRE(image.daemon.value("map") != "map 6");
+    image.start();
+    run_for(3s);
+    CHECK(image.daemon.value("map") == "map 6");
+}
+
+TEST_CASE_METHOD(Fleet, "without a quorum a new card restores and receives, and sends later") {
+    has_quorum = false;
+    robot.wipe();
+    run_for(3s);
+    CHECK(robot.daemon.value("map") == "map 1");
+    CHECK(robot.daemon.value("site_map") == "site 1");
+    CHECK(robot.count("StreamReadOnly") == 1);
+    robot.daemon.publish("map", "map 2");
+    run_for(5min);
+    has_quorum = true;
+    run_for(40s);
+    CHECK(stored("r1", "map") == "map 2");
+    CHECK(head("r1").report.problems.empty());
+}
+
+TEST_CASE_METHOD(Fleet, "a robot does not claim the site's state after an import over it") {
+    const auto import = [this](const std::string& value) {
+        REQUIRE(robot.daemon.put("site_map", bytes_of(value), {}));
+        run_for(3s);
+    };
+    import("site 0");
+    CHECK(head("r1").report.received.empty());
+    CHECK(robot.count("LocalChange") == 1);
+    CHECK(robot.daemon.value("site_map") == "site 0");
+    import("site 1");
+    CHECK(head("r1").report.received.size() == 1);
+    CHECK(head("r1").report.problems.empty());
+}
+
+TEST_CASE_METHOD(Fleet, "the head tells of an unsent change while there is one, and no longer") {
+    robot.policy.max_rate = 64 * 1024;
+    robot.start();
+    upload_first_part(robot, "map", 'a');
+    run_for(5s);
+    CHECK(head("r1").unsent_seconds > 0);
+    REQUIRE(run_until([this] { return holds_large('a'); }));
+    CHECK(head("r1").unsent_seconds == 0);
 }
 
 TEST_CASE_METHOD(Fleet, "a card that is copied during an upload does not write into that upload") {

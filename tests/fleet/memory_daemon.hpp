@@ -3,6 +3,8 @@
 
 #include "fleet/protocol/ports.hpp"
 
+#include "base/byte_strings.hpp"
+
 #include <map>
 #include <string>
 
@@ -15,6 +17,7 @@ class MemoryDaemon final : public Daemon {
         FeedTopic facts;
         bool is_confined{false};
         bool has_live_publisher{false};
+        std::string writer{};
     };
 
     std::string store{"first"};
@@ -22,8 +25,10 @@ class MemoryDaemon final : public Daemon {
     std::optional<Error> refusal;  // of every put
     unsigned puts{0};
 
-    Topic& publish(const std::string& name, std::string value) {
+    // Without `writer`, each store has one publisher that never restarts.
+    Topic& publish(const std::string& name, std::string value, const std::string& writer = {}) {
         Topic& topic = topics[name];
+        topic.writer = store + writer;
         topic.value = std::move(value);
         topic.facts.topic = name;
         topic.facts.revision = {++arrival_, 1};
@@ -46,10 +51,13 @@ class MemoryDaemon final : public Daemon {
     Result<State> get(const std::string& name) override {
         if (!topics.contains(name)) return State{};
         const Topic& topic = topics[name];
+        const std::string digest = sha256_hex(bytes_of(topic.value));
         return State{{topic.value.begin(), topic.value.end()},
                      topic.facts.revision,
                      topic.facts.is_protected,
-                     topic.is_confined};
+                     topic.is_confined,
+                     {digest},
+                     {{topic.writer, digest}}};
     }
 
     Result<PutOutcome> put(const std::string& name,
@@ -70,7 +78,7 @@ class MemoryDaemon final : public Daemon {
             topics.erase(name);
             return PutOutcome{};
         }
-        FeedTopic& facts = publish(name, value).facts;
+        FeedTopic& facts = publish(name, value, "put " + std::to_string(puts)).facts;
         facts.has_local_writer = false;
         return PutOutcome{PutOutcome::Kind::stored, facts.revision};
     }

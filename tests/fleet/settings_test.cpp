@@ -45,6 +45,13 @@ domain: 0
 )");
 }
 
+TEST_CASE("the example configuration is valid") {
+    const auto settings = load_settings(test::source_path("config/fleet/fleet.yaml"));
+    REQUIRE(settings);
+    CHECK(settings->policy.sends("rt/map"));
+    CHECK(settings->policy.receives("rt/site_map"));
+}
+
 TEST_CASE("a mistake is named with its line and fix") {
     const std::string sound = "name: r17\nservers: a\ntls: none\n";
     const auto [text, place, fix] = GENERATE_COPY(table<std::string, std::string, std::string>(

@@ -74,6 +74,7 @@ Result<std::uint64_t> Member::write(const std::string& subject,
                                     ByteView bytes,
                                     std::optional<std::uint64_t> expected) {
     if (fails()) return fail(Errc::io, "no answer");
+    if (!simulation_.has_quorum) return fail(Errc::unavailable, "no leader");
     StreamContent& stream = simulation_.stream;
     bytes_up += bytes.size();
     if (subject == head_subject(site_name)) {
@@ -95,6 +96,10 @@ Result<std::optional<std::uint64_t>> Member::sequence_of(const std::string& subj
     const auto& messages = simulation_.stream.messages;
     const auto found = messages.find(subject);
     return std::optional(found == messages.end() ? 0 : found->second.sequence);
+}
+
+bool Member::is_server_alive() const {
+    return is_online && !simulation_.has_quorum;
 }
 
 Member& Simulation::add(std::string name,
@@ -142,16 +147,29 @@ std::string Simulation::stored(std::string_view member,
                                const std::string& topic,
                                bool is_former) const {
     const Head current = head(member);
-    const Entry* entry = find_entry(is_former ? current.former : current.topics, topic);
-    if (entry == nullptr) return {};
+    const std::vector<Entry> entries = is_former ? former_states(current) : current.topics;
+    const Entry* entry = find_entry(entries, topic);
+    return entry == nullptr ? "" : assemble(member, *entry);
+}
+
+std::vector<std::string> Simulation::versions(std::string_view member,
+                                              const std::string& topic) const {
+    std::vector<std::string> files;
+    for (const Entry& version : head(member).versions) {
+        if (version.topic == topic) files.push_back(assemble(member, version));
+    }
+    return files;
+}
+
+std::string Simulation::assemble(std::string_view member, const Entry& entry) const {
     std::string file;
-    for (std::size_t part = 0; part < entry->parts(); ++part) {
-        const auto found = stream.messages.find(part_subject(member, *entry, part));
+    for (std::size_t part = 0; part < entry.parts(); ++part) {
+        const auto found = stream.messages.find(part_subject(member, entry, part));
         if (found == stream.messages.end()) return "torn";
         const Buffer& bytes = found->second.bytes;
         file.append(reinterpret_cast<const char*>(bytes.data()), bytes.size());
     }
-    return sha256_hex(bytes_of(file)) == entry->sha256 ? file : "torn";
+    return sha256_hex(bytes_of(file)) == entry.sha256 ? file : "torn";
 }
 
 }  // namespace durability::fleet

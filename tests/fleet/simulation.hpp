@@ -57,6 +57,7 @@ class Member final : public Host, public Stream {
                                 ByteView bytes,
                                 std::optional<std::uint64_t> expected) override;
     Result<std::optional<std::uint64_t>> sequence_of(const std::string& subject) override;
+    [[nodiscard]] bool is_server_alive() const override;
 
   private:
     [[nodiscard]] bool fails();
@@ -74,6 +75,7 @@ class Simulation {
     std::mt19937_64 random;
     StreamContent stream;
     std::uint64_t max_bytes{UINT64_MAX};
+    bool has_quorum{true};  // without it, the stream is only read
     std::list<Member> members;
     std::function<void()> check;  // called after each step of a member
 
@@ -94,8 +96,13 @@ class Simulation {
     [[nodiscard]] std::string stored(std::string_view member,
                                      const std::string& topic,
                                      bool is_former = false) const;
+    // The same for the topic's versions, oldest first.
+    [[nodiscard]] std::vector<std::string> versions(std::string_view member,
+                                                    const std::string& topic) const;
 
   private:
+    [[nodiscard]] std::string assemble(std::string_view member, const Entry& entry) const;
+
     MonoTime now_{std::chrono::hours{1}};
 };
 

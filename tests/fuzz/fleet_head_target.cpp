@@ -29,7 +29,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     if (const auto head = parse_head({data, size})) {
         check(head->topics);
-        check(head->former);
+        check(head->versions);
         check(head->spent);
         const Buffer bytes = encode_head(*head);
         require(bytes.size() > largest_head || parse_head(bytes).value() == *head);

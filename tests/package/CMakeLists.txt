@@ -10,6 +10,11 @@ if(NOT DURABILITYD_SANITIZE AND NOT DURABILITYD_COVERAGE AND NOT DURABILITYD_FUZ
     add_test(NAME package_systemd COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systemd.sh ${CMAKE_BINARY_DIR})
     set_tests_properties(package package_debian_13 package_systemd
         PROPERTIES LABELS package SKIP_RETURN_CODE 77)
+    foreach(release bookworm trixie)
+        add_test(NAME package_fleet_${release}
+            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/fleet_setup.sh ${CMAKE_BINARY_DIR} ${release})
+        set_tests_properties(package_fleet_${release} PROPERTIES LABELS package SKIP_RETURN_CODE 77)
+    endforeach()
     # This test compares latencies, which the changing load of other tests would distort.
     set_tests_properties(package_debian_13 PROPERTIES RUN_SERIAL TRUE)
 endif()

@@ -1,9 +1,10 @@
-# Sourced by systemd.sh: a Debian root that boots systemd under systemd-nspawn, and its ordinary user "robot".
+# Sourced by systemd.sh and fleet_setup.sh: a Debian root that boots systemd under systemd-nspawn, and its ordinary user "robot".
 # The caller has its own mount and network namespaces, and sets $root and $logs.
 # shellcheck shell=bash disable=SC2154
 
 nspawn=
 init=
+nspawn_options=()
 # nspawn would otherwise share the caller's control group with every other run.
 cgroup=$(findmnt -n -t cgroup2 -o TARGET | head -1)$(sed -n 's/^0:://p' /proc/self/cgroup)/durabilityd-test-$$
 
@@ -43,7 +44,7 @@ boot() {
     (
         echo $BASHPID >"$cgroup/cgroup.procs"
         SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn -D "$root" -b --register=no --keep-unit \
-            --console=passive --resolv-conf=off --link-journal=no
+            --console=passive --resolv-conf=off --link-journal=no "${nspawn_options[@]}"
     ) </dev/null >"$logs/nspawn" 2>&1 &
     nspawn=$!
     await find_init

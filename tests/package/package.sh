@@ -163,6 +163,7 @@ holds "$fleet" <<FILES
 -rw-r--r-- root/root /usr/share/doc/durability-fleet/changelog.Debian.gz
 -rw-r--r-- root/root /usr/share/doc/durability-fleet/changelog.gz
 -rw-r--r-- root/root /usr/share/doc/durability-fleet/copyright
+-rw-r--r-- root/root /usr/share/doc/durability-fleet/examples/fleet.yaml
 -rw-r--r-- root/root /usr/share/man/man8/durability-fleet.8.gz
 FILES
 if dpkg-deb -f "$fleet" Depends | grep libnats; then

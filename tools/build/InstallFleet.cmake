@@ -8,6 +8,7 @@ install(FILES tools/fleet/completion.bash
 install(FILES systemd/durability-fleet.sysusers.conf
         DESTINATION lib/sysusers.d RENAME durability-fleet.conf COMPONENT fleet)
 install(FILES tools/deb/copyright DESTINATION ${durability_fleet_doc_dir} COMPONENT fleet)
+install(FILES config/fleet/fleet.yaml DESTINATION ${durability_fleet_doc_dir}/examples COMPONENT fleet)
 install(FILES CHANGELOG.md DESTINATION ${durability_fleet_doc_dir} RENAME changelog COMPONENT fleet)
 install(CODE "include(\"${PROJECT_BINARY_DIR}/install/InstallForPrefix.cmake\")
     durabilityd_install_fleet_unit()" COMPONENT fleet)

@@ -9,7 +9,7 @@ _durability_fleet() {
     case $prev in
         --config | --socket) _filedir && return ;;
         --state-dir) _filedir -d && return ;;
-        --replicas | --max-bytes) return ;;
+        --replicas | --max-bytes | --version | --site-topics | --robot-topics) return ;;
     esac
     $split && return
     # Commands and options are those that the program names in its own help.
@@ -23,6 +23,8 @@ _durability_fleet() {
         mapfile -t COMPREPLY < <(compgen -W "$(cut -d' ' -f1 <<<"$usages")" -- "$cur")
     elif [[ $usage == export* && $prev != export ]]; then
         _filedir mcap
+    elif [[ $usage == join* ]]; then
+        _filedir bundle
     fi
 }
 complete -F _durability_fleet durability-fleet

@@ -40,15 +40,30 @@ peer() {
     "$bin/peer_cyclone" "$2" --domain "${domain[$1]}" --topic "rt$3" --durability transient_local \
         --history keep_last:1 "${@:4}" >"$work/peer.log" 2>&1
 }
+# publish COMPUTER TOPIC [MAP]: maps are numbered, and the good one is 1.
 publish() {
-    printf 'wait_acks\nexit\n' | peer "$1" pub "$2" --node map_server --count 1 --size 2000000 --wait-matched 1
+    printf 'wait_acks\nexit\n' |
+        peer "$1" pub "$2" --node map_server --count 1 --size 2000000 --seed "${3:-1}" --wait-matched 1
     wait_for "$work/$1/link.log" "event=TopicSent topic=$2"
 }
+# late_reader_gets COMPUTER TOPIC [MAP DESCRIPTION]
 late_reader_gets() {
-    if ! peer "$1" sub "$2" --expect 1 --timeout 15 </dev/null || ! grep -q '^SAMPLE .* ok=1 ' "$work/peer.log"; then
-        die "the reader on $1 did not get $2"
+    if ! peer "$1" sub "$2" --expect 1 --seed "${3:-1}" --timeout 15 </dev/null ||
+        ! grep -q '^SAMPLE .* ok=1 ' "$work/peer.log"; then
+        die "the reader on $1 did not get ${4:-$2}"
     fi
-    note "A program that starts on $1 now gets $2, byte for byte."
+    note "A program that starts on $1 now gets ${4:-$2}, byte for byte."
+}
+# robots_receive COUNT MAP DESCRIPTION: waits until each robot has received so many site maps since it started.
+robots_receive() {
+    local robot i
+    for robot in r1 r2; do
+        for ((i = 0; i < 200; i++)); do
+            [ "$(grep -c event=TopicReceived "$work/$robot/link.log")" -lt "$1" ] || break
+            sleep 0.1
+        done
+        late_reader_gets $robot /site_map "$2" "$3"
+    done
 }
 # Waits until the site knows that so many members have its map.
 await_confirmations() {
@@ -96,7 +111,16 @@ wait_for "$work/r1/link.log" event=TopicReceived
 sed 's/^/     /' "$work/r1/link.log"
 late_reader_gets r1 /map
 
+title "4. The site publishes a wrong map, and rolls it back"
+publish site /site_map 2
+robots_receive 2 2 "the wrong map"
+note "$ durability-fleet history"
+fleet site history | sed 's/^./     &/'
+note "$ durability-fleet rollback /site_map"
+fleet site rollback /site_map --socket "$work/site/run/control.sock" | sed 's/^./     &/'
+robots_receive 3 1 "the good map"
+
 title "Result"
 await_confirmations 2
 show_status
-note "No node was changed, and none published twice. A real fleet uses TLS; see durability-fleet(8)."
+note "No node was changed, and none published a map twice. A real fleet uses TLS; see durability-fleet(8)."

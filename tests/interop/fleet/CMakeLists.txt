@@ -8,17 +8,31 @@ durabilityd_add_test(fleet_test
     PRIVATE_NETWORK
     LABELS interop
     BY_CASE
-    SOURCES computer.cpp fault_test.cpp fleet_test.cpp nats_server.cpp rights_test.cpp ../harness.cpp
-            ../security/secured_world.cpp
-    LIBS durability::control durability_test_keystore nlohmann_json::nlohmann_json)
+    SOURCES computer.cpp fault_test.cpp fleet_test.cpp nats_server.cpp rights_test.cpp setup_test.cpp versions_test.cpp
+            ../harness.cpp ../security/secured_world.cpp ../../support/pseudo_terminal.cpp
+    LIBS durability_fleet_program durability_test_keystore PkgConfig::LIBLZ4)
 add_dependencies(fleet_test durabilityd durabilityctl durability-fleet peer_cyclone peer_fastdds)
 
-add_test(NAME "interop_debian_13: fleet cluster"
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/newer_server.sh $<TARGET_FILE:fleet_test> "[cluster]")
-set_tests_properties("interop_debian_13: fleet cluster" PROPERTIES LABELS "interop;debian_13" SKIP_RETURN_CODE 77)
+add_test(NAME "demo: fleet" COMMAND ${CMAKE_SOURCE_DIR}/tools/demo fleet)
+set_tests_properties("demo: fleet" PROPERTIES LABELS interop
+    ENVIRONMENT DURABILITYD_DEMO_PROGRAMS=${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+
+foreach(part cluster servers)
+    add_test(NAME "interop_debian_13: fleet ${part}"
+        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/newer_server.sh $<TARGET_FILE:fleet_test> "[${part}]")
+    set_tests_properties("interop_debian_13: fleet ${part}" PROPERTIES LABELS "interop;debian_13" SKIP_RETURN_CODE 77)
+endforeach()
+
+foreach(reader npm rosbags)
+    add_test(NAME "fleet_test: read by ${reader}"
+        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/../mcap/with_reader.sh ${reader} ${CMAKE_CURRENT_BINARY_DIR}/${reader}
+            $<TARGET_FILE:fleet_test> "[reader]")
+endforeach()
+set_tests_properties("fleet_test: read by npm" PROPERTIES LABELS interop SKIP_RETURN_CODE 77)
+set_tests_properties("fleet_test: read by rosbags" PROPERTIES LABELS slow SKIP_RETURN_CODE 77)
 
 if(DURABILITYD_BENCH)
-    add_executable(fleet_bench bench.cpp computer.cpp nats_server.cpp ../harness.cpp)
+    durabilityd_add_benchmark(fleet_bench bench.cpp computer.cpp nats_server.cpp ../harness.cpp)
     target_include_directories(fleet_bench PRIVATE ${CMAKE_SOURCE_DIR}/tests)
     target_link_libraries(fleet_bench PRIVATE durability_warnings durability_test_processes durability_fleet_program)
     add_dependencies(fleet_bench durabilityd durability-fleet peer_cyclone)

@@ -8,8 +8,6 @@
 
 namespace durability::interop {
 
-constexpr std::string_view keep_maps = "  - { topic: '/*map', storage: disk }\n";
-
 Computer::Computer(const NatsServers& servers, std::string name, std::shared_ptr<World> world)
     : servers_(servers), name_(std::move(name)), world_(std::move(world)) {}
 
@@ -30,20 +28,23 @@ Computer::Computer(const NatsServers& servers, std::string name, const Computer*
     world_->start_daemon();
 }
 
+std::string Computer::settings() const {
+    return fmt::format("{}send: {}\nreceive: {}\n", servers_.settings_of(name_), sent_, received_);
+}
+
 void Computer::start_link(const std::string& max_rate) {
     const std::string file = world_->directory() / "fleet.yaml";
-    std::ofstream(file) << servers_.settings_of(name_) << "send: " << sent_
-                        << (name_ == "site" ? "\n" : "\nreceive: [/site_map]\n")
-                        << "every: 1s\nmax_rate: " << max_rate << '\n';
-    link_ = std::make_unique<test::Process>(test::Launch{test::program_path("durability-fleet"),
-                                                         {"run",
-                                                          "--config",
-                                                          file,
-                                                          "--state-dir",
-                                                          link_directory(),
-                                                          "--socket",
-                                                          world_->directory() / "run/control.sock"},
-                                                         {}});
+    std::ofstream(file) << settings() << "every: 1s\nmax_rate: " << max_rate << '\n';
+    link_ = std::make_unique<test::Process>(
+        test::Launch{test::program_path("durability-fleet"),
+                     {"run",
+                      "--config",
+                      file,
+                      "--state-dir",
+                      link_directory(),
+                      "--socket",
+                      world_->directory() / "run/control.sock"},
+                     {"AMENT_PREFIX_PATH=" + test::source_path("tests/tools/workspace")}});
     lines_seen_ = 0;
 }
 
@@ -67,31 +68,41 @@ bool Computer::has_said(const std::string& text) const {
 }
 
 test::Ran Computer::run(Words words) const {
-    return servers_.run_with(servers_.settings_of(name_), std::move(words));
+    return servers_.run_with(settings(), std::move(words));
 }
 
-void Computer::publish(const Map& map, const std::string& topic) {
-    const auto publisher = world_->publisher(Vendor::cyclone,
-                                             {"--topic",
-                                              topic,
-                                              "--durability",
-                                              "transient_local",
-                                              "--history",
-                                              "keep_last:1",
-                                              "--node",
-                                              "map_server",
-                                              "--count",
-                                              "1",
-                                              "--size",
-                                              std::to_string(map.size),
-                                              "--seed",
-                                              std::to_string(map.seed),
-                                              "--wait-matched",
-                                              "1"});
+test::Ran Computer::roll_back(Words words) const {
+    words.insert(words.begin(), "rollback");
+    words.insert(words.end(), {"--socket", world_->directory() / "run/control.sock"});
+    return run(std::move(words));
+}
+
+std::unique_ptr<test::Process> Computer::start_publisher(const Map& map, const std::string& topic) {
+    auto publisher = world_->publisher(Vendor::cyclone,
+                                       {"--topic",
+                                        topic,
+                                        "--durability",
+                                        "transient_local",
+                                        "--history",
+                                        "keep_last:1",
+                                        "--node",
+                                        "map_server",
+                                        "--count",
+                                        "1",
+                                        "--size",
+                                        std::to_string(map.size),
+                                        "--seed",
+                                        std::to_string(map.seed),
+                                        "--wait-matched",
+                                        "1"});
     publisher->write_line("wait_acks");
     if (const std::string said = not_acknowledged(*publisher); !said.empty())
         throw std::runtime_error(said);
-    meet(*publisher, Fate::ended);
+    return publisher;
+}
+
+void Computer::publish(const Map& map, const std::string& topic) {
+    meet(*start_publisher(map, topic), Fate::ended);
 }
 
 std::string Computer::flaws_of(const Map& map, const std::string& topic, Vendor vendor) const {

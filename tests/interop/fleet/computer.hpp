@@ -16,6 +16,7 @@ struct Map {
     std::size_t size{100'000};
 };
 inline constexpr std::size_t large_map = 30'000'000;
+inline constexpr std::string_view keep_maps = "  - { topic: '/*map', storage: disk }\n";
 
 // The site sends /site_map. A robot sends /map, and receives /site_map. Functions throw
 // std::runtime_error with the output of what has failed.
@@ -30,6 +31,7 @@ class Computer {
 
     // For the next start of the link.
     void send(const std::string& topic) { sent_ = topic; }
+    void receive(const std::string& topic) { received_ = topic; }
     void start_link(const std::string& max_rate = "unlimited");
     [[nodiscard]] pid_t link_pid() const { return link_->pid(); }
     void kill_link();
@@ -38,9 +40,12 @@ class Computer {
     [[nodiscard]] bool has_said(const std::string& text) const;
     // Runs durability-fleet with this computer's settings.
     test::Ran run(Words words) const;
+    test::Ran roll_back(Words words) const;
     [[nodiscard]] std::string link_directory() const { return world_->directory() / "fleet"; }
 
-    // A stock publisher that ends once the daemon has the map.
+    // A stock publisher; returns once the daemon has the map.
+    std::unique_ptr<test::Process> start_publisher(const Map& map, const std::string& topic);
+    // The same, and the publisher ends.
     void publish(const Map& map, const std::string& topic = "rt/map");
     // Whether a late stock subscriber gets exactly this map: empty if so, else what is wrong.
     [[nodiscard]] std::string flaws_of(const Map& map,
@@ -48,9 +53,12 @@ class Computer {
                                        Vendor vendor = Vendor::cyclone) const;
 
   private:
+    [[nodiscard]] std::string settings() const;
+
     const NatsServers& servers_;
     std::string name_;
     std::string sent_{name_ == "site" ? "/site_map" : "/map"};
+    std::string received_{name_ == "site" ? "[]" : "/site_map"};
     std::shared_ptr<World> world_;
     std::unique_ptr<test::Process> link_;
     std::size_t lines_seen_{0};

@@ -102,7 +102,7 @@ TEST_CASE("a map survives a full stream, and its successor goes up once there is
     CHECK(flaws_after_new_card(servers, new_map) == "");
 }
 
-TEST_CASE("a map survives a copied card, which sends only after adopt") {
+TEST_CASE("a map survives a copied card, which the site sees, and which restores after adopt") {
     const NatsServers servers;
     servers.set_up();
     Computer robot(servers, "r1");
@@ -125,13 +125,92 @@ TEST_CASE("a map survives a copied card, which sends only after adopt") {
     CHECK_THAT(robot.run({"adopt", "--state-dir", robot.link_directory()}).output,
                Contains("nothing was changed"));
 
+    CHECK_THAT(servers.run({"status"}).output, Contains("r1: NameInUse"));
+
     CHECK(copy.run({"adopt", "--state-dir", copy.link_directory()}).status == 0);
-    copy.await("event=TopicSent");
-    CHECK(whole_map(servers) != new_hash);
-    CHECK(status_of(servers, "r1").at("former").at(0).at("sha256") == new_hash);
-    CHECK(servers.run({"export", "r1", servers.path("former.mcap"), "--former"}).status == 0);
+    copy.await("event=TopicRestored");
+    CHECK(whole_map(servers) == new_hash);
+    CHECK_THAT(run_tool(copy.world(), {"history", "/map"}), Contains("28.6 MiB"));
+    CHECK_THAT(servers.run({"status"}).output, !Contains("NameInUse"));
     robot.publish({3});
     robot.await("event=NameInUse");
+}
+
+TEST_CASE("a link that goes silent in the TLS handshake says so, and connects again", "[servers]") {
+    const NatsServers servers;
+    servers.set_up();
+    // The server's greeting passes. The client's hello is lost, and so is the server's close.
+    need_success({"/usr/sbin/nft",
+                  {"add table ip cut; add chain ip cut in { type filter hook input priority 0; }; "
+                   "add rule ip cut in tcp dport 4222 ip length > 100 drop; "
+                   "add rule ip cut in tcp sport 4222 tcp flags & (fin | rst) != 0 drop"},
+                  {}});
+    Computer robot(servers, "r1");
+    robot.start_link();
+    robot.await("during the handshake");
+    mend_link();
+    robot.await("event=LinkUp");
+}
+
+TEST_CASE("a map of 0.6 MB crosses a link of 100 kbit/s in each direction", "[servers]") {
+    const Map map{4, 600'000};
+    const NatsServers servers;
+    servers.set_up();
+    Computer site(servers, "site");
+    site.publish(map, "rt/site_map");
+    site.start_link();
+    site.await("event=TopicSent");
+    site.kill_link();
+    Computer sender(servers, "r1");
+    Computer receiver(servers, "r2");
+    sender.publish(map);
+    sender.receive("[]");
+    // Each direction of the server's port has its own queue. DDS is not slowed.
+    need_success({"sh",
+                  {"-ec", R"(
+        ip link set lo mtu 1500 gso_max_segs 1
+        tc qdisc add dev lo root handle 1: htb
+        class=1
+        for side in sport dport; do
+            tc class add dev lo parent 1: classid 1:$class htb rate 100kbit quantum 1500
+            tc qdisc add dev lo parent 1:$class bfifo limit 15000
+            tc filter add dev lo parent 1: protocol ip u32 match ip $side 4222 0xffff flowid 1:$class
+            class=2
+        done)"},
+                  {}});
+    sender.start_link();
+    receiver.start_link();
+    receiver.await("event=TopicReceived");
+    sender.await("event=TopicSent");
+    need_success({"sh", {"-ec", "tc qdisc delete dev lo root; ip link set lo mtu 65536"}, {}});
+    CHECK(receiver.flaws_of(map, "rt/site_map") == "");
+    sender.kill_link();
+    CHECK(flaws_after_new_card(servers, map) == "");
+}
+
+// Hidden, because it needs the server of newer_server.sh.
+TEST_CASE("a new card is restored while two of three servers are down", "[.][cluster]") {
+    NatsServers servers(3);
+    servers.set_up_cluster();
+    {
+        Computer robot(servers, "r1");
+        robot.start_link();
+        robot.publish(old_map);
+        robot.await("event=TopicSent");
+    }
+    const std::size_t leader = servers.stream_leader();
+    servers.kill((leader + 1) % 3);
+    servers.kill((leader + 2) % 3);
+    Computer replacement(servers, "r1");
+    replacement.start_link();
+    replacement.await("event=StreamReadOnly");
+    replacement.await("event=TopicRestored");
+    CHECK(replacement.flaws_of(old_map) == "");
+
+    servers.start((leader + 1) % 3);
+    replacement.publish({2});
+    replacement.await("event=TopicSent");
+    CHECK(!replacement.has_said("NameInUse"));
 }
 
 // Hidden, because it needs the server of newer_server.sh.

@@ -105,21 +105,7 @@ TEST_CASE("a site map waits for a live local publisher") {
     servers.set_up();
     Computer site(servers, "site");
     Computer robot(servers, "r1");
-    const auto publisher = robot.world().publisher(Vendor::cyclone,
-                                                   {"--topic",
-                                                    "rt/site_map",
-                                                    "--durability",
-                                                    "transient_local",
-                                                    "--history",
-                                                    "keep_last:1",
-                                                    "--count",
-                                                    "1",
-                                                    "--seed",
-                                                    "9",
-                                                    "--wait-matched",
-                                                    "1"});
-    publisher->write_line("wait_acks");
-    REQUIRE(not_acknowledged(*publisher) == "");
+    const auto publisher = robot.start_publisher({9}, "rt/site_map");
     site.publish({1}, "rt/site_map");
     site.start_link();
     robot.start_link();
@@ -129,6 +115,39 @@ TEST_CASE("a site map waits for a live local publisher") {
     meet(*publisher, Fate::ended);
     robot.await("event=TopicReceived topic=/site_map");
     CHECK(robot.flaws_of({1}, "rt/site_map") == "");
+}
+
+TEST_CASE(
+    "status is true after a slow upload and an import over the site's map, and can be checked") {
+    const NatsServers servers;
+    servers.set_up();
+    const auto passes_check = [&] { return servers.run({"status", "--check"}).status == 0; };
+    CHECK(!passes_check());
+    Computer site(servers, "site");
+    Computer robot(servers, "r1");
+    site.start_link();
+    robot.start_link("256KiB");
+    robot.publish({1, 1'000'000});
+    robot.await("event=TopicSent");
+    CHECK(status_of(servers, "r1").at("unsent_seconds") == 0);
+
+    const std::array files{servers.path("old.mcap"), servers.path("new.mcap")};
+    for (unsigned seed = 0; seed < files.size(); ++seed) {
+        site.publish({seed + 1}, "rt/site_map");
+        robot.await("event=TopicReceived");
+        REQUIRE(servers.run({"export", "site", files.at(seed)}).status == 0);
+    }
+    CHECK(test::wait_until(passes_check, patience));
+    run_tool(robot.world(), {"import", files[0]});
+    robot.await("event=LocalChange topic=/site_map");
+    CHECK(test::wait_until([&] { return !status_of(servers, "r1").at("problems").empty(); },
+                           patience));
+    const test::Ran checked = servers.run({"status", "--check"});
+    CHECK(checked.status == 69);
+    CHECK_THAT(checked.output,
+               Contains("outdated") && Contains("problems with r1") && !Contains("up to date"));
+    run_tool(robot.world(), {"import", files[1]});
+    CHECK(test::wait_until(passes_check, patience));
 }
 
 TEST_CASE("a map that a new card has published stays, and the former one can be exported") {
@@ -155,9 +174,10 @@ TEST_CASE("a map that a new card has published stays, and the former one can be 
     CHECK(viewer.flaws_of({1}) == "");
 
     CHECK_THAT(servers.run({"forget", "r1", "--former"}).output, Contains("1 former state"));
+    CHECK(status_of(servers, "r1").at("former").empty());
     robot.publish({3});
     robot.await("event=TopicSent");
-    CHECK(status_of(servers, "r1").at("former").empty());
+    CHECK(status_of(servers, "r1").at("versions") == 1);
     CHECK(!robot.has_said("NameInUse"));
     robot.kill_link();
     CHECK(servers.run({"forget", "r1"}).status == 0);

@@ -1,5 +1,7 @@
 #include "nats_server.hpp"
 
+#include "support/file_content.hpp"
+
 #include <fmt/format.h>
 
 #include <csignal>
@@ -37,10 +39,16 @@ NatsServers::NatsServers(std::size_t count) : nodes_(count) {
                   {}});
     is_version_2_9_ =
         need_success({server_program(), {"--version"}, {}}).find("v2.9.") != std::string::npos;
+    // Tests run side by side, so each has its own folders. tests/package/fleet_setup.sh runs the
+    // configuration as it is printed.
     std::string common =
-        need_success({test::program_path("durability-fleet"), {"server-config", "r1", "r2"}, {}});
+        need_success({"sh",
+                      {"-c",
+                       R"(PATH=${1%/*}:$PATH; exec "$0" server-config r1 r2 2>/dev/null)",
+                       test::program_path("durability-fleet"),
+                       server_program()},
+                      {}});
     replace_all(common, "/etc/nats/", path(""));
-    if (is_version_2_9_) replace_all(common, "sync_interval: always", "");
     std::string routes;
     for (std::size_t node = 0; node < count; ++node)
         routes += fmt::format("nats://127.0.0.1:{}\n", first_route_port + node);
@@ -72,6 +80,14 @@ void NatsServers::start(std::size_t node) {
 void NatsServers::kill(std::size_t node) {
     nodes_[node]->kill(SIGKILL);
     if (!nodes_[node]->wait(patience)) throw std::runtime_error("nats-server survives SIGKILL");
+}
+
+void NatsServers::reconfigure(std::string_view from, const std::string& to) {
+    std::string text = test::content_of(path("server-0.conf"));
+    replace_all(text, from, to);
+    folder_.write("server-0.conf", text);
+    kill(0);
+    start(0);
 }
 
 void NatsServers::erase_storage(std::size_t node) const {

@@ -20,6 +20,8 @@ class NatsServers {
 
     void start(std::size_t node);
     void kill(std::size_t node);
+    // Restarts the first server with a changed configuration.
+    void reconfigure(std::string_view from, const std::string& to);
     void erase_storage(std::size_t node) const;
     [[nodiscard]] std::size_t stream_leader() const;
     [[nodiscard]] bool is_version_2_9() const { return is_version_2_9_; }

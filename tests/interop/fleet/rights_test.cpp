@@ -4,6 +4,9 @@
 
 #include <catch2/catch.hpp>
 
+#include <fstream>
+#include <set>
+
 namespace durability::interop::rights_test {
 
 using Catch::Contains;
@@ -87,18 +90,48 @@ TEST_CASE("a secured topic leaves the robot only by its name, and keeps its prot
     CHECK(world->late_flaws({node}, {node}, 3) == "");
 }
 
-TEST_CASE("setup may be repeated, and refuses replicas on an old server") {
+TEST_CASE("check and run refuse a TLS file that is unusable, and name it") {
     const NatsServers servers;
-    servers.set_up({"--max-bytes", "1GiB"});
-    const test::Ran again = servers.run({"setup"});
-    CHECK(again.status == 0);
-    CHECK_THAT(again.output, Contains("of 1.0 GiB"));
-    CHECK_THAT(servers.run({"setup", "--replica", "3"}).output,
-               Contains("did you mean --replicas?"));
-    const test::Ran replicated = servers.run({"setup", "--replicas", "3"});
-    CHECK(replicated.status != 0);
-    CHECK((replicated.output.find("older than 2.10.27") != std::string::npos) ==
-          servers.is_version_2_9());
+    const std::string sound = servers.settings_of("r1");
+    std::ofstream(servers.path("empty.pem")) << "";
+    const auto [from, to] = GENERATE(table<std::string, std::string>({{"r1.key", "absent.key"},
+                                                                      {"r1.key", "r2.key"},
+                                                                      {"r1.key", "empty.pem"},
+                                                                      {"r1.pem", "empty.pem"},
+                                                                      {"ca.pem", "r2.key"}}));
+    for (const Words& command :
+         {Words{"check"}, Words{"run", "--state-dir", servers.path("link")}}) {
+        const test::Ran ran = servers.run_with(changed(sound, from, to), command);
+        CHECK(ran.status == 78);
+        CHECK_THAT(ran.output, Contains(servers.path(to)));
+    }
+    CHECK(servers.run_with(sound, {"check"}).status == 0);
+}
+
+TEST_CASE("one thread reads and writes the TLS session") {
+    const NatsServers servers;
+    servers.set_up();
+    std::ofstream(servers.path("site.yaml")) << servers.settings_of("site");
+    const std::string trace = servers.path("trace");
+    need_success({"strace",
+                  {"-f",
+                   "-yy",
+                   "-e",
+                   "trace=read,write",
+                   "-o",
+                   trace,
+                   test::program_path("durability-fleet"),
+                   "status",
+                   "--config",
+                   servers.path("site.yaml")},
+                  {}});
+    std::set<std::string> threads;
+    std::ifstream lines(trace);
+    for (std::string line; std::getline(lines, line);) {
+        if (line.find("<TCP") != line.npos || line.find("<socket:") != line.npos)
+            threads.insert(line.substr(0, line.find(' ')));
+    }
+    CHECK(threads.size() == 1);
 }
 
 }  // namespace durability::interop::rights_test

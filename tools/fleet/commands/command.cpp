@@ -1,7 +1,10 @@
 #include "fleet/commands/command.hpp"
 
+#include "fleet/protocol/head.hpp"
+
 #include "base/text.hpp"
 #include "config/default_file.hpp"
+#include "config/loader.hpp"
 #include "durability/version.hpp"
 
 #include <boost/program_options.hpp>
@@ -25,49 +28,60 @@ struct Command {
     std::string_view summary;
     std::size_t least_operands;
     std::size_t most_operands;
-    // Null for the command that needs no configuration.
+    // One of the two is null.
     Status (*run)(const Arguments&, const Settings&);
+    Status (*run_unconfigured)(const Arguments&){nullptr};
 };
-
-Status print_settings(const Arguments& /*arguments*/, const Settings& settings) {
-    print(to_text(settings));
-    return {};
-}
 
 constexpr std::size_t any_number = SIZE_MAX;
 constexpr std::array commands{
-    Command{"run",
-            "[--socket PATH] [--state-dir DIR]",
-            "Sends, restores and receives topics until it is stopped.",
-            0,
-            0,
-            run_link},
-    Command{"status",
-            "[--json]",
-            "Shows each member's last contact, topics and problems.",
-            0,
-            0,
-            show_status},
-    Command{"check",
-            "",
-            "Checks the configuration, and prints it with its defaults.",
-            0,
-            0,
-            print_settings},
-    Command{"server-config",
-            "ROBOT...",
-            "Prints a configuration for nats-server, with TLS and the robots' rights.",
+    Command{"init",
+            "SERVER... [--site-topics LIST] [--robot-topics LIST] [--force]",
+            "Makes the authority, configures the server here, and writes site.bundle.",
             1,
             any_number,
-            nullptr},
+            nullptr,
+            init_site},
+    Command{"enroll",
+            "NAME...",
+            "Gives robots their rights on the server, and writes NAME.bundle for each.",
+            1,
+            any_number,
+            nullptr,
+            enroll_members},
+    Command{"join",
+            "BUNDLE [--force]",
+            "Makes this computer the bundle's member, and starts its link.",
+            1,
+            1,
+            nullptr,
+            join_fleet},
     Command{"setup",
-            "[--replicas N] [--max-bytes SIZE]",
+            "[--replicas N] [--max-bytes SIZE] [--force]",
             "Makes or changes the stream. Run it at the site.",
             0,
             0,
             set_up_stream},
+    Command{"status",
+            "[--json] [--check]",
+            "Shows each member's last contact, topics and problems.",
+            0,
+            0,
+            show_status},
+    Command{"history",
+            "[NAME] [TOPIC] [--json]",
+            "Lists the versions that the server keeps.",
+            0,
+            2,
+            show_history},
+    Command{"rollback",
+            "[NAME] TOPIC [N] [--version N] [--socket PATH]",
+            "Makes version N current, or else the last one. Run it on the topic's owner.",
+            1,
+            3,
+            roll_back},
     Command{"export",
-            "NAME FILE [--former] [--force]",
+            "NAME FILE [--version N] [--former] [--force]",
             "Writes a member's state as an MCAP file.",
             2,
             2,
@@ -79,24 +93,41 @@ constexpr std::array commands{
             0,
             adopt_name},
     Command{"forget",
-            "NAME [--former]",
-            "Removes a member, or only its former states, from the stream.",
+            "NAME [--former] [--yes]",
+            "Removes a member, or only its versions, from the stream.",
             1,
             1,
-            forget_member}};
-constexpr std::array<std::string_view, 5> options_with_value{
-    "config", "socket", "state-dir", "replicas", "max-bytes"};
-constexpr std::array<std::string_view, 5> flags{"json", "former", "force", "help", "version"};
+            forget_member},
+    Command{"check",
+            "",
+            "Checks the configuration and its files, and prints it with its defaults.",
+            0,
+            0,
+            check_settings},
+    Command{"server-config",
+            "ROBOT...",
+            "Prints a configuration for nats-server, with TLS and the robots' rights.",
+            1,
+            any_number,
+            nullptr,
+            print_server_config},
+    Command{"run",
+            "[--socket PATH] [--state-dir DIR]",
+            "Sends, restores and receives topics until it is stopped.",
+            0,
+            0,
+            run_link}};
+constexpr std::array<std::string_view, 7> options_with_value{
+    "config", "socket", "state-dir", "replicas", "max-bytes", "site-topics", "robot-topics"};
+// --version has a value after a command, and is a flag without one.
+constexpr std::array<std::string_view, 7> flags{
+    "json", "former", "force", "check", "yes", "help", "version"};
 
 std::string usage_of(const Command& command) {
     return fmt::format("durability-fleet {}{}{}",
                        command.name,
                        command.synopsis.empty() ? "" : " ",
                        command.synopsis);
-}
-
-std::string default_settings_file() {
-    return std::filesystem::path(config::default_file()).replace_filename("fleet.yaml");
 }
 
 std::string help_text() {
@@ -124,8 +155,11 @@ po::options_description described_options() {
     po::options_description options;
     for (const std::string_view name : options_with_value)
         options.add_options()(std::string(name).c_str(), po::value<std::string>(), "");
-    for (const std::string_view name : flags)
-        options.add_options()(name == "help" ? "help,h" : std::string(name).c_str(), "");
+    for (const std::string_view name : flags) {
+        if (name != "version")
+            options.add_options()(name == "help" ? "help,h" : std::string(name).c_str(), "");
+    }
+    options.add_options()("version", po::value<std::string>()->implicit_value(""), "");
     return options;
 }
 
@@ -158,6 +192,8 @@ Result<Arguments> split_words(const std::vector<std::string>& words) {
             arguments.operands.push_back(value);
         } else if (value.empty() && std::ranges::count(flags, option.string_key) == 0) {
             return usage_error(fmt::format("--{} needs a value", option.string_key));
+        } else if (option.string_key.ends_with("-topics") && arguments.has(option.string_key)) {
+            arguments.options[option.string_key] += ',' + value;
         } else {
             arguments.options[option.string_key] = value;
         }
@@ -207,18 +243,33 @@ std::string Arguments::state_directory() const {
     return value("state-dir", "/var/lib/durability-fleet");
 }
 
+std::string Arguments::settings_file() const {
+    return value("config", default_settings_file());
+}
+
+control::DaemonAddress Arguments::daemon(const Settings& settings) const {
+    if (has("socket")) return {value("socket"), settings.domain};
+    config::Sources sources;
+    sources.file = config::default_file();
+    const auto loaded = config::load(sources);
+    return {config::control_socket(loaded ? loaded->config : Config{}), settings.domain};
+}
+
 int run_program(const std::vector<std::string>& words) {
     auto arguments = split_words(words);
     if (!arguments) return finish(tl::unexpected(arguments.error()));
-    if (arguments->has("help") || arguments->has("version")) {
+    const auto& operands = arguments->operands;
+    const bool takes_version =
+        !operands.empty() && (operands.front() == "export" || operands.front() == "rollback");
+    if (arguments->has("help") || (arguments->has("version") && !takes_version)) {
         print(arguments->has("help") ? help_text()
                                      : fmt::format("durability-fleet {}\n", version()));
         return finish({});
     }
     const auto command = take_command(*arguments);
     if (!command) return finish(tl::unexpected(command.error()));
-    if ((*command)->run == nullptr) return finish(print_server_config(*arguments));
-    const auto settings = load_settings(arguments->value("config", default_settings_file()));
+    if ((*command)->run == nullptr) return finish((*command)->run_unconfigured(*arguments));
+    const auto settings = load_settings(arguments->settings_file());
     if (settings) return finish((*command)->run(*arguments, *settings));
     std::ignore = std::fputs(config::to_text(settings.error()).c_str(), stderr);
     return exit_status(Errc::configuration);
@@ -238,6 +289,10 @@ std::uint64_t random_number() {
     return std::uniform_int_distribution<std::uint64_t>()(device);
 }
 
+std::string default_settings_file() {
+    return std::filesystem::path(config::default_file()).replace_filename("fleet.yaml");
+}
+
 Status check_member_name(const std::string& name) {
     if (is_member_name(name)) return {};
     return fail(
@@ -253,23 +308,12 @@ Status need_site(const Settings& settings, std::string_view what) {
                             settings.policy.name));
 }
 
-std::string describe(const JetStream::Info& info) {
-    const auto& [replicas, max_bytes] = info.shape;
-    return fmt::format("Stream {}: {}, {}{}",
-                       stream_name,
-                       counted(replicas, "replica"),
-                       rounded_size(info.bytes),
-                       max_bytes ? " of " + rounded_size(*max_bytes) : "");
-}
-
-Result<StoredHead> read_member(Stream& stream, const std::string& name) {
-    const auto answer = stream.read(head_subject(name));
-    if (!answer) return tl::unexpected(answer.error());
-    const auto& message = *answer;
-    if (!message) return fail(Errc::not_found, fmt::format("the stream has nothing of {}", name));
-    auto head = parse_head(message->bytes);
-    if (!head) return fail(head.error().code, fmt::format("{}: {}", name, head.error().text()));
-    return StoredHead{*std::move(head), message->sequence, message->time};
+Result<Settings> checked_settings(const std::string& path, std::string text) {
+    auto settings = parse_settings(path, std::move(text));
+    if (settings) return *std::move(settings);
+    std::string problems = config::to_text(settings.error());
+    problems.erase(problems.find_last_not_of('\n') + 1);
+    return fail(Errc::configuration, problems);
 }
 
 }  // namespace durability::fleet

@@ -1,50 +1,48 @@
-// `export`, `adopt` and `forget`: an operator's work on one member.
+// `adopt` and `forget`: an operator's work on one member.
 #include "fleet/commands/command.hpp"
-#include "fleet/local/event_lines.hpp"
-#include "fleet/local/socket_daemon.hpp"
+#include "fleet/commands/stream_view.hpp"
 #include "fleet/local/state_directory.hpp"
 #include "fleet/protocol/ownership.hpp"
-#include "fleet/protocol/transfer.hpp"
 
-#include "base/clock.hpp"
 #include "base/text.hpp"
-#include "exchange/file_stream.hpp"
-#include "exchange/state_writer.hpp"
 
 #include <fmt/format.h>
+
+#include <iostream>
+
+#include <unistd.h>
 
 namespace durability::fleet {
 namespace {
 
-Status export_topic(Stream& stream,
-                    Download download,
-                    exchange::StateWriter& writer,
-                    exchange::NewFile& file) {
-    EventLines progress;
-    while (!download.is_whole()) {
-        if (auto fetched = download.step(stream, progress, system_now().mono); !fetched)
-            return fetched;
-    }
-    exchange::MemorySource source(download.file());
-    const auto state = open_state(source, download.entry().topic);
-    if (!state) return tl::unexpected(state.error());
-    if ((*state)->topics().front().is_protected()) {
-        if (auto restricted = file.restrict_to_owner(); !restricted) return restricted;
-        warn(fmt::format(
-            "warning: {} was recorded under DDS Security, and the file is not encrypted",
-            printable(shown_name(download.entry().topic))));
-    }
-    const auto disposed = exchange::find_disposed(*(*state)->content(0));
-    if (!disposed) return tl::unexpected(disposed.error());
-    return writer.add(*(*state)->content(0), *disposed);
+// Asks only on a terminal, so that scripts run as they are.
+Status confirm_loss(const Arguments& arguments, const std::string& loss) {
+    if (arguments.has("yes") || ::isatty(STDIN_FILENO) != 1) return {};
+    std::cerr << loss << "\nDelete? [y/N] ";
+    std::string answer;
+    std::getline(std::cin, answer);
+    if (answer == "y" || answer == "Y" || answer == "yes") return {};
+    return fail(Errc::unavailable, "nothing was deleted");
 }
 
 // The head keeps its token, so its owner takes it for its own. The parts go first, because the
 // owner may use their places again once the head is written.
-Status forget_former(JetStream& stream, const std::string& name) {
+Status forget_versions(const Arguments& arguments, JetStream& stream, const std::string& name) {
     auto stored = read_member(stream, name);
     if (!stored) return tl::unexpected(stored.error());
-    const std::vector<Entry> former = std::exchange(stored->head.former, {});
+    if (const std::vector<Entry> shown = stored->head.versions; !shown.empty()) {
+        const std::string loss =
+            fmt::format("This deletes {} of {}. The server may have the only copy.",
+                        counted(shown.size(), "version"),
+                        name);
+        if (auto confirmed = confirm_loss(arguments, loss); !confirmed) return confirmed;
+        // The answer may have taken long, and the owner may have used a place again.
+        stored = read_member(stream, name);
+        if (!stored) return tl::unexpected(stored.error());
+        if (stored->head.versions != shown)
+            return fail(Errc::in_use, fmt::format("{} has sent meanwhile; try again", name));
+    }
+    const std::vector<Entry> former = std::exchange(stored->head.versions, {});
     for (const Entry& entry : former) {
         if (auto purged = stream.purge(place_subject(name, entry) + ".*"); !purged) return purged;
     }
@@ -60,54 +58,6 @@ Status forget_former(JetStream& stream, const std::string& name) {
 }
 
 }  // namespace
-
-Status export_member(const Arguments& arguments, const Settings& settings) {
-    const std::string& name = arguments.operands[0];
-    const std::string& path = arguments.operands[1];
-    if (auto checked = check_member_name(name); !checked) return checked;
-    if (name != settings.policy.name && name != site_name) {
-        if (auto allowed = need_site(settings, "the export of another robot"); !allowed)
-            return allowed;
-    }
-    const auto file = exchange::NewFile::create(
-        path, arguments.has("force") ? exchange::IfExists::replace : exchange::IfExists::refuse);
-    if (!file && file.error().code == Errc::in_use)
-        return fail(Errc::in_use,
-                    fmt::format("{} exists; --force replaces it", quote_if_needed(path)));
-    if (!file) return tl::unexpected(file.error());
-    JetStream stream(settings);
-    if (auto connected = stream.connect(random_number()); !connected) return connected;
-    const auto stored = read_member(stream, name);
-    if (!stored) return tl::unexpected(stored.error());
-    const bool is_former = arguments.has("former");
-    const std::vector<Entry>& entries = is_former ? stored->head.former : stored->head.topics;
-    if (entries.empty())
-        return fail(
-            Errc::not_found,
-            fmt::format("{} has {}", name, is_former ? "no former state" : "sent no topic"));
-
-    exchange::StateWriter writer(**file, {stored->time});
-    for (const Entry& entry : entries) {
-        const Status exported = export_topic(stream, {name, entry}, writer, **file);
-        if (exported) continue;
-        const Error& error = exported.error();
-        return fail(
-            error.code,
-            fmt::format(
-                "{}: {}{}",
-                printable(shown_name(entry.topic)),
-                error.text(),
-                error.code == Errc::corrupt ? "; if it was sent anew meanwhile, try again" : ""));
-    }
-    if (auto finished = writer.finish(); !finished) return finished;
-    if (auto committed = (*file)->commit(); !committed) return committed;
-    print(fmt::format("Wrote {} of {} to {} ({}).\n",
-                      counted(entries.size(), "topic"),
-                      name,
-                      quote_if_needed(path),
-                      rounded_size((*file)->size())));
-    return {};
-}
 
 Status adopt_name(const Arguments& arguments, const Settings& settings) {
     const std::string& name = settings.policy.name;
@@ -132,8 +82,10 @@ Status adopt_name(const Arguments& arguments, const Settings& settings) {
     }
     if (auto requested = directory.request_adoption(); !requested) return requested;
     print(fmt::format(
-        "This computer takes the name {} as soon as its link runs. Topics that were published\n"
-        "here stay, and the other computer's states of them are kept as former states.\n",
+        "This computer takes the name {} as soon as its link runs, and restores the newest state\n"
+        "from the server. A topic that a node has begun to publish here since its last upload "
+        "stays,\n"
+        "and the server's state of it becomes a version.\n",
         name));
     return {};
 }
@@ -144,11 +96,24 @@ Status forget_member(const Arguments& arguments, const Settings& settings) {
     if (auto allowed = need_site(settings, "forget"); !allowed) return allowed;
     JetStream stream(settings);
     if (auto connected = stream.connect(random_number()); !connected) return connected;
-    if (arguments.has("former")) return forget_former(stream, name);
+    if (arguments.has("former")) return forget_versions(arguments, stream, name);
     const auto stored = read_member(stream, name);
     // This command is also the cure for a head that cannot be read.
     if (!stored && stored.error().code != Errc::corrupt && stored.error().code != Errc::version)
         return tl::unexpected(stored.error());
+    if (!stored || !stored->head.topics.empty() || !stored->head.versions.empty()) {
+        const std::string held = stored
+                                     ? fmt::format("{} and {}",
+                                                   counted(stored->head.topics.size(), "topic"),
+                                                   counted(stored->head.versions.size(), "version"))
+                                     : "all topics";
+        const std::string loss = fmt::format(
+            "This deletes the only backup of {0}: {1}.\n'sudo durability-fleet export {0} FILE' "
+            "saves its topics first.",
+            name,
+            held);
+        if (auto confirmed = confirm_loss(arguments, loss); !confirmed) return confirmed;
+    }
     if (auto purged = stream.purge(fmt::format("dur.{}.>", name)); !purged) return purged;
     print(fmt::format(
         "Removed {} from the stream. If its link still runs, it sends its topics again.\n", name));

@@ -1,19 +1,22 @@
-// `run`: keeps the link connected, and gives it the time.
+// `run` keeps the link connected, and gives it the time. `check` tells whether it could start.
+#include "durabilityctl/sources/ros_environment.hpp"
 #include "fleet/commands/command.hpp"
 #include "fleet/local/event_lines.hpp"
 #include "fleet/local/socket_daemon.hpp"
 #include "fleet/local/state_directory.hpp"
+#include "fleet/nats/jetstream.hpp"
+#include "fleet/pki/credentials.hpp"
 #include "fleet/protocol/link.hpp"
+#include "fleet/provisioning/system.hpp"
 
 #include "base/clock.hpp"
 #include "base/text.hpp"
-#include "config/default_file.hpp"
-#include "config/loader.hpp"
 
 #include <systemd/sd-daemon.h>
 
 #include <algorithm>
 #include <csignal>
+#include <filesystem>
 #include <thread>
 
 #include <unistd.h>
@@ -25,26 +28,19 @@ constexpr Duration shortest_pause = std::chrono::seconds{1};
 constexpr Duration longest_pause = std::chrono::seconds{10};
 constexpr Duration watchdog_period = std::chrono::seconds{10};
 
-std::string default_socket() {
-    config::Sources sources;
-    sources.file = config::default_file();
-    const auto loaded = config::load(sources);
-    return config::control_socket(loaded ? loaded->config : Config{});
-}
-
 class LinkService final : public Host {
   public:
     LinkService(const Settings& settings,
                 const StateDirectory& directory,
-                std::string socket,
+                control::DaemonAddress daemon,
                 std::optional<Ledger> ledger)
         : settings_(settings),
           directory_(directory),
           stream_(settings),
-          daemon_({std::move(socket), settings.domain}),
+          daemon_(std::move(daemon), ctl::callers_packages()),
           link_(settings.policy, stream_, daemon_, *this, std::move(ledger)) {}
 
-    // Returns only if the TLS files are unusable at the start.
+    // Returns only if libnats refuses the TLS files at the start.
     Status run() {
         Duration spread{};
         for (bool is_first = true;; is_first = false) {
@@ -118,7 +114,28 @@ class LinkService final : public Host {
 
 }  // namespace
 
+Status check_settings(const Arguments& arguments, const Settings& settings) {
+    std::vector<std::string> paths{arguments.settings_file()};
+    if (settings.tls) {
+        if (auto usable = check_credentials(*settings.tls); !usable) return usable;
+        paths.insert(paths.end(), {settings.tls->ca, settings.tls->certificate, settings.tls->key});
+    }
+    // The caller is usually root, for whom every file opens.
+    std::error_code missing;
+    if (std::filesystem::equivalent(paths.front(), default_settings_file(), missing) &&
+        default_settings_file().starts_with("/etc/")) {
+        for (const std::string& path : paths) {
+            if (auto readable = check_readable_by_link(path); !readable) return readable;
+        }
+    }
+    print(to_text(settings));
+    return {};
+}
+
 Status run_link(const Arguments& arguments, const Settings& settings) {
+    // Before READY, so that `systemctl start` fails.
+    if (auto usable = settings.tls ? check_credentials(*settings.tls) : Status{}; !usable)
+        return usable;
     StateDirectory directory(arguments.state_directory());
     if (auto locked = directory.lock(); !locked) return locked;
     const auto ledger = directory.load();
@@ -131,10 +148,8 @@ Status run_link(const Arguments& arguments, const Settings& settings) {
     // The protocol survives a power cut at any point, so a stop has nothing to finish.
     for (const int signal : {SIGTERM, SIGINT})
         std::ignore = std::signal(signal, [](int) { ::_exit(0); });
-    LinkService service(settings,
-                        directory,
-                        arguments.has("socket") ? arguments.value("socket") : default_socket(),
-                        ledger.value_or(std::nullopt));
+    LinkService service(
+        settings, directory, arguments.daemon(settings), ledger.value_or(std::nullopt));
     ::sd_notify(0, "READY=1");
     return service.run();
 }

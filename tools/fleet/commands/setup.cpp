@@ -1,6 +1,7 @@
-// `server-config` and `setup`: what a site does once.
+// `setup`: makes or changes the stream.
 #include "fleet/commands/command.hpp"
-#include "fleet/nats/server_version.hpp"
+#include "fleet/commands/stream_view.hpp"
+#include "fleet/nats/greeting.hpp"
 
 #include "base/text.hpp"
 #include "config/quantity.hpp"
@@ -9,44 +10,9 @@
 #include <fmt/ranges.h>
 
 #include <limits>
-#include <set>
 
 namespace durability::fleet {
 namespace {
-
-constexpr std::string_view server_preamble =
-    R"(# For nats-server 2.10.27 or later; see durability-fleet(8).
-port: 4222
-tls {
-  cert_file: "/etc/nats/server.pem"
-  key_file: "/etc/nats/server.key"
-  ca_file: "/etc/nats/ca.pem"
-  # The subject of a client's certificate is its user.
-  verify_and_map: true
-  timeout: 10
-}
-jetstream {
-  store_dir: "/var/lib/nats"
-  # Version 2.9 refuses the next line. Without it, a power cut can lose acknowledged writes.
-  sync_interval: always
-}
-)";
-
-std::string user_entry(std::string_view name,
-                       const std::vector<std::string>& publish,
-                       const std::vector<std::string>& subscribe) {
-    return fmt::format(
-        "    {{ user: \"CN={}\", permissions: {{\n"
-        "        publish: [\"{}\"]\n"
-        "        subscribe: [\"{}\"] }} }}\n",
-        name,
-        fmt::join(publish, "\", \""),
-        fmt::join(subscribe, "\", \""));
-}
-
-std::string reads_of(std::string_view member) {
-    return fmt::format("$JS.API.DIRECT.GET.{}.dur.{}.>", stream_name, member);
-}
 
 Result<JetStream::Shape> wanted_shape(const Arguments& arguments, JetStream::Shape shape) {
     if (arguments.has("replicas")) {
@@ -71,14 +37,24 @@ Result<JetStream::Shape> wanted_shape(const Arguments& arguments, JetStream::Sha
     return shape;
 }
 
-Status check_versions(const Settings& settings, std::uint64_t replicas) {
+Status check_servers(const Settings& settings, std::uint64_t replicas) {
     for (const ServerAddress& server : settings.servers) {
-        const auto version = ask_version(server);
-        if (!version) warn(fmt::format("warning: {} does not tell its version", server.text()));
-        if (!version || *version >= oldest_safe_server) continue;
+        const auto greeting = ask_greeting(server);
+        if (!greeting) {
+            warn(fmt::format("warning: {} does not tell its version", server.text()));
+            continue;
+        }
+        // A single server takes the number, and does not load the stream at its next start.
+        if (replicas > 1 && !greeting->is_clustered && greeting->version >= oldest_safe_server)
+            return fail(
+                Errc::unsupported,
+                fmt::format("{} is in no cluster, so it cannot keep {} replicas; use --replicas 1",
+                            server.text(),
+                            replicas));
+        if (greeting->version >= oldest_safe_server) continue;
         const std::string old = fmt::format("{} is nats-server {}, older than {}",
                                             server.text(),
-                                            fmt::join(*version, "."),
+                                            fmt::join(greeting->version, "."),
                                             fmt::join(oldest_safe_server, "."));
         if (replicas > 1)
             return fail(Errc::unsupported,
@@ -90,24 +66,18 @@ Status check_versions(const Settings& settings, std::uint64_t replicas) {
     return {};
 }
 
-}  // namespace
-
-Status print_server_config(const Arguments& arguments) {
-    std::vector<std::string> site_publishes{"dur.site.>", "dur.*.head", reads_of("*")};
-    for (const char* verb : {"CREATE", "UPDATE", "INFO", "PURGE"})
-        site_publishes.push_back(fmt::format("$JS.API.STREAM.{}.{}", verb, stream_name));
-    std::string users = user_entry(site_name, site_publishes, {"inbox.site.>"});
-    for (const std::string& name : std::set(arguments.operands.begin(), arguments.operands.end())) {
-        if (auto checked = check_member_name(name); !checked) return checked;
-        if (name == site_name) continue;
-        users += user_entry(name,
-                            {fmt::format("dur.{}.>", name), reads_of(name), reads_of(site_name)},
-                            {fmt::format("inbox.{}.>", name), head_subject(site_name)});
-    }
-    print(fmt::format(
-        "{}authorization {{\n  timeout: 10\n  users: [\n{}  ]\n}}\n", server_preamble, users));
-    return {};
+Status check_store_limit(JetStream& stream) {
+    const auto is_fixed = stream.has_fixed_store_limit();
+    if (!is_fixed) return tl::unexpected(is_fixed.error());
+    if (*is_fixed) return {};
+    return fail(
+        Errc::configuration,
+        "--max-bytes needs a server with a fixed max_file_store, or the stream is not loaded once "
+        "the disk has less free space; use the configuration that "
+        "'durability-fleet server-config' prints, or set max_file_store yourself and add --force");
 }
+
+}  // namespace
 
 Status set_up_stream(const Arguments& arguments, const Settings& settings) {
     if (const auto shape = wanted_shape(arguments, {}); !shape)
@@ -126,9 +96,14 @@ Status set_up_stream(const Arguments& arguments, const Settings& settings) {
                                 "remove members with 'durability-fleet forget'",
                                 rounded_size(info.bytes)));
     }
-    if (auto checked = check_versions(settings, info.shape.replicas); !checked) return checked;
-    if (auto configured = stream.configure(info.shape, found->has_value()); !configured)
-        return configured;
+    if (auto checked = check_servers(settings, info.shape.replicas); !checked) return checked;
+    if (info.shape.max_bytes && arguments.has("max-bytes") && !arguments.has("force")) {
+        if (auto checked = check_store_limit(stream); !checked) return checked;
+    }
+    if (auto configured = stream.configure(info.shape); !configured) return configured;
+    for (const std::string& hazard : info.hazards)
+        warn(fmt::format("warning: the stream's {}; that can lose states or stop the links",
+                         printable(hazard)));
     print(describe(info) + '\n');
     return {};
 }

@@ -1,6 +1,8 @@
 // `status`: what the heads say. The site sees every member, and a robot itself and the site.
 #include "fleet/commands/command.hpp"
+#include "fleet/commands/stream_view.hpp"
 #include "fleet/protocol/json.hpp"
+#include "fleet/protocol/ownership.hpp"
 
 #include "base/clock.hpp"
 #include "base/text.hpp"
@@ -13,6 +15,9 @@
 namespace durability::fleet {
 namespace {
 
+// A running link writes once a minute.
+constexpr Duration silence = 3 * heartbeat;
+
 struct MemberRow {
     std::string name;
     std::optional<Head> head;    // empty: it cannot be read
@@ -20,6 +25,11 @@ struct MemberRow {
     std::vector<std::string> problems{};
     // The site's topics that it should have in another state, or not at all.
     std::vector<std::string> outdated{};
+    bool is_silent{false};  // by this computer's clock
+
+    [[nodiscard]] bool is_sound() const {
+        return problems.empty() && outdated.empty() && !is_silent;
+    }
 };
 
 std::int64_t seconds_of(WallTime time) {
@@ -41,6 +51,14 @@ std::vector<std::string> outdated_topics(const Report& report, const Head& site)
     return topics;
 }
 
+// A notice that the owner has outlived is of a computer that was switched off.
+Result<bool> has_rival(Stream& stream, const std::string& name, const Head& head, WallTime heard) {
+    const auto answer = stream.read(rival_subject(name));
+    if (!answer) return tl::unexpected(answer.error());
+    const auto& notice = *answer;
+    return notice && notice->time + silence >= heard && is_rival_notice_for(notice->bytes, head);
+}
+
 // The site comes first.
 Result<std::vector<MemberRow>> read_rows(Stream& stream, std::vector<std::string> names) {
     std::erase(names, site_name);
@@ -53,6 +71,7 @@ Result<std::vector<MemberRow>> read_rows(Stream& stream, std::vector<std::string
         const auto& message = *answer;
         if (!message) continue;
         MemberRow& row = rows.emplace_back(MemberRow{name, {}, seconds_of(message->time)});
+        row.is_silent = message->time + silence < system_now().wall;
         auto head = parse_head(message->bytes);
         if (!head) {
             row.problems.push_back("HeadUnreadable: " + head.error().text());
@@ -61,6 +80,13 @@ Result<std::vector<MemberRow>> read_rows(Stream& stream, std::vector<std::string
         if (name == site_name) site = *head;
         if (site) row.outdated = outdated_topics(head->report, *site);
         row.problems = head->report.problems;
+        const auto is_disputed = has_rival(stream, name, *head, message->time);
+        if (!is_disputed) return tl::unexpected(is_disputed.error());
+        if (*is_disputed) {
+            row.problems.emplace_back(
+                "NameInUse: a second computer, or a card from an older image, has this name and "
+                "sends nothing; give it its own name, or run 'sudo durability-fleet adopt' on it");
+        }
         row.head = *std::move(head);
     }
     return rows;
@@ -93,7 +119,9 @@ std::string status_json(const std::vector<MemberRow>& rows,
         item["last_heard"] = row.last_heard;
         item["unsent_seconds"] = head.unsent_seconds;
         item["topics"] = topics_json(head.topics);
-        item["former"] = topics_json(head.former);
+        item["former"] = topics_json(former_states(head));
+        item["versions"] = head.versions.size();
+        item["silent"] = row.is_silent;
         item["up_to_date"] = row.head && row.outdated.empty();
         item["outdated"] = row.outdated;
         item["problems"] = row.problems;
@@ -150,16 +178,27 @@ std::string status_table(const std::vector<MemberRow>& rows) {
         for (const std::string& topic : row.outdated)
             notes += fmt::format(
                 "{}: lacks the site's newest state of {}\n", row.name, printable(topic));
-        if (!head.former.empty())
-            notes += fmt::format(
-                "{0}: has a former state of {1}; see 'sudo durability-fleet export {0} FILE "
-                "--former'\n",
-                row.name,
-                topics_text(head.former));
+        if (row.is_silent) notes += fmt::format("{}: is off, or its link is down\n", row.name);
+        if (!head.versions.empty())
+            notes += fmt::format("{0}: has {1}; see 'sudo durability-fleet history {0}'\n",
+                                 row.name,
+                                 counted(head.versions.size(), "earlier version"));
         for (const std::string& problem : row.problems)
             notes += fmt::format("{}: {}\n", row.name, printable(problem, 1'024));
     }
     return notes.empty() ? text : text + '\n' + notes;
+}
+
+Status check_rows(const std::vector<MemberRow>& rows, const std::string& own_name) {
+    std::vector<std::string> names;
+    for (const MemberRow& row : rows) {
+        if (!row.is_sound()) names.push_back(row.name);
+    }
+    if (std::ranges::count(rows, own_name, &MemberRow::name) == 0)
+        return fail(Errc::unavailable, fmt::format("{} has never been heard", own_name));
+    if (names.empty()) return {};
+    return fail(Errc::unavailable,
+                fmt::format("there are problems with {}", fmt::join(names, ", ")));
 }
 
 }  // namespace
@@ -179,11 +218,11 @@ Status show_status(const Arguments& arguments, const Settings& settings) {
     if (!rows) return tl::unexpected(rows.error());
     if (arguments.has("json")) {
         print(status_json(*rows, *info));
-        return {};
+    } else {
+        if (const auto& found = *info) print(describe(*found) + "\n\n");
+        print(status_table(*rows));
     }
-    if (const auto& found = *info) print(describe(*found) + "\n\n");
-    print(status_table(*rows));
-    return {};
+    return arguments.has("check") ? check_rows(*rows, settings.policy.name) : Status{};
 }
 
 }  // namespace durability::fleet

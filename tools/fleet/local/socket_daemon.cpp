@@ -1,6 +1,8 @@
 #include "fleet/local/socket_daemon.hpp"
 
+#include "fleet/local/described_content.hpp"
 #include "fleet/protocol/head.hpp"
+#include "state/schema/schema_finder.hpp"
 
 #include "base/text.hpp"
 #include "exchange/state_writer.hpp"
@@ -24,15 +26,22 @@ Result<Daemon::State> SocketDaemon::get(const std::string& topic) {
         return fail(Errc::resource_limit,
                     fmt::format("it is larger than {}", format_size(largest_state)));
     const auto is_confined = [](const GroupMeta& group) { return group.key.stays_on_host; };
-    State state{{},
-                description.revision,
-                description.is_protected(),
-                std::ranges::any_of(description.groups, is_confined)};
+    State result{{},
+                 description.revision,
+                 description.is_protected(),
+                 std::ranges::any_of(description.groups, is_confined)};
+    const auto find_schema = [this](const GroupMeta& group) {
+        std::map<std::string, std::string> missing;
+        return state::find_schema(group, packages_, missing);
+    };
+    DescribedContent described(**content);
     // The file has no time of its own, so that an unchanged state keeps its hash.
-    auto file = exchange::to_state_file(**content, {});
+    auto file = exchange::to_state_file(described, {}, find_schema);
     if (!file) return tl::unexpected(file.error());
-    state.file = *std::move(file);
-    return state;
+    result.file = *std::move(file);
+    result.provenance = described.provenance();
+    result.writers = described.writers();
+    return result;
 }
 
 Result<PutOutcome> SocketDaemon::put(const std::string& topic,

@@ -8,12 +8,15 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace durability::fleet {
 
 class SocketDaemon final : public Daemon {
   public:
-    explicit SocketDaemon(control::DaemonAddress address) : address_(std::move(address)) {}
+    // A state gets the definitions of the ROS 2 messages that are installed in `packages`.
+    SocketDaemon(control::DaemonAddress address, std::vector<std::string> packages)
+        : address_(std::move(address)), packages_(std::move(packages)) {}
 
     Result<Feed> feed() override;
     Result<State> get(const std::string& topic) override;
@@ -23,6 +26,7 @@ class SocketDaemon final : public Daemon {
 
   private:
     control::DaemonAddress address_;
+    std::vector<std::string> packages_;
 };
 
 // Checks an untrusted file whole: it must hold `topic` and no other, within the size limit.

@@ -1,7 +1,10 @@
 #include "fleet/nats/connection.hpp"
 
+#include "fleet/nats/call_timeout.hpp"
+#include "fleet/nats/socket_loop.hpp"
+#include "fleet/pki/credentials.hpp"
+
 #include "base/clock.hpp"
-#include "base/regular_file.hpp"
 #include "base/text.hpp"
 #include "config/quantity.hpp"
 
@@ -9,10 +12,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <thread>
-
-#include <fcntl.h>
-#include <nats/nats.h>
 
 namespace durability::fleet {
 namespace {
@@ -21,15 +20,15 @@ template <class T>
 using Handle = std::unique_ptr<T, void (*)(T*)>;
 
 constexpr std::int64_t connect_timeout_ms = 10'000;
-constexpr std::int64_t write_deadline_ms = 60'000;
-// Two unanswered pings end a connection, and a ping can queue behind a part on a slow link.
-constexpr std::int64_t ping_interval_ms = 30'000;
+// libnats does not apply its timeout to the TLS handshake.
+constexpr Duration handshake_timeout = std::chrono::seconds{15};
+// For a server that acknowledges and does not read.
+constexpr std::int64_t write_deadline_ms = 300'000;
+// A TLS record of 16 KiB takes this long at 9 kbit/s.
+constexpr Duration shortest_stall = std::chrono::seconds{15};
 constexpr int most_pending_announcements = 8;
-
-std::int64_t milliseconds_of(Duration duration) {
-    return std::max<std::int64_t>(1,
-                                  std::chrono::ceil<std::chrono::milliseconds>(duration).count());
-}
+// libnats cuts the text of an error from the server at 255 bytes.
+constexpr std::size_t longest_quoted_subject = 200;
 
 // The calling thread's last error, without the place in the library's source.
 std::string last_error(natsStatus status) {
@@ -72,10 +71,7 @@ std::string advice_for(const std::string& error, const Settings& settings) {
 }
 
 Status load_tls(natsOptions* options, const TlsFiles& files) {
-    for (const std::string* path : {&files.ca, &files.certificate, &files.key}) {
-        if (const auto file = open_regular(*path, O_RDONLY); !file)
-            return fail(Errc::configuration, fmt::format("tls: {}", file.error().text()));
-    }
+    if (auto checked = check_credentials(files); !checked) return checked;
     natsStatus status = natsOptions_SetSecure(options, true);
     if (status == NATS_OK)
         status = natsOptions_LoadCATrustedCertificates(options, files.ca.c_str());
@@ -83,12 +79,12 @@ Status load_tls(natsOptions* options, const TlsFiles& files) {
         status = natsOptions_LoadCertificatesChain(
             options, files.certificate.c_str(), files.key.c_str());
     if (status == NATS_OK) return {};
-    return fail(Errc::configuration,
-                fmt::format("tls: {}; the files must be PEM, and the key that of the certificate",
-                            last_error(status)));
+    return fail(
+        Errc::configuration,
+        fmt::format("tls: {} and {}: {}", files.certificate, files.key, last_error(status)));
 }
 
-Result<Handle<natsOptions>> make_options(const Settings& settings) {
+Result<Handle<natsOptions>> make_options(const Settings& settings, SocketLoop& loop) {
     natsOptions* raw = nullptr;
     if (const natsStatus status = natsOptions_Create(&raw); status != NATS_OK)
         return fail(Errc::internal, last_error(status));
@@ -100,12 +96,10 @@ Result<Handle<natsOptions>> make_options(const Settings& settings) {
                                     natsOptions_SetCustomInboxPrefix(raw, inbox.c_str()),
                                     natsOptions_SetAllowReconnect(raw, false),
                                     natsOptions_SetIgnoreDiscoveredServers(raw, true),
-                                    natsOptions_SetFailRequestsOnDisconnect(raw, true),
-                                    natsOptions_SetSendAsap(raw, true),
+                                    loop.serve(raw),
                                     natsOptions_SetNoEcho(raw, true),
                                     natsOptions_SetTimeout(raw, connect_timeout_ms),
                                     natsOptions_SetWriteDeadline(raw, write_deadline_ms),
-                                    natsOptions_SetPingInterval(raw, ping_interval_ms),
                                     natsOptions_SetErrorHandler(raw, ignore, nullptr)}) {
         if (status != NATS_OK) return fail(Errc::internal, last_error(status));
     }
@@ -121,13 +115,116 @@ Buffer data_of(const natsMsg* message) {
     return {data, data + natsMsg_GetDataLength(message)};
 }
 
+Connection::Reply reply_of(natsMsg* message) {
+    Connection::Reply reply{data_of(message), {}};
+    for (const char* key : {"Status", "Description", "Nats-Sequence", "Nats-Time-Stamp"}) {
+        const char* value = nullptr;
+        if (natsMsgHeader_Get(message, key, &value) == NATS_OK) reply.headers[key] = value;
+    }
+    return reply;
+}
+
 }  // namespace
 
 struct Connection::Handles {
+    // Returns why there is no connection.
+    Status connect(const Settings& settings);
+    Status publish(const std::string& subject,
+                   const std::string& reply,
+                   ByteView bytes,
+                   const Headers& headers) const;
+    // Nothing while the answer has not come.
+    [[nodiscard]] std::optional<Result<Reply>> answer(const std::string& subject,
+                                                      const std::string& reply) const;
+    [[nodiscard]] Error closed() const;
+
     ServerAddress server;
+    SocketLoop loop;
     Handle<natsConnection> connection{nullptr, natsConnection_Destroy};
+    Handle<natsSubscription> replies{nullptr, natsSubscription_Destroy};
     Handle<natsSubscription> subscription{nullptr, natsSubscription_Destroy};
+    std::string inbox;  // a reply's subject adds the request's number
+    std::uint64_t requests{0};
 };
+
+Status Connection::Handles::connect(const Settings& settings) {
+    const auto options = make_options(settings, loop);
+    if (!options) return tl::unexpected(options.error());
+    natsConnection* raw = nullptr;
+    natsStatus status = natsOptions_SetURL(options->get(), ("nats://" + server.text()).c_str());
+    const CallTimeout timeout(handshake_timeout);
+    if (status == NATS_OK) status = natsConnection_Connect(&raw, options->get());
+    connection.reset(raw);
+    natsInbox* unique = nullptr;
+    if (status == NATS_OK) status = natsInbox_Create(&unique);
+    if (status == NATS_OK) {
+        const std::string_view name = unique;
+        inbox = fmt::format("inbox.{}.{}.", settings.policy.name, name.substr(name.rfind('.') + 1));
+        natsInbox_Destroy(unique);
+        natsSubscription* subscribed = nullptr;
+        status = natsConnection_SubscribeSync(&subscribed, raw, (inbox + '*').c_str());
+        replies.reset(subscribed);
+    }
+    if (status == NATS_OK) return {};
+    if (timeout.has_expired())
+        return fail(Errc::unavailable, "no answer in time during the handshake");
+    const std::string error = status == NATS_NO_SERVER ? "no server answers" : last_error(status);
+    return fail(status == NATS_CONNECTION_AUTH_FAILED ? Errc::permission : Errc::unavailable,
+                error + advice_for(error, settings));
+}
+
+Status Connection::Handles::publish(const std::string& subject,
+                                    const std::string& reply,
+                                    ByteView bytes,
+                                    const Headers& headers) const {
+    natsMsg* raw = nullptr;
+    natsStatus status = natsMsg_Create(&raw,
+                                       subject.c_str(),
+                                       reply.c_str(),
+                                       reinterpret_cast<const char*>(bytes.data()),
+                                       static_cast<int>(bytes.size()));
+    const Handle<natsMsg> message(raw, natsMsg_Destroy);
+    for (const auto& [key, value] : headers) {
+        if (status == NATS_OK) status = natsMsgHeader_Set(raw, key.c_str(), value.c_str());
+    }
+    if (status == NATS_OK) status = natsConnection_PublishMsg(connection.get(), raw);
+    if (status == NATS_OK) return {};
+    return fail(Errc::unavailable,
+                fmt::format("{}: {}", server.text(), natsStatus_GetText(status)));
+}
+
+std::optional<Result<Connection::Reply>> Connection::Handles::answer(
+    const std::string& subject, const std::string& reply) const {
+    natsStatus status = NATS_OK;
+    while (status == NATS_OK) {
+        natsMsg* raw = nullptr;
+        status = natsSubscription_NextMsg(&raw, replies.get(), 0);
+        const Handle<natsMsg> message(raw, natsMsg_Destroy);
+        // Any other message answers a request that has timed out.
+        if (status == NATS_OK && reply == natsMsg_GetSubject(raw)) return reply_of(raw);
+    }
+    if (status == NATS_NO_RESPONDERS)
+        return fail(Errc::not_found, fmt::format("{}: no responder", server.text()));
+    if (natsConnection_IsClosed(connection.get())) return tl::unexpected(closed());
+    // The server refuses a subject with an error of the connection, which stays until the next.
+    const char* refusal = nullptr;
+    if (natsConnection_GetLastError(connection.get(), &refusal) != NATS_NOT_PERMITTED)
+        return std::nullopt;
+    std::string text = refusal;
+    if (text.find(subject.substr(0, longest_quoted_subject)) == text.npos &&
+        text.find(inbox) == text.npos)
+        return std::nullopt;
+    std::erase(text, '"');
+    return fail(Errc::permission,
+                fmt::format("{}: {}; 'name' must be that of the certificate, with the rights that "
+                            "'durability-fleet enroll' gives",
+                            server.text(),
+                            printable(text)));
+}
+
+Error Connection::Handles::closed() const {
+    return {Errc::unavailable, 0, fmt::format("{}: the connection was closed", server.text())};
+}
 
 Connection::Connection(std::unique_ptr<Handles> handles) : handles_(std::move(handles)) {}
 
@@ -135,27 +232,19 @@ Connection::~Connection() = default;
 
 Result<std::unique_ptr<Connection>> Connection::open(const Settings& settings,
                                                      std::uint64_t first) {
-    const auto options = make_options(settings);
-    if (!options) return tl::unexpected(options.error());
     const std::size_t count = settings.servers.size();
     std::vector<std::string> errors(count);
     Errc code = Errc::unavailable;
     for (std::size_t i = 0; i < count; ++i) {
         const std::size_t index = (first % count + i) % count;
-        const ServerAddress& server = settings.servers[index];
-        natsConnection* connection = nullptr;
-        natsStatus status = natsOptions_SetURL(options->get(), ("nats://" + server.text()).c_str());
-        if (status == NATS_OK) status = natsConnection_Connect(&connection, options->get());
-        if (status == NATS_OK) {
-            auto handles = std::make_unique<Handles>();
-            handles->server = server;
-            handles->connection.reset(connection);
-            return std::unique_ptr<Connection>(new Connection(std::move(handles)));
-        }
-        if (status == NATS_CONNECTION_AUTH_FAILED) code = Errc::permission;
-        const std::string error =
-            status == NATS_NO_SERVER ? "no server answers" : last_error(status);
-        errors[index] = fmt::format("{}: {}{}", server.text(), error, advice_for(error, settings));
+        auto handles = std::make_unique<Handles>();
+        handles->server = settings.servers[index];
+        const Status connected = handles->connect(settings);
+        if (connected) return std::unique_ptr<Connection>(new Connection(std::move(handles)));
+        const Error& error = connected.error();
+        if (error.code == Errc::configuration) return tl::unexpected(error);
+        if (error.code == Errc::permission) code = Errc::permission;
+        errors[index] = fmt::format("{}: {}", handles->server.text(), error.text());
     }
     return fail(code, fmt::format("connect {}", fmt::join(errors, "; ")));
 }
@@ -168,52 +257,29 @@ Result<Connection::Reply> Connection::request(const std::string& subject,
                                               ByteView bytes,
                                               const Headers& headers,
                                               Duration timeout) {
-    natsConnection* connection = handles_->connection.get();
-    natsMsg* raw = nullptr;
-    natsStatus status = natsMsg_Create(&raw,
-                                       subject.c_str(),
-                                       nullptr,
-                                       reinterpret_cast<const char*>(bytes.data()),
-                                       static_cast<int>(bytes.size()));
-    const Handle<natsMsg> message(raw, natsMsg_Destroy);
-    for (const auto& [key, value] : headers) {
-        if (status == NATS_OK)
-            status = natsMsgHeader_Set(message.get(), key.c_str(), value.c_str());
+    const std::string reply = handles_->inbox + std::to_string(++handles_->requests);
+    if (auto sent = handles_->publish(subject, reply, bytes, headers); !sent)
+        return tl::unexpected(sent.error());
+    const Duration stall = std::max(timeout, shortest_stall);
+    for (MonoTime moved = system_now().mono; system_now().mono < moved + timeout;) {
+        if (handles_->loop.run_once(std::chrono::seconds{1}, stall) != Traffic::none)
+            moved = system_now().mono;
+        if (auto answer = handles_->answer(subject, reply)) return *std::move(answer);
     }
-    raw = nullptr;
-    if (status == NATS_OK)
-        status =
-            natsConnection_RequestMsg(&raw, connection, message.get(), milliseconds_of(timeout));
-    const Handle<natsMsg> answer(raw, natsMsg_Destroy);
-    if (status == NATS_OK) {
-        Reply reply{data_of(answer.get()), {}};
-        for (const char* key : {"Status", "Description", "Nats-Sequence", "Nats-Time-Stamp"}) {
-            const char* value = nullptr;
-            if (natsMsgHeader_Get(answer.get(), key, &value) == NATS_OK) reply.headers[key] = value;
-        }
-        return reply;
-    }
-    const std::string name = server().text();
-    if (status == NATS_NO_RESPONDERS)
-        return fail(Errc::not_found, fmt::format("{}: no responder", name));
-    if (status != NATS_TIMEOUT)
-        return fail(Errc::unavailable, fmt::format("{}: {}", name, natsStatus_GetText(status)));
-    // The server refuses a subject with an error of the connection, and the request times out.
-    const char* refusal = nullptr;
-    if (natsConnection_GetLastError(connection, &refusal) == NATS_NOT_PERMITTED) {
-        std::string text = refusal;
-        std::erase(text, '"');
-        return fail(Errc::permission,
-                    fmt::format("{}: {}; 'name' must be that of the certificate, with the rights "
-                                "that 'durability-fleet server-config' prints",
-                                name,
-                                printable(text)));
-    }
-    return fail(Errc::io, fmt::format("{}: no answer in time", name));
+    return fail(Errc::io, fmt::format("{}: no answer in time", server().text()));
 }
 
+// The flush only queues a ping, because nothing runs the loop while it waits.
 bool Connection::is_responsive() {
-    return natsConnection_FlushTimeout(handles_->connection.get(), 1'000) == NATS_OK;
+    natsConnection* connection = handles_->connection.get();
+    std::ignore = natsConnection_FlushTimeout(connection, 1);
+    const MonoTime deadline = system_now().mono + std::chrono::seconds{1};
+    for (MonoTime now = system_now().mono; now < deadline && !natsConnection_IsClosed(connection);
+         now = system_now().mono) {
+        if (handles_->loop.run_once(deadline - now, shortest_stall) == Traffic::received)
+            return !natsConnection_IsClosed(connection);
+    }
+    return false;
 }
 
 Status Connection::subscribe(const std::string& subject) {
@@ -228,20 +294,23 @@ Status Connection::subscribe(const std::string& subject) {
 }
 
 Result<std::optional<Buffer>> Connection::wait(Duration timeout) {
-    natsStatus status = NATS_TIMEOUT;
-    if (handles_->subscription) {
-        natsMsg* raw = nullptr;
-        status =
-            natsSubscription_NextMsg(&raw, handles_->subscription.get(), milliseconds_of(timeout));
-        const Handle<natsMsg> message(raw, natsMsg_Destroy);
-        if (status == NATS_OK) return std::optional(data_of(raw));
-        if (status == NATS_SLOW_CONSUMER) return std::optional(Buffer{});
-    } else {
-        std::this_thread::sleep_for(timeout);
+    const MonoTime deadline = after(system_now().mono, std::max(timeout, Duration{}));
+    // The loop runs at least once, so that a busy link still answers the server's pings.
+    for (bool has_run = false;; has_run = true) {
+        if (handles_->subscription) {
+            natsMsg* raw = nullptr;
+            const natsStatus status =
+                natsSubscription_NextMsg(&raw, handles_->subscription.get(), 0);
+            const Handle<natsMsg> message(raw, natsMsg_Destroy);
+            if (status == NATS_OK) return std::optional(data_of(raw));
+            if (status == NATS_SLOW_CONSUMER) return std::optional(Buffer{});
+        }
+        if (natsConnection_IsClosed(handles_->connection.get()))
+            return tl::unexpected(handles_->closed());
+        const MonoTime now = system_now().mono;
+        if (has_run && now >= deadline) return std::optional<Buffer>();
+        handles_->loop.run_once(deadline - now, shortest_stall);
     }
-    if (status == NATS_TIMEOUT && !natsConnection_IsClosed(handles_->connection.get()))
-        return std::optional<Buffer>();
-    return fail(Errc::unavailable, fmt::format("{}: the connection was closed", server().text()));
 }
 
 }  // namespace durability::fleet

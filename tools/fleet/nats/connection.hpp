@@ -1,5 +1,6 @@
 // One connection to one NATS server: requests with their replies, and one subscription. It never
-// reconnects by itself, because libnats would then send a request that had timed out.
+// reconnects by itself, because libnats would then send a request that had timed out. One thread
+// uses it, and nothing is read or written between its calls.
 #pragma once
 
 #include "fleet/settings/settings.hpp"
@@ -34,7 +35,8 @@ class Connection {
 
     [[nodiscard]] const ServerAddress& server() const;
 
-    // Errors: not_found (nothing serves the subject), permission, io (time-out), unavailable.
+    // Waits until no byte has moved for `timeout`, however slow the link is. Errors: not_found
+    // (nothing serves the subject), permission, io (timeout), unavailable.
     Result<Reply> request(const std::string& subject,
                           ByteView bytes,
                           const Headers& headers,
@@ -44,7 +46,7 @@ class Connection {
     [[nodiscard]] bool is_responsive();
 
     Status subscribe(const std::string& subject);
-    // Waits for the subscription's next message, or, without a subscription, for the time to pass.
+    // Waits for the subscription's next message, or for the time to pass.
     // A message is empty if some were dropped. Error: unavailable.
     Result<std::optional<Buffer>> wait(Duration timeout);
 

@@ -17,6 +17,7 @@ namespace {
 
 constexpr Duration shortest_timeout = std::chrono::seconds{5};
 constexpr Duration longest_timeout = std::chrono::seconds{80};
+constexpr Duration default_write_deadline = std::chrono::seconds{10};  // of nats-server
 constexpr const char* expected_sequence_header = "Nats-Expected-Last-Subject-Sequence";
 constexpr std::string_view all_subjects = "dur.>";
 
@@ -66,11 +67,11 @@ Result<Json> answer_in(const Result<Connection::Reply>& reply) {
         case write_in_flight:
             return fail(Errc::in_use, text);
         case stream_not_found:
-            return fail(
-                Errc::not_found,
-                fmt::format(
-                    "the server has no stream {}; run 'sudo durability-fleet setup' at the site",
-                    stream_name));
+            return fail(Errc::not_found,
+                        fmt::format("the server has no stream {}; run 'sudo durability-fleet "
+                                    "setup' at the site, unless the server's log says that it "
+                                    "could not load the stream: then raise its max_file_store",
+                                    stream_name));
         case account_resources_exceeded:
         case insufficient_resources:
         case insufficient_storage:
@@ -82,6 +83,31 @@ Result<Json> answer_in(const Result<Connection::Reply>& reply) {
         default:
             return fail(Errc::unavailable, "the server says: " + text);
     }
+}
+
+Json new_stream_config() {
+    Json config;
+    config["name"] = std::string(stream_name);
+    config["subjects"].push_back(std::string(all_subjects));
+    config["storage"] = "file";
+    config["retention"] = "limits";
+    config["discard"] = "new";
+    config["max_msgs_per_subject"] = 1;
+    config["max_age"] = 0;
+    config["allow_direct"] = true;
+    return config;
+}
+
+std::vector<std::string> hazards_in(const Json& config) {
+    std::vector<std::string> hazards;
+    const Json needed = new_stream_config();
+    for (const auto& item : needed.items()) {
+        const Json& value = member_of(config, item.key().c_str());
+        if (value != item.value())
+            hazards.push_back(fmt::format(
+                "{} is {} instead of {}", item.key(), to_text(value), to_text(item.value())));
+    }
+    return hazards;
 }
 
 }  // namespace
@@ -100,10 +126,10 @@ Result<Connection::Reply> JetStream::request(const std::string& subject,
     const MonoTime begun = system_now().mono;
     auto reply = connection_->request(subject, bytes, headers, timeout_);
     const Errc code = reply ? Errc{} : reply.error().code;
-    // A read of a stream that does not exist gets no answer at all. A part may have been in the
-    // ping's way, so its time-out always counts as one of a slow link.
-    const bool is_part = subject.find(".part.") != subject.npos;
-    if (code == Errc::not_found || (code == Errc::io && !is_part && connection_->is_responsive())) {
+    // A request to a stream that does not exist, or has no leader, can get no answer at all.
+    is_server_alive_ =
+        reply || code == Errc::not_found || (code == Errc::io && connection_->is_responsive());
+    if (!reply && is_server_alive_) {
         return fail(
             Errc::unavailable,
             fmt::format("{}: the stream {} does not answer; JetStream is off, a cluster has no "
@@ -111,6 +137,14 @@ Result<Connection::Reply> JetStream::request(const std::string& subject,
                         connection_->server().text(),
                         stream_name));
     }
+    // A server ends a connection that takes longer for a part than its write_deadline.
+    const bool is_download =
+        subject.starts_with("$JS.API.DIRECT.") && subject.find(".part.") != subject.npos;
+    if (code == Errc::unavailable && is_download &&
+        system_now().mono - begun > default_write_deadline)
+        reply.error().detail +=
+            "; on a slow link, the server needs the write_deadline that 'durability-fleet "
+            "server-config' prints";
     if (code == Errc::io) timeout_ = std::min(2 * timeout_, longest_timeout);
     if (reply && bytes.size() + reply->bytes.size() >= part_size)
         timeout_ = std::clamp(4 * (system_now().mono - begun), shortest_timeout, longest_timeout);
@@ -170,28 +204,36 @@ Result<std::optional<JetStream::Info>> JetStream::info() {
                         stream_name,
                         all_subjects));
     Info found{{number_of(config, "num_replicas")},
-               number_of(member_of(*answer, "state"), "bytes")};
+               number_of(member_of(*answer, "state"), "bytes"),
+               hazards_in(config)};
     if (const auto max_bytes = number_of(config, "max_bytes"); max_bytes > 0)
         found.shape.max_bytes = max_bytes;
     return std::optional(found);
 }
 
-Status JetStream::configure(const Shape& shape, bool exists) {
-    Json config;
-    config["name"] = std::string(stream_name);
-    config["subjects"].push_back(std::string(all_subjects));
-    config["storage"] = "file";
-    config["retention"] = "limits";
-    config["discard"] = "new";
-    config["max_msgs_per_subject"] = 1;
-    config["allow_direct"] = true;
+// An update replaces the whole configuration, so it repeats what the server has.
+Status JetStream::configure(const Shape& shape) {
+    const auto present = answer_in(request(api_subject("INFO"), {}));
+    if (!present && present.error().code != Errc::not_found) return tl::unexpected(present.error());
+    Json config = present ? member_of(*present, "config") : new_stream_config();
+    if (!config.is_object())
+        return fail(Errc::unavailable, "the server's answer has no configuration");
     config["num_replicas"] = shape.replicas;
     config["max_bytes"] = -1;
     if (shape.max_bytes) config["max_bytes"] = *shape.max_bytes;
+    if (present && config == member_of(*present, "config")) return {};
     const auto answer =
-        answer_in(request(api_subject(exists ? "UPDATE" : "CREATE"), bytes_of(to_text(config))));
+        answer_in(request(api_subject(present ? "UPDATE" : "CREATE"), bytes_of(to_text(config))));
     if (!answer) return tl::unexpected(answer.error());
     return {};
+}
+
+Result<bool> JetStream::has_fixed_store_limit() {
+    const auto reply = connection_->request(std::string(fixed_limit_subject), {}, {}, timeout_);
+    if (reply) return true;
+    const Errc code = reply.error().code;
+    if (code == Errc::not_found || code == Errc::permission) return false;
+    return tl::unexpected(reply.error());
 }
 
 // One answer has up to 100,000 subjects.

@@ -11,6 +11,10 @@
 
 namespace durability::fleet {
 
+// No request tells whether a server's max_file_store is fixed. A configuration that fixes it maps
+// this subject to one that JetStream answers.
+inline constexpr std::string_view fixed_limit_subject = "fleet.has_max_file_store";
+
 class JetStream final : public Stream {
   public:
     explicit JetStream(const Settings& settings) : settings_(settings) {}
@@ -26,6 +30,7 @@ class JetStream final : public Stream {
                                 ByteView bytes,
                                 std::optional<std::uint64_t> expected) override;
     Result<std::optional<std::uint64_t>> sequence_of(const std::string& subject) override;
+    [[nodiscard]] bool is_server_alive() const override { return is_server_alive_; }
 
     // The rest needs the site's rights.
     struct Shape {
@@ -36,10 +41,15 @@ class JetStream final : public Stream {
     struct Info {
         Shape shape;
         std::uint64_t bytes{0};
+        // Settings that an operator has changed, and that can lose states or stop the links.
+        std::vector<std::string> hazards{};
     };
     // Nothing if the stream does not exist. Errors: in_use (it is another program's).
     Result<std::optional<Info>> info();
-    Status configure(const Shape& shape, bool exists);
+    // Makes the stream, or changes nothing of it but its shape.
+    Status configure(const Shape& shape);
+    // Whether the server's configuration says that max_file_store is a fixed size.
+    Result<bool> has_fixed_store_limit();
     // The names that have a head, sorted.
     Result<std::vector<std::string>> members();
     // Removes the messages whose subjects match.
@@ -52,8 +62,9 @@ class JetStream final : public Stream {
 
     const Settings& settings_;
     std::unique_ptr<Connection> connection_;
-    // Follows the duration of transfers: short enough to notice a dead link, and long enough for a
-    // part on a slow one.
+    bool is_server_alive_{false};
+    // The longest silence within a request. It follows the duration of transfers, because a slow
+    // link also retransmits late.
     Duration timeout_{std::chrono::seconds{5}};
 };
 

@@ -24,6 +24,19 @@ inline constexpr std::size_t longest_topic_name = 256;
 // Below the server's default max_payload of 1 MiB.
 inline constexpr std::size_t largest_head = 1'000'000;
 
+// What a state holds and where it came from. All is empty for a state in a head of format 1.
+struct Provenance {
+    std::string content{};       // a digest; equal for states with equal values
+    std::uint64_t published{0};  // seconds since 1970 by the member's clock; only for people
+    std::string source{};        // the node that wrote the newest sample, if it is known
+    friend bool operator==(const Provenance&, const Provenance&) = default;
+
+    [[nodiscard]] bool has_content_of(const Provenance& other) const {
+        return !content.empty() && content == other.content;
+    }
+};
+inline constexpr std::size_t longest_source = 100;
+
 // One state of one topic: an MCAP file, stored in parts.
 struct Entry {
     std::string topic;        // the DDS name
@@ -34,6 +47,8 @@ struct Entry {
     // The stream's sequence numbers of all parts lie in this range.
     std::uint64_t first_sequence{0};
     std::uint64_t last_sequence{0};
+    Provenance provenance{};
+    std::uint64_t number{0};  // of a version: unique within the member; else 0
     friend bool operator==(const Entry&, const Entry&) = default;
 
     [[nodiscard]] std::size_t parts() const { return (size + part_size - 1) / part_size; }
@@ -64,18 +79,27 @@ struct Head {
     std::uint64_t count{0};
     std::string token;  // random; new for each count
     std::vector<Entry> topics;
-    std::vector<Entry> former;  // states that gave way to a local publisher's at a restore
-    std::vector<Entry> spent;   // places of unfinished uploads and replaced states, to be emptied
+    std::vector<Entry> versions;  // earlier states, by ascending number
+    std::vector<Entry> spent;     // places of unfinished uploads and replaced states, to be emptied
     Report report;
     std::uint64_t unsent_seconds{0};  // the age of the oldest change that is not in the stream
+    std::uint64_t last_number{0};     // the highest that a version has had
     friend bool operator==(const Head&, const Head&) = default;
 };
 
 [[nodiscard]] const Entry* find_entry(const std::vector<Entry>& entries, std::string_view topic);
 
+// The newest version of each topic.
+[[nodiscard]] std::vector<Entry> former_states(const Head& head);
+
 [[nodiscard]] Buffer encode_head(const Head& head);
 // The bytes are untrusted. Errors: corrupt, version.
 [[nodiscard]] Result<Head> parse_head(ByteView bytes);
+
+// A computer that cannot send, because another one has its name, leaves a notice for `status`. The
+// notice names the incarnation of the head that refused the computer.
+[[nodiscard]] Buffer encode_rival_notice(const Head& refusing);
+[[nodiscard]] bool is_rival_notice_for(ByteView bytes, const Head& head);
 
 // 1 to 64 of [a-z0-9_-].
 [[nodiscard]] bool is_member_name(std::string_view name);
@@ -86,6 +110,7 @@ struct Head {
 [[nodiscard]] std::string sha256_hex(ByteView bytes);
 
 [[nodiscard]] std::string head_subject(std::string_view member);
+[[nodiscard]] std::string rival_subject(std::string_view member);
 // dur.MEMBER.part.TOPIC.INCARNATION.SLOT; a part's subject adds its number.
 [[nodiscard]] std::string place_subject(std::string_view member, const Entry& entry);
 [[nodiscard]] std::string part_subject(std::string_view member,

@@ -8,8 +8,30 @@
 namespace durability::fleet {
 namespace {
 
-constexpr std::uint64_t ledger_version = 1;
-constexpr std::array<std::string_view, 3> phase_names{"synced", "superseded", "unrestored"};
+// Version 2 adds the writers of own topics, and the phase "adopted".
+constexpr std::uint64_t ledger_version = 2;
+constexpr std::array<std::string_view, 4> phase_names{
+    "synced", "superseded", "unrestored", "adopted"};
+
+Json writers_json(const Writers& writers) {
+    Json list = Json::array();
+    for (const WriterMark& writer : writers) {
+        Json& item = list.emplace_back();
+        item["id"] = writer.id;
+        item["values"] = writer.values;
+        item["was_replaced"] = writer.was_replaced;
+    }
+    return list;
+}
+
+Writers writers_of(const Json& topic) {
+    Writers writers;
+    for (const Json& item : list_of(topic, "writers"))
+        writers.push_back({text_of(item, "id"),
+                           text_of(item, "values"),
+                           member_of(item, "was_replaced") == true});
+    return writers;
+}
 
 }  // namespace
 
@@ -28,6 +50,7 @@ std::string encode_ledger(const Ledger& ledger) {
         item["phase"] = std::string(phase_names.at(static_cast<std::size_t>(own.phase)));
         item["revision"] = to_string(own.revision);
         item["sha256"] = own.sha256;
+        item["writers"] = writers_json(own.writers);
     }
     for (const auto& [topic, received] : ledger.received) {
         Json& item = json["received"].emplace_back();
@@ -42,7 +65,8 @@ std::string encode_ledger(const Ledger& ledger) {
 std::optional<Ledger> parse_ledger(std::string_view text) {
     const Json json = parse_json(bytes_of(text));
     Ledger ledger{text_of(json, "name"), text_of(json, "store"), text_of(json, "incarnation")};
-    if (number_of(json, "version") != ledger_version || ledger.incarnation.size() != 16)
+    const std::uint64_t version = number_of(json, "version");
+    if (version == 0 || version > ledger_version || ledger.incarnation.size() != 16)
         return std::nullopt;
     ledger.count = number_of(json, "count");
     ledger.site_count = number_of(json, "site_count");
@@ -57,7 +81,8 @@ std::optional<Ledger> parse_ledger(std::string_view text) {
         ledger.own[text_of(item, "topic")] = {
             static_cast<OwnTopic::Phase>(phase - phase_names.begin()),
             *revision,
-            text_of(item, "sha256")};
+            text_of(item, "sha256"),
+            writers_of(item)};
     }
     for (const Json& item : list_of(json, "received")) {
         const auto revision = parse_revision(text_of(item, "revision"));

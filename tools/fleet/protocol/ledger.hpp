@@ -1,6 +1,8 @@
 // What a computer remembers of the fleet between runs.
 #pragma once
 
+#include "fleet/protocol/writers.hpp"
+
 #include "model/topic_content.hpp"
 
 #include <cstdint>
@@ -15,12 +17,14 @@ namespace durability::fleet {
 struct OwnTopic {
     enum class Phase : std::uint8_t {
         synced,      // `revision` of the store is the state with `sha256`; both empty: deleted
-        superseded,  // the store's state wins, and the stream's becomes the former one
-        unrestored   // the store's state was damaged or in memory, so the stream's is the truth
+        superseded,  // the store's state wins, and the stream's becomes a version
+        unrestored,  // the store's state was damaged or in memory, so the stream's is the truth
+        adopted      // was synced before another computer took the name, whose state is newer
     };
     Phase phase{Phase::synced};
     Revision revision{};
     std::string sha256{};
+    Writers writers{};  // as of the last state that was sent; empty after a restore
     friend bool operator==(const OwnTopic&, const OwnTopic&) = default;
 };
 

@@ -7,6 +7,20 @@
 #include <algorithm>
 
 namespace durability::fleet {
+namespace {
+
+// The topics that the stream had from this store, before another computer took the name.
+std::map<std::string, OwnTopic> adopted_topics(Ledger ledger) {
+    std::map<std::string, OwnTopic> topics;
+    for (auto& [topic, own] : ledger.own) {
+        if (own.phase != OwnTopic::Phase::synced && own.phase != OwnTopic::Phase::adopted) continue;
+        own.phase = OwnTopic::Phase::adopted;
+        topics[topic] = std::move(own);
+    }
+    return topics;
+}
+
+}  // namespace
 
 // Everything that belongs to one store under one incarnation.
 struct Link::Incarnation {
@@ -30,8 +44,7 @@ Due Link::Incarnation::step(MonoTime now) {
     if (std::exchange(has_new_feed, false)) {
         if (auto watched = watch_store(); !watched) return tl::unexpected(watched.error());
     }
-    const auto unsent = std::chrono::floor<std::chrono::seconds>(sender.unsent_for(now));
-    ownership.set_report(report(), static_cast<std::uint64_t>(unsent.count()), now);
+    ownership.set_report(report(), sender.unsent_seconds(now), now);
 
     const bool had_head = ownership.has_head();
     Due due = ownership.step(now);
@@ -68,11 +81,8 @@ Status Link::Incarnation::watch_store() {
 Report Link::Incarnation::report() const {
     Report report{context.policy.receive.patterns, {}, context.problems.texts()};
     for (const auto& [topic, received] : context.ledger.received) {
-        const FeedTopic* local = context.store.find(topic);
-        const Revision revision = context.store.revision(topic);
-        const bool is_gone =
-            revision != received.revision && (revision.samples == 0 || local->has_local_writer);
-        if (!is_gone && report.received.size() < most_topics && context.policy.receives(topic))
+        if (context.store.revision(topic) == received.revision &&
+            report.received.size() < most_topics && context.policy.receives(topic))
             report.received.push_back({topic, received.sha256});
     }
     return report;
@@ -100,8 +110,9 @@ void Link::on_announcement(ByteView bytes) {
 }
 
 void Link::adopt() {
+    if (incarnation_) saved_ = std::move(incarnation_->context.ledger);
     incarnation_.reset();
-    saved_.reset();
+    is_adopting_ = true;
     feed_due_ = {};
 }
 
@@ -131,8 +142,11 @@ bool Link::follow_daemon(MonoTime now) {
 
 void Link::begin_incarnation(Feed feed) {
     Ledger ledger = std::exchange(saved_, std::nullopt).value_or(Ledger{});
-    if (ledger.name != policy_.name || ledger.store != feed.store) {
+    const bool is_same_member = ledger.name == policy_.name && ledger.store == feed.store;
+    if (std::exchange(is_adopting_, false) || !is_same_member) {
+        auto own = adopted_topics(is_same_member ? std::move(ledger) : Ledger{});
         ledger = {policy_.name, feed.store, to_id(host_.random())};
+        ledger.own = std::move(own);
         host_.report({"NewIncarnation",
                       Severity::notice,
                       {{"name", ledger.name}, {"incarnation", ledger.incarnation}}});

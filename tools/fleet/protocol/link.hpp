@@ -28,7 +28,8 @@ class Link {
     void on_connected();
     // A message on the subject of the site's head.
     void on_announcement(ByteView bytes);
-    // Begins a new incarnation, which takes the name from whoever has it.
+    // Begins a new incarnation, which takes the name from whoever has it, and restores what that
+    // computer has sent.
     void adopt();
 
   private:
@@ -42,6 +43,7 @@ class Link {
     Daemon& daemon_;
     Host& host_;
     std::optional<Ledger> saved_;
+    bool is_adopting_{false};
     std::unique_ptr<Incarnation> incarnation_;
     MonoTime feed_due_{};
     std::string daemon_error_;  // of the last feed

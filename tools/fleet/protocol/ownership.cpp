@@ -1,5 +1,7 @@
 #include "fleet/protocol/ownership.hpp"
 
+#include "fleet/protocol/versions.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -59,6 +61,7 @@ Status Ownership::read_head(MonoTime now) {
             accept(*std::move(head), authorship);
             return {};
         }
+        leave_notice(*head, now);
         give_way("NameInUse",
                  fmt::format("another computer sends as {}; give each its own name, or stop the "
                              "other one and run 'sudo durability-fleet adopt' here",
@@ -97,7 +100,8 @@ void Ownership::accept(Head head, Authorship authorship) {
     // The predecessor may have sent again since a restore from its earlier head.
     std::erase_if(ledger.own, [this](const auto& own) {
         const Entry* entry = find_entry(head_.topics, own.first);
-        return entry != nullptr && entry->sha256 != own.second.sha256;
+        return entry != nullptr && entry->sha256 != own.second.sha256 &&
+               own.second.phase != OwnTopic::Phase::adopted;
     });
 }
 
@@ -117,25 +121,54 @@ void Ownership::give_way(std::string_view event, const std::string& reason, Mono
     context_.problems.raise(event, {}, reason);
 }
 
-Result<bool> Ownership::claim(const Entry& place, MonoTime now) {
+// A write that fails here is repeated with the next notice, and a lost connection shows at the next
+// read.
+void Ownership::leave_notice(const Head& refusing, MonoTime now) {
+    if (now < notice_due_) return;
+    const std::string subject = rival_subject(context_.policy.name);
+    if (context_.stream.write(subject, encode_rival_notice(refusing), {}))
+        notice_due_ = now + heartbeat;
+}
+
+Result<bool> Ownership::claim(const Entry& place, bool needs_space, MonoTime now) {
     Head next = head_;
+    const auto dropped = drop_versions_for_space(next, needs_space ? place.size : 0);
     next.spent.push_back(place);
-    return write(std::move(next), false, now);
+    auto written = write(std::move(next), false, now);
+    if (written && *written)
+        report_dropped(dropped, "the stream is full; see --max-bytes of 'durability-fleet setup'");
+    return written;
 }
 
 Result<bool> Ownership::commit(const std::string& topic,
                                const Entry* entry,
-                               bool keeps_former,
+                               bool keeps_version,
+                               std::uint64_t unsent_seconds,
                                MonoTime now) {
     Head next = head_;
-    if (keeps_former && find_entry(next.topics, topic) != nullptr)
-        move_entry(next.former, next.spent, topic);
-    move_entry(next.topics, keeps_former ? next.former : next.spent, topic);
+    next.unsent_seconds = unsent_seconds;
+    std::vector<Entry> replaced;
+    move_entry(next.topics, keeps_version ? replaced : next.spent, topic);
+    const std::size_t depth = context_.policy.name == site_name ? site_versions : robot_versions;
+    const auto dropped = replaced.empty() ? replaced : add_version(next, replaced.front(), depth);
     if (entry != nullptr) {
         erase_place(next.spent, *entry);
         next.topics.push_back(*entry);
     }
-    return write(std::move(next), true, now);
+    auto written = write(std::move(next), true, now);
+    if (written && *written)
+        report_dropped(dropped, "the member has too many versions; narrow 'send'");
+    return written;
+}
+
+void Ownership::report_dropped(const std::vector<Entry>& versions, std::string_view reason) {
+    for (const Entry& version : versions) {
+        context_.host.report({"VersionDropped",
+                              Severity::warning,
+                              {{"topic", shown_name(version.topic)},
+                               {"version", std::to_string(version.number)},
+                               {"reason", std::string(reason)}}});
+    }
 }
 
 void Ownership::drop_spent(const Entry& place) {
@@ -143,8 +176,9 @@ void Ownership::drop_spent(const Entry& place) {
 }
 
 void Ownership::set_report(Report report, std::uint64_t unsent_seconds, MonoTime now) {
-    head_.unsent_seconds = unsent_seconds;
-    if (report == head_.report) return;
+    // A reader adds the head's own age, so only the beginning and the end of a delay are news.
+    const bool was_unsent = std::exchange(head_.unsent_seconds, unsent_seconds) > 0;
+    if (report == head_.report && was_unsent == (unsent_seconds > 0)) return;
     head_.report = std::move(report);
     if (is_owner()) due_ = std::min(due_, now + report_delay);
 }
@@ -171,24 +205,14 @@ Result<bool> Ownership::write(Head next, bool advances, MonoTime now) {
             ? Result<std::uint64_t>(
                   fail(Errc::resource_limit, "the head is too large; send fewer topics"))
             : context_.stream.write(head_subject(ledger.name), bytes, sequence_);
-    if (!sequence) {
-        const Error& error = sequence.error();
-        if (error.code == Errc::in_use) {
-            standing_ = Standing::unknown;
-            due_ = now + reread_delay;
-        } else if (error.code == Errc::resource_limit) {
-            context_.problems.raise("StreamFull", {}, error.text());
-            due_ = now + refusal_delay;
-        } else {
-            return tl::unexpected(error);
-        }
-        return false;
-    }
+    if (!sequence) return note_refusal(sequence.error(), now).map([] { return false; });
     head_ = std::move(next);
     sequence_ = *sequence;
     standing_ = Standing::owner;
     due_ = now + heartbeat;
     context_.problems.clear("StreamFull", {});
+    context_.problems.clear("StreamReadOnly", {});
+    without_quorum_.reset({});
     if (!advances) return true;
     must_advance_ = false;
     next_token_.clear();
@@ -196,6 +220,29 @@ Result<bool> Ownership::write(Head next, bool advances, MonoTime now) {
     ledger.tokens = {head_.token};
     if (auto saved = context_.save(); !saved) return tl::unexpected(saved.error());
     return true;
+}
+
+// Returns the error if it ends the connection.
+Status Ownership::note_refusal(const Error& error, MonoTime now) {
+    if (error.code == Errc::in_use) {
+        standing_ = Standing::unknown;
+        due_ = now + reread_delay;
+    } else if (error.code == Errc::resource_limit) {
+        context_.problems.raise("StreamFull", {}, error.text());
+        due_ = now + refusal_delay;
+    } else if (standing_ == Standing::unconfirmed && context_.stream.is_server_alive()) {
+        // The head was just read, so restoring and receiving can go on. If this write takes effect
+        // later, the next one meets a conflict, and the head is read again.
+        context_.problems.raise(
+            "StreamReadOnly",
+            {},
+            error.text() + "; until then nothing is sent, but topics are restored and received");
+        without_quorum_.fail({}, now);
+        due_ = without_quorum_.due({});
+    } else {
+        return tl::unexpected(error);
+    }
+    return {};
 }
 
 }  // namespace durability::fleet

@@ -37,11 +37,14 @@ class Ownership {
     [[nodiscard]] const Head& head() const { return head_; }
 
     // Each writes the head with one change. False: the server refused, and nothing has changed.
-    Result<bool> claim(const Entry& place, MonoTime now);
-    // Replaces or, with null, deletes the topic's state. The old one becomes spent or former.
+    // With `needs_space`, the oldest versions make way for the place.
+    Result<bool> claim(const Entry& place, bool needs_space, MonoTime now);
+    // Replaces or, with null, deletes the topic's state. The old one becomes spent or a version.
+    // `unsent_seconds` is the head's afterwards.
     Result<bool> commit(const std::string& topic,
                         const Entry* entry,
-                        bool keeps_former,
+                        bool keeps_version,
+                        std::uint64_t unsent_seconds,
                         MonoTime now);
 
     // These go out with the next write.
@@ -60,13 +63,18 @@ class Ownership {
     void accept(Head head, Authorship authorship);
     void begin_lineage();
     void give_way(std::string_view event, const std::string& reason, MonoTime now);
+    void leave_notice(const Head& refusing, MonoTime now);
     Result<bool> write(Head next, bool advances, MonoTime now);
+    Status note_refusal(const Error& error, MonoTime now);
+    void report_dropped(const std::vector<Entry>& versions, std::string_view reason);
 
     Context& context_;
     Standing standing_{Standing::unknown};
     Head head_;
     std::uint64_t sequence_{0};  // of head_ in the stream
     MonoTime due_{};
+    MonoTime notice_due_{};
+    Backoff without_quorum_{heartbeat / 2};
     // Saved in the ledger, and not yet known to be in the stream.
     std::string next_token_;
     // Each run starts with a new token, so that a copy of the card is noticed at once.

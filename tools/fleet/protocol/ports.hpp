@@ -1,6 +1,7 @@
 // All that the protocol uses of the outside. Every call blocks until it has its answer.
 #pragma once
 
+#include "fleet/protocol/head.hpp"
 #include "fleet/protocol/ledger.hpp"
 
 #include "base/bytes.hpp"
@@ -17,8 +18,8 @@
 
 namespace durability::fleet {
 
-// The stream, which keeps the last message of each subject. An error that is not listed here means
-// that the connection is lost, and that a write may or may not take effect.
+// The stream, which keeps the last message of each subject. After an error that is not listed here,
+// a write may or may not take effect.
 class Stream {
   public:
     struct Message {
@@ -39,6 +40,9 @@ class Stream {
     // The sequence number of a part, or 0, from the leader and without the transfer of its bytes.
     // Nothing if the server does not say.
     virtual Result<std::optional<std::uint64_t>> sequence_of(const std::string& subject) = 0;
+    // Whether the server itself still answered at the last error, as in a cluster without a quorum.
+    // Otherwise the connection is lost.
+    [[nodiscard]] virtual bool is_server_alive() const = 0;
 };
 
 // The local daemon. A topic's state is an MCAP file; no bytes stand for no samples.
@@ -49,6 +53,8 @@ class Daemon {
         Revision revision{};
         bool is_protected{false};
         bool is_confined{false};  // to this host
+        Provenance provenance{};
+        Writers writers{};  // at most most_writers: those with the newest samples
     };
 
     virtual ~Daemon() = default;

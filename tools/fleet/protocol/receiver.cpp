@@ -49,6 +49,7 @@ Due Receiver::step(MonoTime now) {
     const Head* head = site_.head();
     if (head == nullptr) return never;
     if (auto saved = follow_lineage(*head); !saved) return tl::unexpected(saved.error());
+    if (auto saved = check_local_changes(*head); !saved) return tl::unexpected(saved.error());
     if (Download* download = downloads_.current()) {
         const Entry* entry = find_entry(head->topics, download->entry().topic);
         if (entry != nullptr && *entry == download->entry()) return advance(*download, *head, now);
@@ -67,6 +68,35 @@ Status Receiver::follow_lineage(const Head& head) {
         has_changed = true;
     }
     return has_changed ? context_.save() : Status{};
+}
+
+// An import or a rollback on this computer has no local publisher, and may have the site's values.
+Status Receiver::check_local_changes(const Head& head) {
+    std::vector<std::string> changed;
+    for (auto& [topic, received] : context_.ledger.received) {
+        const Revision revision = context_.store.revision(topic);
+        if (revision == received.revision || revision.samples == 0 ||
+            context_.store.find(topic)->has_local_writer)
+            continue;
+        const Entry* entry = find_entry(head.topics, topic);
+        if (entry == nullptr || entry->sha256 != received.sha256 ||
+            !context_.policy.receives(topic))
+            continue;
+        if (std::exchange(differing_[topic], revision) != revision) {
+            const auto state = context_.store.get(topic);
+            if (state && state->provenance.has_content_of(entry->provenance)) {
+                received.revision = state->revision;
+                return context_.save();
+            }
+        }
+        changed.push_back(topic);
+        context_.problems.raise("LocalChange",
+                                topic,
+                                "it was changed on this computer; 'sudo durabilityctl purge' of "
+                                "the topic brings the site's state back");
+    }
+    context_.problems.keep_only("LocalChange", changed);
+    return {};
 }
 
 Due Receiver::delete_absent(const Head& head, MonoTime now) {

@@ -4,6 +4,7 @@
 #include "fleet/protocol/site_watch.hpp"
 #include "fleet/protocol/transfer.hpp"
 
+#include <map>
 #include <string>
 
 namespace durability::fleet {
@@ -19,6 +20,7 @@ class Receiver {
   private:
     [[nodiscard]] bool is_wanted(const Entry& entry) const;
     Status follow_lineage(const Head& head);
+    Status check_local_changes(const Head& head);
     Due delete_absent(const Head& head, MonoTime now);
     MonoTime choose(const Head& head, MonoTime now);
     Due advance(Download& download, const Head& head, MonoTime now);
@@ -29,6 +31,8 @@ class Receiver {
     Downloads downloads_;
     MonoTime start_{};  // of the current download
     Backoff backoff_{std::chrono::minutes{1}};
+    // By topic: a revision of the store that was found to differ from the site's state.
+    std::map<std::string, Revision> differing_;
 };
 
 }  // namespace durability::fleet

@@ -9,7 +9,8 @@ namespace durability::fleet {
 bool awaits_restore(const Entry& entry, const Ledger& ledger) {
     const auto own = ledger.own.find(entry.topic);
     if (own == ledger.own.end()) return entry.incarnation != ledger.incarnation;
-    return own->second.phase == OwnTopic::Phase::unrestored;
+    return own->second.phase == OwnTopic::Phase::unrestored ||
+           own->second.phase == OwnTopic::Phase::adopted;
 }
 
 Status Restorer::watch_store() {
@@ -89,9 +90,25 @@ Due Restorer::choose(MonoTime now) {
     return due;
 }
 
+// After `adopt`: whether the store has only what its publishers wrote before the other computer
+// took the name. A publisher that has started since then is newer than the stream.
+Result<bool> Restorer::is_outdated(const std::string& topic) {
+    const auto own = context_.ledger.own.find(topic);
+    if (own == context_.ledger.own.end() || own->second.phase != OwnTopic::Phase::adopted)
+        return false;
+    if (context_.store.revision(topic) == own->second.revision) return true;
+    return context_.store.get(topic).map([&own](const Daemon::State& state) {
+        return has_only_known_writers(own->second.writers, state.writers);
+    });
+}
+
 Status Restorer::restore(const Entry& entry, ByteView file, MonoTime now) {
-    const auto outcome =
-        context_.store.put(entry.topic, file, {PutMode::restore, "fleet " + context_.policy.name});
+    const auto outdated = is_outdated(entry.topic);
+    if (!outdated) return note_failure(entry, outdated.error(), now);
+    const auto outcome = context_.store.put(
+        entry.topic,
+        file,
+        {*outdated ? PutMode::replace : PutMode::restore, "fleet " + context_.policy.name});
     if (!outcome) return note_failure(entry, outcome.error(), now);
     downloads_.end();
     const bool is_kept = outcome->kind == PutOutcome::Kind::kept_local;

@@ -33,11 +33,13 @@ Due Sender::step(MonoTime now) {
     return now;
 }
 
-Duration Sender::unsent_for(MonoTime now) const {
+std::uint64_t Sender::unsent_seconds(MonoTime now, std::string_view except) const {
     MonoTime oldest = now;
-    for (const auto& [topic, since] : unsent_since_)
-        oldest = std::min(oldest, since);
-    return now - oldest;
+    for (const auto& [topic, since] : unsent_since_) {
+        if (topic != except) oldest = std::min(oldest, since);
+    }
+    return static_cast<std::uint64_t>(
+        std::chrono::floor<std::chrono::seconds>(now - oldest).count());
 }
 
 bool Sender::is_unsent(const std::string& topic) const {
@@ -48,7 +50,8 @@ bool Sender::is_unsent(const std::string& topic) const {
     if (awaits_restore(*entry, context_.ledger)) return false;
     const auto own = context_.ledger.own.find(topic);
     return own == context_.ledger.own.end() || upkeep_.has_lost_part(*entry) ||
-           own->second != OwnTopic{OwnTopic::Phase::synced, revision, entry->sha256};
+           own->second.phase != OwnTopic::Phase::synced || own->second.revision != revision ||
+           own->second.sha256 != entry->sha256;
 }
 
 MonoTime Sender::plan_round(MonoTime now) {
@@ -100,6 +103,9 @@ Status Sender::begin(const std::string& topic, MonoTime now) {
     }
     if (!is_unsent(topic)) return {};
     revision_ = state->file.empty() ? Revision{} : state->revision;
+    const auto own = context_.ledger.own.find(topic);
+    succession_ = follow_writers(own == context_.ledger.own.end() ? Writers{} : own->second.writers,
+                                 state->writers);
     if (state->file.empty()) return commit(topic, nullptr, now);
     if (const std::string reason = objection(topic, *state); !reason.empty()) {
         context_.problems.raise("TopicNotSent", topic, reason);
@@ -116,9 +122,11 @@ Status Sender::begin(const std::string& topic, MonoTime now) {
         return {};
     }
     Entry entry{topic, context_.ledger.incarnation, *slot, state->file.size(), sha256};
-    const auto claimed = ownership_.claim(entry, now);
+    entry.provenance = state->provenance;
+    const auto claimed = ownership_.claim(entry, needs_space_, now);
     if (!claimed) return tl::unexpected(claimed.error());
     if (*claimed) {
+        needs_space_ = false;
         upload_.emplace(context_.policy.name, std::move(entry), std::move(state->file));
     } else {
         backoff_.fail(topic, now);
@@ -134,18 +142,28 @@ Status Sender::advance(Upload& upload, MonoTime now) {
     if (status) return {};
     const Errc code = status.error().code;
     if (code != Errc::resource_limit && code != Errc::corrupt) return status;
+    // A robot's version may be the only copy of its map, so only those of the site make way.
+    needs_space_ = code == Errc::resource_limit && context_.policy.name == site_name;
     note_failure(entry.topic, status.error(), now);
     upload_.reset();
     return {};
 }
 
-Status Sender::commit(const std::string& topic, const Entry* entry, MonoTime now) {
-    const auto own = context_.ledger.own.find(topic);
+// Whether the stream's state of the topic becomes a version. `successor` is null for a delete.
+bool Sender::keeps_version(const std::string& topic, const Entry* successor) const {
     const Entry* old = find_entry(ownership_.head().topics, topic);
-    const bool keeps_former = own != context_.ledger.own.end() && old != nullptr &&
-                              own->second.phase == OwnTopic::Phase::superseded &&
-                              own->second.sha256 == old->sha256;
-    const auto committed = ownership_.commit(topic, entry, keeps_former, now);
+    if (old == nullptr || upkeep_.has_lost_part(*old)) return false;
+    if (successor != nullptr && successor->provenance.has_content_of(old->provenance)) return false;
+    if (context_.policy.name == site_name) return true;
+    if (successor != nullptr) return succession_.is_takeover;
+    // A purge deletes only a state that this store has had.
+    const auto own = context_.ledger.own.find(topic);
+    return own != context_.ledger.own.end() && own->second.phase == OwnTopic::Phase::superseded;
+}
+
+Status Sender::commit(const std::string& topic, const Entry* entry, MonoTime now) {
+    const auto committed = ownership_.commit(
+        topic, entry, keeps_version(topic, entry), unsent_seconds(now, topic), now);
     if (!committed) return tl::unexpected(committed.error());
     // After a conflict the head is read again, and the upload is committed if it is still claimed.
     if (!*committed && !ownership_.is_owner()) return {};
@@ -174,7 +192,8 @@ Status Sender::note_synced(const std::string& topic, const std::string& sha256) 
     // Deleted topics are remembered in case the stream returns to a backup, but not without bound.
     if (own.size() > 2 * most_topics)
         std::erase_if(own, [](const auto& known) { return known.second.sha256.empty(); });
-    own[topic] = {OwnTopic::Phase::synced, revision_, sha256};
+    own[topic] = {
+        OwnTopic::Phase::synced, revision_, sha256, sha256.empty() ? Writers{} : succession_.known};
     return context_.save();
 }
 

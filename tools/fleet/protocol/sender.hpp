@@ -21,12 +21,13 @@ class Sender {
 
     // The place that is being written, or null.
     [[nodiscard]] const Entry* upload() const { return upload_ ? &upload_->entry() : nullptr; }
-    // The age of the oldest change that is not in the stream.
-    [[nodiscard]] Duration unsent_for(MonoTime now) const;
+    // The age of the oldest change that is not in the stream, of other topics than `except`.
+    [[nodiscard]] std::uint64_t unsent_seconds(MonoTime now, std::string_view except = {}) const;
 
   private:
     [[nodiscard]] bool is_unsent(const std::string& topic) const;
     [[nodiscard]] std::string objection(const std::string& topic, const Daemon::State& state) const;
+    [[nodiscard]] bool keeps_version(const std::string& topic, const Entry* successor) const;
     MonoTime plan_round(MonoTime now);
     Status begin(const std::string& topic, MonoTime now);
     Status advance(Upload& upload, MonoTime now);
@@ -44,7 +45,10 @@ class Sender {
     // The smallest topic comes last and goes first. Each round ends, so that none is starved.
     std::vector<std::string> round_;
     std::optional<Upload> upload_;
-    Revision revision_{};  // of the state that was read last
+    // Both of the state that was read last.
+    Revision revision_{};
+    Succession succession_;
+    bool needs_space_{false};  // the site's last upload met a full stream
 };
 
 }  // namespace durability::fleet

@@ -33,6 +33,7 @@ class Download {
     // The file has the entry's hash.
     [[nodiscard]] bool is_whole() const { return file_.size() == entry_.size; }
     [[nodiscard]] const Buffer& file() const { return file_; }
+    [[nodiscard]] Buffer take_file() && { return std::move(file_); }
     [[nodiscard]] std::size_t next_size() const;
 
     // Fetches the next part, if any. Errors beside those of the stream: corrupt (the part is

@@ -74,7 +74,7 @@ std::optional<char> Upkeep::free_slot(const std::string& topic, MonoTime now) co
         };
         const auto distrusted = distrusted_until_.find(place_subject(context_.policy.name, place));
         const bool is_trusted = distrusted == distrusted_until_.end() || distrusted->second <= now;
-        if (is_trusted && !is_in(head.topics) && !is_in(head.former) && !is_in(head.spent))
+        if (is_trusted && !is_in(head.topics) && !is_in(head.versions) && !is_in(head.spent))
             return place.slot;
     }
     return std::nullopt;

@@ -25,6 +25,7 @@ struct TlsFiles {
     std::string ca;
     std::string certificate;
     std::string key;
+    friend bool operator==(const TlsFiles&, const TlsFiles&) = default;
 };
 
 struct Settings {

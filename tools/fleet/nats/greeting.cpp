@@ -1,4 +1,4 @@
-#include "fleet/nats/server_version.hpp"
+#include "fleet/nats/greeting.hpp"
 
 #include "fleet/protocol/json.hpp"
 
@@ -34,7 +34,16 @@ std::string read_greeting(const addrinfo& address) {
 
 }  // namespace
 
-std::optional<ServerVersion> ask_version(const ServerAddress& server) {
+std::optional<ServerVersion> parse_server_version(std::string text) {
+    text.erase(0, text.find_first_of("0123456789"));
+    std::ranges::replace(text, '.', ' ');
+    ServerVersion version{};
+    std::istringstream numbers(text);
+    if (numbers >> version[0] >> version[1] >> version[2]) return version;
+    return std::nullopt;
+}
+
+std::optional<Greeting> ask_greeting(const ServerAddress& server) {
     constexpr std::string_view verb = "INFO ";
     addrinfo hints{};
     hints.ai_socktype = SOCK_STREAM;
@@ -46,11 +55,9 @@ std::optional<ServerVersion> ask_version(const ServerAddress& server) {
     for (const addrinfo* address = found; address != nullptr; address = address->ai_next) {
         const std::string greeting = read_greeting(*address);
         if (!greeting.starts_with(verb)) continue;
-        std::string text = text_of(parse_json(bytes_of(greeting).subspan(verb.size())), "version");
-        std::ranges::replace(text, '.', ' ');
-        ServerVersion version{};
-        std::istringstream numbers(text);
-        if (numbers >> version[0] >> version[1] >> version[2]) return version;
+        const Json info = parse_json(bytes_of(greeting).subspan(verb.size()));
+        if (const auto version = parse_server_version(text_of(info, "version")))
+            return Greeting{*version, !text_of(info, "cluster").empty()};
     }
     return std::nullopt;
 }

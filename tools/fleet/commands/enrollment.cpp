@@ -1,0 +1,243 @@
+// `init`, `enroll` and `server-config`: what is done on the server's computer.
+#include "fleet/commands/command.hpp"
+#include "fleet/nats/greeting.hpp"
+#include "fleet/pki/authority.hpp"
+#include "fleet/protocol/head.hpp"
+#include "fleet/provisioning/authority_folder.hpp"
+#include "fleet/provisioning/bundle.hpp"
+#include "fleet/provisioning/local_server.hpp"
+#include "fleet/provisioning/system.hpp"
+
+#include "base/clock.hpp"
+#include "base/regular_file.hpp"
+#include "base/text.hpp"
+#include "config/service_access.hpp"
+#include "model/host_port.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <iterator>
+#include <sstream>
+#include <thread>
+
+namespace durability::fleet {
+namespace {
+
+const std::string server_unit = "nats-server.service";
+
+std::vector<std::string> split_list(std::string text) {
+    std::ranges::replace(text, ',', ' ');
+    std::istringstream words(text);
+    return {std::istream_iterator<std::string>(words), {}};
+}
+
+Result<std::set<std::string>> member_names(const Arguments& arguments) {
+    for (const std::string& name : arguments.operands) {
+        if (auto checked = check_member_name(name); !checked)
+            return tl::unexpected(checked.error());
+    }
+    return std::set(arguments.operands.begin(), arguments.operands.end());
+}
+
+Result<std::vector<ServerAddress>> server_addresses(const Arguments& arguments) {
+    std::vector<ServerAddress> servers;
+    for (const std::string& text :
+         split_list(fmt::format("{}", fmt::join(arguments.operands, ",")))) {
+        const auto server = parse_host_port(text);
+        if (!server)
+            return fail(
+                Errc::invalid_argument,
+                fmt::format(
+                    "'{}' {}; give the name or IPv4 address by which the robots reach the server",
+                    printable(text),
+                    server.error().message));
+        servers.push_back({server->host, server->port.value_or(ServerAddress{}.port)});
+    }
+    return servers;
+}
+
+Result<MemberTemplates> new_templates(const Arguments& arguments,
+                                      const std::vector<ServerAddress>& servers) {
+    const auto site_topics = split_list(arguments.value("site-topics", "/site_map"));
+    const auto robot_topics = split_list(arguments.value("robot-topics", "/map"));
+    MemberTemplates templates{settings_template(servers, site_topics, {}),
+                              settings_template(servers, robot_topics, site_topics)};
+    const auto checked =
+        checked_settings("the robots' fleet.yaml", settings_of_member("robot", templates.robot));
+    if (!checked) return fail(Errc::invalid_argument, checked.error().text());
+    return templates;
+}
+
+// Another authority would lock out every member that the server knows.
+Result<Identity> find_or_make_authority(const AuthorityFolder& folder) {
+    auto authority = folder.read_authority();
+    if (!authority && authority.error().code != Errc::not_found) return authority;
+    const auto trusted = read_regular(server_ca_file, largest_pem_file);
+    if (trusted && (!authority || *trusted != authority->certificate)) {
+        return fail(Errc::in_use,
+                    fmt::format("the server trusts another authority; copy its ca.pem and ca.key "
+                                "into {}, or remove {} to start a new fleet",
+                                authority_folder,
+                                server_ca_file));
+    }
+    if (authority) return authority;
+    authority = make_authority();
+    if (auto written = authority ? folder.write_authority(*authority) : Status{}; !written)
+        return tl::unexpected(written.error());
+    return authority;
+}
+
+Status install_server_files(const Identity& authority,
+                            const std::vector<ServerAddress>& servers,
+                            const config::Account& account) {
+    std::vector<std::string> hosts(servers.size());
+    std::ranges::transform(servers, hosts.begin(), &ServerAddress::host);
+    const auto identity = issue_for_servers(authority, hosts);
+    if (!identity) return tl::unexpected(identity.error());
+    Status done = make_system_folder(server_folder, {0755});
+    if (done)
+        done = make_system_folder(server_store_folder, {0750, account.user, account.primary_group});
+    if (done) done = write_system_file(server_ca_file, authority.certificate, {});
+    if (done)
+        done = write_system_file(server_key_file, identity->key, secret_for_service(server_user));
+    if (done) done = write_system_file(server_certificate_file, identity->certificate, {});
+    return done;
+}
+
+// The unit counts as started at once, and a reload in the first moment would end the server.
+Status restart_server(std::uint16_t port) {
+    const auto restarted = restart_unit(server_unit);
+    if (!restarted) return tl::unexpected(restarted.error());
+    if (!*restarted) {
+        print(fmt::format("To do: start nats-server with {}.\n", server_config_file));
+        return {};
+    }
+    for (const MonoTime deadline = system_now().mono + std::chrono::seconds{20};
+         system_now().mono < deadline;) {
+        if (ask_greeting({"127.0.0.1", port})) {
+            print("The server runs.\n");
+            return {};
+        }
+        std::this_thread::sleep_for(std::chrono::milliseconds{100});
+    }
+    return fail(Errc::unavailable,
+                fmt::format("the files are written, but no server answers at 127.0.0.1:{}; see the "
+                            "port in {}, and 'sudo journalctl -u nats-server'",
+                            port,
+                            server_config_file));
+}
+
+Result<std::string> make_bundle(const Identity& authority,
+                                const MemberTemplates& templates,
+                                const std::string& name) {
+    const bool is_site = name == site_name;
+    const std::string settings =
+        settings_of_member(name, is_site ? templates.site : templates.robot);
+    const auto checked =
+        checked_settings(is_site ? site_template_file : robot_template_file, settings);
+    const auto identity =
+        checked ? issue_for_member(authority, name) : tl::unexpected(checked.error());
+    if (!identity) return tl::unexpected(identity.error());
+    return encode_bundle({settings, {authority.certificate, identity->certificate, identity->key}});
+}
+
+Status write_bundles(const Identity& authority,
+                     const MemberTemplates& templates,
+                     const std::set<std::string>& names) {
+    for (const std::string& name : names) {
+        const auto bundle = make_bundle(authority, templates, name);
+        if (!bundle) return tl::unexpected(bundle.error());
+        if (auto written = write_system_file("./" + name + ".bundle", *bundle, secret_for_caller());
+            !written)
+            return written;
+        print(
+            fmt::format("Wrote {0}.bundle, which holds a private key. On {0}: sudo "
+                        "durability-fleet join {0}.bundle\n",
+                        name));
+    }
+    return {};
+}
+
+}  // namespace
+
+Status init_site(const Arguments& arguments) {
+    const auto servers = server_addresses(arguments);
+    const auto templates =
+        servers ? new_templates(arguments, *servers) : tl::unexpected(servers.error());
+    if (!templates) return tl::unexpected(templates.error());
+    const auto account = config::service_account(server_user);
+    if (!account || !server_program())
+        return fail(
+            Errc::unavailable,
+            "init runs on the server's computer; first run 'sudo apt-get install nats-server'");
+    AuthorityFolder folder;
+    if (auto opened = folder.open(true); !opened) return opened;
+    if (folder.read_templates() && !arguments.has("force")) {
+        return fail(
+            Errc::in_use,
+            "this computer has a fleet already, to which 'enroll' adds robots; --force renews the "
+            "server's certificate and the members' settings, and keeps the authority");
+    }
+    const auto present = read_server_config();
+    const auto config = present ? with_fleet(*present, local_server_facts()) : present;
+    const auto authority = config ? find_or_make_authority(folder) : tl::unexpected(config.error());
+    if (!authority) return tl::unexpected(authority.error());
+
+    Status done = install_server_files(*authority, *servers, *account);
+    if (done) done = replace_server_config(*config);
+    if (done) done = write_bundles(*authority, *templates, {std::string(site_name)});
+    // The templates come last, so that an init that has failed can be repeated.
+    if (done) done = folder.write_templates(*templates);
+    if (!done) return done;
+    print(fmt::format("Configured the server in {}. Back up the authority in {}.\n",
+                      server_config_file,
+                      authority_folder));
+    return restart_server(servers->front().port);
+}
+
+Status enroll_members(const Arguments& arguments) {
+    const auto names = member_names(arguments);
+    if (!names) return tl::unexpected(names.error());
+    AuthorityFolder folder;
+    if (auto opened = folder.open(false); !opened) return opened;
+    const auto templates = folder.read_templates();
+    const auto authority = templates ? folder.read_authority() : tl::unexpected(templates.error());
+    const auto present = authority ? read_server_config() : tl::unexpected(authority.error());
+    auto config = present;
+    for (const std::string& name : *names) {
+        if (config && name != site_name) config = with_robot(*std::move(config), name);
+    }
+    if (!config) return tl::unexpected(config.error());
+    if (*config != *present) {
+        if (auto replaced = replace_server_config(*config); !replaced) return replaced;
+    }
+    if (auto written = write_bundles(*authority, *templates, *names); !written) return written;
+    // Also without a change, because an earlier enroll may have ended before its reload.
+    const auto reloaded = reload_unit(server_unit);
+    if (!reloaded) return tl::unexpected(reloaded.error());
+    if (!*reloaded) print("To do: start nats-server, or have it reload its configuration.\n");
+    const auto site = parse_settings(site_template_file,
+                                     settings_of_member(std::string(site_name), templates->site));
+    if (site && site->servers.size() > 1 && *config != *present)
+        print(fmt::format("To do: give the other servers the users of {}, and reload them.\n",
+                          server_config_file));
+    return {};
+}
+
+Status print_server_config(const Arguments& arguments) {
+    auto robots = member_names(arguments);
+    if (!robots) return tl::unexpected(robots.error());
+    robots->erase(std::string(site_name));
+    print("port: 4222\n" + fleet_server_config(local_server_facts(), *robots));
+    std::error_code error;
+    if (!std::filesystem::exists(server_store_folder, error) &&
+        config::service_account(server_user))
+        warn(fmt::format("the server needs its store: sudo install -d -o nats -g nats -m 750 {}",
+                         server_store_folder));
+    return {};
+}
+
+}  // namespace durability::fleet

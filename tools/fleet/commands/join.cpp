@@ -1,0 +1,124 @@
+// `join`: installs a bundle on its member.
+#include "durabilityctl/sources/child_program.hpp"
+#include "fleet/commands/command.hpp"
+#include "fleet/protocol/head.hpp"
+#include "fleet/provisioning/bundle.hpp"
+#include "fleet/provisioning/system.hpp"
+
+#include "base/regular_file.hpp"
+#include "base/text.hpp"
+#include "config/default_file.hpp"
+#include "config/loader.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+namespace durability::fleet {
+namespace {
+
+// True if the file stays as it is: a renewed certificate must not undo an operator's edits.
+Result<bool> keeps_present_settings(const Arguments& arguments, const Settings& wanted) {
+    const std::string path = arguments.settings_file();
+    std::error_code error;
+    if (arguments.has("force") || !std::filesystem::exists(path, error)) return false;
+    const auto present = load_settings(path);
+    if (present && present->policy.name == wanted.policy.name && present->tls == wanted.tls)
+        return true;
+    return fail(Errc::in_use,
+                fmt::format("{} exists{}; --force replaces it",
+                            path,
+                            present && present->policy.name != wanted.policy.name
+                                ? ", and makes this computer " + present->policy.name
+                                : ""));
+}
+
+// A bundle comes from another computer, and must not name just any file for root to write.
+Result<TlsFiles> files_of_bundle(const Settings& settings,
+                                 const std::filesystem::path& settings_file) {
+    const auto beside = [&](const char* name) {
+        return (settings_file.parent_path() / name).string();
+    };
+    const TlsFiles files{
+        beside(bundle_ca_file), beside(bundle_certificate_file), beside(bundle_key_file)};
+    if (settings.tls == files) return files;
+    return fail(Errc::configuration,
+                fmt::format("a bundle's 'tls' must name {}, {} and {}",
+                            bundle_ca_file,
+                            bundle_certificate_file,
+                            bundle_key_file));
+}
+
+Status install_credentials(const Credentials& credentials, const TlsFiles& files) {
+    Status done = write_system_file(files.ca, credentials.ca, {});
+    if (done) done = write_system_file(files.key, credentials.key, secret_for_service(link_user));
+    if (done) done = write_system_file(files.certificate, credentials.certificate, {});
+    return done;
+}
+
+// Only topics on disk are sent or received. A rule that the operator has made for one stays.
+Status keep_topics(const Policy& policy) {
+    config::Sources sources;
+    sources.file = config::default_file();
+    const auto loaded = config::load(sources);
+    std::error_code error;
+    const auto program =
+        std::filesystem::read_symlink("/proc/self/exe", error).replace_filename("durabilityctl");
+    for (const Selection* selection : {&policy.send, &policy.receive}) {
+        for (const std::string& pattern : selection->patterns) {
+            const auto is_kept = [&pattern](const TopicRule& rule) {
+                return rule.topic == pattern && rule.storage == StorageChoice::disk;
+            };
+            if (loaded && std::ranges::any_of(loaded->config.topics, is_kept)) continue;
+            const auto kept = ctl::run_child({program, "keep", "--", shown_name(pattern)});
+            if (!kept) return tl::unexpected(kept.error());
+            if (!kept->has_succeeded)
+                return fail(Errc::unavailable,
+                            fmt::format("cannot keep {}; mend that, and join again:\n{}",
+                                        printable(shown_name(pattern)),
+                                        kept->output));
+            print(fmt::format("{} is kept on disk.\n", printable(shown_name(pattern))));
+        }
+    }
+    return {};
+}
+
+}  // namespace
+
+Status join_fleet(const Arguments& arguments) {
+    const std::string& source = arguments.operands.front();
+    const std::string path = arguments.settings_file();
+    const auto text = read_regular(source, largest_pem_file);
+    const auto bundle = text ? parse_bundle(source, *text) : tl::unexpected(text.error());
+    if (!bundle) return tl::unexpected(bundle.error());
+    // The first reading names the bundle in its errors, and the second finds the TLS files.
+    auto settings = checked_settings(source, bundle->settings);
+    if (settings) settings = checked_settings(path, bundle->settings);
+    const auto files =
+        settings ? files_of_bundle(*settings, path) : tl::unexpected(settings.error());
+    const auto keeps_settings =
+        files ? keeps_present_settings(arguments, *settings) : tl::unexpected(files.error());
+    if (!keeps_settings) return tl::unexpected(keeps_settings.error());
+
+    Status done = install_credentials(bundle->credentials, *files);
+    if (done && !*keeps_settings) done = write_system_file(path, bundle->settings, {});
+    if (!done && done.error().code == Errc::permission)
+        done.error().detail = "run this with sudo: " + done.error().detail;
+    if (!done) return done;
+    print(fmt::format("This computer is {}. {} {}.\n",
+                      settings->policy.name,
+                      *keeps_settings ? "Renewed its certificate, and kept" : "Wrote",
+                      path));
+    if (path != default_settings_file()) return {};
+
+    if (auto kept = keep_topics(load_settings(path).value_or(*settings).policy); !kept) return kept;
+    const auto restarted = restart_unit("durability-fleet.service");
+    if (!restarted) return tl::unexpected(restarted.error());
+    print(*restarted ? "The link runs.\n" : "To do: start 'durability-fleet run'.\n");
+    if (settings->policy.name == site_name && !*keeps_settings)
+        print("Next: sudo durability-fleet setup\n");
+    return {};
+}
+
+}  // namespace durability::fleet

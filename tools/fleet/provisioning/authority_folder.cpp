@@ -1,0 +1,83 @@
+#include "fleet/provisioning/authority_folder.hpp"
+
+#include "fleet/pki/credentials.hpp"
+#include "fleet/provisioning/system.hpp"
+
+#include "base/invariant.hpp"
+#include "base/regular_file.hpp"
+#include "exchange/file_stream.hpp"
+
+#include <fmt/format.h>
+
+#include <cerrno>
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+namespace durability::fleet {
+namespace {
+
+constexpr const char* authority_certificate_file = "/etc/durability-fleet/ca.pem";
+constexpr const char* authority_key_file = "/etc/durability-fleet/ca.key";
+
+}  // namespace
+
+Status AuthorityFolder::open(bool may_create) {
+    if (::geteuid() != 0)
+        return fail(Errc::permission, "this command changes the server's files; run it with sudo");
+    if (auto made = may_create ? make_system_folder(authority_folder, {0700}) : Status{}; !made)
+        return made;
+    lock_ = UniqueFd(::open(authority_folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    if (!lock_ && errno == ENOENT)
+        return fail(Errc::not_found,
+                    "this computer has no authority; run this where 'sudo durability-fleet init "
+                    "SERVER' was run");
+    if (!lock_ || ::flock(lock_.get(), LOCK_EX) != 0)
+        return exchange::file_error("lock", authority_folder);
+    return {};
+}
+
+// The certificate is written last. Without it, nothing was signed with the key.
+Result<Identity> AuthorityFolder::read_authority() const {
+    const auto certificate = read(authority_certificate_file);
+    if (!certificate) return tl::unexpected(certificate.error());
+    const auto key = read(authority_key_file);
+    if (!key) return fail(Errc::configuration, key.error().text());
+    const TlsFiles names{
+        authority_certificate_file, authority_certificate_file, authority_key_file};
+    if (auto usable = check_credentials({*certificate, *certificate, *key}, names); !usable)
+        return tl::unexpected(usable.error());
+    return Identity{*certificate, *key};
+}
+
+Result<MemberTemplates> AuthorityFolder::read_templates() const {
+    const auto site = read(site_template_file);
+    const auto robot = site ? read(robot_template_file) : site;
+    if (robot) return MemberTemplates{*site, *robot};
+    return fail(
+        robot.error().code,
+        fmt::format("{}; 'sudo durability-fleet init SERVER' writes it", robot.error().text()));
+}
+
+Status AuthorityFolder::write_authority(const Identity& authority) const {
+    if (auto written = write(authority_key_file, authority.key); !written) return written;
+    return write(authority_certificate_file, authority.certificate);
+}
+
+Status AuthorityFolder::write_templates(const MemberTemplates& templates) const {
+    if (auto written = write(site_template_file, templates.site); !written) return written;
+    return write(robot_template_file, templates.robot);
+}
+
+Result<std::string> AuthorityFolder::read(const char* path) const {
+    invariant(static_cast<bool>(lock_), "the folder is locked while it is read");
+    return read_regular(path, largest_pem_file);
+}
+
+Status AuthorityFolder::write(const char* path, const std::string& text) const {
+    invariant(static_cast<bool>(lock_), "the folder is locked while it is written");
+    return write_system_file(path, text, {0600});
+}
+
+}  // namespace durability::fleet

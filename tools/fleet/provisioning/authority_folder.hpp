@@ -1,0 +1,42 @@
+// The folder that `init` makes: the authority, and the settings that new bundles get.
+#pragma once
+
+#include "fleet/pki/authority.hpp"
+
+#include "base/unique_fd.hpp"
+
+#include <string>
+
+namespace durability::fleet {
+
+inline constexpr const char* authority_folder = "/etc/durability-fleet";
+inline constexpr const char* site_template_file = "/etc/durability-fleet/site.yaml";
+inline constexpr const char* robot_template_file = "/etc/durability-fleet/robot.yaml";
+
+// Each is a fleet.yaml without a name.
+struct MemberTemplates {
+    std::string site;
+    std::string robot;
+};
+
+class AuthorityFolder {
+  public:
+    // Waits until no other command uses the folder, and keeps others out while this object lives.
+    // All further functions need this. Errors: not_found, permission, io.
+    Status open(bool may_create);
+
+    // Error of both: not_found if there is none yet.
+    [[nodiscard]] Result<Identity> read_authority() const;
+    [[nodiscard]] Result<MemberTemplates> read_templates() const;
+
+    Status write_authority(const Identity& authority) const;
+    Status write_templates(const MemberTemplates& templates) const;
+
+  private:
+    [[nodiscard]] Result<std::string> read(const char* path) const;
+    Status write(const char* path, const std::string& text) const;
+
+    UniqueFd lock_;
+};
+
+}  // namespace durability::fleet

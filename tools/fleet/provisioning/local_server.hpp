@@ -1,0 +1,22 @@
+// The nats-server that is installed on this computer.
+#pragma once
+
+#include "fleet/provisioning/server_config.hpp"
+
+#include <optional>
+#include <string>
+
+namespace durability::fleet {
+
+// Nothing if there is none.
+[[nodiscard]] std::optional<std::string> server_program();
+
+// Without an installed server, those of a recent one on this computer's disk.
+[[nodiscard]] ServerFacts local_server_facts();
+
+// Empty if there is no file.
+[[nodiscard]] Result<std::string> read_server_config();
+// Keeps the file's owner and mode. Changes nothing if the server refuses the text.
+[[nodiscard]] Status replace_server_config(const std::string& text);
+
+}  // namespace durability::fleet
