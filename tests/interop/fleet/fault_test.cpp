@@ -165,10 +165,12 @@ TEST_CASE("a map of 0.6 MB crosses a link of 100 kbit/s in each direction", "[se
     Computer receiver(servers, "r2");
     sender.publish(map);
     sender.receive("[]");
-    // Each direction of the server's port has its own queue. DDS is not slowed.
+    // Each direction of the server's port has its own queue. DDS is not slowed. A send buffer stays
+    // as small as on a real link, where it does not hold a whole part.
     need_success({"sh",
                   {"-ec", R"(
         ip link set lo mtu 1500 gso_max_segs 1
+        echo 4096 16384 65536 >/proc/sys/net/ipv4/tcp_wmem
         tc qdisc add dev lo root handle 1: htb
         class=1
         for side in sport dport; do

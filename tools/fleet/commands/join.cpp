@@ -7,12 +7,10 @@
 
 #include "base/regular_file.hpp"
 #include "base/text.hpp"
-#include "config/default_file.hpp"
-#include "config/loader.hpp"
+#include "model/ros_names.hpp"
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <filesystem>
 
 namespace durability::fleet {
@@ -57,29 +55,30 @@ Status install_credentials(const Credentials& credentials, const TlsFiles& files
     return done;
 }
 
-// Only topics on disk are sent or received. A rule that the operator has made for one stays.
+// Only topics on disk are sent or received. `keep` leaves an operator's rule alone, and would take
+// the name of a plain DDS topic that does not exist yet for one of ROS 2.
 Status keep_topics(const Policy& policy) {
-    config::Sources sources;
-    sources.file = config::default_file();
-    const auto loaded = config::load(sources);
     std::error_code error;
     const auto program =
         std::filesystem::read_symlink("/proc/self/exe", error).replace_filename("durabilityctl");
-    for (const Selection* selection : {&policy.send, &policy.receive}) {
-        for (const std::string& pattern : selection->patterns) {
-            const auto is_kept = [&pattern](const TopicRule& rule) {
-                return rule.topic == pattern && rule.storage == StorageChoice::disk;
-            };
-            if (loaded && std::ranges::any_of(loaded->config.topics, is_kept)) continue;
-            const auto kept = ctl::run_child({program, "keep", "--", shown_name(pattern)});
-            if (!kept) return tl::unexpected(kept.error());
-            if (!kept->has_succeeded)
-                return fail(Errc::unavailable,
-                            fmt::format("cannot keep {}; mend that, and join again:\n{}",
-                                        printable(shown_name(pattern)),
-                                        kept->output));
-            print(fmt::format("{} is kept on disk.\n", printable(shown_name(pattern))));
+    std::vector<std::string> patterns = policy.send.patterns;
+    patterns.insert(patterns.end(), policy.receive.patterns.begin(), policy.receive.patterns.end());
+    for (const std::string& pattern : patterns) {
+        const auto topic = ros_topic_of_dds(pattern);
+        if (!topic) {
+            print(fmt::format(
+                "To do, unless its writers are PERSISTENT: give {} a rule with 'storage: disk'.\n",
+                printable(pattern)));
+            continue;
         }
+        const auto kept = ctl::run_child({program, "keep", *topic});
+        if (!kept) return tl::unexpected(kept.error());
+        if (!kept->has_succeeded)
+            return fail(Errc::unavailable,
+                        fmt::format("cannot keep {}; mend that, and join again:\n{}",
+                                    printable(*topic),
+                                    kept->output));
+        print(fmt::format("{} is kept on disk.\n", printable(*topic)));
     }
     return {};
 }

@@ -20,7 +20,7 @@ template <class T>
 using Handle = std::unique_ptr<T, void (*)(T*)>;
 
 constexpr std::int64_t connect_timeout_ms = 10'000;
-// libnats does not apply its timeout to the TLS handshake.
+// The libnats of Debian 12 and 13 does not apply its timeout to the TLS handshake.
 constexpr Duration handshake_timeout = std::chrono::seconds{15};
 // For a server that acknowledges and does not read.
 constexpr std::int64_t write_deadline_ms = 300'000;
@@ -166,7 +166,7 @@ Status Connection::Handles::connect(const Settings& settings) {
         replies.reset(subscribed);
     }
     if (status == NATS_OK) return {};
-    if (timeout.has_expired())
+    if (status == NATS_TIMEOUT || timeout.has_expired())
         return fail(Errc::unavailable, "no answer in time during the handshake");
     const std::string error = status == NATS_NO_SERVER ? "no server answers" : last_error(status);
     return fail(status == NATS_CONNECTION_AUTH_FAILED ? Errc::permission : Errc::unavailable,

@@ -10,12 +10,11 @@ namespace durability::fleet {
 namespace {
 
 // The topics that the stream had from this store, before another computer took the name.
-std::map<std::string, OwnTopic> adopted_topics(Ledger ledger) {
+std::map<std::string, OwnTopic> adopted_topics(const Ledger& ledger) {
     std::map<std::string, OwnTopic> topics;
-    for (auto& [topic, own] : ledger.own) {
-        if (own.phase != OwnTopic::Phase::synced && own.phase != OwnTopic::Phase::adopted) continue;
-        own.phase = OwnTopic::Phase::adopted;
-        topics[topic] = std::move(own);
+    for (const auto& [topic, own] : ledger.own) {
+        if (own.phase == OwnTopic::Phase::synced || own.phase == OwnTopic::Phase::adopted)
+            topics[topic] = {OwnTopic::Phase::adopted, own.revision, own.sha256, own.writers};
     }
     return topics;
 }
@@ -144,7 +143,7 @@ void Link::begin_incarnation(Feed feed) {
     Ledger ledger = std::exchange(saved_, std::nullopt).value_or(Ledger{});
     const bool is_same_member = ledger.name == policy_.name && ledger.store == feed.store;
     if (std::exchange(is_adopting_, false) || !is_same_member) {
-        auto own = adopted_topics(is_same_member ? std::move(ledger) : Ledger{});
+        auto own = adopted_topics(is_same_member ? ledger : Ledger{});
         ledger = {policy_.name, feed.store, to_id(host_.random())};
         ledger.own = std::move(own);
         host_.report({"NewIncarnation",
