@@ -61,12 +61,6 @@ StoredIdentity stored_identity(const std::vector<store::Record>& records) {
     return stored;
 }
 
-// The kernel reports no event when a port is bound. A node without multicast waits this long, at
-// most, for the daemon's announcement.
-constexpr Duration local_sockets_period = std::chrono::milliseconds{100};
-// Running nodes first get time to answer the multicast announcement, which shows their range.
-constexpr Duration local_sockets_start = std::chrono::milliseconds{200};
-
 constexpr std::string_view addresses_gone = "the addresses that its peers know no longer exist";
 constexpr std::string_view other_machine =
     "the store was written on another machine: it may be a copy";
@@ -211,23 +205,17 @@ void DomainRuntime::set_networks() {
 }
 
 void DomainRuntime::watch_local_sockets() {
-    local_sockets_.clear();
-    poll_local_sockets(local_sockets_start);
-}
-
-void DomainRuntime::poll_local_sockets(Duration delay) {
-    local_sockets_timer_.expires_after(delay);
-    local_sockets_timer_.async_wait([this, alive = alive_](const boost::system::error_code& error) {
-        if (error || !*alive || stopped_) return;
-        poll_local_sockets(local_sockets_period);
-        if (!service_->announced()) return;
-        auto sockets = sockets_.local_discovery_sockets(domain_);
-        if (sockets == local_sockets_) return;
-        local_sockets_ = std::move(sockets);
-        for (const service::Side side : {service::Side::ingest, service::Side::replay})
-            service_->participant_of(side).set_local_sockets(local_sockets_, system_now().mono);
-        turn();
-    });
+    local_sockets_.start(
+        {[this]() -> const discovery::Spdp* {
+             if (!service_->announced()) return nullptr;
+             return &service_->participant_of(service::Side::ingest).spdp();
+         },
+         [this] { return sockets_.local_discovery_sockets(domain_); },
+         [this](std::span<const discovery::LocalSocket> sockets) {
+             for (const service::Side side : {service::Side::ingest, service::Side::replay})
+                 service_->participant_of(side).set_local_sockets(sockets, system_now().mono);
+             turn();
+         }});
 }
 
 void DomainRuntime::on_resolved(bool has_changed) {

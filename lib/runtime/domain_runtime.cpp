@@ -55,7 +55,7 @@ DomainRuntime::DomainRuntime(Shared shared, std::uint32_t domain, std::function<
       on_turn_(std::move(on_turn)),
       timer_(shared_.context),
       farewell_timer_(shared_.context),
-      local_sockets_timer_(shared_.context),
+      local_sockets_(shared_.context),
       requests_([this](store::Command& command) {
           return !stopped_ && store_ && store_->submit(command);
       }),
@@ -380,7 +380,7 @@ void DomainRuntime::stop(bool goodbye) {
     stopped_ = true;
     answer_open();
     timer_.cancel();
-    local_sockets_timer_.cancel();
+    local_sockets_.stop();
     if (transports_) transports_->close();
     resolver_.reset();
     // False: the disk did not answer in time, and the store ends when it does. What was

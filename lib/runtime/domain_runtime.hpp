@@ -11,6 +11,7 @@
 #include "runtime/domain_sockets.hpp"
 #include "runtime/domain_transports.hpp"
 #include "runtime/key_files.hpp"
+#include "runtime/local_socket_watch.hpp"
 #include "runtime/loop_door.hpp"
 #include "runtime/network_change.hpp"
 #include "runtime/store_requests.hpp"
@@ -125,7 +126,6 @@ class DomainRuntime {
     void set_networks();
     // Keeps both participants informed of the discovery ports that are open on this host.
     void watch_local_sockets();
-    void poll_local_sockets(Duration delay);
     // --- identity (domain_network.cpp)
     // That of an earlier run where it is still good. Binds the sockets.
     Status choose_identity(service::DomainOptions& options);
@@ -168,8 +168,7 @@ class DomainRuntime {
     // they hold for the old ones: once these are gone they drop it (fact sheet 12.3).
     service::PerSide<std::vector<rtps::Transmit>> farewell_;
     boost::asio::steady_timer farewell_timer_;
-    boost::asio::steady_timer local_sockets_timer_;
-    std::vector<discovery::LocalSocket> local_sockets_;
+    LocalSocketWatch local_sockets_;
     std::vector<net::Interface> host_interfaces_;  // also those that are not in use
     std::vector<rtps::Transmit> transmits_;
     store::StoreStatus last_status_;

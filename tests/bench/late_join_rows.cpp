@@ -148,12 +148,12 @@ Lines measure_all(const Settings& settings, const std::vector<Case>& cases) {
 
 Lines late_join_cyclone(const Settings& settings) {
     Lines lines = measure_all(settings,
-                       {{"P5", Vendor::cyclone, 10'000, 100, 2.0},
-                        {"P5", Vendor::cyclone, 100'000, 100, 5.0},
-                        {"P5", Vendor::cyclone, 10'000, 1024, 4.0},
-                        {"P5", Vendor::cyclone, 100'000, 1024, 8.0},
-                        {"P5", Vendor::cyclone, 2'000, 16 * 1024, 2.0},
-                        {"P5", Vendor::cyclone, 50, 1024 * 1024, 2.0}});
+                              {{"P5", Vendor::cyclone, 10'000, 100, 2.0},
+                               {"P5", Vendor::cyclone, 100'000, 100, 5.0},
+                               {"P5", Vendor::cyclone, 10'000, 1024, 4.0},
+                               {"P5", Vendor::cyclone, 100'000, 1024, 8.0},
+                               {"P5", Vendor::cyclone, 2'000, 16 * 1024, 2.0},
+                               {"P5", Vendor::cyclone, 50, 1024 * 1024, 2.0}});
     lines.push_back(first_sample_line(settings));
     return lines;
 }

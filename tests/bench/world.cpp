@@ -51,7 +51,8 @@ std::string_view name(Vendor vendor) {
     return "?";
 }
 
-World::World(const std::string& parent, const Service& service) : domain_(service.has_packaged_rules ? 0 : next_domain()) {
+World::World(const std::string& parent, const Service& service)
+    : domain_(service.has_packaged_rules ? 0 : next_domain()) {
     std::string pattern = (fs::path(parent) / "durability-bench-XXXXXX").string();
     if (::mkdtemp(pattern.data()) == nullptr)
         throw std::system_error(errno, std::generic_category(), "mkdtemp " + pattern);
@@ -156,7 +157,8 @@ std::uint64_t World::stored_bytes() const {
 std::unique_ptr<Process> World::start(const std::string& program, Words arguments) const {
     arguments.insert(arguments.begin(), program);
     arguments.insert(arguments.begin(), entry_.begin(), entry_.end());
-    return std::make_unique<Process>(Launch{arguments.front(), {arguments.begin() + 1, arguments.end()}, {}});
+    return std::make_unique<Process>(
+        Launch{arguments.front(), {arguments.begin() + 1, arguments.end()}, {}});
 }
 
 std::unique_ptr<Process> World::publisher(Vendor vendor, const Words& options) const {
