@@ -199,9 +199,11 @@ TEST_CASE_METHOD(Fleet, "an outdated copy of a card does not displace the origin
 }
 
 TEST_CASE_METHOD(Fleet, "a card from an older image is shown to the site, and adopt restores") {
-    const bool has_unsent_change = GENERATE(false, true);
-    if (has_unsent_change) robot.daemon.publish("map", "map 1, a moment later");
+    // The image has the map as it was sent, with a later change, or from a restarted publisher.
+    const int variant = GENERATE(0, 1, 2);
+    if (variant == 1) robot.daemon.publish("map", "map 1, a moment later");
     Member& image = copy_card(robot);
+    if (variant == 2) image.daemon.publish("map", "map 1", "restarted");
     // More runs than the server keeps versions of.
     for (const std::string run : {"2", "3", "4", "5", "6"}) {
         robot.daemon.publish("map", "map " + run, run);

@@ -83,9 +83,8 @@ Status adopt_name(const Arguments& arguments, const Settings& settings) {
     if (auto requested = directory.request_adoption(); !requested) return requested;
     print(fmt::format(
         "This computer takes the name {} as soon as its link runs, and restores the newest state\n"
-        "from the server. A topic that a node has begun to publish here since its last upload "
-        "stays,\n"
-        "and the server's state of it becomes a version.\n",
+        "from the server. A topic that a new publisher has changed here since its last upload\n"
+        "stays, and the server's state of it becomes a version.\n",
         name));
     return {};
 }

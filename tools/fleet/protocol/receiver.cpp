@@ -82,12 +82,14 @@ Status Receiver::check_local_changes(const Head& head) {
         if (entry == nullptr || entry->sha256 != received.sha256 ||
             !context_.policy.receives(topic))
             continue;
-        if (std::exchange(differing_[topic], revision) != revision) {
+        if (differing_[topic] != revision) {
             const auto state = context_.store.get(topic);
-            if (state && state->provenance.has_content_of(entry->provenance)) {
+            if (!state) continue;
+            if (state->provenance.has_content_of(entry->provenance)) {
                 received.revision = state->revision;
                 return context_.save();
             }
+            differing_[topic] = revision;
         }
         changed.push_back(topic);
         context_.problems.raise("LocalChange",

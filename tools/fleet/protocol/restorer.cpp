@@ -91,14 +91,14 @@ Due Restorer::choose(MonoTime now) {
 }
 
 // After `adopt`: whether the store has only what its publishers wrote before the other computer
-// took the name. A publisher that has started since then is newer than the stream.
+// took the name. A new publisher with other values is newer than the stream.
 Result<bool> Restorer::is_outdated(const std::string& topic) {
     const auto own = context_.ledger.own.find(topic);
     if (own == context_.ledger.own.end() || own->second.phase != OwnTopic::Phase::adopted)
         return false;
     if (context_.store.revision(topic) == own->second.revision) return true;
     return context_.store.get(topic).map([&own](const Daemon::State& state) {
-        return has_only_known_writers(own->second.writers, state.writers);
+        return !has_new_source(own->second.writers, state.writers);
     });
 }
 

@@ -26,16 +26,13 @@ void limit_writers(Writers& writers) {
 
 Succession follow_writers(Writers known, const Writers& present) {
     invariant(present.size() <= most_writers, "a state names a bounded number of writers");
-    // A restarted publisher that repeats its values is the same source.
-    const bool has_new_source = std::ranges::any_of(present, [&](const WriterMark& writer) {
-        return find_writer(known, writer.id) == nullptr && !has_values(known, writer.values);
-    });
+    const bool is_any_new = has_new_source(known, present);
     bool is_takeover = known.empty();
-    bool has_later_writer = has_new_source;
+    bool has_later_writer = is_any_new;
     for (auto writer = known.rbegin(); writer != known.rend(); ++writer) {
         const bool has_lost = !writer->values.empty() && !has_values(present, writer->values);
         if (has_lost && has_later_writer) {
-            is_takeover = is_takeover || has_new_source || !writer->was_replaced;
+            is_takeover = is_takeover || is_any_new || !writer->was_replaced;
             writer->was_replaced = true;
         }
         const WriterMark* now = find_writer(present, writer->id);
@@ -49,9 +46,9 @@ Succession follow_writers(Writers known, const Writers& present) {
     return {is_takeover, std::move(known)};
 }
 
-bool has_only_known_writers(const Writers& known, const Writers& present) {
-    return std::ranges::all_of(present, [&known](const WriterMark& writer) {
-        return find_writer(known, writer.id) != nullptr;
+bool has_new_source(const Writers& known, const Writers& present) {
+    return std::ranges::any_of(present, [&known](const WriterMark& writer) {
+        return find_writer(known, writer.id) == nullptr && !has_values(known, writer.values);
     });
 }
 

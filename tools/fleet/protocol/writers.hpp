@@ -27,6 +27,7 @@ struct Succession {
 // `known` is from the last comparison, and `present` are the writers of the new state.
 [[nodiscard]] Succession follow_writers(Writers known, const Writers& present);
 
-[[nodiscard]] bool has_only_known_writers(const Writers& known, const Writers& present);
+// A restarted publisher that repeats the values of a known one is the same source.
+[[nodiscard]] bool has_new_source(const Writers& known, const Writers& present);
 
 }  // namespace durability::fleet
