@@ -10,10 +10,16 @@ endif()
 # Test programs are not packaged, and compile faster against fmt's shared library.
 remove_definitions(-DFMT_HEADER_ONLY)
 
-# Catch2's macros take long to optimize, and a test's time goes into the product. Peers and benchmarks undo this.
+# Catch2's macros take long to optimize, and most of a test's time goes into the product. Peers and benchmarks undo this.
 if(NOT DURABILITYD_COVERAGE)
     add_compile_options(-Og)
 endif()
+# For models and simulations that compute for minutes.
+function(durabilityd_optimize_model)
+    foreach(target IN LISTS ARGN)
+        target_compile_options(${target} PRIVATE $<$<NOT:$<BOOL:${DURABILITYD_COVERAGE}>>:-O1>)
+    endforeach()
+endfunction()
 
 # Nothing of the tests goes into a shared library, and programs and libraries share a precompiled header.
 set(CMAKE_POSITION_INDEPENDENT_CODE OFF)

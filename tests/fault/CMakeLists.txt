@@ -7,3 +7,4 @@ durabilityd_add_test(durability_crash_test LABELS fault exhaustive
 durabilityd_add_test(durability_two_faults_test LABELS fault exhaustive
     SOURCES two_faults_test.cpp sample_ledger.cpp
     LIBS durability_store_world)
+durabilityd_optimize_model(durability_crash_test durability_store_world)

@@ -18,6 +18,7 @@ add_library(durability_sim_world STATIC
 target_link_libraries(durability_sim_world
     PUBLIC durability_sim_peers durability::service durability_test_keystore Catch2::Catch2 PRIVATE durability_warnings)
 target_precompile_headers(durability_sim_world REUSE_FROM durability_test_processes)
+durabilityd_optimize_model(durability_sim_peers durability_sim_world)
 
 file(GLOB scenarios CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)
 list(FILTER scenarios EXCLUDE REGEX "/oracle_test.cpp$")
