@@ -8,6 +8,7 @@
 #include <catch2/catch.hpp>
 
 #include <array>
+#include <random>
 #include <vector>
 
 namespace delivery_rule_test {
@@ -480,6 +481,46 @@ TEST_CASE("a writer that lives itself and is relayed as well is asked first") {
     CHECK(decision.owed.empty());
     CHECK(decision.promised.at(writer(9)) == std::vector<ArrivalRange>{{1, 1}});
     CHECK(decision.promised.at(writer(1)) == std::vector<ArrivalRange>{{2, 2}});
+}
+
+TEST_CASE("a claim that accepts runs decides on them as on their samples") {
+    std::mt19937 random(1);
+    const auto one_in = [&](unsigned count) { return random() % count == 0; };
+    int accepted = 0;
+    for (int round = 0; round < 2'000; ++round) {
+        Reader reader({{one_in(8) ? 3U : 1U, one_in(8) ? 7U : 10U}});
+        if (one_in(8)) reader.missing = {{1, 2}, {4, 10}};
+        reader.sources[writer(1)] = {.is_foreign = one_in(8), .is_withheld = one_in(4)};
+        reader.sources[writer(2)] = {.is_observed = one_in(8), .has_successor = one_in(4)};
+        if (one_in(4)) reader.living[writer(1)].history = numbers(3, one_in(2) ? 2 : 4);
+        if (one_in(8)) reader.doubted[writer(2)] = 7;
+        if (one_in(8)) reader.released[writer(2)] = 7;
+        if (one_in(8)) reader.dropped[writer(1)] = {SequenceNumber{2}, {}, numbers(5, 4)};
+        if (one_in(8)) reader = std::move(reader).had_newer(100);
+        if (one_in(4)) reader.last_word.note(7, reader.value_of(Stored(0, 1, 0).at(50)));
+        reader.has_unrecorded_writer = one_in(8);
+        if (!reader.judges_runs_alike({1, 10})) continue;
+        ++accepted;
+
+        std::vector<store::ListedSample> samples;
+        for (int n = 1; n <= 10; ++n) {
+            const auto nth = static_cast<Arrival>(n);
+            samples.push_back(Stored(nth, n <= 5 ? 1 : 2, n).at(94 + n).of_instance(nth));
+        }
+        std::vector<store::ListedSample> runs{samples[0], samples[5]};
+        runs[0].run = runs[1].run = 5;
+        Decision singly;
+        Decision in_runs;
+        decide(samples, reader, singly);
+        decide(runs, reader, in_runs);
+        REQUIRE(in_runs.owed == singly.owed);
+        REQUIRE(in_runs.counts == singly.counts);
+        REQUIRE(in_runs.withheld == singly.withheld);
+        REQUIRE(in_runs.promised == singly.promised);
+        REQUIRE(in_runs.resent == singly.resent);
+        REQUIRE(in_runs.unordered_after == singly.unordered_after);
+    }
+    CHECK(accepted > 400);
 }
 
 }  // namespace delivery_rule_test

@@ -140,6 +140,7 @@ bool concerns(const OrderRisks& risks, const store::ListedSample& sample, const 
 
 void note_owed(const store::ListedSample& sample, Claim& claim, Decision& decision) {
     append(decision.owed, sample.arrival);
+    decision.owed.back().last = sample.last_arrival();
     decision.has_history = true;
     if (claim.is_resent(sample)) ++decision.resent;
     // One writer's samples are stored in the order in which it wrote them.
@@ -254,6 +255,15 @@ bool Claim::depends_on_later() const {
     return rule.drops_older() && (sources.size() > 1 || has_rival_groups || has_other_input);
 }
 
+bool Claim::judges_runs_alike(ArrivalRange range) const {
+    const bool misses_all = missing.size() == 1 && missing.front().first <= range.first &&
+                            range.last <= missing.front().last;
+    return misses_all && !rule.drops_older() && !depends_on_later() && doubted.empty() &&
+           dropped.empty() && released.empty() &&
+           std::ranges::all_of(living, [](const auto& one) { return one.second.empty(); }) &&
+           std::ranges::none_of(sources, [](const auto& one) { return one.second.is_observed; });
+}
+
 bool Decision::is_follow_up(Arrival arrival) const {
     return is_in(follow_ups, arrival);
 }
@@ -290,7 +300,7 @@ void decide(std::span<const store::ListedSample> retained, Claim& claim, Decisio
             decision.unordered_after = std::min(decision.unordered_after, sample.arrival - 1);
         }
         if (verdict == Verdict::owed || !claim.is_resend_only)
-            ++decision.counts[static_cast<std::size_t>(verdict)];
+            decision.counts[static_cast<std::size_t>(verdict)] += sample.run;
         if (verdict == Verdict::withheld && !claim.living.contains(sample.id.writer))
             decision.withheld.try_emplace(sample.id.writer, sample.arrival - 1);
         if (verdict == Verdict::deferred) append(decision.deferred, sample.arrival);

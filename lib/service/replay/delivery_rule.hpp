@@ -133,6 +133,8 @@ struct Claim {
     // A verdict can depend on samples that arrived later. The history is looked through then, with
     // note_newer(), before any of it is decided on; both page by page.
     [[nodiscard]] bool depends_on_later() const;
+    // Whether all samples of a run (store::ListedSample::run) within `range` get the same verdict.
+    [[nodiscard]] bool judges_runs_alike(ArrivalRange range) const;
 };
 // Without regard to `risks`.
 [[nodiscard]] Verdict judge(const store::ListedSample& sample, const Claim& claim);
@@ -159,7 +161,8 @@ struct Decision {
     }
     [[nodiscard]] bool is_follow_up(Arrival arrival) const;
 };
-// Adds the verdicts on these to what was decided on earlier pages. Ascending arrivals.
+// Adds the verdicts on these to what was decided on earlier pages. Ascending arrivals; runs only
+// if the claim judges them alike.
 void decide(std::span<const store::ListedSample> retained, Claim& claim, Decision& decision);
 // `is_own`: false for the samples of another group of the topic.
 void note_newer(std::span<const store::ListedSample> retained, Claim& claim, bool is_own = true);

@@ -347,7 +347,7 @@ void Delivery::start_deciding(LateReader& reader) {
 }
 
 void Delivery::continue_search(Now now) {
-    if (auto page = search_->next_page()) {
+    if (auto page = search_->next_page(readers_in(State::deciding))) {
         page->ticket = ticket_ = context_.next_ticket();
         page->now = now.wall;
         actions_.emplace_back(*page);

@@ -11,6 +11,8 @@ namespace {
 
 // Small enough for the allocator to reuse the same memory for every page.
 constexpr std::size_t entries_per_page = 2'000;
+// Bounds the time for which one page occupies the store thread.
+constexpr std::uint32_t samples_per_run = 128;
 
 ArrivalRange span_of(ArrivalRange one, ArrivalRange other) {
     return {std::min(one.first, other.first), std::max(one.last, other.last)};
@@ -159,17 +161,25 @@ void HistorySearch::add_live_ranges(LateReader& reader, const DeliveryFacts& fac
     }
 }
 
-std::optional<store::ListSamples> HistorySearch::next_page() const {
+std::optional<store::ListSamples> HistorySearch::next_page(
+    std::span<LateReader* const> readers) const {
     if (undecided_.first > undecided_.last) return std::nullopt;
-    if (rivals_.empty())
-        return {{0, group_->handle, undecided_.first, undecided_.last, entries_per_page}};
-    return {{0, rivals_.begin()->first, next_of_rival_, store::max_arrival, entries_per_page}};
+    if (!rivals_.empty())
+        return {{0, rivals_.begin()->first, next_of_rival_, store::max_arrival, entries_per_page}};
+    const bool takes_runs = std::ranges::all_of(readers, [this](const LateReader* reader) {
+        return reader->claim.judges_runs_alike(undecided_);
+    });
+    return store::ListSamples{.group = group_->handle,
+                              .from = undecided_.first,
+                              .to = undecided_.last,
+                              .max_entries = entries_per_page,
+                              .max_run = takes_runs ? samples_per_run : 1};
 }
 
 void HistorySearch::on_page(const store::SamplesListed& page,
                             std::span<LateReader* const> readers) {
     const bool is_last = !page.more || page.samples.empty();
-    const Arrival next = is_last ? 0 : page.samples.back().arrival + 1;
+    const Arrival next = is_last ? 0 : page.samples.back().last_arrival() + 1;
     if (rivals_.empty()) {
         for (LateReader* reader : readers) {
             Decision& decision = reader->decision;

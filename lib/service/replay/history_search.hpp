@@ -28,7 +28,8 @@ class HistorySearch {
     // dropped for the reader arrived before `first_dropped`.
     void add(LateReader& reader, const DeliveryFacts& facts, Arrival first_dropped);
     // The next page to list, without ticket and time. Nothing: the decisions are complete.
-    [[nodiscard]] std::optional<store::ListSamples> next_page() const;
+    [[nodiscard]] std::optional<store::ListSamples> next_page(
+        std::span<LateReader* const> readers) const;
     void on_page(const store::SamplesListed& page, std::span<LateReader* const> readers);
 
   private:

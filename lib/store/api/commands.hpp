@@ -174,6 +174,8 @@ struct ListSamples {
     Arrival to{max_arrival};
     std::size_t max_entries{std::numeric_limits<std::size_t>::max()};
     WallTime now{};  // for ListedSample::is_expired
+    // Up to this many samples may share an entry: see ListedSample::run.
+    std::uint32_t max_run{1};
 };
 // Payloads of the given samples, or of the first of them: as many as fit into max_octets, but one
 // at least.
@@ -474,13 +476,18 @@ struct ListedSample {
     bool is_left{false};
     bool is_expired{false};     // by its LIFESPAN, or by a clock that may be wrong (Expiry)
     std::uint64_t instance{0};  // see number_of(); 0: not known
+    // The entry stands for this many values with consecutive arrival numbers, which agree in writer
+    // and `is_expired`. The other members describe the first.
+    std::uint32_t run{1};
+
+    [[nodiscard]] Arrival last_arrival() const { return arrival + run - 1; }
 };
 static_assert(sizeof(ListedSample) <= 64);
 struct SamplesListed {
     std::uint64_t ticket{0};
     GroupHandle group{0};
     std::vector<ListedSample> samples;
-    bool more{false};         // max_entries was reached: go on from the last arrival + 1
+    bool more{false};         // max_entries was reached: go on after the last sample
     Arrival last_arrival{0};  // the greatest arrival number given out so far, retained or not
     // The live writers that may hold samples which another writer's have replaced in the store.
     std::vector<Guid> overwritten{};

@@ -58,6 +58,26 @@ bool is_over(const SegmentTable& segments,
            !ends_lasting_value(segments, group, index, entry, now);
 }
 
+// The length of the run that begins with the entry at `first`, whose description is `listed`.
+std::uint32_t run_from(const SegmentTable& segments,
+                       const Group& group,
+                       const SampleIndex& index,
+                       SampleIndex::Position first,
+                       const ListedSample& listed,
+                       const ListSamples& command) {
+    if (listed.lifecycle != Lifecycle::data) return 1;
+    const LogId log = index.at(first).log;
+    std::uint32_t run = 1;
+    for (; run < command.max_run && first + run != index.end_position(); ++run) {
+        const SampleIndex::Entry& entry = index.at(first + run);
+        if (entry.dead || entry.log != log || entry.arrival != listed.arrival + run ||
+            entry.arrival > command.to || (entry.flags & sample_flag::lifecycle_mask) != 0 ||
+            is_over(segments, group, index, entry, command.now) != listed.is_expired)
+            break;
+    }
+    return run;
+}
+
 // How many of the arrivals asked for are answered; `wanted` are those that are retained.
 std::size_t fitting(const std::vector<Wanted>& wanted, const ReadSamples& command) {
     std::size_t all = 0;
@@ -128,6 +148,9 @@ SamplesListed SampleReader::list(const ListSamples& command) {
                 break;
             }
             add_listed(group, index, entry, command.now, holders, answer);
+            ListedSample& listed = answer.samples.back();
+            listed.run = run_from(segments_, group, index, at, listed, command);
+            at += listed.run - 1;
         }
     }
     if (group.histories.size() > 1) {
