@@ -9,6 +9,8 @@ endif()
 
 # Test programs are not packaged, and compile faster against fmt's shared library.
 remove_definitions(-DFMT_HEADER_ONLY)
+# No try block around each assertion: an unexpected exception ends the test case, which fails.
+add_compile_definitions(CATCH_CONFIG_FAST_COMPILE)
 
 # Catch2's macros take long to optimize, and most of a test's time goes into the product. Peers and benchmarks undo this.
 if(NOT DURABILITYD_COVERAGE)
