@@ -37,6 +37,8 @@ foreach(part modes server)
             $<TARGET_FILE:topologies_test> "[${part}]")
     set_tests_properties("interop_debian_13: ${part}" PROPERTIES LABELS "interop;debian_13" SKIP_RETURN_CODE 77)
 endforeach()
+set_property(TEST "interop_debian_13: keys" "interop_debian_13: lifecycle" "interop_debian_13: modes"
+    APPEND PROPERTY LABELS slow)
 
 # Samples of every size with the socket buffers of a stock Ubuntu. tools/test --all runs every case that way.
 if(DURABILITYD_BENCH)

@@ -17,7 +17,7 @@ function(durabilityd_optimize_less)
 endfunction()
 
 # Precompiled headers hide that a header forgets an include. The target all_verify_interface_header_sets finds it: each header is
-# compiled by itself there (tools/test --ci), with CMake 3.24 or later.
+# compiled by itself there (tools/test --all), with CMake 3.24 or later.
 #   durabilityd_verify_headers(TARGET FOLDER PATTERN)
 set(CMAKE_VERIFY_INTERFACE_HEADER_SETS ${DURABILITYD_DEVELOPER})
 function(durabilityd_verify_headers target folder pattern)

@@ -15,3 +15,4 @@ foreach(part late restart)
     set_tests_properties("interop_debian_13: secured ${part}"
         PROPERTIES LABELS "interop;debian_13" SKIP_RETURN_CODE 77)
 endforeach()
+set_property(TEST "interop_debian_13: secured restart" APPEND PROPERTY LABELS slow)
