@@ -33,6 +33,9 @@ durabilityd_add_test(durability_sim_test LABELS sim SHARDS 2
     ENVIRONMENT ${sanitized_run}
     SOURCES ${scenarios}
     LIBS durability_sim_world)
+add_test(NAME "durability_sim_test: more schedules"
+    COMMAND nice -n 19 $<TARGET_FILE:durability_sim_test> "[days],[two_robots]")
+set_tests_properties("durability_sim_test: more schedules" PROPERTIES LABELS slow ENVIRONMENT DURABILITYD_SIM_RUNS=2000)
 
 # Generated scenarios, judged by the model of ../oracle.
 durabilityd_add_test(durability_oracle_test LABELS sim SHARDS 1 ${oracle_filter}

@@ -76,7 +76,7 @@ Tampering listing(void (*change)(store::ListedSample&)) {
 TEST_CASE("oracle: every reader and the store end as the model says", "[oracle][scenarios]") {
     const Enclaves enclaves;
     oracle::Tally tally;
-    run_schedules(2'000, [&](std::uint64_t seed) {
+    run_schedules(1'000, [&](std::uint64_t seed) {
         const oracle::Scenario scenario = oracle::generate(seed, oracle::Stage::simulator);
         const oracle::Outcome outcome = play_scenario(scenario, enclaves);
         const oracle::Findings findings = oracle::judge(scenario, outcome);

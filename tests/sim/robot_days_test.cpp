@@ -136,7 +136,7 @@ Tally play_days(std::uint64_t usual, const Config& config, Rules rules) {
 
 TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[days]") {
     auto [played, situations, seeds_by_fault] =
-        play_days(2'000, packaged_config(), Rules::crash_cover);
+        play_days(1'000, packaged_config(), Rules::crash_cover);
     // The known limits must stay as rare as they are.
     CHECK(seeds_by_fault["across_outage"].size() <= 1 + played / 300);
     CHECK(seeds_by_fault["unseen_newer"].size() <= 1 + played / 750);
@@ -160,7 +160,7 @@ TEST_CASE("robot days: follow-ups under crash cover repair only what was replaye
 }
 
 TEST_CASE("robot days: kept topics outlast every end, and the newest value comes last", "[days]") {
-    auto [played, situations, seeds_by_fault] = play_days(1'000, keeping_config(), Rules::keep);
+    auto [played, situations, seeds_by_fault] = play_days(500, keeping_config(), Rules::keep);
     CHECK(seeds_by_fault["unseen_newer"].size() <= 1 + played / 25);
     CHECK(seeds_by_fault["unseen_end"].size() <= 1 + played / 50);
     CHECK(seeds_by_fault["unverified_order"].size() <= 1 + played / 200);

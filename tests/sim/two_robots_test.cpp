@@ -196,12 +196,12 @@ class Schedule {
 
 }  // namespace
 
-TEST_CASE("and so it is on two robots whose daemons see each other") {
-    run_schedules(500, [](std::uint64_t seed) { return Schedule(seed, false).run(); });
+TEST_CASE("and so it is on two robots whose daemons see each other", "[two_robots]") {
+    run_schedules(200, [](std::uint64_t seed) { return Schedule(seed, false).run(); });
 }
 
-TEST_CASE("and so it is while the robots lose each other, and meet again") {
-    run_schedules(500, [](std::uint64_t seed) { return Schedule(seed, true).run(); });
+TEST_CASE("and so it is while the robots lose each other, and meet again", "[two_robots]") {
+    run_schedules(200, [](std::uint64_t seed) { return Schedule(seed, true).run(); });
 }
 
 }  // namespace two_robots_test
