@@ -258,9 +258,22 @@ class ReaderJudge {
         if (model_.is_followed_by_older(newer)) return Cause::received_in_that_order;
         if (reader_.is_remote && model_.may_seem_confined(newer)) return Cause::seemed_confined;
         if (!has(newer)) return why_lacking(newer);
-        const bool is_live = last && last->sender == Sender::writer && is_sent_directly(newer) &&
+        const bool is_live = last &&
+                             (last->sender == Sender::writer || is_only_copy(last->operation)) &&
+                             (is_sent_directly(newer) || is_only_copy(newer)) &&
                              record_.started < model_.written(last->operation);
         return is_live ? Cause::writers_crossed : Cause::none;
+    }
+
+    // Stock readers do not name the sender. A writer that stays sends a present reader what it
+    // writes, so a single copy is that writer's.
+    [[nodiscard]] bool is_only_copy(std::size_t operation) const {
+        const auto copies = std::ranges::count_if(record_.samples, [&](const Sample& sample) {
+            return sample.operation == operation && sample.sender == Sender::unknown;
+        });
+        return copies == 1 && matches(model_.writer_of(operation), reader_) &&
+               record_.started < model_.written(operation) &&
+               model_.record_of_writer(operation).life.to == never;
     }
 
     [[nodiscard]] bool may_be_direct(const Sample& sample) const {
