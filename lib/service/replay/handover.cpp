@@ -162,9 +162,6 @@ void Handover::step_gaps(const Evidence& evidence, MonoTime now, std::vector<Gui
             probes.push_back(writer);
             if (open.contends && open.is_between_hosts && now < open.until)
                 later_contenders_[open.source] = open.until;
-            // A pair that was slow to meet may also need a periodic HEARTBEAT for the history.
-            if (open.contends && open.check == Check::probe && open.until_if_prompt < open.until)
-                later_contenders_[open.source] = after(now, Timing::periodic_repair);
             open.until = std::min(open.until, now);
             if (open.contends) contenders_.insert(open.source);
             open.check = Check::timeout;
