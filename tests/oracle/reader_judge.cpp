@@ -266,7 +266,8 @@ class ReaderJudge {
     }
 
     // Stock readers do not name the sender. A writer that stays sends a present reader what it
-    // writes, so a single copy is that writer's.
+    // writes, so a single copy is taken for that writer's. It can be the daemon's only if a
+    // KEEP_LAST history dropped the writer's; the simulator, which knows senders, checks that case.
     [[nodiscard]] bool is_only_copy(std::size_t operation) const {
         const auto copies = std::ranges::count_if(record_.samples, [&](const Sample& sample) {
             return sample.operation == operation && sample.sender == Sender::unknown;
