@@ -75,6 +75,10 @@ Duration time_to_meet(VendorId there, VendorId starts, bool is_between_hosts) {
     return milliseconds{3'300};  // Fast DDS announces itself every three seconds
 }
 
+bool may_await_periodic_heartbeat(VendorId reader, VendorId writer) {
+    return reader == vendor::eclipse && writer == vendor::eprosima;
+}
+
 std::string vendor_name(VendorId vendor) {
     if (vendor == vendor::eclipse) return "Cyclone DDS";
     if (vendor == vendor::eprosima) return "Fast DDS";

@@ -62,6 +62,10 @@ struct PeerFacts {
 // announcement. Seen on the wire. Between hosts each step takes a round trip, and packets are lost.
 [[nodiscard]] Duration time_to_meet(VendorId there, VendorId starts, bool is_between_hosts);
 
+// Whether a reader of that vendor can miss the writer's first HEARTBEAT, and then gets the history
+// only with a periodic one.
+[[nodiscard]] bool may_await_periodic_heartbeat(VendorId reader, VendorId writer);
+
 // "Cyclone DDS"; of vendors that are not known, the number: "vendor 0x0123".
 [[nodiscard]] std::string vendor_name(VendorId vendor);
 

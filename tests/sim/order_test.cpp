@@ -163,6 +163,30 @@ TEST_CASE("what another group of the topic retains replaces what is older") {
     CHECK(of(other, older) == history);
 }
 
+TEST_CASE("the newest value comes last when another writer is slow with its history") {
+    const Duration delay = GENERATE(0ms, 2'000ms, 3'500ms, 6'000ms);
+    CAPTURE(delay.count());
+    World world;
+    world.use_hosts(1);
+    world.start_daemon();
+    Application& slow = world.start_application(vendor::eprosima, Placement{});
+    Application& quick = world.start_application(vendor::eclipse, Placement{});
+    Application& listener = world.start_application(vendor::eclipse, Placement{});
+    world.run(10s);
+    world.write_history(slow, 1, last_only);
+    const Guid newest = world.write_history(quick, 1, last_only).guid();
+    world.run(10s);
+
+    // Both applications keep answering the daemon's probes.
+    world.part(slow, listener);
+    const AppReader& reader = world.create_reader(listener, last_only);
+    world.run(delay);
+    world.rejoin(slow);
+    world.run(20s);
+    REQUIRE(reader.count() >= 2);
+    CHECK(is_of(reader.received.back(), newest));
+}
+
 TEST_CASE("where limits count for each writer, the samples of one replace none of another") {
     World world;
     world.config.default_contract.scope = ContractScope::writer;

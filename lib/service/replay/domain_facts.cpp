@@ -187,6 +187,8 @@ std::optional<Handover::Gap> DomainFacts::discovery_gap(const SourceWriter& writ
     const VendorId present = is_writer_new ? reader.data.vendor : writer.data.vendor;
     const VendorId starting = is_writer_new ? writer.data.vendor : reader.data.vendor;
     gap.until = after(gap.since, discovery::time_to_meet(present, starting, gap.is_between_hosts));
+    gap.may_await_heartbeat =
+        discovery::may_await_periodic_heartbeat(reader.data.vendor, writer.data.vendor);
     // A writer that exits on the daemon's first acknowledgement took the daemon for its reader.
     gap.until_if_prompt = after(
         gap.since,
@@ -232,14 +234,13 @@ std::optional<Overlap::Window> DomainFacts::overlap_window(const SourceWriter& w
 }
 
 // A participant answers a new one at once, but a new Fast DDS participant may not be listening yet.
-// A Cyclone DDS reader that misses the first HEARTBEAT of a Fast DDS writer waits for the next.
 bool DomainFacts::match_at_once(const GuidPrefix& writer,
                                 const GuidPrefix& reader,
                                 MonoTime time) const {
     const discovery::RemoteParticipant* older = from_.replay.spdp().find(writer);
     const discovery::RemoteParticipant* newer = from_.replay.spdp().find(reader);
     if (older == nullptr || newer == nullptr || older->is_client()) return false;
-    if (older->data.vendor == vendor::eprosima && newer->data.vendor == vendor::eclipse)
+    if (discovery::may_await_periodic_heartbeat(newer->data.vendor, older->data.vendor))
         return false;
     if (newer->found < older->found) std::swap(older, newer);
     return (newer->greetings == 0 && newer->data.vendor == vendor::eclipse) ||

@@ -162,6 +162,8 @@ void Handover::step_gaps(const Evidence& evidence, MonoTime now, std::vector<Gui
             probes.push_back(writer);
             if (open.contends && open.is_between_hosts && now < open.until)
                 later_contenders_[open.source] = open.until;
+            if (open.contends && open.may_await_heartbeat)
+                later_contenders_[open.source] = after(now, Timing::periodic_repair);
             open.until = std::min(open.until, now);
             if (open.contends) contenders_.insert(open.source);
             open.check = Check::timeout;

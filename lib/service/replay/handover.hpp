@@ -73,6 +73,8 @@ class Handover {
         bool contends{false};
         // Between hosts, prompt answers to the daemon do not show that the two have met.
         bool is_between_hosts{false};
+        // After the two have met, the history may still wait for the writer's periodic HEARTBEAT.
+        bool may_await_heartbeat{false};
         Check check{Check::prompt};
         bool is_unanswered{false};  // the timeout is over, and only the writer's end is left
     };
