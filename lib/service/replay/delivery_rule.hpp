@@ -161,8 +161,7 @@ struct Decision {
     }
     [[nodiscard]] bool is_follow_up(Arrival arrival) const;
 };
-// Adds the verdicts on these to what was decided on earlier pages. Ascending arrivals; runs only
-// if the claim judges them alike.
+// Adds the verdicts on these to what was decided on earlier pages. Ascending arrivals.
 void decide(std::span<const store::ListedSample> retained, Claim& claim, Decision& decision);
 // `is_own`: false for the samples of another group of the topic.
 void note_newer(std::span<const store::ListedSample> retained, Claim& claim, bool is_own = true);
