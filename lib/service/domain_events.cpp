@@ -211,8 +211,8 @@ void DomainService::on_replay_event(const participant::ParticipantEvent& event, 
         services_->on_participant(peer->data, now);
     } else if (const auto* moved = std::get_if<discovery::ParticipantChanged>(&event)) {
         services_->on_participant(moved->data, now);
-    } else if (std::holds_alternative<discovery::ParticipantReachesUs>(event)) {
-        services_->on_acquaintance(now);
+    } else if (const auto* reached = std::get_if<discovery::ParticipantReachesUs>(&event)) {
+        services_->on_participant_reached(reached->prefix, now);
     } else if (const auto* writer = std::get_if<discovery::WriterFound>(&event)) {
         services_->on_writer_found(writer->data);
     } else if (const auto* ended = std::get_if<discovery::WriterLost>(&event)) {

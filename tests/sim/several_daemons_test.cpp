@@ -475,6 +475,34 @@ TEST_CASE("daemons that had lost each other serve nobody twice") {
     }
 }
 
+// The better daemon's next announcement tells the other one to take the waiting reader's process,
+// and makes that process introduce itself.
+TEST_CASE("a reader that has waited through a partition within the lease is served once") {
+    const bool daemons_are_apart = GENERATE(false, true);
+    const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
+    for (int step = 0; step < 40; ++step) {
+        CAPTURE(daemons_are_apart, vendor.value, step);
+        Pair pair;
+        World& world = pair.world;
+        pair.start(0, 1);
+        pair.start(1);
+        world.run(settled);
+        const Guid writer = pair.leave_history();
+        if (daemons_are_apart) world.cut(0, 1);
+        world.run(5s + step * 130ms);
+        world.loses = [](const Buffer&) { return true; };
+        Application& newcomer = world.start_application(vendor);
+        world.loses = {};
+        world.cut(newcomer, 0);
+        const AppReader& reader = world.create_reader(newcomer, {});
+        world.run(daemons_are_apart ? 5s + step * 370ms : 500ms + step * 100ms);
+        world.restore(0, 1);
+        world.restore(newcomer, 0);
+        world.run(20s);
+        CHECK(reader.numbers_of(writer) == all);
+    }
+}
+
 TEST_CASE("three daemons: each takes its turn") {
     Pair pair;
     pair.start(0, 3);

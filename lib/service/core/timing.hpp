@@ -90,6 +90,8 @@ struct Timing {
     static constexpr Duration peer_rediscovery = Milliseconds{500};
     // For another daemon to announce its writers, and the participants that it knows.
     static constexpr Duration peer_announcement = Milliseconds{1'000};
+    // A daemon announces itself at least every 3 s. After this silence it may be cut off.
+    static constexpr Duration peer_silence = Milliseconds{4'000};
 };
 
 }  // namespace durability::service

@@ -119,6 +119,19 @@ void PeerServices::on_acquaintance(Now now) {
     acquaintances_due_ = std::min(acquaintances_due_, after(now.mono, acquaintances_delay));
 }
 
+// A daemon that knew the participant first takes it over on reading an announcement of ours that
+// does not list it. That can be the very announcement that the participant has just answered.
+void PeerServices::on_participant_reached(const GuidPrefix& prefix, Now now) {
+    on_acquaintance(now);
+    const bool is_contested = std::ranges::any_of(peers_, [&](const auto& entry) {
+        const Peer& peer = entry.second;
+        if (!peer.alive || !peer.confirmed) return false;
+        return now.mono > after(peer.heard, Timing::peer_silence) ||
+               (peer.said.knows && peer.said.knows->contains(prefix));
+    });
+    if (is_contested) contested_.try_emplace(prefix, after(now.mono, Timing::peer_rediscovery));
+}
+
 void PeerServices::on_participant(const discovery::ParticipantData& data, Now now) {
     const GuidPrefix prefix = data.guid.prefix;
     const auto said = service_announcement(data);
@@ -196,6 +209,7 @@ void PeerServices::on_participant_lost(const GuidPrefix& prefix,
                                        discovery::LossReason reason,
                                        Now now) {
     if (taken_.erase(prefix) != 0) forget(Standpoint::takes, prefix);
+    contested_.erase(prefix);
     on_acquaintance(now);
     const auto known = peers_.find(prefix);
     if (known == peers_.end() || !known->second.alive) return;
@@ -345,6 +359,9 @@ Precedence PeerServices::judge(const ServedGroup& group,
     if (is_any_missing(!location.is_local) && !is_local_matter)
         question.acquainted_at =
             std::max(question.acquainted_at, after(appeared, Timing::peer_rediscovery));
+    if (const auto contested = contested_.find(reader.guid.prefix);
+        contested != contested_.end() && !is_local_matter)
+        question.acquainted_at = std::max(question.acquainted_at, contested->second);
     std::vector<PeerClaim> claims;
     claims.reserve(peers_.size());
     for (const auto& [prefix, peer] : peers_) {

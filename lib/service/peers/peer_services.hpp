@@ -38,9 +38,8 @@ class PeerServices {
 
     void on_participant(const discovery::ParticipantData& data, Now now);
     void on_participant_lost(const GuidPrefix& prefix, discovery::LossReason reason, Now now);
-    // A participant and this daemon can talk to each other, or cannot any more: another daemon is
-    // to hear of it.
-    void on_acquaintance(Now now);
+    // The participant and this daemon can talk to each other now.
+    void on_participant_reached(const GuidPrefix& prefix, Now now);
     void on_writer_found(const discovery::EndpointData& writer);
     void on_writer_lost(const Guid& writer);
 
@@ -108,6 +107,8 @@ class PeerServices {
     [[nodiscard]] MonoTime acquainted_at() const;
     // When it is time to yield to it; MonoTime::max() when it is not, or was done.
     [[nodiscard]] MonoTime yield_at(const Peer& peer) const;
+    // Other daemons are to hear which participants this one knows now.
+    void on_acquaintance(Now now);
     void listen(Peer& peer, Now now);
     void note(Peer& peer, const ServiceAnnouncement& said, Now now);
     void yield(Peer& peer, MonoTime since);
@@ -124,6 +125,8 @@ class PeerServices {
     std::map<GuidPrefix, Peer> peers_;  // by replay participant
     std::set<GuidPrefix> restored_;
     std::set<GuidPrefix> taken_;  // participants
+    // Participants that another daemon may be taking over, and until when it has said so.
+    std::map<GuidPrefix, MonoTime> contested_;
     MonoTime acquaintances_due_{MonoTime::max()};
     MonoTime started_{MonoTime::max()};
     bool announcement_due_{false};
