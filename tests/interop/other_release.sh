@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs a command in which the peers of interop_test are on the DDS implementations of another release of Debian: they are
-# built and live in a root of that release. The daemon is that of this build.
+# built and live in a root of that release, and are kept beside it until their sources change. The daemon is that of this build.
 #   other_release.sh BUILD_DIRECTORY RELEASE COMMAND...
 # Status 77, with a message, where something that it needs is missing.
 set -euo pipefail
@@ -8,13 +8,15 @@ here=$(realpath "$(dirname "$0")")
 
 # The part with mounts of its own.
 if [ "${1:-}" = --mounted ]; then
-    build=$2 release=$3 root=$4
-    shift 4
-    peers=$build/peers-$release
+    build=$2 root=$3
+    shift 3
+    peers=$root.peers/$(cd "$here/../peers" && find . -type f -print0 | sort -z | xargs -0 sha256sum | sha256sum | head -c 12)
     # First, because the checkout may lie below /tmp.
     mount --bind /tmp "$root/tmp"
     # The root is everybody's: these folders are all that it gets.
     mkdir -p "$peers" "$root$here" "$root$build/bin"
+    touch "$peers"
+    find "$root.peers" -mindepth 1 -maxdepth 1 -mtime +30 -exec rm -rf {} +
     mount -t proc proc "$root/proc"
     mount --rbind /dev "$root/dev"
     # Releases of Fast DDS that share their memory hang or crash each other.
@@ -23,8 +25,11 @@ if [ "${1:-}" = --mounted ]; then
     # There the programs have the names that they have in this build.
     mount --bind "$peers" "$root$build/bin"
     said=$(flock "$peers" chroot "$root" sh -ec "
-        cmake -G Ninja -S '$here' -B '$build/bin' -DCMAKE_UNITY_BUILD=ON
-        ninja -C '$build/bin'" 2>&1) || {
+        cd '$build/bin'
+        [ ! -e complete ] || exit 0
+        cmake --fresh -G Ninja -S '$here' -B . -DCMAKE_UNITY_BUILD=ON
+        ninja
+        touch complete" 2>&1) || {
         echo "$said"
         exit 1
     }
@@ -35,4 +40,4 @@ build=$(realpath "$1") release=$2
 shift 2
 root=$("$here/../support/debian_root.sh" "$release" \
     g++ cmake ninja-build cyclonedds-dev cyclonedds-tools libfastdds-dev libfmt-dev fastdds-tools)
-exec unshare -m --propagation private "$0" --mounted "$build" "$release" "$root" "$@"
+exec unshare -m --propagation private "$0" --mounted "$build" "$root" "$@"
