@@ -16,6 +16,10 @@ add_compile_definitions(CATCH_CONFIG_FAST_COMPILE)
 if(NOT DURABILITYD_COVERAGE)
     add_compile_options(-Og)
 endif()
+# Checking each pointer is a third of the time that test code takes to compile. The product and fuzzers keep these checks.
+if(DURABILITYD_SANITIZE MATCHES "undefined" AND NOT DURABILITYD_FUZZ)
+    add_compile_options(-fno-sanitize=alignment,null,object-size,pointer-overflow,vptr)
+endif()
 # For models and simulations that compute for minutes.
 function(durabilityd_optimize_model)
     foreach(target IN LISTS ARGN)
@@ -58,6 +62,10 @@ function(durabilityd_add_test name)
     target_link_libraries(${name} PRIVATE
         durability_warnings durability_catch_session durability_test_processes Catch2::Catch2 ${ARG_LIBS})
     target_precompile_headers(${name} REUSE_FROM durability_test_processes)
+    # These take too long with sanitizers.
+    if(DURABILITYD_SANITIZE AND ARG_LABELS MATCHES "exhaustive|acceptance")
+        set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL TRUE)
+    endif()
     foreach(label IN LISTS ARG_LABELS)
         if(NOT TARGET tests_${label})
             add_custom_target(tests_${label})

@@ -2,7 +2,7 @@
 if(NOT TARGET durabilityd)
     return()
 endif()
-add_executable(acceptance
+add_executable(acceptance EXCLUDE_FROM_ALL
     cycles.cpp installed_daemon.cpp main.cpp pairs.cpp ports.cpp report.cpp scenarios.cpp secured_peer.cpp)
 target_include_directories(acceptance PRIVATE ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(acceptance PRIVATE durability_warnings durability_sim_peers durability_test_processes

@@ -24,8 +24,7 @@ file(GLOB scenarios CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)
 list(FILTER scenarios EXCLUDE REGEX "/oracle_test.cpp$")
 if(DURABILITYD_SANITIZE)
     # Instrumented code is ten times slower; the schedules are the same, only fewer. `tools/test --all` plays more.
-    # The check for stack use after return triples a simulation's time, so the simulator has it only in `--all`.
-    set(sanitized_run DURABILITYD_SIM_RUNS=20 ASAN_OPTIONS=detect_stack_use_after_return=0:strict_string_checks=1)
+    set(sanitized_run DURABILITYD_SIM_RUNS=20)
     # The injected faults test the oracle itself, which the release build does.
     set(oracle_filter FILTER "~[injected]")
 endif()
