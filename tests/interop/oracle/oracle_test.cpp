@@ -23,13 +23,13 @@ constexpr int scenarios_at_once = 6;
 
 struct Run {
     oracle::Scenario scenario;
-    oracle::Outcome outcome{};
+    interop::Played played{};
     std::string error{};
 };
 
 void play(Run& run) {
     try {
-        run.outcome = interop::play_with_peers(run.scenario);
+        run.played = interop::play_with_peers(run.scenario);
     } catch (const std::exception& error) {
         run.error = error.what();
     }
@@ -54,7 +54,7 @@ TEST_CASE("oracle: stock readers end as the model says", "[oracle]") {
     play_all(runs);
     oracle::Tally tally;
     int hung = 0;
-    for (const auto& [scenario, outcome, error] : runs) {
+    for (const auto& [scenario, played, error] : runs) {
         INFO("DURABILITYD_SIM_SEED=" << scenario.seed);
         // A Fast DDS 2.9 publisher can spin inside a write, which leaves no outcome to judge.
         const bool has_hung = error.starts_with("no answer to ops");
@@ -64,9 +64,9 @@ TEST_CASE("oracle: stock readers end as the model says", "[oracle]") {
             WARN(error);
             continue;
         }
-        const oracle::Findings findings = oracle::judge(scenario, outcome);
+        const oracle::Findings findings = oracle::judge(scenario, played.outcome);
         tally.add(scenario, findings);
-        INFO(oracle::trace(scenario, outcome, findings));
+        INFO(oracle::trace(scenario, played.outcome, findings) << played.logs);
         CHECK(oracle::faults(findings).empty());
     }
     CHECK(hung <= 1);

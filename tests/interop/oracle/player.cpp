@@ -91,10 +91,11 @@ class Player {
   public:
     explicit Player(const oracle::Scenario& scenario)
         : scenario_(scenario), world_(rule_of(scenario.topic)), outcome_(scenario) {
+        world_.add_daemon_options({"--log-level", "trace"});
         world_.start_daemon();
     }
 
-    oracle::Outcome play() && {
+    Played play() && {
         oracle::Time before{};
         for (const oracle::Step& step : scenario_.steps) {
             std::this_thread::sleep_for(step.at - std::exchange(before, step.at));
@@ -112,8 +113,8 @@ class Player {
         const auto stays_right = [&] {
             return is_right() && !test::wait_until([&] { return !is_right(); }, time_to_stay);
         };
-        std::ignore = test::wait_until(stays_right, time_to_converge);
-        return std::move(outcome_);
+        const bool has_converged = test::wait_until(stays_right, time_to_converge);
+        return {std::move(outcome_), has_converged ? "" : logs()};
     }
 
   private:
@@ -126,6 +127,14 @@ class Player {
 
     [[nodiscard]] oracle::Time elapsed() const {
         return std::chrono::duration_cast<oracle::Time>(std::chrono::steady_clock::now() - start_);
+    }
+
+    [[nodiscard]] std::string logs() const {
+        std::string text = run_tool(world_, {"readers", "--wide"});
+        if (world_.has_daemon()) text += world_.daemon().output();
+        for (std::size_t index = 0; index < subscribers_.size(); ++index)
+            text += fmt::format("r{}:\n{}", index, subscribers_[index]->output());
+        return text;
     }
 
     void perform(const oracle::Step& step) {
@@ -252,7 +261,7 @@ class Player {
 
 }  // namespace
 
-oracle::Outcome play_with_peers(const oracle::Scenario& scenario) {
+Played play_with_peers(const oracle::Scenario& scenario) {
     return Player(scenario).play();
 }
 

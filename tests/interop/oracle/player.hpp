@@ -3,9 +3,16 @@
 
 #include "oracle/outcome.hpp"
 
+#include <string>
+
 namespace durability::interop {
 
+struct Played {
+    oracle::Outcome outcome;
+    std::string logs;  // of the daemon and the readers, if the outcome has a fault
+};
+
 // The scenario must be one for Stage::stock_peers. Throws std::runtime_error if a process fails.
-[[nodiscard]] oracle::Outcome play_with_peers(const oracle::Scenario& scenario);
+[[nodiscard]] Played play_with_peers(const oracle::Scenario& scenario);
 
 }  // namespace durability::interop
