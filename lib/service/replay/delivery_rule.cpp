@@ -289,9 +289,9 @@ void note_newer(std::span<const store::ListedSample> retained, Claim& claim, boo
 
 void decide(std::span<const store::ListedSample> retained, Claim& claim, Decision& decision) {
     for (const store::ListedSample& sample : retained) {
-        invariant(sample.run == 1 ||
-                      claim.judges_runs_alike({sample.arrival, sample.arrival + sample.run - 1}),
-                  "all samples of a run get the same verdict");
+        invariant(
+            sample.run == 1 || claim.judges_runs_alike({sample.arrival, sample.last_arrival()}),
+            "all samples of a run get the same verdict");
         if (!claim.postponed.empty() && claim.postponed.contains(sample.id.writer)) continue;
         Verdict verdict = judge(sample, claim);
         if (verdict == Verdict::owed) {
