@@ -16,7 +16,7 @@ add_compile_definitions(CATCH_CONFIG_FAST_COMPILE)
 if(NOT DURABILITYD_COVERAGE)
     add_compile_options(-Og)
 endif()
-# Checking each pointer is a third of the time that test code takes to compile. The product and fuzzers keep these checks.
+# Checking each pointer is a third of the time that test code takes to compile. The product and the fuzz preset keep these checks.
 if(DURABILITYD_SANITIZE MATCHES "undefined" AND NOT DURABILITYD_FUZZ)
     add_compile_options(-fno-sanitize=alignment,null,object-size,pointer-overflow,vptr)
 endif()
@@ -62,7 +62,7 @@ function(durabilityd_add_test name)
     target_link_libraries(${name} PRIVATE
         durability_warnings durability_catch_session durability_test_processes Catch2::Catch2 ${ARG_LIBS})
     target_precompile_headers(${name} REUSE_FROM durability_test_processes)
-    # These take too long with sanitizers.
+    # The exhaustive and acceptance suites take too long with sanitizers.
     if(DURABILITYD_SANITIZE AND ARG_LABELS MATCHES "exhaustive|acceptance")
         set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL TRUE)
     endif()

@@ -23,7 +23,7 @@ durabilityd_add_test(embedded_test LABELS daemon threads PRIVATE_NETWORK
     SOURCES embedded_test.cpp domain_sockets_test.cpp serve_change_test.cpp ../support/prepared_store.cpp
     LIBS durability::runtime)
 
-# A callback can outlive the stack frame that it refers to. This check makes code 2.5 times slower, so the other suites have it
-# only in `tools/test --all`.
+# A callback can outlive the stack frame that it refers to. asan's check for stack use after return makes code 2.5 times
+# slower, so the other suites have it only in `tools/test --all`.
 set_tests_properties(daemon_test embedded_test PROPERTIES
     ENVIRONMENT ASAN_OPTIONS=detect_stack_use_after_return=1:strict_string_checks=1)
