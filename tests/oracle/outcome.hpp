@@ -50,6 +50,9 @@ struct ReaderRecord {
     // A real reader shows only the values that passed its ownership, order and depth. It reports
     // the disposed keys itself.
     std::optional<std::set<int>> disposed{};
+    // By key: who sent the last dispose or unregister that a real reader showed. At depth 1 it can
+    // hide the value before it.
+    std::map<int, Sender> ended_by{};
 };
 
 struct Outcome {

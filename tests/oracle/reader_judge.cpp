@@ -252,29 +252,32 @@ class ReaderJudge {
                 last ? ends_well(model_.instance_of(newer), newer, *last) : !model_.is_value(newer);
             if (has_rest || !is_due(newer) || !is_owed(rest)) return Cause::never_received;
         }
-        if (last && topic_.is_exclusive && may_be_direct(*last)) return Cause::live_owner;
+        if (may_have_live_owner(model_.instance_of(newer), last)) return Cause::live_owner;
         if (last && last->operation < newer && model_.received(last->operation) == never)
             return Cause::never_received;
         if (model_.is_followed_by_older(newer)) return Cause::received_in_that_order;
         if (reader_.is_remote && model_.may_seem_confined(newer)) return Cause::seemed_confined;
         if (!has(newer)) return why_lacking(newer);
-        const bool is_live = last &&
-                             (last->sender == Sender::writer || is_only_copy(last->operation)) &&
-                             (is_sent_directly(newer) || is_only_copy(newer)) &&
+        const bool is_live = last && last->sender == Sender::writer && is_sent_directly(newer) &&
                              record_.started < model_.written(last->operation);
         return is_live ? Cause::writers_crossed : Cause::none;
     }
 
-    // Stock readers do not name the sender. A writer that stays sends a present reader what it
-    // writes, so a single copy is taken for that writer's. It can be the daemon's only if a
-    // KEEP_LAST history dropped the writer's; the simulator, which knows senders, checks that case.
-    [[nodiscard]] bool is_only_copy(std::size_t operation) const {
-        const auto copies = std::ranges::count_if(record_.samples, [&](const Sample& sample) {
-            return sample.operation == operation && sample.sender == Sender::unknown;
-        });
-        return copies == 1 && matches(model_.writer_of(operation), reader_) &&
-               record_.started < model_.written(operation) &&
-               model_.record_of_writer(operation).life.to == never;
+    // Whether the instance's state at the reader can be from a writer itself, which then outranks
+    // the daemon.
+    [[nodiscard]] bool may_have_live_owner(const Instance& instance,
+                                           const std::optional<Sample>& last) const {
+        if (!topic_.is_exclusive) return false;
+        if (last && may_be_direct(*last)) return true;
+        const auto ended = record_.ended_by.find(instance.first);
+        if (ended == record_.ended_by.end()) return false;
+        for (std::size_t operation = 0; operation < model_.scenario.operations.size();
+             ++operation) {
+            if (model_.instance_of(operation) == instance && !model_.is_value(operation) &&
+                may_be_direct({.operation = operation, .sender = ended->second}))
+                return true;
+        }
+        return false;
     }
 
     [[nodiscard]] bool may_be_direct(const Sample& sample) const {

@@ -112,6 +112,30 @@ TEST_CASE("oracle: rare situations beyond the usual seeds", "[oracle][rare]") {
     }
 }
 
+// A real reader of depth 1 may show the dispose alone, and none of the values before it.
+TEST_CASE("oracle: only a writer's own dispose proves that it owns an instance at a reader",
+          "[oracle]") {
+    const oracle::Sender sender = GENERATE(oracle::Sender::writer, oracle::Sender::daemon);
+    oracle::Scenario scenario;
+    scenario.topic = {.keys = 1, .has_rule = true, .is_exclusive = true};
+    scenario.writers.resize(2);
+    scenario.writers[1].strength = 1;
+    scenario.readers.resize(1);
+    scenario.operations = {{0, oracle::Change::write, 1},
+                           {0, oracle::Change::dispose, 1},
+                           {1, oracle::Change::write, 1}};
+    oracle::Outcome outcome(scenario);
+    outcome.writers = {{.life = {.from = 0s}}, {.life = {.from = 0s}}};
+    outcome.operations = {{1s, 1s}, {2s, 2s}, {3s, 3s}};
+    outcome.readers = {{.started = 4s, .disposed = std::set{1}, .ended_by = {{1, sender}}}};
+
+    const oracle::Findings findings = oracle::judge(scenario, outcome);
+    REQUIRE(findings.size() == 1);
+    CHECK(findings.front().flaw == Flaw::absent);
+    CHECK(findings.front().cause ==
+          (sender == oracle::Sender::writer ? Cause::live_owner : Cause::none));
+}
+
 TEST_CASE("oracle: catches a daemon that drops disposes", "[oracle][injected]") {
     CHECK(is_caught(Flaw::stale, dropping([](const SampleMeta& sample) {
                         return sample.lifecycle == Lifecycle::dispose;

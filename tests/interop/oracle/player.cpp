@@ -87,6 +87,13 @@ std::string field(const std::string& line, std::string_view key) {
     return line.substr(begin, line.find(' ', begin) - begin);
 }
 
+// A GUID starts with its vendor's id. Cyclone DDS cannot name a writer that has left.
+oracle::Sender sender_of(const std::string& line) {
+    const std::string publication = field(line, "pub");
+    if (publication.starts_with("handle-")) return oracle::Sender::unknown;
+    return publication.starts_with("017f") ? oracle::Sender::daemon : oracle::Sender::writer;
+}
+
 class Player {
   public:
     explicit Player(const oracle::Scenario& scenario)
@@ -230,14 +237,20 @@ class Player {
 
     void read(const std::string& line, oracle::ReaderRecord& record) const {
         const int key = scenario_.topic.keys > 0 ? std::stoi(field(line, "id")) : 0;
+        const std::string state = field(line, "state");
+        const bool has_value = field(line, "valid") == "1";
         record.disposed->erase(key);
-        if (field(line, "state") == "disposed") record.disposed->insert(key);
-        if (field(line, "valid") != "1") return;
+        if (state == "disposed") record.disposed->insert(key);
+        record.ended_by.erase(key);
+        // A line with a value names the sender of the value alone.
+        if (state != "alive")
+            record.ended_by[key] = has_value ? oracle::Sender::unknown : sender_of(line);
+        if (!has_value) return;
         const std::size_t number = std::stoul(field(line, "seq")) - 1;
         const auto& values = publishers_.at(number / numbers_per_writer).values;
         if (field(line, "ok") != "1") ++record.unknown_samples;
-        record.samples.push_back({.operation = values.at(number % numbers_per_writer),
-                                  .sender = oracle::Sender::unknown});
+        record.samples.push_back(
+            {.operation = values.at(number % numbers_per_writer), .sender = sender_of(line)});
     }
 
     void read_all() {
