@@ -79,8 +79,8 @@ class PeerServices {
         GuidPrefix prefix;  // of its replay participant
         ServiceAnnouncement said;
         bool alive{true};
-        bool is_local{false};  // on this host
-        bool missed{false};    // lost without a good-bye, and perhaps back
+        bool is_local{false};           // on this host
+        bool missed{false};             // lost without a good-bye, and perhaps back
         bool is_of_earlier_run{false};  // that run missed it, and this one has not heard it
         bool confirmed{false};
         MonoTime heard{MonoTime::min()};  // to announce itself, last
@@ -125,7 +125,7 @@ class PeerServices {
     std::map<GuidPrefix, Peer> peers_;  // by replay participant
     std::set<GuidPrefix> restored_;
     std::set<GuidPrefix> taken_;  // participants
-    // Participants that another daemon may be taking over, and until when it has said so.
+    // Participants that another daemon may take over, with the end of the wait for its claim.
     std::map<GuidPrefix, MonoTime> contested_;
     MonoTime acquaintances_due_{MonoTime::max()};
     MonoTime started_{MonoTime::max()};
