@@ -103,10 +103,19 @@ void DomainService::complete(store::Completion completion, Now now) {
             diagnose(domain_status({view(), report->status, now}), options_.host_name), now);
     } else if (const auto* dropped = std::get_if<store::SamplesDropped>(&completion)) {
         ingest_->on_dropped(*dropped, now);
+    } else if (const auto* won = std::get_if<store::SamplesWon>(&completion)) {
+        on_won(*won, now);
     } else if (const auto* purged = std::get_if<store::GroupPurged>(&completion)) {
         on_purged(*purged);
     } else if (auto* event = std::get_if<store::StoreEvent>(&completion)) {
         on_store_event(std::move(event->event), now);
+    }
+}
+
+void DomainService::on_won(const store::SamplesWon& won, Now now) {
+    for (const auto& [handle, id, instance, written, arrival] : won.samples) {
+        if (const ServedGroup* const group = groups_.find(handle))
+            replay_->on_live({group, id, instance, written, arrival}, now);
     }
 }
 

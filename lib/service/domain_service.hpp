@@ -143,6 +143,7 @@ class DomainService {
     void settle_publishers(Now now);
     void on_store_event(Event event, Now now);
     void on_purged(const store::GroupPurged& purged);
+    void on_won(const store::SamplesWon& won, Now now);
     void send_probes(Now now);
 
     DomainOptions options_;

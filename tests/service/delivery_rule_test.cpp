@@ -98,7 +98,7 @@ struct Reader : Claim {
         rule.kind = Kind::newest_only;
         last_word.note(instance,
                        service::value_of(LiveSample{
-                           nullptr, {writer(9), {}}, instance, Timestamp{second, 0}, true}));
+                           nullptr, {writer(9), {}}, instance, Timestamp{second, 0}, 0}));
         return *this;
     }
     Reader beside_unrecorded_writer() && {

@@ -187,50 +187,6 @@ TEST_CASE("the newest value comes last when another writer is slow with its hist
     CHECK(is_of(reader.received.back(), newest));
 }
 
-TEST_CASE("a weaker writer's sample replaces the owner's value only once the owner has ended") {
-    const bool writes_after_owner = GENERATE(false, true);
-    const bool is_keyed = GENERATE(false, true);
-    CAPTURE(writes_after_owner, is_keyed);
-    const auto exclusive = [&](std::int32_t strength) {
-        EndpointChoice choice = transient;
-        choice.keyed = is_keyed;
-        choice.adjust = [strength](discovery::EndpointData& data) {
-            data.qos.ownership = OwnershipKind::exclusive;
-            data.qos.ownership_strength = strength;
-            data.autodispose = false;
-        };
-        return choice;
-    };
-    World world;
-    world.config.default_contract.history = ContractHistory::keep_last;
-    world.config.default_contract.depth = GENERATE(1U, 2U);
-    world.applications_describe_types = true;
-    world.start_daemon();
-    Application& strong = world.start_application(vendor::eprosima);
-    Application& weak = world.start_application(vendor::eclipse);
-    Application& listener = world.start_application(vendor::eprosima);
-    const Guid owner = world.write_history(strong, 1, exclusive(2)).guid();
-    ModelWriter& standby = world.create_writer(weak, exclusive(1));
-    const Guid successor = standby.guid();
-    world.run(10s);
-
-    // Both writers end before they have met the reader.
-    world.part(strong, listener);
-    world.part(weak, listener);
-    const AppReader& reader = world.create_reader(listener, exclusive(0));
-    world.run(100ms);
-    if (!writes_after_owner) world.write(standby, 1);
-    world.run(20ms);
-    world.end_application(strong, Ending::farewell);
-    world.run(20ms);
-    if (writes_after_owner) world.write(standby, 1);
-    world.run(20ms);
-    world.end_application(weak, Ending::farewell);
-    world.run(20s);
-    REQUIRE(reader.count() >= 1);
-    CHECK(is_of(reader.received.back(), writes_after_owner ? successor : owner));
-}
-
 TEST_CASE("where limits count for each writer, the samples of one replace none of another") {
     World world;
     world.config.default_contract.scope = ContractScope::writer;

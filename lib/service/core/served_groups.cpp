@@ -27,6 +27,28 @@ std::int32_t replay_depth(const GroupMeta& meta) {
 
 }  // namespace
 
+bool ServedGroup::is_contested(const SourceWriter& writer, const Guid& author) const {
+    if (meta.key.ownership != OwnershipKind::exclusive) return false;
+    return author != writer.source || !returning.empty() ||
+           std::ranges::any_of(writers, [&](const auto& entry) {
+               const SourceWriter& other = entry.second;
+               return &other != &writer &&
+                      other.data.qos.ownership_strength >= writer.data.qos.ownership_strength;
+           });
+}
+
+// With a key or a DEADLINE, the ruling depends on the sample.
+bool ServedGroup::is_outranked(const SourceWriter& writer) const {
+    if (meta.key.ownership != OwnershipKind::exclusive || meta.key.keyed ||
+        to_duration(meta.qos.deadline) != infinite_duration)
+        return false;
+    return std::ranges::any_of(writers, [&](const auto& entry) {
+        const SourceWriter& other = entry.second;
+        return other.samples > 0 && other.last_unregister == SequenceNumber{} &&
+               other.data.qos.ownership_strength > writer.data.qos.ownership_strength;
+    });
+}
+
 bool ServedGroup::is_relayed(const Guid& source) const {
     return std::ranges::any_of(writers, [&](const auto& entry) {
         return entry.second.relayed.origins().contains(source);

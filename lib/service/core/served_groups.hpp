@@ -159,6 +159,10 @@ struct ServedGroup {
     }
     // A writer that is there has sent samples of that source.
     [[nodiscard]] bool is_relayed(const Guid& source) const;
+    // Whether the store may discard by OWNERSHIP a sample of `author` that the writer delivers.
+    [[nodiscard]] bool is_contested(const SourceWriter& writer, const Guid& author) const;
+    // Whether the store is certain to discard the writer's next sample by OWNERSHIP.
+    [[nodiscard]] bool is_outranked(const SourceWriter& writer) const;
 };
 
 class ServedGroups {

@@ -5,17 +5,19 @@
 #include "service/core/served_groups.hpp"
 
 #include <cstdint>
+#include <limits>
 #include <optional>
 
 namespace durability::service {
 
-// A sample that a live writer has just delivered.
+// A sample that a live writer has just delivered, and that does not lose by OWNERSHIP.
 struct LiveSample {
     const ServedGroup* group{nullptr};
     SampleId id;
     std::uint64_t instance{0};  // see store::instance_number()
     Timestamp source_timestamp{};
-    bool is_late{false};  // it was written long ago, so its timestamp orders it
+    // See WriteOrder::received. 0: the sample was written long ago, so its timestamp orders it.
+    std::uint64_t received{std::numeric_limits<std::uint64_t>::max()};
 };
 
 // Another daemon has sent samples of the writer `source`, from the time `since` on.

@@ -79,7 +79,7 @@ void Recorder::skip(ServedGroup& group,
         std::max(range.number, status ? status->announced_last : range.number);
     std::optional<Loss> loss;
     if (range.too_large) {
-        group.lacks_newest = true;
+        if (!group.is_outranked(source)) group.lacks_newest = true;
         count_oversized(group, source.source, numbers);
         context_.report(make_event(EventKind::SampleRejected,
                                    {{"topic", group.meta.key.topic},
@@ -210,7 +210,7 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
         if (error == infinite_duration) check_order(group, source, written, now);
         group.last_written = std::max(group.last_written, written);
     }
-    group.lacks_newest = false;
+    if (group.lacks_newest && !group.is_outranked(source)) group.lacks_newest = false;
     publishers_.on_sample(group, sample.meta, sample.payload.view());
     if (group.policy.skips_streams && source.pace.is_stream_after_sample(now.mono) &&
         !group.meta.key.keyed && !is_static_transforms(group.meta.key.topic))
@@ -225,7 +225,10 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
         (keyless_.empty() || keyless_.back().first != &group)) {
         keyless_.emplace_back(&group, source.data.guid);
     }
-    if (group.is_minded) note_live(group, sample, error != infinite_duration);
+    // An unregister replaces no value.
+    const bool is_news = group.is_minded && sample.meta.lifecycle != Lifecycle::unregister;
+    const bool is_contested = is_news && group.is_contested(source, sample.meta.id.writer);
+    if (is_news && !is_contested) note_live(group, sample, error != infinite_duration);
     batch_.add(group.handle,
                source.data.guid,
                sample.number,
@@ -234,11 +237,10 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
                std::move(sample.payload),
                source.data.qos.reliability == ReliabilityKind::best_effort);
     batch_.trust_timestamp(error);
+    if (is_contested) batch_.report_win();
 }
 
-// An unregister replaces no value.
 void Recorder::note_live(ServedGroup& group, const SetMember& sample, bool is_late) {
-    if (sample.meta.lifecycle == Lifecycle::unregister) return;
     const auto& plan = group.types.key_plan;
     const auto key =
         plan ? types::find_key(*plan, sample.meta, sample.payload.view()) : sample.meta.key;
@@ -246,7 +248,7 @@ void Recorder::note_live(ServedGroup& group, const SetMember& sample, bool is_la
                      sample.meta.id,
                      store::instance_number(group.meta.key.keyed, key),
                      sample.meta.source_timestamp,
-                     is_late});
+                     is_late ? 0 : store::max_arrival});
 }
 
 void Recorder::submit() {

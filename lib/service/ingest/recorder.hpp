@@ -51,7 +51,8 @@ class Recorder {
     void forget(const ServedGroup& group);
     void report_lost(const ServedGroup& group, const Guid& writer, SequenceRange lost, Now now);
 
-    // Samples of groups with ServedGroup::is_minded, since the last call.
+    // Samples of groups with ServedGroup::is_minded, since the last call. Those that may lose by
+    // OWNERSHIP are left to store::SamplesWon.
     [[nodiscard]] std::vector<LiveSample> take_live() { return std::exchange(live_, {}); }
     // The groups and writers of samples without a known key, since the last call.
     [[nodiscard]] std::vector<std::pair<ServedGroup*, Guid>> take_keyless() {

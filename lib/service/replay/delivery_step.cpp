@@ -121,8 +121,6 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
         actions_.emplace_back(action::Close{reader.data.guid, std::move(send)});
     } else if (decides_again) {
         reader.waiting_since = now;
-        // Live samples that lost to the owner replace nothing. The search finds all others.
-        if (group_.meta.key.ownership == OwnershipKind::exclusive) reader.claim.last_word = {};
         enter(reader, State::waiting, resend_after_short_life);
     } else {
         decision.owed = std::move(send);

@@ -145,7 +145,10 @@ void HistorySearch::add_live_ranges(LateReader& reader, const DeliveryFacts& fac
         LivingShare& share = claim.living[range.source];
         if (!range.serves_history) continue;
         const WriterEvidence known = facts.evidence(writer, reader, range.since);
-        if (is_ahead(range, known)) claim.last_word.note_unstored({range.source, range.held.last});
+        const auto own = group_->writers.find(writer);
+        const bool is_own = own != group_->writers.end();
+        if (is_ahead(range, known) && !(is_own && group_->is_outranked(own->second)))
+            claim.last_word.note_unstored({range.source, range.held.last});
         // What the writer has written since its answer is in its history too.
         share.history = {range.held.first, std::max(range.held.last, known.received)};
         if (claim.policy.defers_to_live_writers)
@@ -154,9 +157,8 @@ void HistorySearch::add_live_ranges(LateReader& reader, const DeliveryFacts& fac
         share.drops_unregistered = discovery::peer_facts(range.vendor).drops_unregistered;
         share.operations_understood =
             discovery::understands_operations(reader.data.vendor, range.vendor);
-        const auto router = group_->writers.find(writer);
-        if (router == group_->writers.end()) continue;
-        for (const auto& [origin, numbers] : router->second.relayed.within(share.history))
+        if (!is_own) continue;
+        for (const auto& [origin, numbers] : own->second.relayed.within(share.history))
             claim.living[origin].relayed.push_back({numbers, range.source});
     }
 }

@@ -1,13 +1,9 @@
 #include "service/replay/last_word.hpp"
 
-#include <limits>
-
 namespace durability::service {
 
-// The sample has been received after every stored one.
 OrderedValue value_of(const LiveSample& live) {
-    const std::uint64_t received = live.is_late ? 0 : std::numeric_limits<std::uint64_t>::max();
-    return {.id = live.id, .order = {received, live.source_timestamp}, .is_live = true};
+    return {.id = live.id, .order = {live.received, live.source_timestamp}, .is_live = true};
 }
 
 bool OrderingRule::outdates(const OrderedValue& one, const OrderedValue& other) const {

@@ -57,6 +57,7 @@ class AppendBatch {
         bool comes_once{false};  // its writer repeats nothing
         // Of another daemon: what is older than what is here of the instance would end above it.
         bool must_be_newest{false};
+        bool reports_win{false};  // see SamplesWon
         // So many entries from this one on were joined; 0 for one that stands alone, and for those
         // behind the first.
         std::uint32_t joined{0};
@@ -84,6 +85,8 @@ class AppendBatch {
     // The sample added last is from another daemon: it is not stored above a newer value of its
     // writer or of its KEEP_LAST history.
     void keep_if_newest() { entries_.back().must_be_newest = true; }
+    // Sets Entry::reports_win of the sample added last.
+    void report_win() { entries_.back().reports_win = true; }
     // Sets Entry::clock_error of the sample added last.
     void trust_timestamp(Duration error) { entries_.back().clock_error = error; }
     // A number of that writer that needs no storing (a duplicate, a gap): only its mark moves, in
@@ -483,6 +486,18 @@ struct ListedSample {
     [[nodiscard]] Arrival last_arrival() const { return arrival + run - 1; }
 };
 static_assert(sizeof(ListedSample) <= 64);
+// The samples with AppendBatch::Entry::reports_win that the Arbiter has accepted, in their order.
+// A limit may still reject them, and they need not be synced.
+struct SamplesWon {
+    struct Sample {
+        GroupHandle group{0};
+        SampleId id;
+        std::uint64_t instance{0};  // see instance_number()
+        Timestamp source_timestamp{};
+        Arrival arrival{0};  // above those of all samples that were stored before
+    };
+    std::vector<Sample> samples;
+};
 struct SamplesListed {
     std::uint64_t ticket{0};
     GroupHandle group{0};
@@ -643,6 +658,7 @@ using Completion = std::variant<GroupOpened,
                                 PutAnswered,
                                 SamplesDropped,
                                 GroupPurged,
-                                VersionsAnswered>;
+                                VersionsAnswered,
+                                SamplesWon>;
 
 }  // namespace durability::store

@@ -74,6 +74,7 @@ std::set<GroupHandle> Appender::append(const AppendBatch& batch, Out& out) {
     }
     for (const auto& [handle, dropped] : std::exchange(displaced_, {}))
         out.push_back(dropped);
+    if (!won_.samples.empty()) out.push_back(std::exchange(won_, {}));
     return overfull;
 }
 
@@ -229,9 +230,15 @@ Appender::Incoming Appender::prepare(Group& group,
 }
 
 Ruling Appender::arbitrate(Group& group, Incoming& sample) {
-    if (!Arbiter::is_needed(group, group.writers[sample.writer], *sample.entry))
-        return Ruling::accept;
-    sample.ruling = Arbiter(group, segments_.slots()).rule(sample.candidate(group));
+    if (Arbiter::is_needed(group, group.writers[sample.writer], *sample.entry))
+        sample.ruling = Arbiter(group, segments_.slots()).rule(sample.candidate(group));
+    if (sample.ruling == Ruling::accept && sample.entry->reports_win) {
+        won_.samples.push_back({group.handle,
+                                sample.meta.id,
+                                instance_number(group.meta.key.keyed, sample.meta.key),
+                                sample.meta.source_timestamp,
+                                sample.indexed.arrival});
+    }
     if (sample.ruling == Ruling::unregister_only) {
         sample.meta.lifecycle = Lifecycle::unregister;
         sample.indexed.flags = sample_flags(sample.meta);

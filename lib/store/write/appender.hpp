@@ -99,6 +99,7 @@ class Appender : private AppenderParts {
     // How many samples of the batch each group has rejected, and the last limit.
     std::map<GroupHandle, std::pair<std::uint64_t, std::string_view>> rejected_;
     std::map<GroupHandle, SamplesDropped> displaced_;  // by the batch
+    SamplesWon won_;                                   // likewise
 };
 
 }  // namespace durability::store
