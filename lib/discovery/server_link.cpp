@@ -45,6 +45,7 @@ void ServerLink::begin_session(const Locator& server) {
     constexpr std::size_t vendor_size = 2;
     std::copy_n(hash.begin(), own.octets.size() - vendor_size, own.octets.begin() + vendor_size);
     session_.emplace(ServerSession::Options{own, server});
+    port_ = {};
 }
 
 void ServerLink::set_address(const Locator& server) {
@@ -80,7 +81,9 @@ void ServerLink::lose(std::string_view reason) {
 }
 
 void ServerLink::on_refused(const Locator& locator) {
-    if (address() == locator) lose("its port is closed");
+    if (address() != locator) return;
+    port_.on_refused();
+    lose("its port is closed");
 }
 
 void ServerLink::goodbye(MonoTime now) {
@@ -207,6 +210,8 @@ void ServerLink::take_departure(const rtps::ReceivedSample& sample, const wire::
 
 void ServerLink::tick(MonoTime now) {
     if (!session_ || has_ended_ || now < next_deadline()) return;
+    if (is_probing() && port_.tick(now)) session_->probe();
+    if (is_probing()) return;
     if (now >= held_until_) release_endpoints();
     session_->set_participant(link_participant(host_));
     session_->tick(now);
@@ -219,6 +224,7 @@ void ServerLink::tick(MonoTime now) {
 
 MonoTime ServerLink::next_deadline() const {
     if (!session_ || has_ended_) return MonoTime::max();
+    if (is_probing()) return port_.next_deadline();
     MonoTime due = std::min(session_->next_deadline(), held_until_);
     for (const auto& reader : readers_) {
         if (reader) due = std::min(due, reader->next_deadline());

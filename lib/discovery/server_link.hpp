@@ -7,6 +7,7 @@
 #pragma once
 
 #include "discovery/discovery_event.hpp"
+#include "discovery/server_port_probe.hpp"
 #include "discovery/server_session.hpp"
 #include "rtps/stateful_reader.hpp"
 #include "wire/inline_qos.hpp"
@@ -80,6 +81,7 @@ class ServerLink {
 
   private:
     void begin_session(const Locator& server);
+    [[nodiscard]] bool is_probing() const { return !server_ && !port_.is_open(); }
     void lose(std::string_view reason);
     void connect(const GuidPrefix& server, MonoTime now);
     void dispatch(const wire::Submessage& submessage, Timestamp timestamp, MonoTime now);
@@ -94,6 +96,7 @@ class ServerLink {
     const ParticipantData& host_;
     ServerLinkOptions options_;
     std::optional<ServerSession> session_;
+    ServerPortProbe port_;
     bool has_ended_{false};
     std::optional<GuidPrefix> server_;
     std::optional<ParticipantData> server_data_;  // listed as a client if it has endpoints

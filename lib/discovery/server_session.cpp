@@ -114,6 +114,14 @@ void ServerSession::ask() {
     writers_[participants_topic].ask(server_reader(participants_topic), outbox_);
 }
 
+void ServerSession::probe() {
+    wire::Heartbeat heartbeat;
+    heartbeat.reader = server_topics[participants_topic].reader;
+    heartbeat.writer = server_topics[participants_topic].writer;
+    heartbeat.final = true;
+    outbox_.heartbeat(destination_, heartbeat);
+}
+
 void ServerSession::match(std::size_t topic, MonoTime now) {
     writers_[topic].match(server_reader(topic), destination_, now, outbox_);
 }

@@ -48,6 +48,8 @@ class ServerSession {
     void goodbye(MonoTime now);
     // Sends a HEARTBEAT that moves answered().
     void ask();
+    // Sends a HEARTBEAT that names no sample. A server ignores it; a closed port refuses it.
+    void probe();
 
     void on_acknack(const wire::AckNack& acknack, MonoTime now);
     void on_nack_frag(const wire::NackFrag& nack_frag, MonoTime now);

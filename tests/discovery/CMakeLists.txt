@@ -9,6 +9,7 @@ durabilityd_add_test(discovery_test LABELS unit
         participant_data_test.cpp
         peer_facts_test.cpp
         sedp_test.cpp
+        server_link_test.cpp
         socket_poll_pace_test.cpp
         spdp_test.cpp
         type_answers_test.cpp

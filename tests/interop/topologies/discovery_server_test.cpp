@@ -208,14 +208,21 @@ class Listener {
         address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
         REQUIRE(::bind(fd_.get(), reinterpret_cast<::sockaddr*>(&address), sizeof address) == 0);
     }
-    // The vendor id in the header of the next RTPS message.
-    [[nodiscard]] int next_vendor() const {
-        std::array<std::uint8_t, 8> header{};
+    [[nodiscard]] std::string next_message() const {
+        std::array<char, 2'048> message{};
+        ::ssize_t size = 0;
         const auto has_come = [&] {
-            return ::recv(fd_.get(), header.data(), header.size(), MSG_DONTWAIT) > 0;
+            size = ::recv(fd_.get(), message.data(), message.size(), MSG_DONTWAIT);
+            return size > 0;
         };
         REQUIRE(test::wait_until(has_come, longest_wait));
-        return header[6] * 256 + header[7];
+        return {message.data(), static_cast<std::size_t>(size)};
+    }
+    // The vendor id in the header of the next RTPS message.
+    [[nodiscard]] int next_vendor() const {
+        const std::string message = next_message();
+        return static_cast<std::uint8_t>(message.at(6)) * 256 +
+               static_cast<std::uint8_t>(message.at(7));
     }
 
   private:
@@ -232,6 +239,17 @@ TEST_CASE("eProsima's vendor id goes to the configured server and not to a peer"
         CHECK(server.next_vendor() == eprosima);
         CHECK(peer.next_vendor() != eprosima);
     }
+}
+
+TEST_CASE("a server that has just opened its port gets a probe before any announcement") {
+    World world("", "network: { discovery_servers: [127.0.0.1] }\n");
+    world.start_daemon();
+    const Listener server(11'811);
+    const auto is_announcement = [&] {
+        return server.next_message().find("durabilityd discovery") != std::string::npos;
+    };
+    CHECK_FALSE(is_announcement());
+    CHECK(test::wait_until(is_announcement, longest_wait));
 }
 
 }  // namespace
