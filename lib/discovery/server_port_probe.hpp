@@ -1,8 +1,8 @@
 // Decides when a discovery server's port has been open long enough for a first announcement.
 //
-// A server of Fast DDS 3.0.1 to 3.1.2 or 3.2.0 aborts on an announcement that arrives in the first
-// milliseconds after it has opened its port. It says nothing to an unknown client, so the only
-// evidence of its start is a probe that brings no ICMP error. A state machine without I/O.
+// A server of Fast DDS 3.0.0 to 3.1.2, 3.2.0 or 3.2.1 aborts on an announcement that arrives in the
+// first milliseconds after it has opened its port. A server sends nothing to an unknown client, so
+// the only evidence of its start is a probe that brings no ICMP error. A state machine without I/O.
 #pragma once
 
 #include "base/time.hpp"
@@ -24,8 +24,7 @@ class ServerPortProbe {
         }
         state_ = State::probed;
         probed_ = now;
-        next_probe_ = after(now, retry_delay_);
-        retry_delay_ = std::min(2 * retry_delay_, max_retry_delay);
+        retry_delay_ = std::clamp(2 * retry_delay_, server_startup_time, max_retry_delay);
         return true;
     }
     void on_refused() { state_ = State::closed; }
@@ -33,7 +32,7 @@ class ServerPortProbe {
     [[nodiscard]] bool is_open() const { return state_ == State::open; }
     [[nodiscard]] MonoTime next_deadline() const {
         if (is_open()) return MonoTime::max();
-        return state_ == State::probed ? after(probed_, server_startup_time) : next_probe_;
+        return after(probed_, state_ == State::probed ? server_startup_time : retry_delay_);
     }
 
   private:
@@ -48,8 +47,7 @@ class ServerPortProbe {
 
     State state_{State::closed};
     MonoTime probed_{MonoTime::min()};
-    MonoTime next_probe_{MonoTime::min()};
-    Duration retry_delay_{server_startup_time};
+    Duration retry_delay_{};
 };
 
 }  // namespace durability::discovery

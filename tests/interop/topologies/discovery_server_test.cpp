@@ -41,14 +41,14 @@ TEST_CASE("clients are recorded and served while their server is away and after 
     // The samples of a writer that ends this soon after it met a reader would be resent.
     std::this_thread::sleep_for(5s);
     meet(*publisher, Fate::killed);
-    server.start();
+    server.start_beside_clients();
     meet(*publish(world, server.client(), 1, 10), Fate::ended);
     expect_exactly(*subscribe(world, server.client()), 10);
 
     // So quickly that the daemon may never find the port closed.
     const std::size_t seen = world.daemon().line_count();
     server.kill();
-    server.start();
+    server.start_beside_clients();
     await_log(world, "event=DiscoveryServerFound", seen);
     expect_exactly(*subscribe(world, server.client()), 10);
     // A client of Fast DDS itself may take a lease to return to its server, and miss the tenth.

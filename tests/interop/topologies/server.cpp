@@ -32,20 +32,25 @@ bool has_server_program() {
     return false;
 }
 
-void Server::start() {
+bool Server::try_start() {
     const std::string port = std::to_string(first_server_port + id_);
     const Words words = entry_ + enter_peers_root() +
                         Words{server_program, "-i", std::to_string(id_), "-l", host_, "-p", port};
-    bool is_running = false;
-    for (int attempt = 0; attempt < 3 && !is_running; ++attempt) {
-        process_ = std::make_unique<test::Process>(
-            test::Launch{words.front(), {words.begin() + 1, words.end()}, {}});
-        is_running = process_->wait_line("Server is running", longest_wait).has_value();
-        // Fast DDS 3.1.2 aborts there if one of its own clients announces itself during the start.
-        if (process_->output().find("add_own_pdp_to_send_") == std::string::npos) break;
-    }
+    process_ = std::make_unique<test::Process>(
+        test::Launch{words.front(), {words.begin() + 1, words.end()}, {}});
+    return process_->wait_line("Server is running", longest_wait).has_value();
+}
+
+void Server::start() {
+    const bool is_running = try_start();
     INFO(process_->output());
     REQUIRE(is_running);
+}
+
+void Server::start_beside_clients() {
+    if (try_start()) return;
+    REQUIRE_THAT(process_->output(), Catch::Contains("add_own_pdp_to_send_"));
+    start();
 }
 
 void Server::kill() {

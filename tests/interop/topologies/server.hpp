@@ -14,6 +14,9 @@ class Server {
         : entry_(network.entry()), host_(std::move(host)) {}
 
     void start();
+    // Fast DDS 3.1.2 aborts if a stock client announces itself during the start. After that one
+    // assertion the server is started once more.
+    void start_beside_clients();
     void kill();
     [[nodiscard]] test::Process& process() const { return *process_; }
 
@@ -24,6 +27,8 @@ class Server {
     [[nodiscard]] Words client() const;
 
   private:
+    [[nodiscard]] bool try_start();
+
     int id_{0};
     Words entry_;
     std::string host_{"127.0.0.1"};
