@@ -1,8 +1,8 @@
 #include "service/replay/history_search.hpp"
 
 #include "discovery/peer_facts.hpp"
-#include "service/ros/static_transforms.hpp"
 #include "service/rules/observed_groups.hpp"
+#include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
 
@@ -36,23 +36,20 @@ ArrivalRange range_of(const Claim& claim, Arrival first_dropped) {
 }  // namespace
 
 bool newest_value_wins(const ServedGroup& group) {
-    const Contract& contract = group.meta.contract;
-    return group.policy.defers_to_live_writers || (contract.history == ContractHistory::keep_last &&
-                                                   contract.scope != ContractScope::writer);
+    return group.policy.defers_to_live_writers ||
+           (group.meta.contract.history == ContractHistory::keep_last && !has_parts(group));
 }
 
 bool goes_by_frames(const ServedGroup& group) {
-    return is_static_transforms(group.meta.key.topic) && newest_value_wins(group);
+    return has_frames(group) && newest_value_wins(group);
 }
 
 OrderingRule ordering_rule(const ServedGroup& group, const LateReader& reader) {
     using Kind = OrderingRule::Kind;
     const Contract& contract = group.meta.contract;
-    const bool has_frames = is_static_transforms(group.meta.key.topic);
     OrderingRule rule;
     rule.live_overrides = group.policy.defers_to_live_writers;
-    rule.is_per_writer =
-        has_frames || (contract.scope == ContractScope::writer && !rule.live_overrides);
+    rule.is_per_writer = has_frames(group) || has_parts(group);
     rule.by_source_timestamp =
         reader.data.qos.destination_order == DestinationOrderKind::by_source_timestamp;
     rule.is_for_daemon = reader.is_daemon();
