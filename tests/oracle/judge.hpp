@@ -1,5 +1,5 @@
 // Compares every reader and the store with the model. Each difference is a finding. A finding is a
-// fault unless the outcome proves a cause that the daemon could do nothing about.
+// fault unless the scenario has a cause that the daemon could do nothing about.
 #pragma once
 
 #include "oracle/model.hpp"
@@ -7,6 +7,7 @@
 namespace oracle {
 
 enum class Flaw : std::uint8_t {
+    harm,       // an instance ends with an older value than its writers alone would have left
     stale,      // an instance ends with an older value, or in the wrong state
     absent,     // an instance ends without any value
     hole,       // a KEEP_ALL reader lacks a value of a KEEP_ALL contract
@@ -26,14 +27,19 @@ enum class Cause : std::uint8_t {
     writers_crossed,
     received_in_that_order,
     live_owner,
-    newest_only,
+    missed_newer,
     sent_by_writer,
     seemed_confined,
     stand_in,
     in_flight,
     foreign_dispose,
     log_behind_live,
-    ranks_last
+    ended_unheard,
+    dropped_in_discovery,
+    ended_in_discovery,
+    newest_again,
+    outage,
+    unacknowledged
 };
 
 struct Finding {
@@ -47,8 +53,9 @@ using Findings = std::vector<Finding>;
 
 [[nodiscard]] Findings judge(const Scenario& scenario, const Outcome& outcome);
 
-// The two parts of judge().
+// The parts of judge().
 void judge_reader(const Model& model, std::size_t reader, Findings& findings);
+void judge_duplicates(const Model& model, std::size_t reader, Findings& findings);
 void judge_store(const Model& model, Findings& findings);
 
 }  // namespace oracle

@@ -1,5 +1,7 @@
 #include "oracle/model.hpp"
 
+#include "oracle/reception.hpp"
+
 #include <algorithm>
 
 namespace oracle {
@@ -7,8 +9,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Participants have found each other again this long after an outage.
-constexpr Time time_to_rediscover = 10s;
 // No participant lease lasts longer.
 constexpr Time longest_lease = 21s;
 // A packet, or the news of a deletion, arrives within this time on a network without loss.
@@ -28,6 +28,12 @@ bool any_overlaps(const std::vector<Period>& periods, Period period) {
 bool matches(const Writer& writer, const Reader& reader) {
     return writer.durability >= reader.durability &&
            share_partition(writer.partitions, reader.partitions);
+}
+
+Model::Model(const Scenario& played, const Outcome& observed)
+    : scenario(played), outcome(observed), deadlines_(played.operations.size(), never) {
+    for (std::size_t operation = 0; operation < deadlines_.size(); ++operation)
+        deadlines_[operation] = reception_deadline(*this, operation);
 }
 
 bool Model::disposes(std::size_t operation) const {
@@ -68,8 +74,19 @@ bool Model::expires(std::size_t operation) const {
 }
 
 bool Model::is_in_view(const Endpoint& endpoint, Period period) const {
+    return scenario.network != Network::lossy && is_connected(endpoint, period);
+}
+
+bool Model::may_seem_alive(std::size_t operation, Time time) const {
+    return std::ranges::any_of(holders_of(operation), [&](std::size_t writer) {
+        return !is_gone(writer, time - time_in_flight) ||
+               !is_connected(scenario.writers[writer], {time - longest_lease, time});
+    });
+}
+
+bool Model::is_connected(const Endpoint& endpoint, Period period) const {
     period.from -= time_to_rediscover;
-    return scenario.network != Network::lossy && !any_overlaps(outcome.daemon_down, period) &&
+    return !any_overlaps(outcome.daemon_down, period) &&
            !(endpoint.is_remote && any_overlaps(outcome.link_down, period));
 }
 

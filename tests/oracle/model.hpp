@@ -4,10 +4,14 @@
 
 #include "oracle/outcome.hpp"
 
+#include <algorithm>
 #include <functional>
 #include <utility>
 
 namespace oracle {
+
+// Participants have found each other again this long after an outage.
+inline constexpr Time time_to_rediscover = std::chrono::seconds{10};
 
 // Operations in the order of writing.
 using History = std::vector<std::size_t>;
@@ -25,7 +29,7 @@ enum class Answer : std::uint8_t {
 
 class Model {
   public:
-    Model(const Scenario& played, const Outcome& observed) : scenario(played), outcome(observed) {}
+    Model(const Scenario& played, const Outcome& observed);
 
     const Scenario& scenario;
     const Outcome& outcome;
@@ -39,9 +43,12 @@ class Model {
     [[nodiscard]] Time written(std::size_t operation) const {
         return outcome.operations[operation].written;
     }
+    // When the daemon had the operation, or had to have it by reception_deadline(). So what the
+    // daemon did can take an excuse away, but never give one.
     [[nodiscard]] Time received(std::size_t operation) const {
-        return outcome.operations[operation].received;
+        return std::min(outcome.operations[operation].received, deadlines_[operation]);
     }
+    [[nodiscard]] bool is_simulated() const { return outcome.store.has_value(); }
     [[nodiscard]] bool is_value(std::size_t operation) const {
         return scenario.operations[operation].change == Change::write;
     }
@@ -69,6 +76,11 @@ class Model {
     // Whether the daemon ran and could exchange every packet with the endpoint, in that period and
     // for long enough before it.
     [[nodiscard]] bool is_in_view(const Endpoint& endpoint, Period period) const;
+    // The same, but single packets may be lost.
+    [[nodiscard]] bool is_connected(const Endpoint& endpoint, Period period) const;
+    // Whether a writer that holds the operation ran at that time or later, for all the daemon can
+    // know.
+    [[nodiscard]] bool may_seem_alive(std::size_t operation, Time time) const;
     // Whether the writer ended before a daemon that had just started heard its multicast
     // announcement. Without one, a Fast DDS writer looks confined to the daemon's host.
     [[nodiscard]] bool may_seem_confined(std::size_t operation) const;
@@ -76,6 +88,8 @@ class Model {
   private:
     [[nodiscard]] Answer is_claimed(std::size_t operation, std::size_t stronger) const;
     [[nodiscard]] bool is_gone(std::size_t writer, Time time) const;
+
+    std::vector<Time> deadlines_;  // by operation
 };
 
 }  // namespace oracle

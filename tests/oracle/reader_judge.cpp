@@ -1,5 +1,6 @@
 // Judges what one reader received, and the state in which it ends.
 #include "oracle/judge.hpp"
+#include "oracle/reception.hpp"
 
 #include <algorithm>
 
@@ -36,6 +37,7 @@ class ReaderJudge {
         if (reader_.durability == Durability::volatile_kind) return;
         const auto is_matched = [this](const Writer& writer) { return matches(writer, reader_); };
         for (const auto& [instance, history] : model_.histories(is_matched)) {
+            judge_harm(states_[instance]);
             judge_end(instance, history);
             if (is_log()) judge_log(history);
             if (topic_.depth != keep_all) judge_depth(history);
@@ -46,6 +48,7 @@ class ReaderJudge {
     struct State {
         std::optional<Sample> last;    // that the reader accepted
         std::optional<Sample> newest;  // that arrived
+        std::optional<Sample> direct;  // the last that it accepted from a writer itself
         std::set<std::size_t> owners;  // the writers that have the instance registered here
     };
 
@@ -54,6 +57,11 @@ class ReaderJudge {
     }
     [[nodiscard]] bool is_log() const {
         return topic_.depth == keep_all && reader_.depth == keep_all;
+    }
+    // Only Cyclone DDS announces a reader's depth.
+    [[nodiscard]] bool takes_history() const {
+        return topic_.depth != 1 &&
+               (reader_.depth != 1 || reader_.vendor != Vendor::cyclone || topic_.has_writer_scope);
     }
     [[nodiscard]] bool has(std::size_t operation) const { return had_.contains(2 * operation); }
     [[nodiscard]] bool is_readable(std::size_t operation) const {
@@ -71,7 +79,6 @@ class ReaderJudge {
         const std::size_t operation = sample.operation;
         if (is_forbidden(sample)) add(Flaw::forbidden, Cause::none, operation);
         const bool is_new = had_.insert(rank(sample)).second;
-        if (!is_new) add(Flaw::duplicate, Cause::ranks_last, operation);
         // A writer's own sample of another type version says nothing about the daemon.
         if (!is_readable(operation)) return;
         State& state = states_[model_.instance_of(operation)];
@@ -89,6 +96,7 @@ class ReaderJudge {
             !model_.expires(state.newest->operation))
             add(Flaw::inversion, why_inverted(sample, *state.newest, is_new), operation);
         state.last = sample;
+        if (sample.sender == Sender::writer) state.direct = sample;
     }
 
     [[nodiscard]] bool is_forbidden(const Sample& sample) const {
@@ -134,12 +142,12 @@ class ReaderJudge {
         if (model_.received(older.operation) >= known && older.operation != newer.operation &&
             &model_.writer_of(older.operation) != &model_.writer_of(newer.operation))
             return Cause::received_in_that_order;
-        // In a log, an autodispose stands where the daemon saw the deletion of its writer.
-        if (topic_.depth == keep_all && older.is_autodispose &&
+        // In a history, an autodispose stands where the daemon saw the deletion of its writer.
+        if (topic_.depth != 1 && older.is_autodispose &&
             model_.record_of_writer(older.operation).life.to >= known)
             return Cause::received_in_that_order;
         if (is_stand_in(older.operation)) return Cause::stand_in;
-        if (topic_.depth == keep_all)
+        if (takes_history())
             return newer.sender != Sender::daemon || !is_new || is_sent_directly(newer.operation)
                        ? Cause::log_behind_live
                        : Cause::none;
@@ -156,7 +164,7 @@ class ReaderJudge {
             const Time noticed = one.life.to + (one.has_crashed ? owner_lease : Time{});
             return noticed > record_.started && one.life.to < record_.started + owner_lease;
         };
-        if (topic_.depth == keep_all)
+        if (takes_history())
             return std::ranges::any_of(model_.holders_of(operation), ends_beside_reader);
         const std::vector<Operation>& all = model_.scenario.operations;
         return writer.life.to > record_.started &&
@@ -176,6 +184,23 @@ class ReaderJudge {
     }
 
     // --- The end
+
+    void judge_harm(const State& state) {
+        if (!state.direct || rank(*state.last) >= rank(*state.direct)) return;
+        const std::size_t newer = state.direct->operation;
+        const bool is_disposed =
+            state.last->is_autodispose || model_.disposes(state.last->operation);
+        // The order of a log's values is judged by its inversions.
+        if (!is_due(newer) || (is_disposed == model_.disposes(newer) && (is_disposed || is_log())))
+            return;
+        Cause cause = Cause::none;
+        if (model_.received(newer) == never) {
+            if (notice_deadline(model_, newer) == never) cause = Cause::ended_unheard;
+        } else if (model_.is_followed_by_older(newer)) {
+            cause = Cause::received_in_that_order;
+        }
+        add(Flaw::harm, cause, newer);
+    }
 
     void judge_end(const Instance& instance, const History& history) {
         const auto due = std::find_if(
@@ -260,7 +285,8 @@ class ReaderJudge {
         if (!has(newer)) return why_lacking(newer);
         const bool is_live = last && last->sender == Sender::writer && is_sent_directly(newer) &&
                              record_.started < model_.written(last->operation);
-        return is_live ? Cause::writers_crossed : Cause::none;
+        if (is_live) return Cause::writers_crossed;
+        return may_have_missed_newer(newer) ? Cause::missed_newer : Cause::none;
     }
 
     // Whether the instance's state at the reader can be from a writer itself, which then outranks
@@ -307,7 +333,21 @@ class ReaderJudge {
         if (reader_.is_remote && model_.may_seem_confined(operation)) return Cause::seemed_confined;
         const bool is_lost =
             is_addressed(operation) && !model_.outcome.operations[operation].is_held;
-        return is_lost ? Cause::lost_by_writer : Cause::none;
+        if (is_lost) return Cause::lost_by_writer;
+        return !is_log() && may_have_missed_newer(operation) ? Cause::missed_newer : Cause::none;
+    }
+
+    // Whether the reader may have a later operation that the daemon could not get. The daemon
+    // cannot know its key.
+    [[nodiscard]] bool may_have_missed_newer(std::size_t operation) const {
+        for (std::size_t later = operation + 1; later < model_.scenario.operations.size();
+             ++later) {
+            if (model_.received(later) == never && matches(model_.writer_of(later), reader_) &&
+                model_.may_seem_alive(later, record_.started) &&
+                record_.started < notice_deadline(model_, later) + time_to_rediscover)
+                return true;
+        }
+        return false;
     }
 
     // --- The history
@@ -337,34 +377,12 @@ class ReaderJudge {
             --left;
             if (at == history.rbegin() || !is_listed(*at) || has(*at)) continue;
             const Cause cause = why_lacking(*at);
+            // The store evicts in the order of reception.
+            const bool is_reordered = model_.is_overtaken(*at) || model_.is_followed_by_older(*at);
             add(Flaw::miss,
-                cause == Cause::none && may_have_newer(history, *at) ? Cause::newest_only : cause,
+                cause == Cause::none && is_reordered ? Cause::received_in_that_order : cause,
                 *at);
         }
-    }
-
-    // The reader started during a downtime of the daemon, which had not seen the writer end before.
-    [[nodiscard]] bool may_have_met_unseen(const WriterRecord& writer) const {
-        const Time noticed = writer.life.to + (writer.has_crashed ? owner_lease : delivery_time);
-        return std::ranges::any_of(model_.outcome.daemon_down, [&](const Period& down) {
-            return down.overlaps({record_.started, record_.started}) && noticed > down.from;
-        });
-    }
-
-    // Whether a later operation can have reached the reader first, so that the older must not.
-    [[nodiscard]] bool may_have_newer(const History& history, std::size_t operation) const {
-        if (model_.is_overtaken(operation) || model_.is_followed_by_older(operation)) return true;
-        return std::ranges::any_of(history, [&](std::size_t other) {
-            const WriterRecord& writer = model_.record_of_writer(other);
-            const bool may_live =
-                writer.life.to + 2 * owner_lease > record_.started || may_have_met_unseen(writer);
-            // Each group of a topic has a replay writer of its own.
-            const bool is_apart =
-                model_.writer_of(other).durability != model_.writer_of(operation).durability ||
-                model_.writer_of(other).partitions != model_.writer_of(operation).partitions;
-            return other > operation && (may_live || is_apart || model_.is_overtaken(other) ||
-                                         model_.outcome.operations[other].is_held);
-        });
     }
 
     const Model& model_;

@@ -4,6 +4,7 @@
 #include <array>
 #include <iomanip>
 #include <sstream>
+#include <tuple>
 
 namespace oracle {
 namespace {
@@ -111,6 +112,7 @@ std::string line_of(const Finding& finding) {
 
 std::string_view name(Flaw flaw) {
     return pick(flaw,
+                "harm",
                 "stale final value",
                 "no final value",
                 "KEEP_ALL hole",
@@ -131,14 +133,19 @@ std::string_view name(Cause cause) {
                 "the reader was present, and got both samples from their writers",
                 "the daemon received two writers' samples in that order",
                 "a live writer owns the instance at the reader",
-                "the reader may have had a newer sample",
+                "the reader may have a newer sample that the daemon could not get",
                 "not known to come from the daemon",
                 "the writer ended before the daemon could tell that it was not confined",
                 "the daemon sent it for a writer that had just ended or unregistered",
                 "the daemon could not know yet that the reader had the newer one",
                 "the reader need not understand another vendor's dispose, so both are sent",
-                "a log is sent behind live samples",
-                "duplicates rank last");
+                "a history is sent behind live samples",
+                "the newer value's writer ended before the daemon could hear of that value",
+                "the writer may have dropped it before it discovered the reader",
+                "the writer ended before it need have discovered the reader",
+                "the newest value is repeated, because an older one may have followed it",
+                "the daemon or the link was down",
+                "an outage came before the reader's acknowledgement");
 }
 
 std::string faults(const Findings& findings) {
@@ -162,48 +169,56 @@ std::string trace(const Scenario& scenario, const Outcome& outcome, const Findin
     }
     for (const auto& group : outcome.store.value_or(std::vector<std::vector<Sample>>{}))
         print_samples(out << "store:", group);
+    std::set<std::tuple<Flaw, Cause, std::optional<std::size_t>>> shown;
     for (const Finding& finding : findings) {
-        if (finding.is_fault() || finding.flaw <= Flaw::hole) out << line_of(finding);
+        const bool is_first = shown.emplace(finding.flaw, finding.cause, finding.reader).second;
+        if (finding.is_fault() || is_first) out << line_of(finding);
     }
     return out.str();
 }
 
 void Tally::add(const Scenario& scenario, const Findings& findings) {
     ++scenarios_;
-    readers_ += scenario.readers.size();
-    for (const Reader& reader : scenario.readers) {
-        pairs_ += static_cast<std::size_t>(std::ranges::count_if(
-            scenario.writers, [&](const Writer& writer) { return matches(writer, reader); }));
-    }
-    std::set<std::pair<std::optional<std::size_t>, std::size_t>> duplicated;
+    std::set<std::tuple<Flaw, Cause, std::optional<std::size_t>>> counted;
     for (const Finding& finding : findings) {
         Count& count = counts_[{finding.flaw, finding.cause}];
         ++count.findings;
+        if (counted.emplace(finding.flaw, finding.cause, finding.reader).second) ++count.readers;
         if (count.seeds.empty() || count.seeds.back() != scenario.seed)
             count.seeds.push_back(scenario.seed);
-        if (finding.flaw == Flaw::duplicate && finding.reader)
-            duplicated.emplace(finding.reader, scenario.operations[finding.operation].writer);
     }
-    duplicated_pairs_ += duplicated.size();
+    Readers* readers = &present_;
+    for (const Step& step : scenario.steps) {
+        if (step.action == Action::start_writer) readers = &late_;
+        if (step.action != Action::start_reader) continue;
+        const auto is_its_duplicate = [&](const Finding& finding) {
+            return finding.flaw == Flaw::duplicate && finding.reader == step.subject;
+        };
+        ++readers->all;
+        if (std::ranges::any_of(findings, is_its_duplicate)) ++readers->with_duplicates;
+    }
 }
 
-std::size_t Tally::scenarios_with(Flaw flaw, Cause cause) const {
-    const auto found = counts_.find({flaw, cause});
-    return found == counts_.end() ? 0 : found->second.seeds.size();
-}
-
-double Tally::duplicate_rate() const {
-    return pairs_ == 0 ? 0 : static_cast<double>(duplicated_pairs_) / static_cast<double>(pairs_);
+std::string Tally::excess(const Ceilings& ceilings) const {
+    std::ostringstream out;
+    for (const auto& [kind, count] : counts_) {
+        const std::size_t ceiling = ceilings.contains(kind) ? ceilings.at(kind) : 0;
+        if (count.readers > ceiling)
+            out << name(kind.first) << " at " << count.readers << " readers, above " << ceiling
+                << ": " << name(kind.second) << '\n';
+    }
+    return out.str();
 }
 
 std::string Tally::table() const {
     constexpr std::size_t seeds_shown = 6;
     std::ostringstream out;
-    out << scenarios_ << " scenarios, " << readers_ << " readers; duplicates in "
-        << duplicated_pairs_ << " of " << pairs_ << " pairs\n";
+    out << scenarios_ << " scenarios; duplicates at " << present_.with_duplicates << " of "
+        << present_.all << " present and " << late_.with_duplicates << " of " << late_.all
+        << " late readers\n";
     for (const auto& [kind, count] : counts_) {
-        out << name(kind.first) << ": " << count.findings << " in " << count.seeds.size()
-            << " scenarios: " << name(kind.second) << " (seeds";
+        out << name(kind.first) << ": " << count.findings << " at " << count.readers
+            << " readers: " << name(kind.second) << " (seeds";
         for (std::size_t at = 0; at < std::min(seeds_shown, count.seeds.size()); ++at)
             out << ' ' << count.seeds[at];
         out << ")\n";

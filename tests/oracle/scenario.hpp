@@ -68,6 +68,10 @@ struct Writer : Endpoint {
     // The writer whose database this one starts with.
     std::optional<std::size_t> database{};
 
+    // It keeps nothing for late readers.
+    [[nodiscard]] bool forgets_acknowledged() const {
+        return vendor == Vendor::cyclone && durability >= Durability::transient;
+    }
     [[nodiscard]] bool has_persistence_guid() const {
         return vendor == Vendor::fast_dds && durability >= Durability::transient;
     }

@@ -6,25 +6,13 @@
 namespace oracle {
 namespace {
 
-using namespace std::chrono_literals;
-
-// A daemon in view has discovered a writer, and has a sample of it, after this time.
-constexpr Time time_to_record = 1s;
-
-// Whether nothing kept the daemon from receiving the operation.
-bool was_offered(const Model& model, std::size_t operation) {
-    if (model.outcome.operations[operation].is_held) return true;
-    const Period life = model.record_of_writer(operation).life;
-    const Period needed{model.written(operation) - time_to_record,
-                        model.written(operation) + time_to_record};
-    return model.writer_of(operation).depth == keep_all && life.from < needed.from &&
-           needed.to < life.to && model.is_in_view(model.writer_of(operation), needed);
-}
-
 void judge_reception(const Model& model, Findings& findings) {
     for (std::size_t operation = 0; operation < model.scenario.operations.size(); ++operation) {
-        if (model.is_kept(operation) && !model.expires(operation) &&
-            model.received(operation) == never && was_offered(model, operation))
+        const OperationRecord& record = model.outcome.operations[operation];
+        const bool was_offered =
+            model.received(operation) != never ||
+            (record.is_held && model.is_kept(operation) && !model.expires(operation));
+        if (was_offered && record.received == never)
             findings.push_back({Flaw::not_received, Cause::none, {}, operation});
     }
 }
@@ -83,7 +71,7 @@ void judge_store(const Model& model, Findings& findings) {
         judge_surplus(model, group, findings);
         for (const Sample& sample : group) {
             if (!sample.is_autodispose && !stored.insert(sample.operation).second)
-                findings.push_back({Flaw::duplicate, Cause::ranks_last, {}, sample.operation});
+                findings.push_back({Flaw::surplus, Cause::none, {}, sample.operation});
         }
     }
     for (const auto& [instance, history] : model.histories([](const Writer&) { return true; }))

@@ -1,0 +1,125 @@
+// Judges each sample that one reader got more than once.
+#include "oracle/judge.hpp"
+#include "oracle/reception.hpp"
+
+#include <algorithm>
+
+namespace oracle {
+namespace {
+
+using namespace std::chrono_literals;
+
+class DuplicateJudge {
+  public:
+    DuplicateJudge(const Model& model, std::size_t reader)
+        : model_(model),
+          reader_(model.scenario.readers[reader]),
+          record_(model.outcome.readers[reader]) {}
+
+    // The daemon has sent `copy`, and so has its writer.
+    [[nodiscard]] Cause why_both_sent(const Sample& copy) const {
+        const std::size_t operation = copy.operation;
+        if (!model_.is_value(operation) && model_.writer_of(operation).vendor != reader_.vendor)
+            return Cause::foreign_dispose;
+        for (const std::size_t holder : model_.holders_of(operation)) {
+            const Period life = model_.outcome.writers[holder].life;
+            const Time met = std::max(life.from, record_.started) + longest_discovery();
+            if (model_.written(operation) < met && may_drop(operation, std::min(met, copy.at)))
+                return Cause::dropped_in_discovery;
+            if (life.to < std::min(met, copy.at)) return Cause::ended_in_discovery;
+        }
+        if (may_be_repeat(copy)) return Cause::newest_again;
+        const Time since = std::max(model_.written(operation), record_.started);
+        return has_outage({since - longest_window, copy.at}) ? Cause::outage : Cause::none;
+    }
+
+    // The daemon has sent both.
+    [[nodiscard]] Cause why_sent_again(const Sample& earlier, const Sample& copy) const {
+        if (may_be_repeat(copy)) return Cause::newest_again;
+        const Time answered = earlier.at + (is_steady() ? 200ms : 5s);
+        return has_outage({earlier.at, std::min(answered, copy.at)}) ? Cause::unacknowledged
+                                                                     : Cause::none;
+    }
+
+  private:
+    static constexpr Time longest_window = 20s;
+
+    [[nodiscard]] bool is_steady() const {
+        return model_.is_simulated() && model_.scenario.network != Network::lossy;
+    }
+    // Fast DDS announces itself every 3 s, and announcements can be lost or slow.
+    [[nodiscard]] Time longest_discovery() const {
+        return is_steady() && model_.scenario.link_delay < 25ms ? 5s : longest_window;
+    }
+    [[nodiscard]] bool has_outage(Period period) const {
+        const auto overlaps = [&](const Period& outage) { return outage.overlaps(period); };
+        return std::ranges::any_of(model_.outcome.daemon_down, overlaps) ||
+               std::ranges::any_of(model_.outcome.link_down, overlaps);
+    }
+
+    // Whether a reader that the writer discovers at that time may not get the operation from it.
+    [[nodiscard]] bool may_drop(std::size_t operation, Time time) const {
+        const Writer& writer = model_.writer_of(operation);
+        const bool is_requested = reader_.vendor != Vendor::cyclone ||
+                                  writer.vendor == Vendor::cyclone ||
+                                  reader_.durability == Durability::transient_local;
+        // Fast DDS announces no depth, and a HEARTBEAT does not show the holes of a keyed history.
+        const bool has_hidden_depth =
+            model_.scenario.topic.keys > 0 && model_.scenario.topic.depth != 1 &&
+            (writer.vendor == Vendor::fast_dds || writer.depth != keep_all);
+        return writer.forgets_acknowledged() || !is_requested || has_hidden_depth ||
+               held_until(model_, operation) < time;
+    }
+
+    // The copy is of the newest value, and the reader has had another sender than the daemon, or
+    // the daemon has had the values out of order.
+    [[nodiscard]] bool may_be_repeat(const Sample& copy) const {
+        const std::size_t value = copy.operation;
+        bool has_other_sender = model_.is_followed_by_older(value);
+        for (std::size_t other = 0; other < model_.scenario.operations.size(); ++other) {
+            if (!matches(model_.writer_of(other), reader_) || model_.written(other) > copy.at)
+                continue;
+            if (other > value && is_known_replacement(other, copy)) return false;
+            has_other_sender = has_other_sender || model_.may_seem_alive(other, record_.started) ||
+                               model_.is_autodisposed(other) != Answer::no;
+        }
+        return has_other_sender;
+    }
+
+    [[nodiscard]] bool is_known_replacement(std::size_t later, const Sample& copy) const {
+        const Period known{model_.received(later), copy.at};
+        return model_.instance_of(later) == model_.instance_of(copy.operation) &&
+               model_.is_value(later) && !model_.expires(later) &&
+               model_.is_of_owner(later) == Answer::yes && !model_.is_followed_by_older(later) &&
+               known.from + (is_steady() ? 200ms : 5s) < known.to &&
+               model_.is_connected(reader_, known);
+    }
+
+    const Model& model_;
+    const Reader& reader_;
+    const ReaderRecord& record_;
+};
+
+}  // namespace
+
+void judge_duplicates(const Model& model, std::size_t reader, Findings& findings) {
+    const DuplicateJudge causes(model, reader);
+    std::map<std::pair<std::size_t, bool>, std::vector<Sample>> by_sample;
+    for (const Sample& sample : model.outcome.readers[reader].samples)
+        by_sample[{sample.operation, sample.is_autodispose}].push_back(sample);
+    for (auto& [id, copies] : by_sample) {
+        std::ranges::stable_partition(
+            copies, [](const Sample& one) { return one.sender != Sender::daemon; });
+        for (std::size_t at = 1; at < copies.size(); ++at) {
+            Cause cause = Cause::sent_by_writer;
+            if (copies[at - 1].sender == Sender::daemon) {
+                cause = causes.why_sent_again(copies[at - 1], copies[at]);
+            } else if (copies[at].sender == Sender::daemon) {
+                cause = causes.why_both_sent(copies[at]);
+            }
+            findings.push_back({Flaw::duplicate, cause, reader, id.first});
+        }
+    }
+}
+
+}  // namespace oracle

@@ -1,0 +1,78 @@
+#include "oracle/reception.hpp"
+
+#include <algorithm>
+
+namespace oracle {
+namespace {
+
+using namespace std::chrono_literals;
+
+// A request and its answer take at most this long. Stock peers share a busy machine.
+Time round_trip(const Model& model, const Writer& writer) {
+    if (!model.is_simulated()) return 1s;
+    if (model.scenario.network == Network::lossy) return 5s;
+    return 30ms + (writer.is_remote ? 2 * model.scenario.link_delay : Time{});
+}
+
+Time matched_at(const Model& model, std::size_t operation) {
+    const bool is_slow = model.scenario.is_secured || model.scenario.network == Network::reordering;
+    return model.record_of_writer(operation).life.from +
+           5 * round_trip(model, model.writer_of(operation)) + (is_slow ? 1s : 0s);
+}
+
+// The daemon hears a writer that it does not keep only once the topic has a kept value.
+bool is_listened_to(const Model& model, std::size_t operation) {
+    for (std::size_t kept = 0; kept < operation && !model.is_kept(operation); ++kept) {
+        if (model.is_kept(kept) && !model.expires(kept) &&
+            reception_deadline(model, kept) < model.record_of_writer(operation).life.from)
+            return true;
+    }
+    return model.is_kept(operation);
+}
+
+}  // namespace
+
+Time notice_deadline(const Model& model, std::size_t operation) {
+    if (!is_listened_to(model, operation)) return never;
+    const Writer& writer = model.writer_of(operation);
+    const Time earliest = std::max(model.written(operation), matched_at(model, operation));
+    std::set<Time> starts{earliest};
+    for (const auto* outages : {&model.outcome.daemon_down, &model.outcome.link_down}) {
+        for (const Period& outage : *outages)
+            starts.insert(std::max(earliest, outage.to + time_to_rediscover + 1ms));
+    }
+    for (const Time start : starts) {
+        const Period contact{start, start + round_trip(model, writer)};
+        if (contact.to < model.record_of_writer(operation).life.to &&
+            model.is_connected(writer, contact))
+            return contact.to;
+    }
+    return never;
+}
+
+Time held_until(const Model& model, std::size_t operation) {
+    const std::vector<Operation>& all = model.scenario.operations;
+    const int depth = model.writer_of(operation).depth;
+    int newer = 0;
+    for (std::size_t later = operation; later < all.size(); ++later) {
+        if (all[later].writer != all[operation].writer || all[later].key != all[operation].key)
+            continue;
+        if (all[later].change == Change::unregister || (depth != keep_all && newer++ == depth))
+            return model.written(later);
+    }
+    return never;
+}
+
+Time reception_deadline(const Model& model, std::size_t operation) {
+    const Time noticed = notice_deadline(model, operation);
+    if (noticed == never || model.expires(operation)) return never;
+    const Writer& writer = model.writer_of(operation);
+    const bool was_matched = noticed == model.written(operation) + round_trip(model, writer);
+    // A KEEP_ALL writer waits for the acknowledgement of a matched reader.
+    if (was_matched && writer.depth == keep_all) return noticed;
+    const bool is_held =
+        noticed < held_until(model, operation) && (was_matched || !writer.forgets_acknowledged());
+    return is_held ? noticed : never;
+}
+
+}  // namespace oracle
