@@ -57,13 +57,8 @@ void DomainService::settle_publishers(Now now) {
 }
 
 void DomainService::send_probes(Now now) {
-    std::set<Guid> probed;
-    for (const ProbeWriter& probe : replay_->take_probes()) {
-        if (probed.insert(probe.writer).second)
-            participants_[Side::ingest]->probe_writer(probe.writer, now.mono);
-        if (probe.delays_acknowledgements)
-            ingest_->gate().delay_for_late_reader(probe.writer, now.mono);
-    }
+    for (const Guid& writer : replay_->take_probes())
+        participants_[Side::ingest]->probe_writer(writer, now.mono);
 }
 
 void DomainService::complete(store::Completion completion, Now now) {

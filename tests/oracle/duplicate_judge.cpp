@@ -89,8 +89,9 @@ class DuplicateJudge {
     [[nodiscard]] bool is_known_replacement(std::size_t later, const Sample& copy) const {
         const Period known{model_.received(later), copy.at};
         return model_.instance_of(later) == model_.instance_of(copy.operation) &&
-               model_.is_value(later) && !model_.expires(later) &&
-               model_.is_of_owner(later) == Answer::yes && !model_.is_followed_by_older(later) &&
+               model_.is_value(later) && model_.writer_of(later).version == reader_.version &&
+               !model_.expires(later) && model_.is_of_owner(later) == Answer::yes &&
+               !model_.is_followed_by_older(later) &&
                known.from + (is_steady() ? 200ms : 5s) < known.to &&
                model_.is_connected(reader_, known);
     }

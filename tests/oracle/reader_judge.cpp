@@ -40,7 +40,7 @@ class ReaderJudge {
             judge_harm(states_[instance]);
             judge_end(instance, history);
             if (is_log()) judge_log(history);
-            if (topic_.depth != keep_all) judge_depth(history);
+            if (topic_.depth != keep_all && takes_history()) judge_depth(history);
         }
     }
 
@@ -185,6 +185,14 @@ class ReaderJudge {
 
     // --- The end
 
+    // Whether lost packets may have kept a writer from the daemon until it had sent the sample.
+    [[nodiscard]] bool may_be_delayed(const Sample& sample) const {
+        return model_.scenario.network == Network::lossy ||
+               std::ranges::any_of(model_.outcome.link_down, [&](const Period& down) {
+                   return down.overlaps({sample.at - 4s, sample.at});
+               });
+    }
+
     void judge_harm(const State& state) {
         if (!state.direct || rank(*state.last) >= rank(*state.direct)) return;
         const std::size_t newer = state.direct->operation;
@@ -195,7 +203,9 @@ class ReaderJudge {
             return;
         Cause cause = Cause::none;
         if (model_.received(newer) == never) {
-            if (notice_deadline(model_, newer) == never) cause = Cause::ended_unheard;
+            const Time noticed = notice_deadline(model_, newer);
+            if (state.last->at < noticed && may_be_delayed(*state.last)) cause = Cause::in_flight;
+            if (noticed == never) cause = Cause::ended_unheard;
         } else if (model_.is_followed_by_older(newer)) {
             cause = Cause::received_in_that_order;
         }
@@ -334,17 +344,25 @@ class ReaderJudge {
         const bool is_lost =
             is_addressed(operation) && !model_.outcome.operations[operation].is_held;
         if (is_lost) return Cause::lost_by_writer;
-        return !is_log() && may_have_missed_newer(operation) ? Cause::missed_newer : Cause::none;
+        const bool announces_log = is_log() && reader_.vendor == Vendor::cyclone;
+        return !announces_log && may_have_missed_newer(operation) ? Cause::missed_newer
+                                                                  : Cause::none;
     }
 
-    // Whether the reader may have a later operation that the daemon could not get. The daemon
-    // cannot know its key.
+    // Whether the reader may have a newer operation that the daemon could not get. The daemon knows
+    // neither the key nor the time of such an operation.
     [[nodiscard]] bool may_have_missed_newer(std::size_t operation) const {
-        for (std::size_t later = operation + 1; later < model_.scenario.operations.size();
-             ++later) {
-            if (model_.received(later) == never && matches(model_.writer_of(later), reader_) &&
-                model_.may_seem_alive(later, record_.started) &&
-                record_.started < notice_deadline(model_, later) + time_to_rediscover)
+        for (std::size_t other = 0; other < model_.scenario.operations.size(); ++other) {
+            const Writer& writer = model_.writer_of(other);
+            if (!matches(writer, reader_) ||
+                !model_.may_seem_alive(other, std::max(record_.started, model_.written(operation))))
+                continue;
+            if (model_.received(other) == never) return true;
+            // The daemon cannot tell whether the writer went on during an outage.
+            const Time end = model_.record_of_writer(other).life.to;
+            if (end != never && record_.started < end + owner_lease &&
+                !model_.is_connected(writer, {end, end + owner_lease}) &&
+                (has(operation) || model_.may_seem_alive(operation, record_.started)))
                 return true;
         }
         return false;

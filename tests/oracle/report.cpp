@@ -135,7 +135,7 @@ std::string_view name(Cause cause) {
                 "a live writer owns the instance at the reader",
                 "the reader may have a newer sample that the daemon could not get",
                 "not known to come from the daemon",
-                "the writer ended before the daemon could tell that it was not confined",
+                "the daemon could not tell yet that the writer was not confined",
                 "the daemon sent it for a writer that had just ended or unregistered",
                 "the daemon could not know yet that the reader had the newer one",
                 "the reader need not understand another vendor's dispose, so both are sent",

@@ -23,12 +23,6 @@ TEST_CASE("the acknowledgement gate") {
         CHECK(gate.release(gate.next_deadline()).at(0).second.value == 2);
         CHECK(gate.may_acknowledge(writer, SequenceNumber{3}, start + 300ms));
     }
-    SECTION("does not extend the delay for a second late reader") {
-        gate.delay_for_late_reader(writer, start + 1s);
-        gate.delay_for_late_reader(writer, start + 1'070ms);
-        CHECK_FALSE(gate.may_acknowledge(writer, SequenceNumber{1}, start + 1'070ms));
-        CHECK(gate.release(start + 1'080ms).size() == 1);
-    }
     SECTION("waits for the type") {
         awaits_type = true;
         CHECK_FALSE(gate.may_acknowledge(writer, SequenceNumber{1}, start + 1h));

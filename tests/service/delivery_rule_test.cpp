@@ -107,7 +107,16 @@ struct Reader : Claim {
     }
     // The writer ended before the two need have met, at that arrival.
     Reader missed_end_of(std::uint8_t which, Arrival since) && {
-        doubted[writer(which)] = since;
+        doubts.lacks[writer(which)] = {since};
+        return *this;
+    }
+    Reader that_acknowledged(Arrival arrival) && {
+        append(acknowledged, arrival);
+        return *this;
+    }
+    // The daemon could not get the writer's sample with that number.
+    Reader without(std::uint8_t which, std::int64_t number) && {
+        missed.push_back({{writer(which), SequenceNumber{number}}, {7}});
         return *this;
     }
 };
@@ -199,6 +208,17 @@ TEST_CASE("each stored sample is owed to a late reader, or there is one reason w
          {12, 2, 5},
          new_reader().missed_end_of(1, 11),
          Verdict::covered},
+
+        {"in doubt, but acknowledged to the daemon",
+         {12, 1, 5},
+         new_reader().missed_end_of(1, 11).that_acknowledged(12),
+         Verdict::covered},
+
+        // What the daemon has missed, at arrival 7.
+        {"its writer's next sample", {5, 1, 5}, new_reader().without(1, 6), Verdict::missed},
+        {"its writer's previous sample", {8, 1, 5}, new_reader().without(1, 4), Verdict::owed},
+        {"another writer's later sample", {5, 1, 5}, new_reader().without(2, 1), Verdict::missed},
+        {"another writer's earlier sample", {8, 1, 5}, new_reader().without(2, 1), Verdict::owed},
 
         // LIFESPAN.
         {"its time is over", Stored(5, 1, 5).expired(), new_reader(), Verdict::expired},
@@ -367,9 +387,8 @@ TEST_CASE("the newest value is sent again if an older one may have followed it")
         reader.rule.kind = row.kind;
         const std::vector<store::ListedSample> stored{
             Stored(5, 1, 5), Stored(11, 2, 1), row.newest};
-        reader.risks.push_back(std::make_shared<OrderRisks>(
-            OrderRisks{.sent = {{store::unkeyed_instance, reader.value_of(stored.front())}},
-                       .fences = {{writer(2), SequenceNumber{row.fence}}}}));
+        reader.doubts.order.sent = {{store::unkeyed_instance, reader.value_of(stored.front())}};
+        reader.living[writer(2)].fence = SequenceNumber{row.fence};
         Decision decision;
         note_newer(stored, reader);
         decide(stored, reader, decision);
@@ -493,9 +512,9 @@ TEST_CASE("a claim that accepts runs decides on them as on their samples") {
         reader.sources[writer(1)] = {.is_foreign = one_in(8), .is_withheld = one_in(4)};
         reader.sources[writer(2)] = {.is_observed = one_in(8), .has_successor = one_in(4)};
         if (one_in(4)) reader.living[writer(1)].history = numbers(3, one_in(2) ? 2 : 4);
-        if (one_in(8)) reader.doubted[writer(2)] = 7;
+        if (one_in(8)) reader.doubts.lacks[writer(2)] = {7};
         if (one_in(8)) reader.released[writer(2)] = 7;
-        if (one_in(8)) reader.dropped[writer(1)] = {SequenceNumber{2}, {}, numbers(5, 4)};
+        if (one_in(8)) reader.acknowledged = {{2, 3}};
         if (one_in(8)) reader = std::move(reader).had_newer(100);
         if (one_in(4)) reader.last_word.note(7, reader.value_of(Stored(0, 1, 0).at(50)));
         reader.has_unrecorded_writer = one_in(8);
@@ -514,6 +533,7 @@ TEST_CASE("a claim that accepts runs decides on them as on their samples") {
         decide(samples, reader, singly);
         decide(runs, reader, in_runs);
         REQUIRE(in_runs.owed == singly.owed);
+        REQUIRE(in_runs.spans == singly.spans);
         REQUIRE(in_runs.counts == singly.counts);
         REQUIRE(in_runs.withheld == singly.withheld);
         REQUIRE(in_runs.promised == singly.promised);

@@ -19,18 +19,19 @@ struct Facts : DeliveryFacts {
     SourceStanding source;
     MonoTime hold{MonoTime::min()};
 
-    std::optional<Handover::LiveRange> live_range(const SourceWriter&,
-                                                  const LateReader&) const override {
+    rtps::ReplayWriter idle{EntityId{}, 1};
+
+    std::optional<Pair::Traits> traits(const SourceWriter&, const LateReader&) const override {
         return {};
     }
-    std::optional<Handover::Gap> discovery_gap(const SourceWriter&,
-                                               const LateReader&) const override {
+    Window window(const SourceWriter&, const LateReader&) const override { return {}; }
+    std::map<std::string, Guid> newer_frames(const ServedGroup&,
+                                             const Guid&,
+                                             const std::set<std::string>&,
+                                             const LateReader&) const override {
         return {};
     }
-    std::optional<Overlap::Window> overlap_window(const SourceWriter&,
-                                                  const LateReader&) const override {
-        return {};
-    }
+    std::set<std::string> frames_of(const Guid&) const override { return {}; }
     bool has_unrecorded_writer(const LateReader&) const override { return false; }
     WriterEvidence evidence(const Guid&, const LateReader&, MonoTime) const override { return {}; }
     SourceStanding standing(const ServedGroup&, const Guid&, const LateReader&) const override {
@@ -52,10 +53,7 @@ struct Facts : DeliveryFacts {
         return {};
     }
     std::string describe_daemon(const GuidPrefix&) const override { return {}; }
-    bool is_contacted(const DeliveryKey&) const override { return false; }
-    std::vector<ArrivalRange> unacknowledged(const DeliveryKey&, const Guid&) const override {
-        return {};
-    }
+    const rtps::ReplayWriter& replay_writer(const ServedGroup&) const override { return idle; }
 };
 
 struct Bench : test::ServiceContext {
@@ -97,7 +95,7 @@ struct Bench : test::ServiceContext {
                 sent.push_back(range);
             delivery.on_saved(prepare->ticket, now.mono);
         } else if (std::holds_alternative<action::Begin>(asked)) {
-            delivery.on_delivered(reader_id, true);
+            delivery.on_delivered(reader_id, now.mono);
         } else if (std::holds_alternative<action::StartHold>(asked)) {
             facts.hold = now.mono + 3s;
         }

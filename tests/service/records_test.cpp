@@ -140,6 +140,36 @@ TEST_CASE("what a reader has had and what it misses go together") {
     CHECK(reader.unconfirmed.empty());
 }
 
+TEST_CASE("what was sent counts as acknowledged once it is not missing, also after a restart") {
+    Covered reader;
+    reader.come(20);
+    reader.send({{3, 8}, {12, 20}});
+    reader.miss_only({{15, 20}});
+    CHECK(reader.acknowledged == std::vector<ArrivalRange>{{3, 8}, {12, 14}});
+    const Buffer key = acknowledged_key(EntityId{0x102}, {});
+    const Buffer value = encode_acknowledged({{Guid{}, reader}});
+    CHECK(decode_acknowledged(key, value).value().readers.at({}).acknowledged ==
+          reader.acknowledged);
+    for (std::size_t size = 1; size < value.size(); ++size)
+        CHECK_FALSE(decode_acknowledged(key, ByteView(value).first(size)));
+    CHECK_FALSE(decode_covered(key, value));
+}
+
+TEST_CASE("ranges of arrivals are subtracted as sets") {
+    constexpr unsigned arrivals = 6;
+    const auto ranges_of = [](unsigned bits) {
+        std::vector<ArrivalRange> ranges;
+        for (unsigned bit = 0; bit < arrivals; ++bit) {
+            if ((bits >> bit & 1U) != 0) append(ranges, bit + 1);
+        }
+        return ranges;
+    };
+    for (unsigned one = 0; one < 1U << arrivals; ++one) {
+        for (unsigned other = 0; other < 1U << arrivals; ++other)
+            REQUIRE(without(ranges_of(one), ranges_of(other)) == ranges_of(one & ~other));
+    }
+}
+
 TEST_CASE("of many holes the last ones are taken for one") {
     std::vector<ArrivalRange> holes;
     for (Arrival arrival = 2; arrival <= 400; arrival += 2)

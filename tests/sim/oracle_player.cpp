@@ -191,6 +191,8 @@ class ScenarioPlayer {
         EndpointChoice choice = choice_of(scenario_.topic, writer);
         choice.adjust = [&](auto& data) { set_writer_policies(scenario_.topic, writer, data); };
         Publisher publisher{&start_process(writer)};
+        if (tampering_.is_deaf_to && tampering_.is_deaf_to(scenario_, publishers_.size()))
+            world_.cut(*publisher.process);
         const ModelWriter* database = nullptr;
         if (writer.database) {
             database = publishers_[*writer.database].writer;
@@ -299,6 +301,7 @@ class ScenarioPlayer {
         const bool is_value = change.lifecycle == Lifecycle::data && !sample->is_autodispose;
         if (is_value && delivered.words != payload_of(change)) ++record.unknown_samples;
         record.samples.push_back(*sample);
+        if (tampering_.sends_twice && delivered.replayed) record.samples.push_back(*sample);
         // Without a key, the last value and its autodispose are one sample.
         if (!is_value || delivered.lifecycle == Lifecycle::data) return;
         sample->is_autodispose = true;

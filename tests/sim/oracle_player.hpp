@@ -14,6 +14,9 @@ struct Tampering {
     std::function<void(World&)> before_start{};  // of the daemon, each time
     std::function<void(store::Command&)> command{};
     std::function<void(store::Completion&)> completion{};
+    // Whether the daemon hears nothing of the writer with that index.
+    std::function<bool(const oracle::Scenario&, std::size_t)> is_deaf_to{};
+    bool sends_twice{false};
 };
 
 [[nodiscard]] oracle::Outcome play_scenario(const oracle::Scenario& scenario,

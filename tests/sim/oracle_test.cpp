@@ -1,5 +1,6 @@
 // Generated scenarios over all QoS, judged by the reference model of tests/oracle. To see the trace
 // of one scenario, run this with DURABILITYD_SIM_SEED=N and the tag [scenarios].
+#include "oracle/ceilings.hpp"
 #include "oracle/generator.hpp"
 #include "oracle/report.hpp"
 #include "sim/oracle_player.hpp"
@@ -86,6 +87,7 @@ TEST_CASE("oracle: every reader and the store end as the model says", "[oracle][
         return oracle::faults(findings);
     });
     fmt::print("{}", tally.table());
+    if (std::getenv("DURABILITYD_SIM_SEED") == nullptr) CHECK(oracle::above_ceilings(tally) == "");
 }
 
 TEST_CASE("oracle: rare situations beyond the usual seeds", "[oracle][rare]") {
@@ -155,6 +157,7 @@ TEST_CASE("oracle: catches a daemon that sends an old value behind a newer one",
     const Tampering tampering =
         listing([](store::ListedSample& sample) { sample.instance = 100 + sample.arrival; });
     CHECK(is_caught(Flaw::stale, tampering));
+    CHECK(is_caught(Flaw::harm, tampering));
     CHECK(is_caught(Flaw::inversion, tampering));
 }
 
@@ -185,6 +188,48 @@ TEST_CASE("oracle: catches a daemon that loses its store at a restart", "[oracle
                         for (const std::string& path : world.files().files())
                             REQUIRE(world.files().remove(path).has_value());
                     }}));
+}
+
+TEST_CASE("oracle: catches a daemon that hears no KEEP_LAST writer which later ends",
+          "[oracle][injected]") {
+    const Tampering tampering{
+        .is_deaf_to = [](const oracle::Scenario& scenario, std::size_t writer) {
+            const auto ends = [writer](const oracle::Step& step) {
+                return step.subject == writer && (step.action == oracle::Action::delete_writer ||
+                                                  step.action == oracle::Action::crash_writer);
+            };
+            return scenario.writers[writer].depth != oracle::keep_all &&
+                   std::ranges::any_of(scenario.steps, ends);
+        }};
+    CHECK(is_caught(Flaw::not_received, tampering));
+    CHECK(is_caught(Flaw::absent, tampering));
+}
+
+TEST_CASE("oracle: catches a daemon that sends everything twice", "[oracle][injected]") {
+    CHECK(is_caught(Flaw::duplicate, {.sends_twice = true}, [](const oracle::Scenario& scenario) {
+        return scenario.topic.depth == 1;
+    }));
+    CHECK(is_caught(Flaw::duplicate, {.sends_twice = true}, [](const oracle::Scenario& scenario) {
+        return scenario.topic.depth == oracle::keep_all;
+    }));
+}
+
+TEST_CASE("oracle: catches a daemon that sends only the newest sample of a history",
+          "[oracle][injected]") {
+    const Tampering tampering{.completion = [](store::Completion& completion) {
+        auto* listed = std::get_if<store::SamplesListed>(&completion);
+        if (listed != nullptr && listed->samples.size() > 1)
+            listed->samples.erase(listed->samples.begin(), listed->samples.end() - 1);
+    }};
+    // Beside a writer that lives to the end.
+    CHECK(is_caught(Flaw::miss, tampering, [](const oracle::Scenario& scenario) {
+        const auto ends = [](const oracle::Step& step) {
+            return step.action == oracle::Action::delete_writer ||
+                   step.action == oracle::Action::crash_writer;
+        };
+        return scenario.topic.depth > 1 && scenario.topic.keys == 0 &&
+               std::ranges::none_of(scenario.steps, ends);
+    }));
 }
 
 }  // namespace oracle_test

@@ -95,7 +95,7 @@ TEST_CASE("a late reader gets the owner's value, whenever a weaker writer writes
         world.run(250us);
     }
     CHECK(reader.numbers_of(world.owner) == "1");
-    // A follow-up repeats the value where the standby's history may have come after it.
+    // The daemon repeats the value where the standby's history may have come after it.
     world.run(20s);
     CHECK(reader.count() == 1 + world.daemon().status().readers.at(0).resent);
 }
@@ -141,8 +141,11 @@ TEST_CASE("a replay stops at a sample of the instance's new owner") {
     if (has_idle_rival) world.create_writer(world.start_application(vendor::eclipse), exclusive(2));
     world.run(10s);
 
+    // Any other reader gets the whole history.
+    EndpointChoice last_only = exclusive(0);
+    last_only.depth = 1;
     const AppReader& reader =
-        world.create_reader(world.start_application(vendor::eclipse), exclusive(0));
+        world.create_reader(world.start_application(vendor::eclipse), last_only);
     REQUIRE(world.run_until([&] { return reader.count() > 20; }, 10s));
     world.write(owner);
     world.run(20s);

@@ -7,6 +7,14 @@
 
 namespace durability::service {
 
+std::optional<Arrival> Covered::unconfirmed_after(const Guid& source) const {
+    std::optional<Arrival> first;
+    for (const auto& [one, after] : unconfirmed) {
+        if (one == source || one == Guid{}) first = std::min(first.value_or(after), after);
+    }
+    return first;
+}
+
 void Covered::come(Arrival last) {
     invariant(!is_there(), "a reader comes once");
     if (last > until) missing.push_back({until + 1, last});
@@ -26,9 +34,38 @@ void Covered::go(Arrival last) {
 
 void Covered::miss_only(std::vector<ArrivalRange> ranges) {
     missing = merge(std::move(ranges));
-    if (missing.size() <= most_missing) return;
-    missing[most_missing - 1].last = missing.back().last;
-    missing.resize(most_missing);
+    if (missing.size() > most_missing) {
+        missing[most_missing - 1].last = missing.back().last;
+        missing.resize(most_missing);
+    }
+    std::ranges::copy(without(in_flight, missing), std::back_inserter(acknowledged));
+    acknowledged = merge(std::move(acknowledged));
+    if (acknowledged.size() > most_acknowledged)
+        acknowledged.erase(acknowledged.begin(), acknowledged.end() - most_acknowledged);
+}
+
+void Covered::send(const std::vector<ArrivalRange>& ranges) {
+    acknowledged = without(acknowledged, ranges);
+    std::ranges::copy(ranges, std::back_inserter(in_flight));
+    in_flight = merge(std::move(in_flight));
+}
+
+std::vector<ArrivalRange> without(const std::vector<ArrivalRange>& ranges,
+                                  const std::vector<ArrivalRange>& removed) {
+    std::vector<ArrivalRange> rest;
+    for (ArrivalRange range : ranges) {
+        auto cut = std::ranges::lower_bound(removed, range.first, {}, &ArrivalRange::last);
+        for (; cut != removed.end() && cut->last < range.last; ++cut) {
+            if (range.first < cut->first) rest.push_back({range.first, cut->first - 1});
+            range.first = cut->last + 1;
+        }
+        if (cut == removed.end()) {
+            rest.push_back(range);
+        } else if (range.first < cut->first) {
+            rest.push_back({range.first, std::min(range.last, cut->first - 1)});
+        }
+    }
+    return rest;
 }
 
 void note_unconfirmed(Covered::Unconfirmed& sources, const Guid& source, Arrival after) {

@@ -28,9 +28,18 @@ struct Covered {
     using Unconfirmed = std::map<Guid, Arrival>;
     Unconfirmed unconfirmed{};
     static constexpr std::size_t most_unconfirmed = 16;
+    // What the reader has from the daemon and has acknowledged, which it never lacks. Ascending. A
+    // range may span the arrivals of other groups. Beyond most_acknowledged the oldest are
+    // forgotten.
+    std::vector<ArrivalRange> acknowledged{};
+    static constexpr std::size_t most_acknowledged = 16'384;
+    // What the daemon is sending. It is acknowledged once it leaves `missing`. Not stored.
+    std::vector<ArrivalRange> in_flight{};
 
     [[nodiscard]] bool is_there() const { return until == store::max_arrival; }
     [[nodiscard]] bool is_everything() const { return is_there() && missing.empty(); }
+    // Nothing: `unconfirmed` does not concern the source.
+    [[nodiscard]] std::optional<Arrival> unconfirmed_after(const Guid& source) const;
     // The reader is there from now on: it misses what arrived since it was last there.
     void come(Arrival last);
     // When it was last heard, that had arrived.
@@ -38,11 +47,17 @@ struct Covered {
     // With more ranges than most_missing the last one holds more than is missing: what lies there
     // is decided on anew.
     void miss_only(std::vector<ArrivalRange> ranges);
+    // The ranges, which are ascending, are sent now. Their samples must be in `missing`.
+    void send(const std::vector<ArrivalRange>& ranges);
     // More than most_unconfirmed sources become one entry for all.
     void add_unconfirmed(const Unconfirmed& more);
 
     friend bool operator==(const Covered&, const Covered&) = default;
 };
+
+// Both are ascending.
+[[nodiscard]] std::vector<ArrivalRange> without(const std::vector<ArrivalRange>& ranges,
+                                                const std::vector<ArrivalRange>& removed);
 
 // Keeps the earliest arrival of each source.
 void note_unconfirmed(Covered::Unconfirmed& sources, const Guid& source, Arrival after);

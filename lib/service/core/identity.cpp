@@ -16,6 +16,7 @@ constexpr std::uint8_t key_participant = 'p';
 constexpr std::uint8_t key_counter = 'c';
 constexpr std::uint8_t key_entity = 'e';
 constexpr std::uint8_t key_covered = 'v';
+constexpr std::uint8_t key_acknowledged = 'w';  // sorts behind key_covered
 constexpr std::uint8_t key_numbers = 'm';
 // Of a reader in a record of covered_key().
 constexpr std::uint8_t flag_begun = 1;
@@ -41,6 +42,35 @@ bool read_process_key(ByteView key, std::uint8_t kind, EntityId& writer, GuidPre
     writer.value = in.u32();
     process.octets = in.octets<12>();
     return in.ok() && in.remaining() == 0;
+}
+
+void write_arrivals(ByteWriter& out, const std::vector<ArrivalRange>& ranges) {
+    out.varint(ranges.size());
+    Arrival end = 0;
+    for (const ArrivalRange& range : ranges) {
+        out.varint(range.first - end);
+        out.varint(range.last - range.first);
+        end = range.last;
+    }
+}
+
+// False: there are more than `most` ranges, or they do not ascend up to `last`.
+bool read_arrivals(ByteReader& in,
+                   std::size_t most,
+                   Arrival last,
+                   std::vector<ArrivalRange>& ranges) {
+    const std::uint64_t count = in.varint();
+    ranges.clear();
+    Arrival end = 0;
+    for (std::uint64_t i = 0; i < count && in.ok(); ++i) {
+        const std::uint64_t hole = in.varint();
+        const std::uint64_t more = in.varint();
+        if (count > most || hole == 0 || hole > last - end || more > last - end - hole)
+            return false;
+        ranges.push_back({end + hole, end + hole + more});
+        end += hole + more;
+    }
+    return true;
 }
 
 constexpr std::uint16_t pid_sighting = 0xbf00;
@@ -117,6 +147,10 @@ Buffer numbers_key(EntityId replay_writer, const GuidPrefix& process) {
 }
 Buffer covered_key(EntityId replay_writer, const GuidPrefix& process) {
     return process_key(key_covered, replay_writer, process);
+}
+
+Buffer acknowledged_key(EntityId replay_writer, const GuidPrefix& process) {
+    return process_key(key_acknowledged, replay_writer, process);
 }
 
 Buffer peer_key(const GuidPrefix& prefix) {
@@ -221,13 +255,7 @@ Buffer encode(const GuidPrefix& process, const std::map<Guid, Covered>& readers)
             out.u64(after);
         }
         out.u64(covered.until);
-        out.varint(covered.missing.size());
-        Arrival end = 0;
-        for (const ArrivalRange& range : covered.missing) {
-            out.varint(range.first - end);
-            out.varint(range.last - range.first);
-            end = range.last;
-        }
+        write_arrivals(out, covered.missing);
     }
     return bytes;
 }
@@ -251,19 +279,36 @@ std::optional<ProcessCovered> decode_covered(ByteView key, ByteView bytes) {
             covered.unconfirmed[source] = in.u64();
         }
         covered.until = in.u64();
-        const std::uint64_t ranges = in.varint();
         if (flags > (flag_begun | flag_prefix | flag_unordered | flag_unconfirmed) ||
-            ranges > Covered::most_missing)
+            !read_arrivals(in, Covered::most_missing, covered.until, covered.missing))
             return std::nullopt;
-        Arrival end = 0;
-        for (std::uint64_t i = 0; i < ranges && in.ok(); ++i) {
-            const std::uint64_t hole = in.varint();
-            const std::uint64_t more = in.varint();
-            if (hole == 0 || hole > covered.until - end || more > covered.until - end - hole)
-                return std::nullopt;
-            covered.missing.push_back({end + hole, end + hole + more});
-            end += hole + more;
-        }
+    }
+    return finished(in, std::move(result));
+}
+
+Buffer encode_acknowledged(const std::map<Guid, Covered>& readers) {
+    Buffer bytes;
+    ByteWriter out(bytes);
+    for (const auto& [reader, covered] : readers) {
+        if (covered.acknowledged.empty()) continue;
+        const std::size_t start = bytes.size();
+        out.bytes(to_octets(reader));
+        write_arrivals(out, covered.acknowledged);
+        if (bytes.size() > store::max_record_value) bytes.resize(start);
+    }
+    return bytes;
+}
+
+std::optional<ProcessCovered> decode_acknowledged(ByteView key, ByteView bytes) {
+    ProcessCovered result;
+    if (!read_process_key(key, key_acknowledged, result.replay_writer, result.process))
+        return std::nullopt;
+    ByteReader in(bytes);
+    while (in.ok() && in.remaining() > 0) {
+        Covered& covered = result.readers[guid_from_octets(in.octets<16>())];
+        if (!read_arrivals(
+                in, Covered::most_acknowledged, store::max_arrival - 1, covered.acknowledged))
+            return std::nullopt;
     }
     return finished(in, std::move(result));
 }

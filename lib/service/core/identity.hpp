@@ -83,6 +83,8 @@ struct ProcessCovered {
 // Names an endpoint of ours across runs; `description` is what makes it that endpoint.
 [[nodiscard]] Buffer entity_key(Side side, std::string_view description);
 [[nodiscard]] Buffer covered_key(EntityId replay_writer, const GuidPrefix& process);
+// Covered::acknowledged has a record of its own, which older releases ignore.
+[[nodiscard]] Buffer acknowledged_key(EntityId replay_writer, const GuidPrefix& process);
 [[nodiscard]] Buffer numbers_key(EntityId replay_writer, const GuidPrefix& process);
 // What this daemon has told others of a participant (precedence.hpp).
 enum class Standpoint : std::uint8_t {
@@ -128,5 +130,8 @@ struct PeerRoute {
 // From both parts of the record: the key names writer and process.
 [[nodiscard]] std::optional<ProcessNumbers> decode_numbers(ByteView key, ByteView bytes);
 [[nodiscard]] std::optional<ProcessCovered> decode_covered(ByteView key, ByteView bytes);
+// Both concern only Covered::acknowledged.
+[[nodiscard]] Buffer encode_acknowledged(const std::map<Guid, Covered>& readers);
+[[nodiscard]] std::optional<ProcessCovered> decode_acknowledged(ByteView key, ByteView bytes);
 
 }  // namespace durability::service

@@ -12,6 +12,7 @@
 #include "model/group.hpp"
 #include "model/publisher.hpp"
 #include "service/core/coherent_sets.hpp"
+#include "service/core/missed_samples.hpp"
 #include "service/core/relayed_samples.hpp"
 #include "service/core/sample_pace.hpp"
 #include "service/core/serve_policy.hpp"
@@ -39,13 +40,13 @@ struct SourceWriter {
     discovery::Location location;
     EntityId ingest_reader;  // unknown until the store has said where the writer goes on
     bool conflict_reported{false};
-    bool is_resumed{false};            // the store knew samples of it at the match
-    bool has_restarted{false};         // its numbers; until the store has answered
-    bool has_written{false};           // in this run
-    std::uint64_t samples{0};          // handed to the store in this run
-    Timestamp first_written{};         // of the first of those
-    std::optional<WriterClock> clock;  // by their arrival
-    bool is_order_reported{false};     // by OrderUnverified
+    bool is_resumed{false};                   // the store knew samples of it at the match
+    bool has_restarted{false};                // its numbers; until the store has answered
+    bool has_written{false};                  // in this run
+    std::uint64_t samples{0};                 // handed to the store in this run
+    MonoTime first_written{MonoTime::max()};  // the first of those, at the earliest
+    std::optional<WriterClock> clock;         // by their arrival
+    bool is_order_reported{false};            // by OrderUnverified
     bool is_keyless{false};            // it sent samples of which only the type says the instance
     SequenceNumber last_unregister{};  // the greatest number of such an operation
     RelayedSamples relayed;            // in this run
@@ -141,6 +142,7 @@ struct ServedGroup {
         SequenceNumber last{0};
     };
     std::map<Guid, Oversized> oversized;
+    MissedSamples missed;
 
     // The group has never had a sample, and gives way at limits.served_groups.
     [[nodiscard]] bool is_idle() const {

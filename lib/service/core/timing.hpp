@@ -14,17 +14,12 @@ struct Timing {
     // `handover_window` is the option replay.handover_window.
     explicit constexpr Timing(Duration handover_window)
         : writer_answer(handover_window),
-          live_range(handover_window),
-          returning_writers(handover_window),
           sibling_readers(2 * handover_window),
           peer_decision(handover_window) {}
 
-    // For a writer to answer a probe. Duplicates; living_writer_test.
+    // For a live writer to respond: to a probe, to a restarted daemon, or with its history to a
+    // late reader. Duplicates; living_writer_test and restart_test.
     Duration writer_answer;
-    // For a live writer to send its own history to a late reader. Loss; random_test.
-    Duration live_range;
-    // After a start, for the writers of remembered participants. Duplicates; restart_test.
-    Duration returning_writers;
     // For the other readers of a Cyclone DDS process. Duplicates; same_process_test.
     Duration sibling_readers;
     // For another daemon to serve a reader that is left to it. Loss; several_daemons_test.
@@ -33,10 +28,8 @@ struct Timing {
     // For a new writer to discover its readers, before an acknowledgement lets it exit.
     // Duplicates; absence_test.
     static constexpr Duration first_acknowledgement = Milliseconds{300};
-    // For a writer that forgets acknowledged samples to discover a late reader. A blocked write
-    // fails after 100 ms by default, so the value stays below that. Loss; living_writer_test.
-    static constexpr Duration late_reader_acknowledgement = Milliseconds{80};
-    // For a participant to answer a liveliness probe. Duplicates; random_test.
+    // For a participant to answer a probe. On one host, endpoints also match within this time.
+    // Duplicates; random_test.
     static constexpr Duration probe_answer = Milliseconds{50};
     // For any answer, before a participant counts as unreachable. Also the longest time from a
     // write to the probe of its readers. Duplicates; no_harm_test.
@@ -44,16 +37,11 @@ struct Timing {
     // For the endpoints of two participants that know each other to match and exchange a small
     // history, while both answer every probe. Loss; random_test.
     static constexpr Duration endpoint_discovery = Milliseconds{200};
-    // The same on one host: one round of probes. Loss; oracle_test.
-    static constexpr Duration local_discovery = Milliseconds{60};
     // For a matched reader's first HEARTBEAT and NACK. Cyclone DDS drops samples until then, and
     // takes up to 100 ms for each step. Loss; no_harm_test, with stock peers.
     static constexpr Duration first_repair = Milliseconds{400};
     // A writer may take this many times as long as the daemon to discover a reader.
     static constexpr int discovery_margin = 8;
-    // For a steady writer's next sample, which makes a resend of its last one needless.
-    // Duplicates; oracle_test.
-    static constexpr Duration next_sample = Milliseconds{50};
     // For a participant that has just started to announce its writers. An old value after a new
     // one; no_harm_test.
     static constexpr Duration newcomer_writers = Milliseconds{100};

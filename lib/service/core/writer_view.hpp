@@ -24,15 +24,6 @@ class WriterView {
         return !writer.location.is_local && !writer.has_written &&
                !(known && known->heartbeat_seen);
     }
-    // Of the history that the writer announces, the part that it keeps for a late reader.
-    [[nodiscard]] SequenceRange held_for_readers(const SourceWriter& writer,
-                                                 SequenceRange held) const {
-        const auto known = status(writer.data.guid);
-        if (known &&
-            discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability))
-            held.first = std::max(held.first, next(known->committed));
-        return held;
-    }
     [[nodiscard]] const discovery::Spdp& participants() const { return ingest_.spdp(); }
     [[nodiscard]] const discovery::Sedp& endpoints() const { return ingest_.sedp(); }
 

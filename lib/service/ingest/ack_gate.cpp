@@ -17,17 +17,11 @@ void AckGate::remove_writer(const Guid& writer) {
     delayed_.erase(writer);
 }
 
-void AckGate::delay_for_late_reader(const Guid& writer, MonoTime now) {
-    const auto known = writers_.find(writer);
-    if (known != writers_.end() && now >= known->second.late_reader_until)
-        known->second.late_reader_until = after(now, Timing::late_reader_acknowledgement);
-}
-
 MonoTime AckGate::opens_at(const Guid& writer) const {
     const auto known = writers_.find(writer);
     if (known == writers_.end()) return MonoTime::min();
     if (awaits_type_(writer)) return MonoTime::max();
-    return std::max(known->second.new_until, known->second.late_reader_until);
+    return known->second.new_until;
 }
 
 bool AckGate::may_acknowledge(const Guid& writer, SequenceNumber through, MonoTime now) {

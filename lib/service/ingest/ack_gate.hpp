@@ -29,8 +29,6 @@ class AckGate {
 
     // --- delays: a writer may exit, or forget a sample, once it is acknowledged
 
-    // A delay that is running is not extended, so a stream of late readers blocks no writer.
-    void delay_for_late_reader(const Guid& writer, MonoTime now);
     // The writer's samples are durable up to `through`. False: release() returns them later.
     [[nodiscard]] bool may_acknowledge(const Guid& writer, SequenceNumber through, MonoTime now);
     [[nodiscard]] std::vector<std::pair<Guid, SequenceNumber>> release(MonoTime now);
@@ -50,7 +48,6 @@ class AckGate {
   private:
     struct Writer {
         MonoTime new_until{MonoTime::min()};
-        MonoTime late_reader_until{MonoTime::min()};
         std::string exhausted_limit;
     };
     [[nodiscard]] MonoTime opens_at(const Guid& writer) const;

@@ -33,6 +33,15 @@ void count_oversized(ServedGroup& group, const Guid& source, SequenceRange numbe
     count.last = numbers.last;
 }
 
+// When a sample that arrives now was written at the earliest. Another host's clock may be wrong.
+MonoTime earliest_time(const SourceWriter& source, Timestamp written, Now now) {
+    if (!written.valid()) return now.mono - Timing::periodic_repair;
+    const Duration age = now.wall - to_wall_time(written);
+    if (source.location.is_local) return now.mono - age;
+    if (std::chrono::abs(age) <= clock_tolerance) return now.mono - age - clock_tolerance;
+    return now.mono - std::max(age, Timing::periodic_repair);
+}
+
 }  // namespace
 
 void Recorder::take(ServedGroup& group,
@@ -101,6 +110,10 @@ void Recorder::skip(ServedGroup& group,
     }
     if (loss)
         losses_.add(group, *loss, static_cast<std::uint64_t>(last.value - range.number.value), now);
+    // A writer drops a sample for its depth only when it has a later one of the instance.
+    if (loss && !range.too_large && !group.is_outranked(source) &&
+        (loss->cause == Loss::Cause::before_match || last == range.number))
+        group.missed.add({{source.source, range.number}, now, source.location});
     // Before the mark: nothing of a set that is still to be stored may be acknowledged by it.
     sets_.on_missing(source.sets);
     batch_.mark(group.handle, range.writer, range.number);
@@ -201,7 +214,10 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
     ++samples_taken_;
     ++group.samples_taken;
     const bool is_first = std::exchange(source.samples, source.samples + 1) == 0;
-    if (is_first) source.first_written = sample.meta.source_timestamp;
+    if (is_first) {
+        source.first_written = earliest_time(source, sample.meta.source_timestamp, now);
+        group.missed.forget(source.source, sample.number);
+    }
     if (sample.meta.payload_kind == PayloadKind::data)
         losses_.on_value(group, source.data.guid, is_first);
     const Duration error = clock_error(group, source, sample, now.mono);

@@ -14,11 +14,26 @@
 namespace durability::service {
 namespace {
 
+// A writer has ended with samples that the daemon lacks, or before it has said whether it has any.
+void note_missed(ServedGroup& group,
+                 const SourceWriter& writer,
+                 const std::optional<rtps::WriterStatus>& status,
+                 Now heard) {
+    if (group.is_outranked(writer) || group.policy.is_cover()) return;
+    const rtps::WriterStatus known = status.value_or(rtps::WriterStatus{});
+    const bool is_unheard = !known.heartbeat_seen && known.samples == 0 &&
+                            !group.authors.contains(writer.source) &&
+                            writer.data.qos.reliability == ReliabilityKind::reliable;
+    if (known.announced_last > known.received || is_unheard)
+        group.missed.add({{writer.source, std::max(known.announced_last, next(known.received))},
+                          heard,
+                          writer.location});
+}
+
 // The writer has dropped its samples below this number.
 SequenceNumber first_held(const participant::Participant& ingest, const SourceWriter& writer) {
     const auto status = ingest.writer_status(writer.data.guid);
-    if (!status) return {};
-    return WriterView(ingest).held_for_readers(writer, {status->announced_first, {}}).first;
+    return status ? status->announced_first : SequenceNumber{};
 }
 
 }  // namespace
@@ -262,6 +277,8 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     EndedWriter ended{group, writer, source.source, last_heard, end == Publisher::End::exit};
     const auto status = participant_.writer_status(writer);
     report_unreceived(*group, source, status, now);
+    if (!checks_.contains(writer))
+        note_missed(*group, source, status, {last_heard, now.wall - (now.mono - last_heard)});
     ended.first_held = first_held(participant_, source);
     // A writer that was discovered again may end before its next HEARTBEAT.
     const SequenceNumber last =
@@ -366,6 +383,7 @@ void WriterTable::restart(ServedGroup& group, SourceWriter& source, Now now) {
     parts_.recorder.submit();
     checks_.erase(writer);
     source.last_unregister = {};
+    group.missed.forget(source.source);
     source.has_restarted = true;
     source.ingest_reader = entity::unknown;
     context_.commands.emplace_back(store::WriterRestarted{group.handle, source.source, writer});

@@ -3,8 +3,6 @@
 
 #include "base/invariant.hpp"
 #include "base/text.hpp"
-#include "discovery/peer_facts.hpp"
-#include "service/replay/reader_record.hpp"
 
 #include <fmt/format.h>
 
@@ -32,10 +30,6 @@ bool all_ask(const std::map<Guid, LateReader>& readers) {
     });
 }
 
-bool forgets_acknowledged(const SourceWriter& writer) {
-    return discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability);
-}
-
 }  // namespace
 
 void Delivery::enter(LateReader& reader, State state, std::string_view reason) {
@@ -49,9 +43,13 @@ void Delivery::enter(LateReader& reader, State state, std::string_view reason) {
                                              reason));
     }
     reader.state = state;
-    if (state != State::done) return;
-    reader.claim = {};
-    reader.handover.clear_ranges();
+    if (state == State::done) reader.claim = {};
+}
+
+std::vector<DeliveryAction> Delivery::take_actions() {
+    for (auto& [guid, reader] : readers_)
+        std::ranges::move(reader.settling.take_probes(), std::back_inserter(actions_));
+    return std::exchange(actions_, {});
 }
 
 std::vector<LateReader*> Delivery::readers_in(State state) {
@@ -85,7 +83,7 @@ void Delivery::refuse(LateReader& reader, std::string_view reason, std::string_v
 void Delivery::check_invariants() const {
     for (const auto& [guid, reader] : readers_) {
         invariant(reader.wants_history() ||
-                      (reader.state == State::done && reader.handover.resends().empty()),
+                      (reader.state == State::done && reader.settling.doubts().empty()),
                   "a VOLATILE reader gets nothing");
         invariant(reader.state != State::deciding || search_, "a deciding reader has a search");
         invariant(
@@ -108,19 +106,14 @@ void Delivery::add_reader(LateReader added, Now now) {
         return serve_nothing(reader, "requests VOLATILE");
     }
     const Covered* known = progress_.find(key_, guid);
-    if (known != nullptr) {
-        if (auto check = recognize(reader, *known, group_))
-            actions_.emplace_back(std::move(*check));
-    }
-    add_earlier_writers(reader, known == nullptr, group_, facts_, now.mono);
-    for (const auto& [id, writer] : group_.writers)
-        open_gap(reader, writer, now.mono);
+    recognize(reader, now.mono);
     if (known != nullptr && known->is_everything()) {
         actions_.emplace_back(action::Resume{guid});
         return enter(reader, State::done, "the reader has had everything");
     }
     const bool skips_history = reader.shares_position() && !reader.asks_for_history();
-    if (known == nullptr && skips_history && facts_.is_contacted(key_) &&
+    if (known == nullptr && skips_history &&
+        facts_.replay_writer(group_).process_contacted(key_.process) &&
         context_.config.compatibility.spdp_vendor != SpdpVendor::cyclonedds &&
         facts_.precedence(group_, reader, now.mono).owner == unknown_prefix)
         return refuse(reader, served_before, cure_of_late_comer, now);
@@ -132,10 +125,14 @@ void Delivery::add_reader(LateReader added, Now now) {
     if (reader.shares_position() && all_ask(readers_))
         actions_.emplace_back(action::ExpectSingleReader{});
     // The link to another host may have come up just now.
+    const bool is_found_late = reader.data.created.valid() && !reader.precedes_daemon &&
+                               after(reader.created, Timing::unreachable) < now.mono &&
+                               now.mono > group_.opened;
     if (reader.entry == LateReader::Entry::returned ||
-        (!group_.policy.resends_in_doubt && !reader.location.is_on_this_machine()))
+        ((is_found_late || !group_.policy.resends_in_doubt) &&
+         !reader.location.is_on_this_machine()))
         reader.link_settles = after(now.mono, Timing::periodic_repair);
-    begin_waiting(reader, true, now.mono);
+    begin_waiting(reader, now.mono);
     if (known != nullptr && known->is_there()) {
         reader.matched_at = known->missing.back().last;
         return;
@@ -143,6 +140,35 @@ void Delivery::add_reader(LateReader added, Now now) {
     reader.ticket = context_.next_ticket();
     actions_.emplace_back(store::ListSamples{
         reader.ticket, group_.handle, store::max_arrival, store::max_arrival, 0});
+}
+
+void Delivery::recognize(LateReader& reader, MonoTime now) {
+    const Covered* const known = progress_.find(key_, reader.data.guid);
+    if (known != nullptr) {
+        reader.entry = known->is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
+        reader.has_replay = true;
+        // A reader that stayed matched sends no new ACKNACK to show that its type fits. A replay to
+        // an unmatched Cyclone DDS reader would affect its siblings, so it must have made progress.
+        if (!reader.shares_position() || known->is_begun || known->missing.empty() ||
+            known->missing.front().first > 1)
+            reader.types_may_differ = false;
+        // A reader that the daemon finds late may have been out of the writers' reach as well.
+        if (known->is_there() && !reader.is_daemon() && group_.policy.resends_in_doubt &&
+            now > after(group_.opened, Timing::unreachable)) {
+            reader.present_since = group_.opened;
+            reader.settling.on_absence(scope(reader, now), group_.opened);
+        }
+    }
+    reader.settling.start(scope(reader, now), key_.process);
+}
+
+bool Delivery::record_doubts(const LateReader& reader, MonoTime now) {
+    const Reordering& order = reader.settling.doubts().order;
+    return progress_.on_doubts(key_,
+                               reader.data.guid,
+                               reader.settling.unconfirmed(scope(reader, now)),
+                               std::min(order.summary, order.unknown_after),
+                               reader.state == State::done);
 }
 
 void Delivery::remove_reader(const Guid& reader) {
@@ -164,15 +190,14 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
                 !facts_.standing(group_, source, announced).is_foreign)
                 resend(reader.data.guid, source);
         }
-        if (has_several_sources(reader))
-            actions_.emplace_back(
-                action::CheckOrder{.reader = reader.data.guid, .unknown_after = 0});
+        reader.settling.doubts().order.competing.insert(group_.authors.begin(),
+                                                        group_.authors.end());
     }
     reader.location = announced.location;
     // A daemon that restarts within its lease has missed at most the samples of that time.
     if (announced.is_daemon() &&
         std::exchange(reader.daemon_run, announced.daemon_run) != announced.daemon_run)
-        reader.away_since = now - context_.config.network_lease;
+        reader.settling.on_absence(scope(reader, now), now - context_.config.network_lease);
 }
 
 bool Delivery::on_known_by(const Guid& reader, bool has_matched) {
@@ -182,69 +207,29 @@ bool Delivery::on_known_by(const Guid& reader, bool has_matched) {
     return was_waiting && !late.types_may_differ;
 }
 
-void Delivery::on_delivered(const Guid& reader, bool is_checked) {
+void Delivery::on_delivered(const Guid& reader, MonoTime now) {
     LateReader& late = readers_.at(reader);
     if (late.state != State::sending) return;
-    late.is_checked = is_checked;
     progress_.set_missing(key_, reader, late.tail());
     if (!late.is_open()) enter(late, State::done, "the reader has acknowledged everything");
-    record_pending(late, key_, group_, progress_);
+    record_doubts(late, now);
     progress_.save(key_);
-}
-
-void Delivery::on_checked(const Guid& reader,
-                          std::shared_ptr<const OrderRisks> risks,
-                          bool is_checked) {
-    LateReader& late = readers_.at(reader);
-    late.is_checked = is_checked;
-    // A reader that gets nothing, or may never be served, would collect risks without end.
-    if (risks && late.reason.empty() && !late.types_may_differ)
-        late.risks.push_back(std::move(risks));
-}
-
-bool Delivery::has_several_sources(const LateReader& reader) const {
-    std::size_t authors = 0;
-    for (const ServedGroup* group : facts_.rivals(group_, reader))
-        authors += group->authors.size();
-    return authors > 1 && reader.needs_follow_up() && group_.policy.resends_in_doubt;
-}
-
-void Delivery::on_reader_silent(const Guid& reader, MonoTime since) {
-    LateReader& late = readers_.at(reader);
-    if (late.wants_history()) late.handover.on_reader_silent(since);
 }
 
 bool Delivery::on_reader_answered(const Guid& reader,
                                   std::optional<MonoTime> outage_since,
                                   MonoTime now) {
     LateReader& late = readers_.at(reader);
-    const bool was_unconfirmed = !late.handover.unconfirmed().empty();
-    late.handover.on_reader_answered(outage_since);
-    if (!outage_since || !late.wants_history()) return was_unconfirmed;
-    late.link_settles = after(now, Timing::periodic_repair);
-    // Live writers repair the loss themselves, unless they end first. Crash cover resends only for
-    // a writer that is not heard again.
-    const MonoTime until =
-        group_.policy.resends_in_doubt ? late.link_settles : now - Timing::unreachable;
-    for (const auto& [guid, writer] : group_.writers) {
-        late.handover.open_gap(guid,
-                               {.source = writer.source,
-                                .since = *outage_since,
-                                .until = until,
-                                .reason = resend_after_outage,
-                                .contends = true});
-        if (!late.rule.drops_older() && !late.is_daemon() && depth_of(writer.data) &&
-            facts_.live_range(writer, late))
-            late.handover.resend(writer.source, *outage_since, resend_after_drop_in_outage);
-    }
-    return true;
+    if (outage_since) late.link_settles = after(now, Timing::periodic_repair);
+    return late.wants_history() && late.settling.on_reader_answered(scope(late, now), outage_since);
 }
 
 void Delivery::note_progress(const LateReader& reader) {
     if (reader.state != State::monitoring && reader.state != State::sending) return;
     std::vector<ArrivalRange> left = reader.tail();
     if (reader.state == State::sending)
-        std::ranges::copy(facts_.unacknowledged(key_, reader.data.guid), std::back_inserter(left));
+        std::ranges::copy(facts_.replay_writer(group_).unacknowledged(reader.data.guid),
+                          std::back_inserter(left));
     progress_.set_missing(key_, reader.data.guid, std::move(left));
 }
 
@@ -257,119 +242,57 @@ void Delivery::save_progress() {
 void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
     const LateReader& late = readers_.at(reader);
     note_progress(late);
-    if (group_.policy.resends_in_doubt) {
-        // Writers had no time to repair the last samples, or to send a new reader their history.
-        const bool was_new = late.entry != LateReader::Entry::stayed &&
-                             last_heard < after(late.appeared, context_.timing().live_range);
-        const Arrival certain =
-            was_new
-                ? 0
-                : std::max(late.matched_at, progress_.arrival_at(last_heard - Timing::unreachable));
+    // Writers had no time to repair the last samples. The record has the open windows.
+    const Arrival last = progress_.arrival_at(last_heard);
+    if (group_.policy.resends_in_doubt)
         progress_.add_missing(
-            key_,
-            reader,
-            {certain + 1, std::max(late.matched_at, progress_.arrival_at(last_heard))});
-    }
-    for (const auto& [source, since] : late.handover.resends().since)
-        progress_.add_missing(
-            key_, reader, {progress_.arrival_at(since) + 1, progress_.arrival_at(last_heard)});
+            key_, reader, {progress_.arrival_at(last_heard - Timing::unreachable) + 1, last});
+    for (const auto& [source, lack] : late.settling.doubts().lacks)
+        progress_.add_missing(key_, reader, {lack.after + 1, last});
     progress_.save(key_);
 }
 
 // --- writers
 
-void Delivery::begin_waiting(LateReader& reader, bool asks_writers, MonoTime now) {
+void Delivery::begin_waiting(LateReader& reader, MonoTime now) {
     reader.waiting_since = now;
     reader.claim = {};
     reader.claim.rule = reader.rule = ordering_rule(group_, reader);
     reader.claim.policy = group_.policy;
     reader.launch_asked = MonoTime::min();
-    if (!asks_writers) return;
     for (const ServedGroup* group : facts_.rivals(group_, reader)) {
-        if (group != &group_ && !newest_value_wins(group_)) continue;
         for (const auto& [guid, writer] : group->writers)
-            ask(reader, writer, now);
+            reader.settling.ask(scope(reader, now), writer);
     }
 }
 
-void Delivery::ask(LateReader& reader, const SourceWriter& writer, MonoTime now) {
-    auto range = facts_.live_range(writer, reader);
-    if (!range) return;
-    const Guid& guid = writer.data.guid;
-    range->since = now;
-    range->is_trusted = group_.policy.defers_to_live_writers;
-    // Crash cover probes every writer, because the probe is what reveals a crash.
-    range->serves_history = range->serves_history || range->is_trusted;
-    reader.handover.ask(guid, *range);
-    if (!range->serves_history) return;
-    actions_.emplace_back(ProbeWriter{guid, forgets_acknowledged(writer)});
-    if (range->is_trusted) return;
-    for (const GuidPrefix& participant : {guid.prefix, reader.data.guid.prefix})
-        actions_.emplace_back(action::Monitor{participant, after(now, Timing::endpoint_discovery)});
-}
-
-void Delivery::open_gap(LateReader& reader, const SourceWriter& writer, MonoTime now) {
-    // Another daemon discovers a writer as soon as this one does.
-    if (!reader.wants_history() || reader.is_daemon() || !group_.policy.resends_in_doubt) return;
-    const auto gap = facts_.discovery_gap(writer, reader);
-    if (!gap || gap->until <= now) return;
-    const Guid& guid = writer.data.guid;
-    reader.handover.open_gap(guid, *gap);
-    open_overlap(reader, writer);
-    if (gap->until_if_prompt >= gap->until) return;
-    for (const GuidPrefix& participant : {guid.prefix, reader.data.guid.prefix})
-        actions_.emplace_back(action::Monitor{participant, gap->until_if_prompt});
-}
-
-void Delivery::open_overlap(LateReader& reader, const SourceWriter& writer) {
-    const auto window = facts_.overlap_window(writer, reader);
-    if (!window) return;
-    reader.overlap.open(writer.data.guid, *window);
-    for (const GuidPrefix& participant : {writer.data.guid.prefix, reader.data.guid.prefix})
-        actions_.emplace_back(
-            action::Monitor{participant, after(window->since, window->otherwise)});
-}
-
-void Delivery::on_writer_found(const ServedGroup& group, const SourceWriter& writer, MonoTime now) {
-    if (&group != &group_ && !newest_value_wins(group_)) return;
+void Delivery::on_writer_found(const SourceWriter& writer, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
-        if (&group == &group_) open_gap(reader, writer, now);
-        const auto known = reader.handover.ranges().find(writer.data.guid);
-        const bool has_answered = known != reader.handover.ranges().end() &&
-                                  known->second.state != Handover::LiveRange::State::asked;
-        if (reader.state == State::waiting && !has_answered) ask(reader, writer, now);
+        if (!reader.wants_history()) continue;
+        reader.settling.on_matched(scope(reader, now), writer);
+        if (reader.state == State::waiting) reader.settling.ask(scope(reader, now), writer);
     }
 }
 
 void Delivery::on_writer_answered(const SourceWriter& writer, SequenceRange held, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
-        reader.handover.on_answer(writer.data.guid, held, context_.timing(), now);
-        reader.overlap.on_answer(writer.data.guid,
-                                 held,
-                                 !reader.has_decided,
-                                 facts_.evidence(writer.data.guid, reader, now).received);
+        reader.settling.on_answer(writer.data.guid, held, now);
         reader.withheld.erase(writer.source);
     }
 }
 
 void Delivery::on_writer_ended(const EndedWriter& ended, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
-        reader.handover.on_end(ended.writer, ended.last_heard, ended.has_exited, context_.timing());
-        reader.overlap.on_end(ended.writer, ended.first_held);
-        if (ended.group != &group_ || !reader.wants_history()) continue;
-        reader.handover.await_reader(ended.source, now);
+        if (!reader.wants_history()) continue;
+        reader.settling.on_end(scope(reader, now), ended);
         // Its last value may still be sent in the open tail.
         if (const auto known = reader.claim.sources.find(ended.source);
-            known != reader.claim.sources.end()) {
+            ended.group == &group_ && known != reader.claim.sources.end()) {
             known->second.autodisposed_at =
                 facts_.standing(group_, ended.source, reader).autodisposed_at;
             reader.may_get_dispose =
                 reader.may_get_dispose || known->second.autodisposed_at.value != 0;
         }
-        // A reader disposes only the instances that it has from the deleted writer itself.
-        if (ended.disposes_after && group_.meta.key.keyed &&
-            (reader.has_replay || reader.state != State::done))
-            reader.overlap.add_tail(ended.source, *ended.disposes_after, now);
     }
 }
 
@@ -379,11 +302,6 @@ void Delivery::on_live(const Guid& reader, const LiveSample& live, std::size_t s
     if (late.claim.rule.drops_older() && late.state != State::waiting)
         late.claim.last_word.note(live.instance, value_of(live));
     late.note_superseded(superseded);
-}
-
-void Delivery::on_copied(const Guid& reader, const CopiedSource& copied) {
-    readers_.at(reader).handover.resend(
-        copied.source, copied.since, "another daemon has sent samples that this one missed");
 }
 
 void Delivery::on_put(std::span<const Guid> sources) {

@@ -30,11 +30,9 @@ class Delivery {
     // The reader's participant has acknowledged the writer's announcement, or with `has_matched`
     // the reader has sent an ACKNACK. False: that is no news.
     bool on_known_by(const Guid& reader, bool has_matched);
-    // `is_checked`: the reader's FollowUp is idle.
-    void on_delivered(const Guid& reader, bool is_checked);
-    // A check of the reader's FollowUp has ended, and has left these risks, if any.
-    void on_checked(const Guid& reader, std::shared_ptr<const OrderRisks> risks, bool is_checked);
-    void on_reader_silent(const Guid& reader, MonoTime since);
+    void on_delivered(const Guid& reader, MonoTime now);
+    // For news that concerns the reader with all groups of its topic.
+    [[nodiscard]] Settling& settling(const Guid& reader) { return readers_.at(reader).settling; }
     // False: nothing was waiting for the answer.
     bool on_reader_answered(const Guid& reader, std::optional<MonoTime> outage_since, MonoTime now);
     // Brings the reader's progress up to the time when it was last heard.
@@ -42,14 +40,12 @@ class Delivery {
     void save_progress();
 
     // --- writers, of any group of the topic
-    void on_writer_found(const ServedGroup& group, const SourceWriter& writer, MonoTime now);
+    void on_writer_found(const SourceWriter& writer, MonoTime now);
     void on_writer_answered(const SourceWriter& writer, SequenceRange held, MonoTime now);
     // The caller probes the readers, and on_reader_answered() follows.
     void on_writer_ended(const EndedWriter& ended, MonoTime now);
     // `superseded` of the samples in the reader's window were dropped for the live one.
     void on_live(const Guid& reader, const LiveSample& live, std::size_t superseded);
-    // The reader may lack the samples that another daemon has sent.
-    void on_copied(const Guid& reader, const CopiedSource& copied);
     // No reader has the samples of these writers.
     void on_put(std::span<const Guid> sources);
     // The reader may lack any sample of the source.
@@ -65,7 +61,7 @@ class Delivery {
     // Returns when step() is due without an event.
     [[nodiscard]] MonoTime step(Now now);
     // To be carried out in order, after any of the calls above.
-    [[nodiscard]] std::vector<DeliveryAction> take_actions() { return std::exchange(actions_, {}); }
+    [[nodiscard]] std::vector<DeliveryAction> take_actions();
 
     [[nodiscard]] const DeliveryKey& key() const { return key_; }
     [[nodiscard]] ServedGroup& group() const { return group_; }
@@ -80,30 +76,28 @@ class Delivery {
     void serve_nothing(LateReader& reader, std::string reason);
     void note_progress(const LateReader& reader);
     void refuse(LateReader& reader, std::string_view reason, std::string_view cure, Now now);
-    // Whether the histories of several writers can leave the reader with an older value that
-    // the daemon corrects. Crash cover does not.
-    [[nodiscard]] bool has_several_sources(const LateReader& reader) const;
-
-    // delivery.cpp: what live writers do for a reader
-    void begin_waiting(LateReader& reader, bool asks_writers, MonoTime now);
-    void ask(LateReader& reader, const SourceWriter& writer, MonoTime now);
-    void open_gap(LateReader& reader, const SourceWriter& writer, MonoTime now);
-    void open_overlap(LateReader& reader, const SourceWriter& writer);
+    [[nodiscard]] Settling::Scope scope(const LateReader& reader, MonoTime now) const {
+        return {reader, group_, facts_, progress_, context_.timing(), now};
+    }
+    // Applies the records of a reader that was served before, and opens its windows.
+    void recognize(LateReader& reader, MonoTime now);
+    // Keeps in the reader's record what the next run has to resolve. True: the record has changed.
+    bool record_doubts(const LateReader& reader, MonoTime now);
+    void begin_waiting(LateReader& reader, MonoTime now);
 
     // delivery_step.cpp: from waiting to done
-    void step_writers(LateReader& reader, MonoTime now);
     [[nodiscard]] MonoTime monitor(LateReader& reader, MonoTime now);
     void reopen(LateReader& reader, MonoTime now);
     [[nodiscard]] bool is_left_to_other(LateReader& reader, MonoTime now);
-    [[nodiscard]] Circumstances circumstances(const LateReader& reader) const;
+    [[nodiscard]] Circumstances circumstances(const LateReader& reader, MonoTime now) const;
     [[nodiscard]] MonoTime launch_until(const LateReader& reader) const;
     [[nodiscard]] Waiting wait_and_probe(LateReader& reader,
                                          const Circumstances& known,
                                          MonoTime now);
     [[nodiscard]] MonoTime start_ready(Now now);
-    void start_deciding(LateReader& reader);
+    void start_deciding(LateReader& reader, MonoTime now);
     void continue_search(Now now);
-    void end_deciding(LateReader& reader);
+    void end_deciding(LateReader& reader, Now now);
     void give_numbers();
 
     DeliveryKey key_;

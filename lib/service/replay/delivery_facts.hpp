@@ -3,7 +3,8 @@
 
 #include "rtps/replay_writer.hpp"
 #include "service/peers/precedence.hpp"
-#include "service/replay/late_reader.hpp"
+#include "service/replay/delivery_rule.hpp"
+#include "service/replay/pair.hpp"
 #include "service/replay/reader_progress.hpp"
 
 #include <optional>
@@ -12,6 +13,8 @@
 #include <vector>
 
 namespace durability::service {
+
+struct LateReader;
 
 // Questions without side effects. DomainFacts answers them; tests have answers of their own.
 class DeliveryFacts {
@@ -22,14 +25,11 @@ class DeliveryFacts {
     virtual ~DeliveryFacts() = default;
 
     // Nothing: the writer does not match the reader.
-    [[nodiscard]] virtual std::optional<Handover::LiveRange> live_range(
-        const SourceWriter& writer, const LateReader& reader) const = 0;
-    // Nothing: the two discovered each other long ago.
-    [[nodiscard]] virtual std::optional<Handover::Gap> discovery_gap(
-        const SourceWriter& writer, const LateReader& reader) const = 0;
-    // Nothing: the writer drops no sample that the reader needs, or the daemon has not matched it.
-    [[nodiscard]] virtual std::optional<Overlap::Window> overlap_window(
-        const SourceWriter& writer, const LateReader& reader) const = 0;
+    [[nodiscard]] virtual std::optional<Pair::Traits> traits(const SourceWriter& writer,
+                                                             const LateReader& reader) const = 0;
+    // The window in which a matching pair discover each other, without Window::after.
+    [[nodiscard]] virtual Window window(const SourceWriter& writer,
+                                        const LateReader& reader) const = 0;
     [[nodiscard]] virtual WriterEvidence evidence(const Guid& writer,
                                                   const LateReader& reader,
                                                   MonoTime since) const = 0;
@@ -41,6 +41,14 @@ class DeliveryFacts {
     // The groups whose values compete with those of `group` at the reader, `group` included.
     [[nodiscard]] virtual std::vector<const ServedGroup*> rivals(
         const ServedGroup& group, const LateReader& reader) const = 0;
+    // Of the source's `frames` on a tf_static topic, those that must not reach the reader, each
+    // with a source of a newer value.
+    [[nodiscard]] virtual std::map<std::string, Guid> newer_frames(
+        const ServedGroup& group,
+        const Guid& source,
+        const std::set<std::string>& frames,
+        const LateReader& reader) const = 0;
+    [[nodiscard]] virtual std::set<std::string> frames_of(const Guid& source) const = 0;
     // Until when the rule's `hold` keeps samples from the reader. max(): it has not started.
     [[nodiscard]] virtual MonoTime hold_until(const ServedGroup& group,
                                               const LateReader& reader) const = 0;
@@ -57,27 +65,15 @@ class DeliveryFacts {
                                                 const LateReader& reader,
                                                 MonoTime now) const = 0;
     [[nodiscard]] virtual std::string describe_daemon(const GuidPrefix& daemon) const = 0;
-    // Whether the process has seen a HEARTBEAT of the replay writer.
-    [[nodiscard]] virtual bool is_contacted(const DeliveryKey& key) const = 0;
-    [[nodiscard]] virtual std::vector<ArrivalRange> unacknowledged(const DeliveryKey& key,
-                                                                   const Guid& reader) const = 0;
-};
-
-[[nodiscard]] inline Handover::Evidence evidence_for(const DeliveryFacts& facts,
-                                                     const LateReader& reader) {
-    return [&facts, &reader](const Guid& writer, MonoTime since) {
-        return facts.evidence(writer, reader, since);
-    };
-}
-
-// For ingest, which alone talks to writers.
-struct ProbeWriter {
-    Guid writer;
-    bool delays_acknowledgements{false};
+    [[nodiscard]] virtual const rtps::ReplayWriter& replay_writer(
+        const ServedGroup& open) const = 0;
 };
 
 namespace action {
 
+struct ProbeWriter {  // through ingest, which alone talks to writers
+    Guid writer;
+};
 struct Monitor {
     GuidPrefix participant;
     MonoTime until{};
@@ -90,11 +86,6 @@ struct ProbeLaunch {
 };
 struct TakeParticipant {  // from the daemon that has precedence
     GuidPrefix participant;
-};
-struct CheckOrder {  // see OrderRisks
-    Guid reader;
-    std::set<Guid> contenders{};
-    Arrival unknown_after{store::max_arrival};
 };
 // The rest are calls of the rtps::ReplayWriter.
 struct Prepare {
@@ -116,13 +107,12 @@ struct Close {
 
 }  // namespace action
 
-using DeliveryAction = std::variant<ProbeWriter,
+using DeliveryAction = std::variant<action::ProbeWriter,
                                     store::ListSamples,
                                     action::Monitor,
                                     action::StartHold,
                                     action::ProbeLaunch,
                                     action::TakeParticipant,
-                                    action::CheckOrder,
                                     action::Prepare,
                                     action::Begin,
                                     action::Resume,

@@ -40,31 +40,16 @@ bool is_held(const store::ListedSample& sample, const Claim& claim, SequenceRang
                : keyed->second.holds(history, sample.instance, sample.id.number);
 }
 
-bool was_dropped(const store::ListedSample& sample, const Claim& claim) {
-    const auto found = claim.dropped.find(sample.id.writer);
-    if (found == claim.dropped.end() || precedes_restart(sample, claim)) return false;
-    const Dropped& dropped = found->second;
-    const SequenceNumber number = sample.id.number;
-    return number <= dropped.after.last && !is_held(sample, claim, dropped.after) &&
-           (number > dropped.known_through || is_held(sample, claim, dropped.before));
-}
-
 // The living writer that sends it; nullptr when none does.
 const Guid* living_sender(const store::ListedSample& sample, const Claim& claim) {
     const auto found = claim.living.find(sample.id.writer);
     if (found == claim.living.end() || precedes_restart(sample, claim)) return nullptr;
     const LivingShare& share = found->second;
-    const bool is_dropped =
-        (sample.is_left && share.drops_unregistered) || was_dropped(sample, claim);
+    const bool is_dropped = sample.is_left && share.drops_unregistered;
     if (!is_dropped && is_held(sample, claim, share.history)) return &found->first;
     const auto relayed = std::ranges::find_if(
         share.relayed, [&](const auto& part) { return part.numbers.contains(sample.id.number); });
     return relayed == share.relayed.end() ? nullptr : &relayed->by;
-}
-
-bool is_behind(const std::map<Guid, Arrival>& marks, const store::ListedSample& sample) {
-    const auto mark = marks.find(sample.id.writer);
-    return mark != marks.end() && sample.arrival > mark->second;
 }
 
 bool is_in(const std::vector<ArrivalRange>& ranges, Arrival arrival) {
@@ -73,7 +58,45 @@ bool is_in(const std::vector<ArrivalRange>& ranges, Arrival arrival) {
 }
 
 bool is_known_missing(const store::ListedSample& sample, const Claim& claim) {
-    return is_in(claim.missing, sample.arrival) || is_behind(claim.released, sample);
+    const auto released = claim.released.find(sample.id.writer);
+    return (is_in(claim.missing, sample.arrival) && !is_in(claim.acknowledged, sample.arrival)) ||
+           (released != claim.released.end() && sample.arrival > released->second);
+}
+
+bool is_doubted(const store::ListedSample& sample, const Claim& claim) {
+    const auto found = claim.doubts.lacks.find(sample.id.writer);
+    if (found == claim.doubts.lacks.end() || is_in(claim.acknowledged, sample.arrival))
+        return false;
+    const Lack& lack = found->second;
+    return sample.arrival > lack.after &&
+           (precedes_restart(sample, claim) ||
+            (sample.id.number <= lack.through && !is_held(sample, claim, lack.held)));
+}
+
+// Whether the newest value of the sample's instance may be one that the daemon could not get.
+bool may_overwrite_missed(const store::ListedSample& sample, const Claim& claim) {
+    return std::ranges::any_of(claim.missed, [&](const OrderedValue& missed) {
+        const auto is_newer = [&](const OrderedValue& value) {
+            return claim.rule.outdates(value, missed);
+        };
+        return claim.rule.outdates(missed, claim.value_of(sample)) &&
+               (claim.rule.drops_older() || !claim.last_word.has(sample.instance, is_newer));
+    });
+}
+
+// A mere doubt is no reason to send a value that a writer may have replaced unseen.
+bool may_overwrite_unheard(const store::ListedSample& sample, const Claim& claim) {
+    return sample.arrival <= claim.unheard_after &&
+           !claim.last_word.has(sample.instance, [&](const OrderedValue& value) {
+               return value.order.received > claim.unheard_after;
+           });
+}
+
+bool is_second_copy(const store::ListedSample& sample, const Claim& claim) {
+    const auto source = claim.moved.find(sample.id.writer);
+    if (source == claim.moved.end()) return false;
+    const auto first = source->second.find({sample.id.number, sample.source_timestamp});
+    return first != source->second.end() && first->second < sample.arrival;
 }
 
 bool is_understood(const store::ListedSample& sample, const Claim& claim) {
@@ -108,43 +131,86 @@ bool replaces_kept(const store::ListedSample& sample, const Claim& claim) {
            });
 }
 
-// Whether the history of `contender` may hold an older value of the instance.
-bool contends(const Guid& contender,
+// Whether the history of `competitor` may hold an older value of the instance.
+bool competes(const Guid& competitor,
               std::uint64_t instance,
               const OrderedValue& newest,
               const Claim& claim) {
-    if (contender == newest.id.writer || claim.rule.is_per_writer) return false;
-    // The store does not say what it has evicted of an ended writer.
-    if (claim.rule.drops_older() &&
-        (claim.overwritten.contains(contender) || !claim.standing(contender).is_live))
-        return true;
-    return claim.last_word.has(instance, [&](const OrderedValue& value) {
-        return value.id.writer == contender && claim.rule.needs_repeat(newest, value);
-    });
+    if (competitor == newest.id.writer || claim.rule.is_per_writer) return false;
+    const auto share = claim.living.find(competitor);
+    const bool is_live = share != claim.living.end();
+    // The store does not say what it has evicted.
+    const bool may_be_evicted =
+        !is_live ||
+        (claim.overwritten.contains(competitor) &&
+         share->second.stored <= share->second.held.last.value - share->second.held.first.value);
+    return (claim.evicts && may_be_evicted) ||
+           claim.last_word.has(instance, [&](const OrderedValue& value) {
+               return value.id.writer == competitor && claim.rule.needs_repeat(newest, value);
+           });
 }
 
-bool concerns(const OrderRisks& risks, const store::ListedSample& sample, const Claim& claim) {
+bool may_be_reordered(const store::ListedSample& sample, const Claim& claim) {
     const OrderedValue value = claim.value_of(sample);
-    if (risks.is_behind_fence(value.id)) return false;
-    if (sample.arrival > risks.unknown_after || risks.overtaken.contains(sample.id.writer))
+    const Reordering& order = claim.doubts.order;
+    const auto share = claim.living.find(sample.id.writer);
+    if (share != claim.living.end()) {
+        // While a writer has the instance registered, the reader itself may reject older values.
+        const bool is_owned =
+            share->second.outranks_daemon && living_sender(sample, claim) != nullptr;
+        if (value.id.number > share->second.fence || is_owned ||
+            (claim.rule.by_source_timestamp && !sample.is_left))
+            return false;
+    }
+    if (sample.arrival > order.unknown_after || order.overtaken.contains(sample.id.writer))
         return claim.rule.kind != OrderingRule::Kind::log ||
                claim.last_word.has(sample.instance, [&](const OrderedValue& other) {
                    return value.is_dispose || other.is_dispose;
                });
-    const auto last = risks.sent.find(claim.rule.series_of(sample.instance, sample.id.writer));
-    if (last != risks.sent.end() &&
+    const auto last = order.sent.find(claim.rule.series_of(sample.instance, sample.id.writer));
+    if (last != order.sent.end() &&
         claim.rule.needs_repeat(value, ranked(last->second, last->second.replayed_as, claim)))
         return true;
-    return std::ranges::any_of(risks.contenders, [&](const Guid& contender) {
-        return contends(contender, sample.instance, value, claim);
+    // Where timestamps and arrivals disagree, the order among writers is left to the reader.
+    const auto is_later = [&](const OrderedValue& other) {
+        return other.id.writer != value.id.writer && other.order.may_be_newer_than(value.order);
+    };
+    if (may_overwrite_unheard(sample, claim) || claim.last_word.has(sample.instance, is_later))
+        return false;
+    return std::ranges::any_of(order.competing, [&](const Guid& competitor) {
+        return competes(competitor, sample.instance, value, claim);
     });
 }
 
-void note_owed(const store::ListedSample& sample, Claim& claim, Decision& decision) {
+// Whether the sample is the newest of its instance, and an older one may have followed it.
+bool needs_repeat(const store::ListedSample& sample, const Claim& claim) {
+    if (claim.doubts.order.empty() || sample.instance == 0) return false;
+    const SourceStanding source = claim.standing(sample.id.writer);
+    return is_value(sample, source) && !claim.has_unrecorded_writer &&
+           !is_second_copy(sample, claim) &&
+           (source.is_heard ||
+            !(source.is_withheld || (source.is_observed && !replaces_kept(sample, claim)))) &&
+           !claim.last_word.outdates(
+               claim.rule, sample.instance, claim.value_of(sample), store::max_arrival) &&
+           may_be_reordered(sample, claim) && !may_overwrite_missed(sample, claim);
+}
+
+void add_to_round(const store::ListedSample& sample, Decision& decision) {
     append(decision.owed, sample.arrival);
-    decision.owed.back().last = sample.last_arrival();
+    if (decision.spans.empty() || decision.spans.back().last != decision.last_judged)
+        decision.spans.push_back({sample.arrival});
+    decision.owed.back().last = decision.spans.back().last = sample.last_arrival();
+}
+
+void note_owed(const store::ListedSample& sample, Claim& claim, Decision& decision) {
+    add_to_round(sample, decision);
     decision.has_history = true;
-    if (claim.is_resent(sample)) ++decision.resent;
+    const auto share = claim.living.find(sample.id.writer);
+    if (!is_known_missing(sample, claim) ||
+        (share != claim.living.end() && share->second.history.empty() &&
+         share->second.held.contains(sample.id.number)))
+        ++decision.resent;
+    if (claim.standing(sample.id.writer).has_ended_unseen) decision.unverified = sample.id.writer;
     // One writer's samples are stored in the order in which it wrote them.
     if (!claim.rule.drops_older() || claim.sources.size() < 2 ||
         sample.lifecycle == Lifecycle::unregister)
@@ -155,7 +221,6 @@ void note_owed(const store::ListedSample& sample, Claim& claim, Decision& decisi
 }
 
 void note_living(const store::ListedSample& sample, const Claim& claim, Decision& decision) {
-    decision.first_live = std::min(decision.first_live, sample.arrival);
     const Guid& sender = *living_sender(sample, claim);
     const auto share = claim.living.find(sender);
     if (share != claim.living.end() && share->second.is_sent) return;
@@ -166,7 +231,9 @@ void note_living(const store::ListedSample& sample, const Claim& claim, Decision
 }  // namespace
 
 Verdict judge(const store::ListedSample& sample, const Claim& claim) {
-    if (!claim.is_missing(sample)) return Verdict::covered;
+    const bool is_missing = is_known_missing(sample, claim);
+    if ((!is_missing && !is_doubted(sample, claim)) || is_second_copy(sample, claim))
+        return Verdict::covered;
     if (sample.is_expired) return Verdict::expired;
     const SourceStanding source = claim.standing(sample.id.writer);
     if (source.is_foreign) return Verdict::foreign;
@@ -178,45 +245,31 @@ Verdict judge(const store::ListedSample& sample, const Claim& claim) {
     if (claim.is_outdated(sample) || (source.has_successor && !source.is_live))
         return Verdict::superseded;
     if (claim.has_unrecorded_writer) return Verdict::unrecorded;
-    return Verdict::owed;
+    if (!is_missing && may_overwrite_unheard(sample, claim)) return Verdict::missed;
+    return may_overwrite_missed(sample, claim) ? Verdict::missed : Verdict::owed;
 }
 
 std::string_view name(Verdict verdict) {
-    switch (verdict) {
-        case Verdict::owed:
-            return "owed";
-        case Verdict::covered:
-            return "had before";
-        case Verdict::expired:
-            return "expired";
-        case Verdict::living_writer:
-            return "sent by its live writer";
-        case Verdict::superseded:
-            return "superseded by a live writer";
-        case Verdict::deferred:
-            return "sent after its live writer has sent the rest";
-        case Verdict::held:
-            return "another writer owns its instance";
-        case Verdict::foreign:
-            return "the reader could not have discovered its writer";
-        case Verdict::withheld:
-            return "withheld by crash cover";
-        case Verdict::unrecorded:
-            return "a writer that is not recorded may have a newer value";
-        case Verdict::observed:
-            return "its writer offers less durability than the rules keep";
-    }
-    return "?";
+    constexpr std::array<std::string_view, verdict_count> names{
+        "owed",
+        "had before",
+        "expired",
+        "sent by its live writer",
+        "superseded by a live writer",
+        "sent after its live writer has sent the rest",
+        "another writer owns its instance",
+        "the reader could not have discovered its writer",
+        "withheld by crash cover",
+        "a writer that is not recorded may have a newer value",
+        "its writer offers less durability than the rules keep",
+        "the reader may have a newer value that the daemon has missed"};
+    return names.at(static_cast<std::size_t>(verdict));
 }
 
 SourceStanding Claim::standing(const Guid& source) const {
     const auto found = sources.find(source);
     return found == sources.end() ? SourceStanding{.is_withheld = policy.is_cover()}
                                   : found->second;
-}
-
-bool Claim::is_missing(const store::ListedSample& sample) const {
-    return is_known_missing(sample, *this) || is_resent(sample);
 }
 
 OrderedValue Claim::value_of(const store::ListedSample& sample) const {
@@ -231,53 +284,48 @@ OrderedValue Claim::value_of(const store::ListedSample& sample) const {
     return source.restarted_after == 0 ? value : ranked(value, sample.arrival, *this);
 }
 
-bool Claim::is_resent(const store::ListedSample& sample) const {
-    return was_dropped(sample, *this) ||
-           (is_behind(doubted, sample) && !is_known_missing(sample, *this));
-}
-
 bool Claim::is_outdated(const store::ListedSample& sample, bool comes_last) const {
     const Arrival place = comes_last ? store::max_arrival : sample.arrival;
     return rule.drops_older() && last_word.outdates(rule, sample.instance, value_of(sample), place);
 }
 
-bool Claim::is_follow_up(const store::ListedSample& sample) const {
-    if (risks.empty() || sample.instance == 0) return false;
-    const SourceStanding source = standing(sample.id.writer);
-    return is_value(sample, source) && !has_unrecorded_writer &&
-           (source.is_heard ||
-            !(source.is_withheld || (source.is_observed && !replaces_kept(sample, *this)))) &&
-           !last_word.outdates(rule, sample.instance, value_of(sample), store::max_arrival) &&
-           std::ranges::any_of(risks,
-                               [&](const auto& one) { return concerns(*one, sample, *this); });
-}
-
 bool Claim::depends_on_later() const {
-    if (!risks.empty() || !held.empty()) return true;
+    if (!doubts.order.empty() || !held.empty() || !missed.empty() || !moved.empty() ||
+        unheard_after != 0)
+        return true;
     return rule.drops_older() && (sources.size() > 1 || has_rival_groups || has_other_input);
 }
 
 bool Claim::judges_runs_alike(ArrivalRange range) const {
     const bool misses_all = missing.size() == 1 && missing.front().first <= range.first &&
                             range.last <= missing.front().last;
-    return misses_all && !rule.drops_older() && !depends_on_later() && doubted.empty() &&
-           dropped.empty() && released.empty() &&
-           std::ranges::all_of(living, [](const auto& one) { return one.second.empty(); }) &&
+    return misses_all && !rule.drops_older() && !depends_on_later() && doubts.lacks.empty() &&
+           acknowledged.empty() && released.empty() &&
+           std::ranges::all_of(
+               living,
+               [](const auto& one) { return one.second.empty() && one.second.held.empty(); }) &&
            std::ranges::none_of(sources, [](const auto& one) { return one.second.is_observed; });
 }
 
-bool Decision::is_follow_up(Arrival arrival) const {
-    return is_in(follow_ups, arrival);
+bool Decision::is_repeat(Arrival arrival) const {
+    return is_in(repeats, arrival);
 }
 
 void note_newer(std::span<const store::ListedSample> retained, Claim& claim, bool is_own) {
     const bool notes_all = !claim.rule.drops_older();
+    const bool compares = !notes_all || !claim.doubts.empty() || !claim.missed.empty();
     for (const store::ListedSample& sample : retained) {
         const auto held = claim.held.find(sample.id.writer);
         if (is_own && held != claim.held.end() && !precedes_restart(sample, claim))
             held->second.note(sample.instance, sample.id.number);
-        if ((notes_all && claim.risks.empty()) || claim.postponed.contains(sample.id.writer))
-            continue;
+        if (const auto share = claim.living.find(sample.id.writer);
+            share != claim.living.end() && share->second.held.contains(sample.id.number) &&
+            !precedes_restart(sample, claim) && !claim.moved.contains(sample.id.writer))
+            ++share->second.stored;
+        if (!is_own && claim.moved.contains(sample.id.writer))
+            claim.moved.at(sample.id.writer)[{sample.id.number, sample.source_timestamp}] =
+                sample.arrival;
+        if (!compares || claim.postponed.contains(sample.id.writer)) continue;
         const SourceStanding source = claim.standing(sample.id.writer);
         if (source.autodisposes_after.value != 0 && sample.lifecycle == Lifecycle::data)
             claim.autodisposed_values[{sample.id.writer, sample.instance}] = sample.arrival;
@@ -296,15 +344,16 @@ void decide(std::span<const store::ListedSample> retained, Claim& claim, Decisio
         Verdict verdict = judge(sample, claim);
         if (verdict == Verdict::owed) {
             note_owed(sample, claim, decision);
-        } else if (verdict != Verdict::deferred && claim.is_follow_up(sample)) {
+        } else if (verdict != Verdict::deferred && needs_repeat(sample, claim)) {
             verdict = Verdict::owed;
-            append(decision.owed, sample.arrival);
-            append(decision.follow_ups, sample.arrival);
+            add_to_round(sample, decision);
+            append(decision.repeats, sample.arrival);
             ++decision.resent;
         } else if (decision.has_history && !claim.rule.drops_older()) {
             decision.unordered_after = std::min(decision.unordered_after, sample.arrival - 1);
         }
-        if (verdict == Verdict::owed || !claim.is_resend_only)
+        decision.last_judged = sample.last_arrival();
+        if (verdict == Verdict::owed || verdict == Verdict::missed || !claim.is_resend_only)
             decision.counts[static_cast<std::size_t>(verdict)] += sample.run;
         if (verdict == Verdict::withheld && !claim.living.contains(sample.id.writer))
             decision.withheld.try_emplace(sample.id.writer, sample.arrival - 1);

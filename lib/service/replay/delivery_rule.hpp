@@ -6,16 +6,13 @@
 #include "base/time.hpp"
 #include "model/sample.hpp"
 #include "service/core/serve_policy.hpp"
-#include "service/replay/follow_up.hpp"
+#include "service/replay/doubts.hpp"
 #include "service/replay/held_samples.hpp"
-#include "service/replay/last_word.hpp"
-#include "service/replay/overlap.hpp"
 #include "store/api/commands.hpp"
 
 #include <array>
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <set>
 #include <span>
 #include <string_view>
@@ -39,15 +36,21 @@ enum class Verdict : std::uint8_t {
     withheld,    // crash cover does not stand in for the writer
     unrecorded,  // a writer that is not recorded may give the reader a newer one
     observed,    // of an observed group, and it outdates no kept value
+    missed,      // the reader may have a newer sample that the daemon could not get
 };
-inline constexpr std::size_t verdict_count = 11;
+inline constexpr std::size_t verdict_count = 12;
 [[nodiscard]] std::string_view name(Verdict verdict);
 
 // What a source writer that lives and matches the reader does for it.
 struct LivingShare {
     // What it sends the reader from its own history; empty for one that sends late readers nothing.
     SequenceRange history{};
-    // It has had the time to do so.
+    // Its later samples reach the reader after all that the daemon has sent in earlier rounds.
+    SequenceNumber fence{max_sequence_number};
+    SequenceRange held{};         // by its answer, whether or not the reader can count on that
+    std::int64_t stored{0};       // samples of `held` that the store retains
+    bool outranks_daemon{false};  // by EXCLUSIVE ownership, at a reader that has `history`
+                                  // It has had the time to do so.
     bool is_sent{false};
     // It has dropped what it unregistered.
     bool drops_unregistered{false};
@@ -70,9 +73,11 @@ struct SourceStanding {
     bool is_foreign{false};   // see Verdict
     bool is_withheld{false};  // likewise
     WriterClock clock{WriterClock::unknown};
-    bool is_observed{false};    // see rules/observed_groups.hpp
-    bool has_successor{false};  // see PublisherTable::has_successor()
-    bool is_heard{false};       // it was there at the same time as the reader
+    bool is_observed{false};          // see rules/observed_groups.hpp
+    bool has_successor{false};        // see PublisherTable::has_successor()
+    bool is_heard{false};             // it was there at the same time as the reader
+    MonoTime ended{MonoTime::min()};  // see PublisherLife
+    bool has_ended_unseen{false};     // it may have gone on writing during an outage
     // The reader may have the samples that arrived after this one from the writer itself.
     Arrival heard_after{store::max_arrival};
     Arrival restarted_after{0};  // see Publisher
@@ -86,13 +91,13 @@ struct SourceStanding {
 struct Claim {
     // Of what has arrived, what it has not had (Covered); ascending.
     std::vector<ArrivalRange> missing;
-    // Writers that ended before the reader need have met them: of these it may miss what arrived
-    // later than that.
-    std::map<Guid, Arrival> doubted;
-    // What live writers dropped from their histories before the reader need have matched them.
-    std::map<Guid, Dropped> dropped;
-    // The newest values that these concern are sent again.
-    std::vector<std::shared_ptr<const OrderRisks>> risks;
+    std::vector<ArrivalRange> acknowledged;  // see Covered
+    Doubts doubts;
+    std::vector<OrderedValue> missed;  // of any instance; see MissedSamples
+    // A writer that ended unseen may have replaced the values up to this arrival at the reader.
+    Arrival unheard_after{0};
+    // Of sources that have moved between groups, the first arrival of each sample that both have.
+    std::map<Guid, std::map<std::pair<SequenceNumber, Timestamp>, Arrival>> moved;
     // Writers whose samples behind that arrival were withheld, and are served now.
     std::map<Guid, Arrival> released;
     std::map<Guid, SourceStanding> sources;  // of the whole topic
@@ -108,35 +113,31 @@ struct Claim {
     LastWord last_word;
     ServePolicy policy;
     std::set<Guid> postponed;  // sources that this search leaves to the next one
+    bool evicts{false};        // the contract is KEEP_LAST
     bool has_rival_groups{false};
     bool has_unrecorded_writer{false};
     // The reader may have samples from their writers, or from an earlier decision.
     bool has_other_input{false};
-    // Only `dropped` and `risks` add to an earlier decision, whose counts stay.
+    // Only `doubts` add to an earlier decision, whose counts stay.
     bool is_resend_only{false};
-    Arrival heard_after{0};         // see SourceStanding, for the sources that are heard
-    std::uint64_t samples_seen{0};  // see OrderRisks
+    Arrival heard_after{0};          // see SourceStanding, for the sources that are heard
+    std::uint64_t samples_taken{0};  // see Reordering
 
     [[nodiscard]] SourceStanding standing(const Guid& source) const;
     [[nodiscard]] OrderedValue value_of(const store::ListedSample& sample) const;
     [[nodiscard]] bool is_autodisposed(const SampleId& id) const {
         return id.number == standing(id.writer).autodisposed_at;
     }
-    [[nodiscard]] bool is_missing(const store::ListedSample& sample) const;
-    // Whether the reader may have the sample, which is missing by `dropped` or only by `doubted`.
-    [[nodiscard]] bool is_resent(const store::ListedSample& sample) const;
     // By `last_word`. `comes_last`: the sample is sent behind those that arrived later.
     [[nodiscard]] bool is_outdated(const store::ListedSample& sample,
                                    bool comes_last = false) const;
-    // Whether the sample is the newest of its instance, and one of `risks` concerns it.
-    [[nodiscard]] bool is_follow_up(const store::ListedSample& sample) const;
     // A verdict can depend on samples that arrived later. The history is looked through then, with
     // note_newer(), before any of it is decided on; both page by page.
     [[nodiscard]] bool depends_on_later() const;
     // Whether all samples of a run (store::ListedSample::run) within `range` get the same verdict.
     [[nodiscard]] bool judges_runs_alike(ArrivalRange range) const;
 };
-// Without regard to `risks`.
+// Without regard to a possible reordering.
 [[nodiscard]] Verdict judge(const store::ListedSample& sample, const Claim& claim);
 
 struct Decision {
@@ -145,21 +146,24 @@ struct Decision {
     // has.
     std::map<Guid, std::vector<ArrivalRange>> promised;
     std::vector<ArrivalRange> deferred;
-    std::vector<ArrivalRange> follow_ups;  // of `owed`, what is sent only for Claim::risks
+    std::vector<ArrivalRange> repeats;  // of `owed`, the newest values that are sent again
+    // `owed`, joined across the arrivals that are not in the group.
+    std::vector<ArrivalRange> spans;
+    Arrival last_judged{0};
     std::array<std::uint64_t, verdict_count> counts{};  // by Verdict, for `explain`
     std::uint64_t resent{0};           // of `owed`, samples that the reader may have
     std::uint64_t promised_octets{0};  // payloads of `promised`
     // The arrival before the first withheld sample of each writer that does not serve the reader.
     std::map<Guid, Arrival> withheld;
-    Arrival first_live{store::max_arrival};  // of the samples that living writers send
     // Only later arrivals can be newer than an owed sample and reach the reader before it.
     Arrival unordered_after{store::max_arrival};
-    bool has_history{false};  // more than follow-ups is owed
+    bool has_history{false};         // more than repeats is owed
+    std::optional<Guid> unverified;  // a source of `owed` with SourceStanding::has_ended_unseen
 
     [[nodiscard]] std::uint64_t count(Verdict verdict) const {
         return counts.at(static_cast<std::size_t>(verdict));
     }
-    [[nodiscard]] bool is_follow_up(Arrival arrival) const;
+    [[nodiscard]] bool is_repeat(Arrival arrival) const;
 };
 // Adds the verdicts on these to what was decided on earlier pages. Ascending arrivals.
 void decide(std::span<const store::ListedSample> retained, Claim& claim, Decision& decision);

@@ -1,13 +1,11 @@
 // The way of a reader from waiting to done.
 #include "discovery/peer_facts.hpp"
 #include "service/replay/delivery.hpp"
-#include "service/replay/reader_record.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <tuple>
 #include <utility>
 
 namespace durability::service {
@@ -57,50 +55,36 @@ MonoTime Delivery::step(Now now) {
     const Timing timing = context_.timing();
     MonoTime due = MonoTime::max();
     for (auto& [guid, reader] : readers_) {
-        step_writers(reader, now.mono);
+        reader.settling.step(scope(reader, now.mono));
         due = std::min(due, monitor(reader, now.mono));
+        if (record_doubts(reader, now.mono)) progress_.save(key_);
         if (reader.state == State::done && reader.wants_history()) reopen(reader, now.mono);
-        if (record_pending(reader, key_, group_, progress_)) progress_.save(key_);
     }
     if (ticket_ == 0) due = std::min(due, start_ready(now));
     if (ticket_ == 0 && !would_reach_sibling(readers_)) give_numbers();
     for (const auto& [guid, reader] : readers_)
-        due =
-            std::min({due, reader.handover.next_deadline(timing), reader.overlap.next_deadline()});
+        due = std::min(due, reader.settling.next_deadline(timing));
     return due;
-}
-
-void Delivery::step_writers(LateReader& reader, MonoTime now) {
-    const Handover::Evidence evidence = evidence_for(facts_, reader);
-    const bool is_small =
-        reader.state > State::deciding && reader.decision.promised_octets <= small_history;
-    for (const Guid& writer : reader.handover.step(evidence, is_small, context_.timing(), now))
-        actions_.emplace_back(ProbeWriter{writer});
-    for (const Guid& writer : reader.overlap.step(evidence, now))
-        actions_.emplace_back(ProbeWriter{writer});
-    if (!reader.has_decided && reader.state != State::done) return;
-    std::set<Guid> contenders = reader.handover.take_contenders();
-    std::erase_if(contenders,
-                  [this](const Guid& source) { return !group_.authors.contains(source); });
-    if (contenders.empty() || !has_several_sources(reader)) return;
-    reader.is_checked = false;
-    actions_.emplace_back(action::CheckOrder{reader.data.guid, std::move(contenders)});
 }
 
 // Ends the open part of the reader's history once its live writers have delivered or ended.
 // Returns when to look again.
 MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
-    using Range = Handover::LiveRange::State;
     if (!reader.is_open() || (reader.state != State::monitoring && reader.state != State::sending))
         return MonoTime::max();
     Decision& decision = reader.decision;
+    // The next round must not wait for a window. Only a process with several readers needs the
+    // tail.
+    const Doubts& doubts = reader.settling.doubts();
+    const bool gives_way = (readers_.size() == 1 || !reader.shares_position()) &&
+                           !(doubts.lacks.empty() && doubts.order.sent.empty());
     std::erase_if(decision.promised, [&](const auto& entry) {
-        const Range state = reader.handover.state_of(entry.first);
-        if (state == Range::orphaned) {
+        const Pair* const sender = reader.settling.sender_of(entry.first);
+        if (sender == nullptr) {
             std::ranges::copy(entry.second, std::back_inserter(reader.orphaned));
             reader.claim.sources[entry.first].is_live = false;
         }
-        return state >= Range::delivered;
+        return sender == nullptr || sender->has_served() || gives_way;
     });
     const bool decides_again = reader.state == State::monitoring && !reader.orphaned.empty();
     if (!decision.promised.empty() && !decides_again) return MonoTime::max();
@@ -118,12 +102,13 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
     decision.deferred.clear();
     reader.orphaned.clear();
     if (reader.state == State::sending) {
+        progress_.on_sending(key_, reader.data.guid, send);
         actions_.emplace_back(action::Close{reader.data.guid, std::move(send)});
     } else if (decides_again) {
         reader.waiting_since = now;
         enter(reader, State::waiting, resend_after_short_life);
     } else {
-        decision.owed = std::move(send);
+        decision.owed = decision.spans = std::move(send);
         enter(reader, State::decided, "live writers have sent their history");
     }
     return MonoTime::max();
@@ -131,32 +116,29 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
 
 void Delivery::reopen(LateReader& reader, MonoTime now) {
     const Guid& guid = reader.data.guid;
-    const auto away_since = std::exchange(reader.away_since, std::nullopt);
-    const ArrivalRange missed{progress_.arrival_at(away_since.value_or(now)) + 1,
-                              progress_.arrival_at(now)};
-    const bool was_away = missed.first <= missed.last;
     const bool is_released = std::ranges::any_of(reader.withheld, [&](const auto& entry) {
         return !facts_.standing(group_, entry.first, reader).is_withheld;
     });
-    const bool is_unconfirmed = !reader.unconfirmed.empty();
-    const bool is_resend_only =
-        !was_away && !is_released && !is_unconfirmed && reader.handover.resends().empty();
-    if (is_resend_only && !reader.reason.empty()) std::ignore = reader.overlap.take_dropped();
-    if (is_resend_only && !reader.overlap.has_dropped() && reader.risks.empty()) return;
+    Doubts& doubts = reader.settling.doubts();
+    // Another daemon serves the reader, or none can.
+    if (!reader.reason.empty() && !is_released &&
+        (doubts.lacks.empty() || doubts.reason == resend_after_drop))
+        doubts = {};
+    const auto is_sending = [&](const ServedGroup* group) {
+        return group->state == ServedGroup::State::open &&
+               facts_.replay_writer(*group).first_unacknowledged(guid);
+    };
+    // The order can be checked only when the reader has acknowledged the samples of all groups.
+    const bool checks_order =
+        !doubts.order.empty() && std::ranges::none_of(facts_.rivals(group_, reader), is_sending);
+    if (!is_released && doubts.lacks.empty() && !checks_order) return;
     progress_.on_present(key_, guid, 0);
-    progress_.add_missing(key_, guid, missed);
-    std::string_view reason = reader.handover.resends().reason;
-    if (is_resend_only) reason = reader.risks.empty() ? resend_after_drop : resend_after_reordering;
-    if (is_unconfirmed) reason = reader.resend_reason = resend_after_restart;
+    std::string_view reason = doubts.lacks.empty() ? resend_after_reordering : doubts.reason;
     if (is_released) reason = "withheld samples are served now";
-    if (was_away)
-        reason =
-            reader.is_daemon() ? "the other daemon has restarted" : "the reader was found late";
     enter(reader, State::waiting, reason);
-    begin_waiting(
-        reader, !is_resend_only && (was_away || is_unconfirmed || newest_value_wins(group_)), now);
-    reader.claim.is_resend_only = is_resend_only;
-    reader.claim.doubted = std::exchange(reader.unconfirmed, {});
+    begin_waiting(reader, now);
+    reader.claim.is_resend_only = !is_released;
+    if (checks_order) reader.claim.doubts.order = reader.settling.begin_round(now);
 }
 
 // True: the reader is another daemon's for good. While that daemon may still fail, the reader
@@ -185,22 +167,22 @@ bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
     progress_.set_missing(key_, reader.data.guid, {});
     progress_.save(key_);
     reader.left_until = MonoTime::min();
-    reader.handover.take_resends();
-    reader.risks.clear();
+    reader.settling.doubts() = {};
     serve_nothing(reader, std::exchange(reader.reason, {}));
     return true;
 }
 
-Circumstances Delivery::circumstances(const LateReader& reader) const {
+Circumstances Delivery::circumstances(const LateReader& reader, MonoTime now) const {
     const Covered* known = progress_.find(key_, reader.data.guid);
-    // An ended writer's sample may be outdated by one that the daemon has not seen yet.
+    // What no live writer sends may be outdated by a sample that the daemon has not seen yet.
     // Another daemon orders the samples itself.
-    const bool may_be_outdated = newest_value_wins(group_) && !reader.is_daemon() &&
-                                 std::ranges::any_of(group_.authors, [&](const Guid& source) {
-                                     const SourceStanding standing =
-                                         facts_.standing(group_, source, reader);
-                                     return !standing.is_live && !standing.is_withheld;
-                                 });
+    const auto is_ours = [&](const Guid& source) {
+        const SourceStanding standing = facts_.standing(group_, source, reader);
+        return !standing.is_withheld && !(standing.is_live && may_keep_history(group_, source));
+    };
+    const bool is_state =
+        (newest_value_wins(group_) || reader.rule.drops_older()) && !reader.is_daemon();
+    const bool may_be_outdated = is_state && std::ranges::any_of(group_.authors, is_ours);
     Circumstances result;
     // The keys of another group's samples show which of this group's they outdate.
     result.type_is_asked_for =
@@ -216,30 +198,31 @@ Circumstances Delivery::circumstances(const LateReader& reader) const {
         result.announcement_until = after(reader.appeared, Timing::server_relay);
     result.history_ends = known != nullptr && known->is_there();
     result.other_service_until = reader.left_until;
-    // A launch starts publishers beside the reader. A stream of them must not starve it.
-    const auto newcomers_until = [&] {
-        const MonoTime latest =
-            after(std::max(reader.waiting_since, reader.link_settles), Timing::newcomer_writers);
-        return after(std::min(facts_.last_newcomer(reader), latest), Timing::newcomer_writers);
-    };
-    if (reader.claim.is_resend_only && reader.handover.resends().empty()) {
-        if (newest_value_wins(group_) && !reader.risks.empty())
-            result.returning_until = newcomers_until();
+    const Reordering& order = reader.claim.doubts.order;
+    result.answers_until =
+        reader.settling.answers_until(scope(reader, now), may_be_outdated || !order.empty());
+    MonoTime& writers_until = result.returning_until = facts_.returning_until(group_);
+    if (reader.precedes_daemon && reader.rule.kind != OrderingRule::Kind::log)
+        writers_until =
+            std::max(writers_until, after(reader.present_since, Timing::endpoint_discovery));
+    const bool is_resend = reader.claim.is_resend_only;
+    const bool has_lacks = !reader.settling.doubts().lacks.empty();
+    if (is_resend && !has_lacks &&
+        order.is_ruled_out(context_.groups.samples_taken(reader.data.topic)))
         return result;
+    if (may_be_outdated || (is_state && is_resend)) {
+        // A launch starts publishers beside the reader. A stream of them must not starve it.
+        const MonoTime settled = std::max(reader.waiting_since, reader.link_settles);
+        const MonoTime newcomer =
+            std::min(facts_.last_newcomer(reader), after(settled, Timing::newcomer_writers));
+        writers_until = std::max({writers_until,
+                                  order.sent.empty() ? reader.link_settles : MonoTime::min(),
+                                  after(newcomer, Timing::newcomer_writers)});
     }
+    if (is_resend && !(has_lacks && group_.policy.is_cover())) return result;
     result.publisher_until = facts_.hold_until(group_, reader);
     result.launch_until = launch_until(reader);
     result.company_until = reader.siblings_until;
-    result.returning_until = facts_.returning_until(group_);
-    if (may_be_outdated)
-        result.returning_until =
-            std::max({result.returning_until, reader.link_settles, newcomers_until()});
-    for (const auto& [writer, range] : reader.handover.ranges()) {
-        if (range.state == Handover::LiveRange::State::asked ||
-            (may_be_outdated && is_ahead(range, facts_.evidence(writer, reader, range.since))))
-            result.answers_until =
-                std::max(result.answers_until, after(range.since, context_.timing().writer_answer));
-    }
     return result;
 }
 
@@ -267,7 +250,7 @@ Waiting Delivery::wait_and_probe(LateReader& reader, const Circumstances& known,
 }
 
 Wait Delivery::waits_for(const LateReader& reader, MonoTime now) const {
-    if (reader.state == State::waiting) return must_wait(circumstances(reader), now).reason;
+    if (reader.state == State::waiting) return must_wait(circumstances(reader, now), now).reason;
     if (reader.state == State::monitoring) return Wait::promised;
     return reader.state < State::sending ? Wait::store : Wait::nothing;
 }
@@ -280,7 +263,7 @@ MonoTime Delivery::start_ready(Now now) {
     MonoTime sibling_timeout = MonoTime::max();
     for (LateReader* reader : readers_in(State::waiting)) {
         const bool is_left = is_left_to_other(*reader, now.mono);
-        const Circumstances known = circumstances(*reader);
+        const Circumstances known = circumstances(*reader, now.mono);
         if (known.publisher_until == MonoTime::max() && !reader->is_daemon())
             actions_.emplace_back(action::StartHold{reader->data.guid});
         if (is_left) continue;
@@ -300,40 +283,26 @@ MonoTime Delivery::start_ready(Now now) {
         return std::min(due, sibling_timeout);
     search_.emplace(group_);
     for (LateReader* reader : ready)
-        start_deciding(*reader);
+        start_deciding(*reader, now.mono);
     continue_search(now);
-    return due;
+    // A round without a search may have ended already.
+    return search_ ? due : now.mono;
 }
 
-void Delivery::start_deciding(LateReader& reader) {
-    reader.handover.settle_answers(evidence_for(facts_, reader));
+void Delivery::start_deciding(LateReader& reader, MonoTime now) {
     progress_.on_begun(key_, reader.data.guid);
     Claim& claim = reader.claim;
     claim.rule = reader.rule = ordering_rule(group_, reader);
     claim.policy = group_.policy;
     claim.missing = progress_.find(key_, reader.data.guid)->missing;
-    claim.samples_seen = context_.groups.samples_taken(group_.meta.key.topic);
+    claim.acknowledged = progress_.find(key_, reader.data.guid)->acknowledged;
+    claim.samples_taken = context_.groups.samples_taken(group_.meta.key.topic);
     claim.heard_after = reader.entry == LateReader::Entry::returned
                             ? 0
                             : progress_.arrival_at(reader.present_since);
-    claim.is_resend_only = claim.is_resend_only && reader.handover.resends().empty();
     if (!claim.is_resend_only) claim.released.merge(std::exchange(reader.withheld, {}));
-    // The first round after a restart reuses sequence numbers, under which no duplicate arrives.
-    if (reader.has_decided || claim.is_resend_only || reader.entry != LateReader::Entry::stayed)
-        std::ranges::move(std::exchange(reader.risks, {}), std::back_inserter(claim.risks));
-    Arrival first_dropped = reader.first_live;
-    for (const auto& [source, dropped] : reader.overlap.take_dropped()) {
-        claim.dropped.try_emplace(source, dropped).first->second.after = dropped.after;
-        reader.resend_reason = resend_after_drop;
-    }
-    for (const auto& [source, dropped] : claim.dropped)
-        first_dropped =
-            std::min(first_dropped, progress_.arrival_at(dropped.since - Timing::unreachable));
-    const Handover::Resends resends = reader.handover.take_resends();
-    if (!resends.empty()) reader.resend_reason = resends.reason;
-    for (const auto& [source, since] : resends.since)
-        claim.doubted.try_emplace(source, std::max(progress_.arrival_at(since), reader.matched_at));
-    search_->add(reader, facts_, first_dropped);
+    search_->add(reader, scope(reader, now));
+    if (!claim.doubts.lacks.empty()) reader.resend_reason = claim.doubts.reason;
     const Decision earlier = std::exchange(reader.decision, {});
     if (claim.is_resend_only) reader.decision.counts = earlier.counts;
     std::string reason;
@@ -356,18 +325,32 @@ void Delivery::continue_search(Now now) {
     search_.reset();
     ticket_ = 0;
     for (LateReader* reader : readers_in(State::deciding))
-        end_deciding(*reader);
+        end_deciding(*reader, now);
 }
 
-void Delivery::end_deciding(LateReader& reader) {
+void Delivery::end_deciding(LateReader& reader, Now now) {
     Decision& decision = reader.decision;
     reader.has_decided = true;
     reader.withheld.merge(decision.withheld);
-    reader.first_live = std::min(reader.first_live, decision.first_live);
-    reader.claim.risks.clear();
+    for (const auto& [source, ranges] : decision.promised)
+        reader.settling.rely_on(scope(reader, now.mono),
+                                source,
+                                ranges.front().first,
+                                decision.promised_octets > small_history);
+    if (decision.unverified && reader.rule.kind != OrderingRule::Kind::log)
+        context_.report(make_event(EventKind::OrderUnverified,
+                                   {{"topic", reader.data.topic},
+                                    {"writer", to_string(*decision.unverified)},
+                                    {"delay", "unknown"},
+                                    {"effect",
+                                     "the writer ended during an outage, so a reader may have had "
+                                     "a newer value than the stored one"},
+                                    {"cure", "publish the current value again"}}),
+                        reader.data.topic,
+                        now);
     reader.claim.held.clear();
     count_resent(group_, reader, decision.resent);
-    if (!decision.follow_ups.empty()) reader.resend_reason = resend_after_reordering;
+    if (!decision.repeats.empty()) reader.resend_reason = resend_after_reordering;
     if (!reader.rule.drops_older() && !reader.claim.is_resend_only)
         decision.unordered_after = std::min(decision.unordered_after, reader.matched_at);
     State next = State::decided;
@@ -391,9 +374,10 @@ void Delivery::give_numbers() {
         std::vector<ArrivalRange> missing = share.owed;
         missing.insert(missing.end(), share.open.begin(), share.open.end());
         reader->has_replay = reader->has_replay || !missing.empty();
-        if (!missing.empty() && reader->needs_follow_up())
-            progress_.on_unordered(key_, share.reader, reader->decision.unordered_after);
+        if (!missing.empty() && reader->needs_repeats())
+            progress_.on_doubts(key_, share.reader, {}, reader->decision.unordered_after, false);
         progress_.set_missing(key_, share.reader, std::move(missing));
+        progress_.on_sending(key_, share.reader, reader->decision.spans);
         enter(*reader, State::recording, "no other reader of the process is expected");
     }
     if (prepare.shares.empty()) return;

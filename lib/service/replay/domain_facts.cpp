@@ -3,7 +3,6 @@
 #include "discovery/matching.hpp"
 #include "discovery/peer_facts.hpp"
 #include "service/replay/history_search.hpp"
-#include "service/replay/reader_record.hpp"
 #include "service/rules/observed_groups.hpp"
 
 #include <algorithm>
@@ -53,7 +52,7 @@ bool DomainFacts::matches_only_fastdds(const ServedGroup& group,
 
 LateReader DomainFacts::describe(const ServedGroup& group,
                                  const discovery::EndpointData& reader,
-                                 MonoTime now) const {
+                                 Now now) const {
     const GuidPrefix& prefix = reader.guid.prefix;
     const discovery::Spdp& spdp = from_.replay.spdp();
     LateReader late;
@@ -67,27 +66,28 @@ LateReader DomainFacts::describe(const ServedGroup& group,
                             discovery::may_match(group.replay, reader);
     late.knows_us = from_.replay.is_known_by(reader.guid, group.replay.guid.entity);
     late.has_other_type = have_other_type_hash(group.replay.qos, reader.qos);
-    late.present_since = now - Timing::local_discovery;
+    // The timestamp of its announcement tells the reader's age, unless another host's clock is
+    // wrong.
+    const Duration age = reader.created.valid()
+                             ? std::chrono::abs(now.wall - to_wall_time(reader.created))
+                             : Timing::rediscovery;
+    late.created = now.mono - std::min(age, Timing::rediscovery);
+    late.present_since = now.mono - Timing::probe_answer;
     if (const discovery::RemoteParticipant* owner = spdp.find(prefix)) {
         late.ignores_vendor_policies =
             reader.disable_positive_acks && discovery::is_fastdds_3(owner->data);
-        late.precedes_daemon = may_precede_daemon(late, now);
+        // Whoever answers the daemon's first announcements may have been there for long.
+        late.precedes_daemon =
+            late.location.is_local && reader.created.valid()
+                ? late.created < started_ && now.mono < after(started_, Timing::periodic_repair)
+                : now.mono < after(started_, Timing::endpoint_discovery);
         late.present_since =
-            late.precedes_daemon ? started_.mono : std::max(late.present_since, owner->found);
+            late.precedes_daemon ? started_ : std::max(late.present_since, owner->found);
     }
     // A reader on another host hears the writers there before the daemon has discovered it.
     if (!late.location.is_local)
-        late.present_since = std::min(late.present_since, now - Timing::endpoint_discovery);
+        late.present_since = std::min(late.present_since, now.mono - Timing::endpoint_discovery);
     return late;
-}
-
-// Whoever answers the daemon's first announcements may have been there for long. On this host, the
-// timestamp of the reader's announcement tells.
-bool DomainFacts::may_precede_daemon(const LateReader& reader, MonoTime now) const {
-    if (!reader.location.is_local || !reader.data.created.valid())
-        return now < after(started_.mono, Timing::endpoint_discovery);
-    return to_wall_time(reader.data.created) < started_.wall &&
-           now < after(started_.mono, Timing::periodic_repair);
 }
 
 bool DomainFacts::is_being_discovered(const GuidPrefix& peer) const {
@@ -119,82 +119,64 @@ std::string DomainFacts::describe_daemon(const GuidPrefix& daemon) const {
     return from_.peers.describe(daemon);
 }
 
-bool DomainFacts::is_contacted(const DeliveryKey& key) const {
-    return from_.replay.replay_writer(key.writer)->process_contacted(key.process);
-}
-
-std::vector<ArrivalRange> DomainFacts::unacknowledged(const DeliveryKey& key,
-                                                      const Guid& reader) const {
-    return from_.replay.replay_writer(key.writer)->unacknowledged(reader);
-}
-
-std::optional<Arrival> DomainFacts::first_unacknowledged(const DeliveryKey& key,
-                                                         const Guid& reader) const {
-    return from_.replay.replay_writer(key.writer)->first_unacknowledged(reader);
-}
-
 // --- live writers
 
-std::optional<Handover::LiveRange> DomainFacts::live_range(const SourceWriter& writer,
-                                                           const LateReader& reader) const {
+std::optional<Pair::Traits> DomainFacts::traits(const SourceWriter& writer,
+                                                const LateReader& reader) const {
     if (discovery::match(writer.data, reader.data) != discovery::MismatchReason::none ||
         !discovery::could_discover(writer.location, reader.location))
         return std::nullopt;
     const VendorId vendor = writer.data.vendor;
+    const bool is_reliable = writer.data.qos.reliability == ReliabilityKind::reliable;
     // A Cyclone DDS reader that does not request history takes it from its own vendor only.
     const bool serves_history =
-        writer.data.qos.reliability == ReliabilityKind::reliable &&
+        is_reliable && !discovery::forgets_acknowledged(vendor, writer.data.qos.durability) &&
         reader.data.qos.reliability == ReliabilityKind::reliable &&
         from_.replay.spdp().can_meet(writer.data.guid.prefix, reader.data.guid.prefix) &&
         (reader.asks_for_history() || vendor == reader.data.vendor || !reader.shares_position());
-    return Handover::LiveRange{writer.source, vendor, serves_history};
+    return Pair::Traits{writer.source, vendor, serves_history, is_reliable};
 }
 
-std::optional<Handover::Gap> DomainFacts::discovery_gap(const SourceWriter& writer,
-                                                        const LateReader& reader) const {
+Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader) const {
     using Entry = LateReader::Entry;
-    Handover::Gap gap{.source = writer.source,
-                      .since = std::max(writer.appeared, reader.appeared),
-                      .reason = resend_after_short_life};
-    // A writer that forgets acknowledged samples has no old ones to send.
-    const auto range = live_range(writer, reader);
-    const ServedGroup* const group = context_.groups.of_writer(writer.data.guid);
-    // A writer that is back after its lease, or with its database, sends its history again. Across
-    // a link, the daemon may have missed the outage.
-    const bool is_back = writer.location.is_local != reader.location.is_local ||
-                         (writer.appeared > reader.appeared && group != nullptr &&
-                          group->authors.contains(writer.source));
-    gap.is_between_hosts = !writer.location.is_local || !reader.location.is_local;
-    // Of the endpoints that the daemon finds at its start, it cannot tell which came first.
-    const bool may_be_late =
-        reader.precedes_daemon && reader.entry != Entry::stayed
-            ? writer.appeared <= after(reader.appeared, Timing::unreachable)
-            : reader.entry == Entry::late && writer.appeared <= reader.appeared;
-    gap.contends = range && range->serves_history &&
-                   (reader.entry == Entry::returned || is_back || may_be_late) &&
-                   !discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability);
-    if (reader.entry == Entry::returned) {
-        gap.until = after(gap.since, Timing::rediscovery);
-        return gap;
-    }
-    // Whoever answers the daemon's first announcements may have been there for long. A reader
-    // without a record gets the newest values in any case, which costs a duplicate for each
-    // instance.
-    gap.resends_at_end =
-        gap.since >= after(started_.mono, context_.timing().returning_writers) ||
-        (reader.entry != Entry::stayed && reader.rule.drops_older() && !reader.is_daemon());
-    const bool is_writer_new = reader.appeared <= writer.appeared || reader.entry != Entry::late;
-    const VendorId present = is_writer_new ? reader.data.vendor : writer.data.vendor;
-    const VendorId starting = is_writer_new ? writer.data.vendor : reader.data.vendor;
-    gap.until = after(gap.since, discovery::time_to_meet(present, starting, gap.is_between_hosts));
-    gap.may_await_heartbeat =
+    const bool serves_history = traits(writer, reader).value().serves_history;
+    const bool keeps_too_little = !reader.rule.drops_older() && depth_of(writer.data);
+    Window window{.since = std::max(writer.appeared, reader.appeared)};
+    const bool is_back = reader.entry == Entry::returned &&
+                         window.since < after(reader.appeared, Timing::rediscovery);
+    if (have_stayed_matched(writer, reader)) window.since = MonoTime::min();
+    if (const auto status = from_.writers.status(writer.data.guid))
+        window.written = status->committed;
+    window.may_drop = !serves_history || keeps_too_little;
+    window.is_writer_new =
+        !is_back && (reader.appeared <= writer.appeared || reader.entry != Entry::late);
+    // A reader without a record gets the newest values in any case.
+    window.may_be_old = window.since < after(started_, context_.timing().writer_answer) &&
+                        !is_back && (reader.entry == Entry::stayed || !reader.rule.drops_older());
+    window.is_between_hosts = !writer.location.is_local || !reader.location.is_local;
+    window.may_await_heartbeat =
         discovery::may_await_periodic_heartbeat(reader.data.vendor, writer.data.vendor);
+    // A writer with stored samples has a history for a late reader, or is back with one. Of the
+    // endpoints that the daemon finds at its start, it cannot tell which came first.
+    const bool has_history =
+        context_.groups.of_writer(writer.data.guid)->authors.contains(writer.source) ||
+        !window.is_writer_new ||
+        (reader.precedes_daemon && reader.entry != Entry::stayed &&
+         writer.appeared <= after(reader.appeared, Timing::unreachable));
+    window.competes = serves_history && has_history &&
+                      (reader.entry != Entry::before_writers || writer.appeared > reader.appeared);
+    window.if_responsive = window.is_between_hosts || !window.may_drop ? Timing::endpoint_discovery
+                                                                       : Timing::probe_answer;
+    if (keeps_too_little) window.if_responsive += Timing::first_repair;
     // A writer that exits on the daemon's first acknowledgement took the daemon for its reader.
-    gap.until_if_prompt = after(
-        gap.since,
-        Timing::endpoint_discovery + (is_writer_new ? Timing::first_acknowledgement : Duration{}));
-    if (is_writer_new) gap.until_if_exit = gap.until_if_prompt;
-    return gap;
+    if (!window.may_drop && window.is_writer_new)
+        window.if_responsive += Timing::first_acknowledgement;
+    if (is_back) window.if_responsive = Timing::rediscovery;
+    const VendorId present = window.is_writer_new ? reader.data.vendor : writer.data.vendor;
+    const VendorId starting = window.is_writer_new ? writer.data.vendor : reader.data.vendor;
+    window.timeout = std::max(window.if_responsive,
+                              discovery::time_to_meet(present, starting, window.is_between_hosts));
+    return window;
 }
 
 // While the daemon was down, or did not serve the topic.
@@ -206,31 +188,6 @@ bool DomainFacts::have_stayed_matched(const SourceWriter& writer, const LateRead
     return writer.is_resumed && writer.source == writer.data.guid && owner != nullptr &&
            writer.appeared <= after(reader.appeared, Timing::unreachable) &&
            after(owner->found, Timing::unreachable) < reader.appeared;
-}
-
-std::optional<Overlap::Window> DomainFacts::overlap_window(const SourceWriter& writer,
-                                                           const LateReader& reader) const {
-    const auto range = live_range(writer, reader);
-    const auto gap = discovery_gap(writer, reader);
-    const auto status = from_.writers.status(writer.data.guid);
-    if (!range || !gap || !status || have_stayed_matched(writer, reader)) return std::nullopt;
-    const bool drops_needed = !reader.rule.drops_older() && depth_of(writer.data);
-    // A writer that forgets acknowledged samples does not wait for a new reader's request.
-    const bool serves_history =
-        range->serves_history &&
-        !discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability);
-    if (serves_history && !drops_needed) return std::nullopt;
-    Duration if_prompt =
-        gap->is_between_hosts ? Timing::endpoint_discovery : Timing::local_discovery;
-    if (drops_needed) if_prompt += Timing::first_repair;
-    return Overlap::Window{.source = writer.source,
-                           .since = gap->since,
-                           .if_prompt = if_prompt,
-                           .otherwise = std::max(gap->until - gap->since, if_prompt),
-                           .is_between_hosts = gap->is_between_hosts,
-                           .serves_history = serves_history,
-                           .drops_inside = drops_needed && writer.data.guid.entity.is_keyed(),
-                           .known_through = status->committed};
 }
 
 // A participant answers a new one at once, but a new Fast DDS participant may not be listening yet.
@@ -254,9 +211,9 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
     const GuidPrefix& participant = reader.data.guid.prefix;
     WriterEvidence known;
     known.is_reader_unreachable = from_.reachability.is_unreachable(participant);
-    known.is_prompt = from_.reachability.is_prompt(participant, since) &&
-                      from_.reachability.is_prompt(writer.prefix, since) &&
-                      match_at_once(writer.prefix, participant, since);
+    known.is_responsive = from_.reachability.is_responsive(participant, since) &&
+                          from_.reachability.is_responsive(writer.prefix, since) &&
+                          match_at_once(writer.prefix, participant, since);
     if (const auto* owner = from_.writers.participants().find(writer.prefix))
         known.heard = owner->heard;
     for (const GuidPrefix& one : {participant, writer.prefix}) {
@@ -270,12 +227,15 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
     if (group == nullptr || !status) return known;
     known.received = status->received;
     const SourceWriter& source = group->writers.at(writer);
-    // A writer that wrote before the daemon met it is no new process but one whose link is back, so
-    // the reader finds it only by a periodic announcement.
+    known.first_written = source.first_written;
+    // A writer that wrote before the daemon found it is no new process but one whose link is back,
+    // so the reader finds it only by a periodic announcement.
     const bool has_skipped = status->received.value > static_cast<std::int64_t>(status->samples);
-    if (has_skipped && source.appeared > reader.appeared &&
-        source.location.is_local != reader.location.is_local)
-        known.is_prompt = false;
+    known.has_backlog =
+        source.appeared > reader.appeared &&
+        (!source.location.is_local || !reader.location.is_local) &&
+        (has_skipped || after(source.first_written, Timing::endpoint_discovery) < source.appeared);
+    known.is_responsive = known.is_responsive && !known.has_backlog;
     // Without a HEARTBEAT, as after a restart, only the writer's QoS says what it holds. Cyclone
     // DDS keeps another history than it announces.
     const bool keeps_all = source.data.qos.history.kind == HistoryKind::keep_all &&
@@ -283,25 +243,24 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
     SequenceNumber first =
         std::max(keeps_all ? SequenceNumber{} : status->received, SequenceNumber{1});
     if (status->heartbeat_seen) first = status->announced_first;
-    known.held = from_.writers.held_for_readers(source, {first, status->received});
+    known.held = {first, status->received};
     return known;
 }
 
 // A process that has been heard since the start gets as long again to announce its writers.
 MonoTime DomainFacts::returning_until(const ServedGroup& group) const {
-    const Duration timeout = context_.timing().returning_writers;
+    const Duration timeout = context_.timing().writer_answer;
     MonoTime until = MonoTime::min();
     // A publisher with a newer value may have started while the daemon was down.
     if (newest_value_wins(group) && group.origin == ServedGroup::Origin::store)
-        until = after(started_.mono,
-                      group.policy.resends_in_doubt ? Timing::endpoint_discovery : timeout);
+        until =
+            after(started_, group.policy.resends_in_doubt ? Timing::endpoint_discovery : timeout);
     for (const Guid& source : group.returning) {
         const discovery::RemoteParticipant* owner =
             from_.writers.participants().find(source.prefix);
         if (owner == nullptr) continue;
         // A server may list its client long after the start.
-        const MonoTime since =
-            owner->is_listed ? std::max(started_.mono, owner->found) : started_.mono;
+        const MonoTime since = owner->is_listed ? std::max(started_, owner->found) : started_;
         until = std::max(until, after(since, owner->confirmed ? 2 * timeout : timeout));
     }
     return until;
@@ -355,8 +314,9 @@ bool DomainFacts::has_unseen_writer(const LateReader& reader, bool counts_unhear
 }
 
 bool DomainFacts::may_have_met_unseen(const PublisherLife& life, const LateReader& reader) const {
-    if (reader.was_served_before() || reader.is_daemon()) return false;
-    if (reader.precedes_daemon && life.was_live_before_start) return true;
+    if (life.was_live_before_start && life.ended == MonoTime::min() &&
+        (reader.precedes_daemon || reader.was_served_before()))
+        return true;
     // When all leases of the reader's host expired, only the link may have been down.
     const Publisher& publisher = life.publisher;
     if (publisher.is_live() || publisher.end == Publisher::End::exit || reader.location.is_local ||
@@ -364,11 +324,8 @@ bool DomainFacts::may_have_met_unseen(const PublisherLife& life, const LateReade
         after(from_.reachability.returned(reader.location.host), Timing::rediscovery) <
             reader.appeared)
         return false;
-    const WallTime found = started_.wall + (reader.appeared - started_.mono);
-    const bool is_new = publisher.seen_clock == WriterClock::synchronized &&
-                        reader.data.created.valid() &&
-                        found - to_wall_time(reader.data.created) < Timing::unreachable;
-    return !is_new;
+    return publisher.seen_clock != WriterClock::synchronized ||
+           after(reader.created, Timing::unreachable) <= reader.appeared;
 }
 
 SourceStanding DomainFacts::standing(const ServedGroup& group,
@@ -391,8 +348,13 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
     result.is_heard = publisher.origin == Publisher::Origin::discovered &&
                       (publisher.is_live() || reader.entry == LateReader::Entry::returned ||
                        from_.publishers.life_of(source).ended > reader.present_since);
-    if (!result.is_live && group.policy.resends_in_doubt && may_keep_history(group, source) &&
-        may_have_met_unseen(from_.publishers.life_of(source), reader)) {
+    result.ended = from_.publishers.life_of(source).ended;
+    result.has_ended_unseen = !result.is_live && !reader.is_daemon() &&
+                              group.policy.resends_in_doubt &&
+                              may_have_met_unseen(from_.publishers.life_of(source), reader);
+    if ((result.has_ended_unseen || (reader.precedes_daemon && result.is_heard && !result.is_live &&
+                                     group.policy.resends_in_doubt)) &&
+        !reader.was_served_before() && may_keep_history(group, source)) {
         result.is_heard = true;
         result.heard_after = 0;
     }
@@ -486,12 +448,6 @@ std::set<std::string> DomainFacts::frames_of(const Guid& source) const {
 bool DomainFacts::sends_key_hashes(const Guid& source) const {
     return discovery::is_fastdds(source.prefix) ||
            from_.publishers.of(source).vendor == vendor::eprosima;
-}
-
-bool DomainFacts::share_frames(const Guid& source, const Guid& other) const {
-    const auto& published = from_.publishers.of(other).frames;
-    return std::ranges::any_of(from_.publishers.of(source).frames,
-                               [&](const auto& frame) { return published.contains(frame.first); });
 }
 
 std::vector<Guid> DomainFacts::held_sources(const ServedGroup& group,

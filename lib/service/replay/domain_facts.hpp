@@ -7,7 +7,7 @@
 #include "service/core/writer_view.hpp"
 #include "service/cover/cover_judge.hpp"
 #include "service/peers/peer_services.hpp"
-#include "service/replay/delivery_facts.hpp"
+#include "service/replay/late_reader.hpp"
 #include "service/replay/reachability.hpp"
 
 #include <set>
@@ -30,7 +30,7 @@ class DomainFacts final : public DeliveryFacts {
         : context_(context), from_(sources) {}
 
     // The daemon's participants are announced from now on.
-    void start(Now now) { started_ = now; }
+    void start(Now now) { started_ = now.mono; }
 
     // Whether the group's replay writer matches the reader, or may by its type.
     [[nodiscard]] bool matches(const ServedGroup& group,
@@ -38,30 +38,24 @@ class DomainFacts final : public DeliveryFacts {
     // A new reader of the group, with what discovery knows of it.
     [[nodiscard]] LateReader describe(const ServedGroup& group,
                                       const discovery::EndpointData& reader,
-                                      MonoTime now) const;
-    [[nodiscard]] const WriterView& writers() const { return from_.writers; }
+                                      Now now) const;
     // The sources whose samples the rule's `hold` concerns, and that the reader would get.
     [[nodiscard]] std::vector<Guid> held_sources(const ServedGroup& group,
                                                  const LateReader& reader) const;
-    // Of the source's `frames` on a tf_static topic, those that must not reach the reader, each
-    // with a source of a newer value.
-    [[nodiscard]] std::map<std::string, Guid> newer_frames(const ServedGroup& group,
-                                                           const Guid& source,
-                                                           const std::set<std::string>& frames,
-                                                           const LateReader& reader) const;
-    [[nodiscard]] std::set<std::string> frames_of(const Guid& source) const;
-    [[nodiscard]] bool share_frames(const Guid& source, const Guid& other) const;
     // Whether the ingest participant knows the peer, and the replay participant has not heard it.
     [[nodiscard]] bool is_being_discovered(const GuidPrefix& peer) const;
     // Whether the reader may lack the samples that another daemon has sent.
     [[nodiscard]] bool may_lack(const LateReader& reader, const CopiedSource& copied) const;
 
-    [[nodiscard]] std::optional<Handover::LiveRange> live_range(
-        const SourceWriter& writer, const LateReader& reader) const override;
-    [[nodiscard]] std::optional<Handover::Gap> discovery_gap(
-        const SourceWriter& writer, const LateReader& reader) const override;
-    [[nodiscard]] std::optional<Overlap::Window> overlap_window(
-        const SourceWriter& writer, const LateReader& reader) const override;
+    [[nodiscard]] std::optional<Pair::Traits> traits(const SourceWriter& writer,
+                                                     const LateReader& reader) const override;
+    [[nodiscard]] Window window(const SourceWriter& writer,
+                                const LateReader& reader) const override;
+    [[nodiscard]] std::map<std::string, Guid> newer_frames(const ServedGroup& group,
+                                                           const Guid& source,
+                                                           const std::set<std::string>& frames,
+                                                           const LateReader& reader) const override;
+    [[nodiscard]] std::set<std::string> frames_of(const Guid& source) const override;
     [[nodiscard]] bool has_unrecorded_writer(const LateReader& reader) const override;
     [[nodiscard]] WriterEvidence evidence(const Guid& writer,
                                           const LateReader& reader,
@@ -86,12 +80,9 @@ class DomainFacts final : public DeliveryFacts {
                                         const LateReader& reader,
                                         MonoTime now) const override;
     [[nodiscard]] std::string describe_daemon(const GuidPrefix& daemon) const override;
-    [[nodiscard]] bool is_contacted(const DeliveryKey& key) const override;
-    [[nodiscard]] std::vector<ArrivalRange> unacknowledged(const DeliveryKey& key,
-                                                           const Guid& reader) const override;
-
-    [[nodiscard]] std::optional<Arrival> first_unacknowledged(const DeliveryKey& key,
-                                                              const Guid& reader) const;
+    [[nodiscard]] const rtps::ReplayWriter& replay_writer(const ServedGroup& open) const override {
+        return *from_.replay.replay_writer(open.replay.guid.entity);
+    }
     // Whether the writer sends a key hash with every sample, as Fast DDS does.
     [[nodiscard]] bool sends_key_hashes(const Guid& source) const;
 
@@ -108,7 +99,6 @@ class DomainFacts final : public DeliveryFacts {
     // Whether the reader matches only the group's Fast DDS writers, which check fewer policies.
     [[nodiscard]] static bool matches_only_fastdds(const ServedGroup& group,
                                                    const discovery::EndpointData& reader);
-    [[nodiscard]] bool may_precede_daemon(const LateReader& reader, MonoTime now) const;
     // Whether a writer that has ended, or seems to, may have sent the reader its history while the
     // daemon was down or cut off.
     [[nodiscard]] bool may_have_met_unseen(const PublisherLife& life,
@@ -121,7 +111,7 @@ class DomainFacts final : public DeliveryFacts {
 
     const Context& context_;
     Sources from_;
-    Now started_{MonoTime::min(), {}};
+    MonoTime started_{MonoTime::min()};
 };
 
 }  // namespace durability::service

@@ -1,7 +1,6 @@
 #include "service/replay/history_search.hpp"
 
 #include "discovery/peer_facts.hpp"
-#include "service/rules/observed_groups.hpp"
 #include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
@@ -19,18 +18,52 @@ ArrivalRange span_of(ArrivalRange one, ArrivalRange other) {
 }
 
 // The arrivals that the claim may concern.
-ArrivalRange range_of(const Claim& claim, Arrival first_dropped) {
+ArrivalRange range_of(const Claim& claim) {
     ArrivalRange range{store::max_arrival, 0};
     for (const ArrivalRange& missing : claim.missing)
         range = span_of(range, missing);
-    for (const auto* marks : {&claim.doubted, &claim.released}) {
-        for (const auto& [source, last] : *marks)
-            range = span_of(range, {last + 1, store::max_arrival});
+    for (const auto& [source, last] : claim.released)
+        range = span_of(range, {last + 1, store::max_arrival});
+    for (const auto& [source, lack] : claim.doubts.lacks)
+        range = span_of(range, {lack.after + 1, store::max_arrival});
+    const Reordering& order = claim.doubts.order;
+    if (order.empty()) return range;
+    return span_of(range, {order.is_only_sent() ? order.first_sent : 0, store::max_arrival});
+}
+
+void add_sources(const ServedGroup& group, LateReader& reader, const Settling::Scope& scope) {
+    Claim& claim = reader.claim;
+    for (const Guid& source : group.authors) {
+        if (&group != &scope.group && scope.group.authors.contains(source))
+            claim.moved.try_emplace(source);
+        SourceStanding& standing = claim.sources[source] =
+            scope.facts.standing(group, source, reader);
+        if (standing.autodisposed_at.value != 0) reader.may_get_dispose = true;
+        if (standing.has_ended_unseen && reader.was_served_before() &&
+            (claim.evicts || claim.rule.drops_older()) && !claim.rule.is_per_writer)
+            claim.unheard_after =
+                std::max(claim.unheard_after, scope.progress.arrival_at(standing.ended));
+        if (!standing.is_heard) continue;
+        standing.heard_after = std::min(standing.heard_after, claim.heard_after);
+        claim.has_other_input = true;
     }
-    if (!claim.dropped.empty()) range = span_of(range, {first_dropped, store::max_arrival});
-    for (const auto& risks : claim.risks)
-        range = span_of(range, {risks->from, store::max_arrival});
-    return range;
+    // The newest value was too large to be stored, and its writer sends it.
+    for (const auto& [source, oversized] : group.oversized) {
+        if (group.lacks_newest && group.has_writer_of(source))
+            claim.last_word.note_unstored({source, oversized.last});
+    }
+    if (claim.rule.kind == OrderingRule::Kind::log || reader.is_daemon()) return;
+    for (const auto& [last, noticed, location] : group.missed.all()) {
+        if (!discovery::could_discover(location, reader.location) ||
+            (!reader.was_served_before() && reader.created > noticed.mono))
+            continue;
+        // What arrives soon after may be another writer's backlog, so only its timestamp can make
+        // it the newer.
+        const MonoTime settled = after(noticed.mono, Timing::periodic_repair);
+        const Arrival rank =
+            scope.now < settled ? store::max_arrival : scope.progress.arrival_at(settled) + 1;
+        claim.missed.push_back({last, {rank, to_timestamp(noticed.wall), WriterClock::local}});
+    }
 }
 
 }  // namespace
@@ -46,7 +79,7 @@ bool goes_by_frames(const ServedGroup& group) {
 
 OrderingRule ordering_rule(const ServedGroup& group, const LateReader& reader) {
     using Kind = OrderingRule::Kind;
-    const Contract& contract = group.meta.contract;
+    const bool is_keep_last = group.meta.contract.history == ContractHistory::keep_last;
     OrderingRule rule;
     rule.live_overrides = group.policy.defers_to_live_writers;
     rule.is_per_writer = has_frames(group) || has_parts(group);
@@ -54,9 +87,10 @@ OrderingRule ordering_rule(const ServedGroup& group, const LateReader& reader) {
         reader.data.qos.destination_order == DestinationOrderKind::by_source_timestamp;
     rule.is_for_daemon = reader.is_daemon();
     // A reader that announces no history, as those of Fast DDS, has the default of KEEP_LAST.
-    if (reader.data.qos.history.kind == HistoryKind::keep_last) rule.kind = Kind::log_to_newest;
-    if (contract.history == ContractHistory::keep_last || rule.live_overrides ||
-        is_observed(group) || (reader.keeps_latest_arrival() && !rule.is_per_writer))
+    if (is_keep_last || reader.data.qos.history.kind == HistoryKind::keep_last)
+        rule.kind = Kind::log_to_newest;
+    if (!is_history(group) ||
+        (reader.keeps_latest_arrival() && (is_keep_last || !rule.is_per_writer)))
         rule.kind = Kind::newest_only;
     return rule;
 }
@@ -72,92 +106,41 @@ std::optional<WriterDepth> depth_of(const discovery::EndpointData& writer) {
     return WriterDepth{static_cast<std::size_t>(std::max(history.depth, 1)), is_cyclone};
 }
 
-bool is_ahead(const Handover::LiveRange& range, const WriterEvidence& evidence) {
-    return evidence.held && !range.held.empty() && evidence.received < range.held.last;
+bool may_keep_history(const ServedGroup& group, const Guid& source) {
+    return !discovery::forgets_acknowledged(discovery::vendor_of(source.prefix),
+                                            group.meta.key.durability);
 }
 
-void HistorySearch::add(LateReader& reader, const DeliveryFacts& facts, Arrival first_dropped) {
+void HistorySearch::add(LateReader& reader, const Settling::Scope& scope) {
+    const DeliveryFacts& facts = scope.facts;
     Claim& claim = reader.claim;
     const std::vector<const ServedGroup*> rivals = facts.rivals(*group_, reader);
+    claim.evicts = group_->meta.contract.history == ContractHistory::keep_last;
     claim.has_rival_groups = rivals.size() > 1;
     claim.has_other_input = reader.has_decided || reader.was_served_before();
     claim.has_unrecorded_writer = newest_value_wins(*group_) && !claim.policy.is_cover() &&
                                   !reader.is_daemon() && facts.has_unrecorded_writer(reader);
     // A source that has moved between groups is judged by this one.
     for (const ServedGroup* group : rivals) {
-        if (group != group_) add_sources(*group, reader, facts);
+        if (group != group_) add_sources(*group, reader, scope);
     }
-    add_sources(*group_, reader, facts);
-    add_live_ranges(reader, facts);
-    const ArrivalRange range = range_of(claim, first_dropped);
+    add_sources(*group_, reader, scope);
+    reader.settling.complete(scope, claim);
+    if (claim.doubts.order.is_ruled_out(claim.samples_taken)) claim.doubts.order = {};
+    const ArrivalRange range = range_of(claim);
     undecided_ = span_of(undecided_, range);
     if (!claim.depends_on_later()) return;
     for (const ServedGroup* group : rivals) {
-        if (group->state == ServedGroup::State::open)
+        // A history ends with the newest value that the reader can read.
+        const bool is_unreadable = !claim.rule.drops_older() && !claim.doubts.order.sent.empty() &&
+                                   have_other_type_hash(group->replay.qos, reader.data.qos);
+        if (group->state == ServedGroup::State::open && !is_unreadable)
             rivals_[group->handle].push_back(reader.data.guid);
     }
     // Only another writer's sample can be newer although it arrived earlier.
-    const bool needs_all =
-        !claim.is_resend_only || (claim.rule.drops_older() && claim.sources.size() > 1);
+    const bool needs_all = !claim.is_resend_only || !claim.moved.empty() ||
+                           (claim.rule.drops_older() && claim.sources.size() > 1);
     next_of_rival_ = first_of_rivals_ = std::min(first_of_rivals_, needs_all ? 0 : range.first);
-}
-
-void HistorySearch::add_sources(const ServedGroup& group,
-                                LateReader& reader,
-                                const DeliveryFacts& facts) const {
-    Claim& claim = reader.claim;
-    for (const Guid& source : group.authors) {
-        SourceStanding& standing = claim.sources[source] = facts.standing(group, source, reader);
-        if (standing.autodisposed_at.value != 0) reader.may_get_dispose = true;
-        if (!standing.is_heard) continue;
-        standing.heard_after = std::min(standing.heard_after, claim.heard_after);
-        claim.has_other_input = true;
-    }
-    for (const auto& [guid, writer] : group.writers) {
-        // The newest value was too large to be stored, and its writer sends it.
-        if (const auto oversized = group.oversized.find(writer.source);
-            group.lacks_newest && oversized != group.oversized.end())
-            claim.last_word.note_unstored({writer.source, oversized->second.last});
-        const std::optional<WriterDepth> depth = depth_of(writer.data);
-        if (&group == group_ && depth && group.meta.key.keyed && !claim.rule.drops_older())
-            claim.held.insert_or_assign(writer.source,
-                                        HeldSamples(*depth, reader.handover.last_answer(guid)));
-    }
-}
-
-void HistorySearch::add_live_ranges(LateReader& reader, const DeliveryFacts& facts) const {
-    using State = Handover::LiveRange::State;
-    Claim& claim = reader.claim;
-    claim.living.clear();
-    for (const auto& [writer, range] : reader.handover.ranges()) {
-        if (!claim.policy.defers_to_live_writers &&
-            reader.handover.state_of(range.source) == State::orphaned)
-            claim.sources[range.source].is_live = false;
-        if (range.state == State::orphaned) {
-            // It may have sent its history before it ended.
-            if (!range.held.empty() && range.serves_history)
-                claim.sources[range.source].heard_after = 0;
-            continue;
-        }
-        LivingShare& share = claim.living[range.source];
-        if (!range.serves_history) continue;
-        const WriterEvidence known = facts.evidence(writer, reader, range.since);
-        const auto own = group_->writers.find(writer);
-        const bool is_own = own != group_->writers.end();
-        if (is_ahead(range, known) && !(is_own && group_->is_outranked(own->second)))
-            claim.last_word.note_unstored({range.source, range.held.last});
-        // What the writer has written since its answer is in its history too.
-        share.history = {range.held.first, std::max(range.held.last, known.received)};
-        if (claim.policy.defers_to_live_writers)
-            share.history = {SequenceNumber{1}, max_sequence_number};
-        share.is_sent = range.state == State::delivered;
-        share.drops_unregistered = discovery::peer_facts(range.vendor).drops_unregistered;
-        share.operations_understood =
-            discovery::understands_operations(reader.data.vendor, range.vendor);
-        if (!is_own) continue;
-        for (const auto& [origin, numbers] : own->second.relayed.within(share.history))
-            claim.living[origin].relayed.push_back({numbers, range.source});
-    }
 }
 
 std::optional<store::ListSamples> HistorySearch::next_page(

@@ -2,7 +2,7 @@
 // Where a verdict depends on newer values, these are collected first. Pure.
 #pragma once
 
-#include "service/replay/delivery_facts.hpp"
+#include "service/replay/late_reader.hpp"
 
 #include <optional>
 #include <span>
@@ -17,27 +17,21 @@ namespace durability::service {
 [[nodiscard]] OrderingRule ordering_rule(const ServedGroup& group, const LateReader& reader);
 // What the writer keeps of each instance for a late reader. Nothing: every sample.
 [[nodiscard]] std::optional<WriterDepth> depth_of(const discovery::EndpointData& writer);
-// Whether the writer has announced samples that the daemon has not received.
-[[nodiscard]] bool is_ahead(const Handover::LiveRange& range, const WriterEvidence& evidence);
+// Whether the source sends late readers its history. It need not be discovered any more.
+[[nodiscard]] bool may_keep_history(const ServedGroup& group, const Guid& source);
 
 class HistorySearch {
   public:
     explicit HistorySearch(const ServedGroup& group) : group_(&group) {}
 
-    // Completes the reader's claim with what is known of the topic's writers. No sample that was
-    // dropped for the reader arrived before `first_dropped`.
-    void add(LateReader& reader, const DeliveryFacts& facts, Arrival first_dropped);
+    // Completes the reader's claim with what is known of the topic's writers.
+    void add(LateReader& reader, const Settling::Scope& scope);
     // The next page to list, without ticket and time. Nothing: the decisions are complete.
     [[nodiscard]] std::optional<store::ListSamples> next_page(
         std::span<LateReader* const> readers) const;
     void on_page(const store::SamplesListed& page, std::span<LateReader* const> readers);
 
   private:
-    void add_sources(const ServedGroup& group,
-                     LateReader& reader,
-                     const DeliveryFacts& facts) const;
-    void add_live_ranges(LateReader& reader, const DeliveryFacts& facts) const;
-
     const ServedGroup* group_;
     // The groups that are still to be searched for newer values, and for which readers.
     std::map<GroupHandle, std::vector<Guid>> rivals_;

@@ -22,7 +22,7 @@ bool LateReader::keeps_latest_arrival() const {
            !discovery::peer_facts(data.vendor).orders_by_source_timestamp;
 }
 
-bool LateReader::needs_follow_up() const {
+bool LateReader::needs_repeats() const {
     return !is_daemon() &&
            (rule.kind != OrderingRule::Kind::log || data.guid.entity.is_keyed() || may_get_dispose);
 }

@@ -4,8 +4,7 @@
 #include "base/time.hpp"
 #include "discovery/endpoint_data.hpp"
 #include "discovery/location.hpp"
-#include "service/replay/delivery_rule.hpp"
-#include "service/replay/handover.hpp"
+#include "service/replay/settling.hpp"
 #include "service/replay/waiting.hpp"
 
 #include <cstdint>
@@ -37,10 +36,9 @@ struct LateReader {
     discovery::EndpointData data;
     discovery::Location location;
     std::optional<std::uint64_t> daemon_run;  // set for the ingest reader of another daemon
-    std::optional<MonoTime> away_since;   // that daemon has restarted, or the reader was found late
-    std::map<Guid, Arrival> unconfirmed;  // from its record, until these samples are decided on
     Entry entry{Entry::late};
     MonoTime appeared{};
+    MonoTime created{};           // at most Timing::rediscovery before `appeared`
     Arrival matched_at{0};        // the last arrival in the store when the reader was matched
     MonoTime present_since{};     // from when it may have received the samples of live writers
     bool precedes_daemon{false};  // it may have been there before the daemon started
@@ -65,19 +63,15 @@ struct LateReader {
     // When the launches of the sources that it would get were probed. min(): not in this round.
     MonoTime launch_asked{MonoTime::min()};
 
-    Handover handover;
-    Overlap overlap;
+    Settling settling;
     Claim claim;
     Decision decision;
     std::vector<ArrivalRange> orphaned;  // of decision.promised, what ended writers left
     std::map<Guid, Arrival> withheld;    // see Decision::withheld; over all decisions
-    std::vector<std::shared_ptr<const OrderRisks>> risks;  // for the next decision
-    bool is_checked{true};  // no FollowUp is outstanding for what it was sent
     bool has_decided{false};
-    bool may_get_dispose{false};             // see SourceStanding::autodisposed_at
-    bool has_replay{false};                  // the daemon may have sent it samples
-    Arrival first_live{store::max_arrival};  // see Decision; over all decisions
-    std::uint64_t resent{0};                 // samples
+    bool may_get_dispose{false};  // see SourceStanding::autodisposed_at
+    bool has_replay{false};       // the daemon may have sent it samples
+    std::uint64_t resent{0};      // samples
     std::string_view resend_reason;
     MonoTime progress_due{MonoTime::max()};
 
@@ -95,7 +89,7 @@ struct LateReader {
     // Whether a sample that arrives later replaces an earlier one, whatever their timestamps.
     [[nodiscard]] bool keeps_latest_arrival() const;
     // Whether the order in which it gets the values of an instance can leave it in a wrong state.
-    [[nodiscard]] bool needs_follow_up() const;
+    [[nodiscard]] bool needs_repeats() const;
     [[nodiscard]] bool is_open() const {
         return !decision.promised.empty() || !decision.deferred.empty() || !orphaned.empty();
     }

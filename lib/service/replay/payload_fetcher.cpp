@@ -4,17 +4,13 @@
 #include "service/replay/history_search.hpp"
 #include "service/replay/replay_sample.hpp"
 #include "service/ros/static_transforms.hpp"
+#include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace durability::service {
 namespace {
-
-bool is_log(const ServedGroup& group) {
-    return group.meta.contract.history == ContractHistory::keep_all &&
-           !group.policy.defers_to_live_writers;
-}
 
 // A GAP for one reader of a Cyclone DDS process takes the sample from its siblings too. So a
 // sample is dropped only if no sibling needs it.
@@ -77,9 +73,11 @@ Arrival PayloadFetcher::last_in_order(const Delivery& delivery, const Guid& read
     Arrival last = store::max_arrival;
     for (const DeliveryTable::Match& match : deliveries_.of_reader(reader)) {
         const Delivery& other = *deliveries_.find(match.key);
-        if (&other == &delivery || !(is_log(other.group()) || is_log(delivery.group()))) continue;
+        if (&other == &delivery || !(is_history(other.group()) || is_history(delivery.group())))
+            continue;
         if (is_about_to_send(other.readers().at(reader))) return 0;
-        last = std::min(last, facts_.first_unacknowledged(match.key, reader).value_or(last));
+        last = std::min(
+            last, facts_.replay_writer(other.group()).first_unacknowledged(reader).value_or(last));
     }
     return last;
 }
@@ -120,8 +118,12 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     samples.reserve(read.samples.size());
     std::size_t superseded = 0;
     const ServedGroup& group = delivery->group();
-    FollowUp* const follow_up =
-        reader.needs_follow_up() ? &follow_ups_.for_sending(reader) : nullptr;
+    std::vector<Settling*> told;
+    for (const DeliveryTable::Match& match : deliveries_.of_reader(request.reader)) {
+        Delivery& one = *deliveries_.find(match.key);
+        if (reader.needs_repeats() && one.readers().at(match.reader).wants_history())
+            told.push_back(&one.settling(match.reader));
+    }
     for (store::ReadSample& sample : read.samples) {
         if (reader.may_get_dispose && reader.claim.is_autodisposed(sample.meta.id) &&
             sample.meta.lifecycle == Lifecycle::data)
@@ -130,8 +132,7 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
                             to_fastdds_3};
         rtps::ReplaySample& replay =
             samples.emplace_back(to_replay(sample, read.bytes, group, reader.data.vendor, form));
-        if (!replay.available) continue;
-        replay.available = screen(*delivery, reader, sample, replay, follow_up);
+        replay.available = replay.available && screen(*delivery, reader, sample, replay, told);
         if (replay.available) {
             ++delivery->group().replayed;
         } else {
@@ -146,11 +147,11 @@ bool PayloadFetcher::screen(const Delivery& delivery,
                             const LateReader& reader,
                             const store::ReadSample& sample,
                             rtps::ReplaySample& replay,
-                            FollowUp* follow_up) const {
+                            std::span<Settling* const> told) const {
     const ServedGroup& group = delivery.group();
     const Claim& claim = reader.claim;
     const Guid& source = sample.meta.id.writer;
-    if (claim.policy.is_cover() && !reader.decision.is_follow_up(sample.arrival) &&
+    if (claim.policy.is_cover() && !reader.decision.is_repeat(sample.arrival) &&
         facts_.standing(group, source, reader).is_withheld)
         return false;
     // A member of a coherent set has instance 0, which nothing outdates: a set is sent whole.
@@ -164,15 +165,16 @@ bool PayloadFetcher::screen(const Delivery& delivery,
         claim.rule.drops_older() && claim.is_outdated(listed, comes_last(listed, claim));
     const bool drops = may_drop(delivery, reader);
     if (is_outdated && drops) return false;
-    if (goes_by_frames(group) && !screen_frames(group, reader, sample, replay, follow_up))
-        return false;
+    if (goes_by_frames(group) && !screen_frames(group, reader, sample, replay, told)) return false;
     replay.instance = drops ? claim.rule.series_of(listed.instance, source) : 0;
-    if (follow_up == nullptr || listed.instance == 0 || listed.lifecycle == Lifecycle::unregister)
+    if (told.empty() || listed.instance == 0 || listed.lifecycle == Lifecycle::unregister)
         return true;
     OrderedValue value = claim.value_of(listed);
     value.replayed_as = sample.arrival;
-    follow_up->on_sent(claim.rule, listed.instance, value, reader.decision.unordered_after);
-    if (is_outdated) follow_up->pending().is_likely = true;
+    for (Settling* settling : told) {
+        settling->on_sent(reader, listed.instance, value);
+        if (is_outdated) settling->doubts().order.samples_taken.reset();
+    }
     return true;
 }
 
@@ -180,22 +182,22 @@ bool PayloadFetcher::screen_frames(const ServedGroup& group,
                                    const LateReader& reader,
                                    const store::ReadSample& sample,
                                    rtps::ReplaySample& replay,
-                                   FollowUp* follow_up) const {
+                                   std::span<Settling* const> told) const {
     const Guid& source = sample.meta.id.writer;
     const std::set<std::string> frames = placed_frames(sample.payload);
     const std::map<std::string, Guid> newer = facts_.newer_frames(group, source, frames, reader);
     std::set<std::string> outdated;
-    // Under crash cover a follow-up repairs only what the daemon itself may have overwritten.
-    const bool is_repair = follow_up != nullptr && !group.policy.resends_in_doubt &&
-                           reader.decision.is_follow_up(sample.arrival) &&
-                           !follow_up->replayed_frames().empty();
+    // Under crash cover a repeat repairs only what the daemon itself may have overwritten.
+    const bool is_repair = !group.policy.resends_in_doubt &&
+                           reader.decision.is_repeat(sample.arrival) &&
+                           !reader.settling.frames().empty();
     for (const std::string& frame : frames) {
-        if (newer.contains(frame) || (is_repair && !follow_up->replayed_frames().contains(frame))) {
+        if (newer.contains(frame) || (is_repair && !reader.settling.frames().contains(frame))) {
             outdated.insert(frame);
-        } else if (follow_up != nullptr) {
-            follow_up->pending().frames[frame] = source;
-            follow_up->replayed_frames().insert(frame);
+            continue;
         }
+        for (Settling* settling : told)
+            settling->on_frame_sent(frame, source);
     }
     if (outdated.empty()) return true;
     auto rest = std::make_shared<std::vector<Buffer>>(1, without_frames(sample.payload, outdated));
@@ -237,9 +239,11 @@ void PayloadFetcher::recall_frames(Delivery& delivery,
                                    const Guid& reader,
                                    const LiveSample& live,
                                    MonoTime now) {
+    const std::set<std::string> published = facts_.frames_of(live.id.writer);
+    const auto is_new = [&](const std::string& frame) { return published.contains(frame); };
     for (const Guid& source : delivery.group().authors) {
         const bool overlaps =
-            source != live.id.writer && facts_.share_frames(source, live.id.writer);
+            source != live.id.writer && std::ranges::any_of(facts_.frames_of(source), is_new);
         const std::uint64_t series =
             delivery.readers().at(reader).rule.series_of(store::unkeyed_instance, source);
         const auto all = [](Timestamp) { return true; };

@@ -3,7 +3,8 @@
 // are read in arrival order across the groups of its topic. No I/O.
 #pragma once
 
-#include "service/replay/follow_up_table.hpp"
+#include "service/replay/delivery_table.hpp"
+#include "service/replay/domain_facts.hpp"
 #include "service/replay/rate_limit.hpp"
 
 #include <cstdint>
@@ -20,13 +21,11 @@ class PayloadFetcher {
                    participant::Participant& participant,
                    DeliveryTable& deliveries,
                    const DomainFacts& facts,
-                   FollowUpTable& follow_ups,
                    RateLimit& rate)
         : context_(context),
           participant_(participant),
           deliveries_(deliveries),
           facts_(facts),
-          follow_ups_(follow_ups),
           rate_(rate) {}
 
     void request(Now now);
@@ -52,16 +51,17 @@ class PayloadFetcher {
     // Puts the request into `ready_`, cut to what may be sent now, or else into `parked_`.
     void sort(Wanted wanted);
     // Removes what has become outdated from `replay`. False: nothing of the sample is left.
+    // `told` learn of what is sent.
     [[nodiscard]] bool screen(const Delivery& delivery,
                               const LateReader& reader,
                               const store::ReadSample& sample,
                               rtps::ReplaySample& replay,
-                              FollowUp* follow_up) const;
+                              std::span<Settling* const> told) const;
     [[nodiscard]] bool screen_frames(const ServedGroup& group,
                                      const LateReader& reader,
                                      const store::ReadSample& sample,
                                      rtps::ReplaySample& replay,
-                                     FollowUp* follow_up) const;
+                                     std::span<Settling* const> told) const;
     void recall_frames(Delivery& delivery,
                        const Guid& reader,
                        const LiveSample& live,
@@ -71,7 +71,6 @@ class PayloadFetcher {
     participant::Participant& participant_;
     DeliveryTable& deliveries_;
     const DomainFacts& facts_;
-    FollowUpTable& follow_ups_;
     RateLimit& rate_;
     std::deque<Wanted> ready_;
     std::vector<Wanted> parked_;

@@ -98,7 +98,7 @@ bool Reachability::is_unreachable(const GuidPrefix& participant) const {
     return find(participant).unanswered > probes_before_outage;
 }
 
-bool Reachability::is_prompt(const GuidPrefix& participant, MonoTime since) const {
+bool Reachability::is_responsive(const GuidPrefix& participant, MonoTime since) const {
     const Peer peer = find(participant);
     return peer.answered > since && peer.missed < since;
 }

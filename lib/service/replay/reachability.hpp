@@ -46,7 +46,7 @@ class Reachability {
 
     [[nodiscard]] bool is_unreachable(const GuidPrefix& participant) const;
     // Whether the participant has answered since then, and has missed no probe.
-    [[nodiscard]] bool is_prompt(const GuidPrefix& participant, MonoTime since) const;
+    [[nodiscard]] bool is_responsive(const GuidPrefix& participant, MonoTime since) const;
     // When it last left a probe unanswered.
     [[nodiscard]] MonoTime missed(const GuidPrefix& participant) const {
         return find(participant).missed;

@@ -18,6 +18,13 @@ void ReaderProgress::restore(const store::Record& record, bool is_new_participan
     } else if (auto stored = decode_covered(record.key, record.value)) {
         lost_.emplace(stored->process, now);
         processes_[{stored->replay_writer, stored->process}].readers = std::move(stored->readers);
+    } else if (auto had = decode_acknowledged(record.key, record.value)) {
+        // An older release has forgotten the process.
+        const auto process = processes_.find({had->replay_writer, had->process});
+        if (process == processes_.end()) return context_.erase(record.kind, record.key);
+        process->second.acknowledged = record.value;
+        for (auto& [reader, covered] : process->second.readers)
+            covered.acknowledged = std::move(had->readers[reader].acknowledged);
     }
 }
 
@@ -79,34 +86,28 @@ void ReaderProgress::on_present(const DeliveryKey& key, const Guid& reader, Arri
 }
 
 void ReaderProgress::on_begun(const DeliveryKey& key, const Guid& reader) {
-    processes_[key].readers[reader].is_begun = true;
+    Covered& covered = processes_[key].readers[reader];
+    covered.is_begun = true;
+    covered.in_flight.clear();
 }
 
-bool ReaderProgress::on_unordered(const DeliveryKey& key, const Guid& reader, Arrival after) {
-    std::optional<Arrival>& known = processes_[key].readers[reader].unordered_after;
-    if (known && *known <= after) return false;
-    known = after;
-    return true;
-}
-
-bool ReaderProgress::on_ordered(const DeliveryKey& key, const Guid& reader) {
-    const Covered* covered = find(key, reader);
-    if (covered == nullptr || !covered->unordered_after) return false;
-    processes_.at(key).readers.at(reader).unordered_after.reset();
-    return true;
-}
-
-bool ReaderProgress::on_unconfirmed(const DeliveryKey& key,
-                                    const Guid& reader,
-                                    const Covered::Unconfirmed& sources,
-                                    bool replaces) {
+bool ReaderProgress::on_doubts(const DeliveryKey& key,
+                               const Guid& reader,
+                               const Covered::Unconfirmed& sources,
+                               Arrival unordered_after,
+                               bool replaces) {
     const Covered* known = find(key, reader);
     if (known == nullptr || !known->is_there()) return false;
     Covered& covered = processes_.at(key).readers.at(reader);
-    const Covered::Unconfirmed before = covered.unconfirmed;
-    if (replaces) covered.unconfirmed.clear();
+    const std::pair before{covered.unconfirmed, covered.unordered_after};
+    if (replaces) {
+        covered.unconfirmed.clear();
+        covered.unordered_after.reset();
+    }
     covered.add_unconfirmed(sources);
-    return covered.unconfirmed != before;
+    if (unordered_after < covered.unordered_after.value_or(store::max_arrival))
+        covered.unordered_after = unordered_after;
+    return before != std::pair{covered.unconfirmed, covered.unordered_after};
 }
 
 void ReaderProgress::set_missing(const DeliveryKey& key,
@@ -132,6 +133,8 @@ void ReaderProgress::add_missing_for_all(EntityId writer, std::span<const Arriva
                     missing.push_back({range.first, std::min(range.last, covered.until)});
             }
             covered.miss_only(std::move(missing));
+            covered.acknowledged =
+                without(covered.acknowledged, merge({ranges.begin(), ranges.end()}));
         }
         if (!process.readers.empty()) save(key);
     }
@@ -143,10 +146,16 @@ void ReaderProgress::forget_reader(const DeliveryKey& key, const Guid& reader) {
 }
 
 void ReaderProgress::save(const DeliveryKey& key, std::uint64_t ticket) {
+    Process& process = processes_[key];
+    const Buffer before = std::exchange(process.acknowledged, encode_acknowledged(process.readers));
+    if (before != process.acknowledged)
+        context_.save(store::RecordKind::readers,
+                      acknowledged_key(key.writer, key.process),
+                      process.acknowledged);
     context_.commands.emplace_back(store::SaveRecord{ticket,
                                                      store::RecordKind::readers,
                                                      covered_key(key.writer, key.process),
-                                                     encode(key.process, processes_[key].readers),
+                                                     encode(key.process, process.readers),
                                                      false});
 }
 
@@ -160,6 +169,7 @@ void ReaderProgress::save_numbers(const DeliveryKey& key, const rtps::ReplayNumb
 void ReaderProgress::erase(const DeliveryKey& key) {
     context_.erase(store::RecordKind::readers, covered_key(key.writer, key.process));
     context_.erase(store::RecordKind::readers, numbers_key(key.writer, key.process));
+    context_.erase(store::RecordKind::readers, acknowledged_key(key.writer, key.process));
     processes_.erase(processes_.find(key));
 }
 

@@ -54,15 +54,18 @@ class ReaderProgress {
     void on_present(const DeliveryKey& key, const Guid& reader, Arrival last);
     // This daemon decides on the reader's history, whichever other daemon appears.
     void on_begun(const DeliveryKey& key, const Guid& reader);
-    // Set and clear Covered::unordered_after. Both return whether it has changed.
-    bool on_unordered(const DeliveryKey& key, const Guid& reader, Arrival after);
-    bool on_ordered(const DeliveryKey& key, const Guid& reader);
-    // Adds to Covered::unconfirmed of a present reader, or with `replaces` sets it. Returns whether
-    // it has changed.
-    bool on_unconfirmed(const DeliveryKey& key,
-                        const Guid& reader,
-                        const Covered::Unconfirmed& sources,
-                        bool replaces);
+    // Adds to the doubts in a present reader's record, or with `replaces` sets them. Returns
+    // whether the record has changed.
+    bool on_doubts(const DeliveryKey& key,
+                   const Guid& reader,
+                   const Covered::Unconfirmed& sources,
+                   Arrival unordered_after,
+                   bool replaces);
+    void on_sending(const DeliveryKey& key,
+                    const Guid& reader,
+                    const std::vector<ArrivalRange>& ranges) {
+        processes_.at(key).readers.at(reader).send(ranges);
+    }
     void set_missing(const DeliveryKey& key, const Guid& reader, std::vector<ArrivalRange> ranges);
     void add_missing(const DeliveryKey& key, const Guid& reader, ArrivalRange range);
     // No reader of the replay writer has these samples, whenever it was present.
@@ -93,6 +96,7 @@ class ReaderProgress {
   private:
     struct Process {
         std::map<Guid, Covered> readers;
+        Buffer acknowledged;                          // as it was saved
         std::optional<rtps::ReplayNumbers> restored;  // until take_numbers()
     };
     void erase(const DeliveryKey& key);

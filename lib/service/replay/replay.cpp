@@ -23,16 +23,9 @@ Replay::Replay(Context& context,
       progress_(context),
       writers_(context, participant, progress_),
       deliveries_(context, progress_, facts_),
-      follow_ups_(context, deliveries_, facts_),
-      fetcher_(context, participant, deliveries_, facts_, follow_ups_, rate) {}
+      fetcher_(context, participant, deliveries_, facts_, rate) {}
 
 // --- actions
-
-std::vector<ProbeWriter> Replay::take_probes() {
-    for (const Guid& writer : follow_ups_.take_probes())
-        probes_.push_back({writer});
-    return std::exchange(probes_, {});
-}
 
 void Replay::settle(Delivery& delivery, Now now) {
     deliveries_.wake(delivery);
@@ -45,8 +38,8 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
     const auto save_numbers = [&] {
         progress_.save_numbers(key, participant_.replay_writer(key.writer)->numbers(key.process));
     };
-    if (const auto* probe = std::get_if<ProbeWriter>(&action)) {
-        probes_.push_back(*probe);
+    if (const auto* probe = std::get_if<action::ProbeWriter>(&action)) {
+        probes_.insert(probe->writer);
     } else if (const auto* list = std::get_if<store::ListSamples>(&action)) {
         tickets_[list->ticket] = key;
         context_.commands.emplace_back(*list);
@@ -61,15 +54,13 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
         launches_.ask(launch->participant, now.mono);
     } else if (const auto* take = std::get_if<action::TakeParticipant>(&action)) {
         peers_.take(take->participant);
-    } else if (const auto* check = std::get_if<action::CheckOrder>(&action)) {
-        follow_ups_.add(*check);
     } else if (auto* prepare = std::get_if<action::Prepare>(&action)) {
         const bool is_any_owed = std::ranges::any_of(
             prepare->shares, [](const auto& share) { return !share.owed.empty(); });
         participant_.replay(key.writer)->prepare(std::move(prepare->shares));
         if (is_any_owed) {
             save_numbers();
-            show(delivery.group(), now);  // a follow-up may be owed although nothing is covered
+            show(delivery.group(), now);  // a repeat may be owed although nothing is covered
         }
         tickets_[prepare->ticket] = key;
         progress_.save(key, prepare->ticket);
@@ -92,12 +83,11 @@ void Replay::on_writer_found(const Guid& writer, Now now) {
     const ServedGroup* const group = context_.groups.of_writer(writer);
     if (group == nullptr) return;
     const SourceWriter& source = group->writers.at(writer);
-    follow_ups_.on_writer_found(source, now.mono);
     // Fast DDS matches its own endpoints more leniently than the standard does.
     if (source.data.vendor == vendor::eprosima && source.ingest_reader == EntityId{})
         match_all(source.data.topic, nullptr, now);
     for (Delivery* delivery : deliveries_.of_topic(group->meta.key.topic)) {
-        delivery->on_writer_found(*group, source, now.mono);
+        delivery->on_writer_found(source, now.mono);
         settle(*delivery, now);
     }
 }
@@ -106,8 +96,6 @@ void Replay::on_writer_answered(const Guid& writer, SequenceRange held, Now now)
     const ServedGroup* const group = context_.groups.of_writer(writer);
     if (group == nullptr) return;
     const SourceWriter& source = group->writers.at(writer);
-    held = facts_.writers().held_for_readers(source, held);
-    follow_ups_.on_writer_answered(source, held.last);
     for (Delivery* delivery : deliveries_.of_topic(group->meta.key.topic)) {
         delivery->on_writer_answered(source, held, now.mono);
         deliveries_.wake(*delivery);
@@ -116,7 +104,6 @@ void Replay::on_writer_answered(const Guid& writer, SequenceRange held, Now now)
 
 void Replay::on_writer_ended(const EndedWriter& ended, Now now) {
     probe_readers(*ended.group, now);
-    follow_ups_.on_writer_ended(ended);
     for (Delivery* delivery : deliveries_.of_topic(ended.group->meta.key.topic)) {
         delivery->on_writer_ended(ended, now.mono);
         deliveries_.wake(*delivery);
@@ -145,7 +132,11 @@ void Replay::offer_copies() {
         if (facts_.is_being_discovered(copied.daemon)) return false;
         for (Delivery* delivery : deliveries_.of_group(*group)) {
             for (const auto& [guid, reader] : delivery->readers()) {
-                if (facts_.may_lack(reader, copied)) delivery->on_copied(guid, copied);
+                if (facts_.may_lack(reader, copied))
+                    delivery->settling(guid).doubts().add(
+                        copied.source,
+                        {progress_.arrival_at(copied.since)},
+                        "another daemon has sent samples that this one missed");
             }
             deliveries_.wake(*delivery);
         }
@@ -159,7 +150,6 @@ void Replay::offer_copies() {
 void Replay::on_committed(const store::Committed& committed, Now now) {
     progress_.note_arrivals(committed.last_arrival, now.mono);
     for (const store::Committed::Mark& mark : committed.marks) {
-        follow_ups_.on_committed(mark.transport_writer);
         if (written_.insert_or_assign(mark.group, true).second)
             next_probe_.set(mark.group, now.mono);
     }
@@ -228,7 +218,7 @@ void Replay::tick_probes(Now now) {
     }
     for (const auto& [participant, since] : step.outages) {
         for (const auto& [reader, key] : deliveries_.of_participant(participant)) {
-            deliveries_.find(key)->on_reader_silent(reader, since);
+            deliveries_.find(key)->settling(reader).on_reader_silent(since);
             deliveries_.wake(*deliveries_.find(key));
         }
     }
@@ -239,7 +229,6 @@ void Replay::tick(Now now) {
     offer_copies();
     tick_probes(now);
     hide_idle(now);
-    follow_ups_.tick(now);
     for (const DeliveryKey& key : deliveries_.take_due(now.mono)) {
         Delivery& delivery = *deliveries_.find(key);
         deliveries_.schedule(delivery, delivery.step(now));
@@ -252,7 +241,6 @@ void Replay::tick(Now now) {
 
 MonoTime Replay::next_deadline() const {
     return std::min({deliveries_.next_deadline(),
-                     follow_ups_.next_deadline(),
                      fetcher_.next_deadline(),
                      writers_.next_deadline(),
                      reachability_.next_deadline(),

@@ -59,12 +59,11 @@ class Replay {
     // Once per turn of the loop.
     void tick(Now now);
     [[nodiscard]] MonoTime next_deadline() const;
-    // To be passed to ingest after any call.
-    [[nodiscard]] std::vector<ProbeWriter> take_probes();
+    // The writers that ingest is to probe, after any call.
+    [[nodiscard]] std::set<Guid> take_probes() { return std::exchange(probes_, {}); }
     void save_progress();
 
     [[nodiscard]] const DeliveryTable& deliveries() const { return deliveries_; }
-    [[nodiscard]] const FollowUpTable& follow_ups() const { return follow_ups_; }
     [[nodiscard]] DomainFacts& facts() { return facts_; }
     [[nodiscard]] ReaderProgress& progress() { return progress_; }
     [[nodiscard]] const ReaderProgress& progress() const { return progress_; }
@@ -112,10 +111,9 @@ class Replay {
     ReaderProgress progress_;
     ReplayWriters writers_;
     DeliveryTable deliveries_;
-    FollowUpTable follow_ups_;
     PayloadFetcher fetcher_;
     std::unordered_map<std::uint64_t, DeliveryKey> tickets_;
-    std::vector<ProbeWriter> probes_;
+    std::set<Guid> probes_;
     std::vector<CopiedSource> copied_;  // until their daemon's replay participant is known
     // The groups whose readers were probed a moment ago, and whether samples have come since.
     std::unordered_map<GroupHandle, bool> written_;

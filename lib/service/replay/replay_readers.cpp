@@ -38,7 +38,6 @@ void Replay::withdraw(ServedGroup& group, Now now) {
     for (const DeliveryTable::Match& one : matches) {
         fetcher_.cancel(one.key.writer, one.reader);
         deliveries_.remove(one);
-        follow_ups_.on_unmatched(one.reader);
     }
     writers_.withdraw(group.replay.guid.entity, std::move(unfinished), now.mono);
 }
@@ -90,16 +89,22 @@ void Replay::match(const discovery::EndpointData& reader, const ServedGroup* ope
         } else if (delivery == nullptr) {
             added.push_back(group);
         } else {
-            delivery->update_reader(facts_.describe(*group, reader, now.mono), now.mono);
+            delivery->update_reader(facts_.describe(*group, reader, now), now.mono);
             deliveries_.wake(*delivery);
         }
     }
     if (!deliveries_.admits(reader, added.size(), now)) return;
     for (ServedGroup* group : added) {
         const DeliveryKey key{group->replay.guid.entity, process_of(reader.guid.prefix)};
-        LateReader late = facts_.describe(*group, reader, now.mono);
+        LateReader late = facts_.describe(*group, reader, now);
         if (group == opened && group->origin == ServedGroup::Origin::writer)
             late.entry = LateReader::Entry::before_writers;
+        // What the other groups have sent can follow the new group's values.
+        for (const DeliveryTable::Match& one : deliveries_.of_reader(reader.guid)) {
+            const LateReader& known = deliveries_.find(one.key)->readers().at(reader.guid);
+            if (group == opened && late.wants_history() && known.wants_history())
+                late.settling = known.settling;
+        }
         rtps::ReplayReaderTraits traits;
         traits.reliable = reader.qos.reliability == ReliabilityKind::reliable;
         traits.shares_position = late.shares_position();
@@ -114,7 +119,6 @@ void Replay::unmatch(const DeliveryTable::Match& match) {
     participant_.replay(match.key.writer)->unmatch(match.reader);
     fetcher_.cancel(match.key.writer, match.reader);
     deliveries_.remove(match);
-    follow_ups_.on_unmatched(match.reader);
 }
 
 void Replay::on_reader_lost(const discovery::ReaderLost& lost) {
@@ -209,9 +213,9 @@ void Replay::on_acknowledgement(const participant::ParticipantEvent& event, Now 
     } else if (const auto* delivered = std::get_if<participant::HistoryDelivered>(&event)) {
         Delivery* const delivery = deliveries_.find(delivered->replay_writer, delivered->reader);
         if (delivery == nullptr) return;
-        delivery->on_delivered(delivered->reader,
-                               follow_ups_.on_acknowledged(delivered->reader, now));
-        deliveries_.wake(*delivery);
+        delivery->on_delivered(delivered->reader, now.mono);
+        for (const DeliveryTable::Match& one : deliveries_.of_reader(delivered->reader))
+            deliveries_.wake(*deliveries_.find(one.key));
     }
 }
 

@@ -28,7 +28,7 @@ void Replay::review_visibility(ServedGroup& group, Now now) {
         return show(group, now);
     }
     if (group.is_hidden) return;
-    // A reader that was served may still need a follow-up. A launch that was probed may answer.
+    // A reader that was served may still need a repeat. A launch that was probed may answer.
     const bool has_served = any_reader(deliveries_.of_group(group),
                                        [](const LateReader& reader) { return reader.has_replay; });
     hide_due_.bring_forward(
@@ -50,9 +50,8 @@ void Replay::show(ServedGroup& group, Now now) {
 }
 
 void Replay::hide_idle(Now now) {
-    const auto is_busy = [this](const LateReader& reader) {
-        return reader.state != LateReader::State::done || !reader.risks.empty() ||
-               !follow_ups_.is_idle(reader.data.guid);
+    const auto is_busy = [](const LateReader& reader) {
+        return reader.state != LateReader::State::done || !reader.settling.doubts().empty();
     };
     for (const GroupHandle handle : hide_due_.take(now.mono)) {
         ServedGroup& group = *context_.groups.find(handle);

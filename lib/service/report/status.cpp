@@ -19,7 +19,7 @@ namespace {
 
 std::string_view state_of(const LateReader& reader) {
     if (reader.state == LateReader::State::sending) return "replaying";
-    if (reader.state != LateReader::State::done) return "waiting";
+    if (reader.state != LateReader::State::done && !reader.claim.is_resend_only) return "waiting";
     return reader.reason.empty() ? "complete" : "unserved";
 }
 
@@ -28,12 +28,16 @@ std::string_view why_unconfirmed(const Replay& replay,
                                  const Delivery& delivery,
                                  const LateReader& reader) {
     const Decision& decision = reader.decision;
-    if (decision.count(Verdict::unrecorded) > 0) return name(Verdict::unrecorded);
-    if (reader.overlap.is_open() || !reader.risks.empty() ||
-        !replay.follow_ups().is_idle(reader.data.guid))
+    if (reader.state != LateReader::State::done || !reader.settling.is_settled())
         return "the daemon is still checking what the reader may have missed of live writers";
+    for (const Verdict skip : {Verdict::unrecorded, Verdict::missed}) {
+        if (decision.count(skip) > 0) return name(skip);
+    }
     if (decision.count(Verdict::living_writer) > 0)
         return "a live writer sends a part of the history itself, which the daemon cannot see";
+    for (const Verdict skip : {Verdict::superseded, Verdict::foreign, Verdict::withheld}) {
+        if (decision.count(skip) > 0) return name(skip);
+    }
     if (decision.count(Verdict::owed) > 0 &&
         reader.data.qos.reliability != ReliabilityKind::reliable)
         return "a best-effort reader acknowledges nothing";

@@ -1,0 +1,81 @@
+// What the daemon cannot rule out about one reader, because it does not see what writers send to
+// that reader. Settling windows and the daemon's own samples add doubts; a round resolves them.
+// Pure.
+#pragma once
+
+#include "service/replay/last_word.hpp"
+#include "store/api/commands.hpp"
+
+#include <map>
+#include <set>
+#include <string_view>
+#include <unordered_map>
+
+namespace durability::service {
+
+// The samples of one source that the reader may lack, unless it has them from the daemon.
+struct Lack {
+    Arrival after{0};
+    SequenceNumber through{max_sequence_number};
+    SequenceRange held{};  // the writer still had these when it had discovered the reader
+    friend bool operator==(const Lack&, const Lack&) = default;
+};
+
+// Why the newest value of an instance may not have reached the reader last.
+struct Reordering {
+    // Further instances are covered by `unknown_after`, which costs duplicates instead of memory.
+    static constexpr std::size_t most_sent = 4'096;
+
+    // The last value that the daemon sent, by OrderingRule::series_of().
+    std::unordered_map<std::uint64_t, OrderedValue> sent{};
+    // Sources whose own history may have arrived after the newer values of others.
+    std::set<Guid> competing{};
+    // Sources of which any value may have been followed by an older one. So may any later arrival.
+    std::set<Guid> overtaken{};
+    Arrival unknown_after{store::max_arrival};
+    // The `unknown_after` that stands for `sent` and `overtaken` after a restart of the daemon.
+    Arrival summary{store::max_arrival};
+    Arrival first_sent{store::max_arrival};
+    // Set: `sent` is in order unless the topic's ServedGroups::samples_taken() differs from this.
+    std::optional<std::uint64_t> samples_taken{};
+
+    [[nodiscard]] bool is_only_sent() const {
+        return competing.empty() && overtaken.empty() && unknown_after == store::max_arrival;
+    }
+    [[nodiscard]] bool is_ruled_out(std::uint64_t taken) const {
+        return is_only_sent() && samples_taken == taken;
+    }
+    [[nodiscard]] bool empty() const { return sent.empty() && is_only_sent(); }
+};
+
+struct Doubts {
+    std::map<Guid, Lack> lacks;  // by source
+    std::string_view reason;     // for the latest of `lacks`
+    Reordering order;
+
+    [[nodiscard]] bool empty() const { return lacks.empty() && order.empty(); }
+    void add(const Guid& source, const Lack& lack, std::string_view why) {
+        Lack& known = lacks.try_emplace(source, lack).first->second;
+        known = {std::min(known.after, lack.after),
+                 std::max(known.through, lack.through),
+                 {std::max(known.held.first, lack.held.first),
+                  known.held.empty() ? known.held.last : lack.held.last}};
+        reason = why;
+    }
+};
+
+// The reasons for a resend, as the status shows them.
+inline constexpr std::string_view resend_after_drop =
+    "the writer dropped samples while it was discovering the reader";
+inline constexpr std::string_view resend_after_short_life =
+    "the writer ended, possibly before it had served the reader";
+inline constexpr std::string_view resend_after_outage =
+    "the reader was unreachable, and the writer has ended";
+inline constexpr std::string_view resend_after_drop_in_outage =
+    "the reader was unreachable, and the writer keeps only its last samples";
+inline constexpr std::string_view resend_after_restart =
+    "the daemon restarted before live writers were certain to have reached the reader";
+inline constexpr std::string_view resend_after_reordering =
+    "an older value may have reached the reader after the newest one";
+
+}  // namespace durability::service

@@ -1,0 +1,144 @@
+#include "service/replay/pair.hpp"
+
+#include "base/invariant.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace durability::service {
+
+// An unanswered probe stands for a lost announcement or a busy process, so the timeout restarts.
+MonoTime end_of(const Window& window, const WriterEvidence& known) {
+    if (known.is_reader_unreachable) return MonoTime::max();
+    const MonoTime end =
+        known.is_responsive
+            ? std::max(after(window.since, window.if_responsive), known.discovered_by)
+            : after(std::max({window.since, known.discovered_by, known.missed}), window.timeout);
+    return std::min(end, after(window.since, std::max(Timing::rediscovery, window.timeout)));
+}
+
+void Pair::open(const Window& window) {
+    invariant(window.if_responsive <= window.timeout, "evidence only shortens a window");
+    const bool was_active = is_active();
+    const Window earlier = std::exchange(window_, window);
+    if (was_active) {
+        window_.after = std::min(earlier.after, window.after);
+        window_.written = std::min(earlier.written, window.written);
+        window_.may_drop = earlier.may_drop || window.may_drop;
+        window_.competes = earlier.competes || window.competes;
+    }
+    has_window_ = true;
+    phase_ = Phase::open;
+    due_ = after(window.since, std::min(window.if_responsive, Timing::unreachable));
+}
+
+void Pair::ask(const WriterEvidence& known, MonoTime now) {
+    const bool is_silent = answer_ == Answer::none && known.heard <= asked_;
+    if (is_silent || answer_ == Answer::pending) return;
+    asked_ = now;
+    answer_ = Answer::pending;
+    if (!traits_.answers_probes) on_answer({next(known.received), known.received}, now);
+}
+
+void Pair::on_answer(SequenceRange held, MonoTime now) {
+    const Answer before = std::exchange(answer_, Answer::given);
+    has_ended_ = false;
+    if (before == Answer::given) return;
+    held_ = held;
+    // A writer that could not answer could not reach the reader either.
+    if (before == Answer::none && phase_ != Phase::settled) {
+        window_.since = now;
+        phase_ = Phase::open;
+        due_ = now;
+    }
+}
+
+void Pair::add_dropped(SequenceRange held, Doubts& doubts) {
+    if (!window_.may_drop || held.last <= window_.written) return;
+    window_.written = held.last;
+    doubts.add(traits_.source,
+               {window_.after, held.last, traits_.serves_history ? held : SequenceRange{}},
+               window_.is_outage ? resend_after_drop_in_outage : resend_after_drop);
+}
+
+void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
+    has_ended_ = true;
+    if (answer_ == Answer::pending) answer_ = Answer::none;
+    if (window_.competes && is_active()) doubts.order.competing.insert(traits_.source);
+    due_ = MonoTime::max();
+    const Phase phase = std::exchange(phase_, Phase::settled);
+    if (phase == Phase::settled) return;
+    const bool has_outlived =
+        phase == Phase::probed && is_last_probe_ && ended.last_heard > probed_;
+    answer_ = has_outlived && !held_.empty() ? Answer::given : Answer::none;
+    // A new writer that exits this late has stayed as long as it would without the daemon.
+    const MonoTime exit =
+        after(window_.since, Timing::first_acknowledgement + Timing::endpoint_discovery);
+    if (has_outlived || window_.may_be_old ||
+        (window_.is_writer_new && ended.has_exited && ended.last_heard >= exit))
+        return add_dropped({ended.first_held, max_sequence_number}, doubts);
+    doubts.add(traits_.source,
+               {window_.after},
+               window_.is_outage ? resend_after_outage : resend_after_short_life);
+}
+
+bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now, Doubts& doubts) {
+    // Dust DDS and RustDDS send no HEARTBEAT once everything is acknowledged.
+    if (answer_ == Answer::pending && now >= after(asked_, timing.writer_answer)) {
+        if (known.held && known.heard > asked_) on_answer(*known.held, now);
+        if (answer_ == Answer::pending) answer_ = Answer::none;
+    }
+    if (!is_active()) return false;
+    window_.competes = window_.competes || (known.has_backlog && traits_.serves_history);
+    const MonoTime end = end_of(window_, known);
+    if (phase_ == Phase::settled && now >= due_) {
+        due_ = MonoTime::max();
+        if (window_.is_between_hosts && probed_ < end) {
+            phase_ = Phase::open;
+            due_ = now;
+        } else if (window_.competes && window_.may_await_heartbeat) {
+            doubts.order.competing.insert(traits_.source);
+        }
+    }
+    bool probes = false;
+    if (phase_ == Phase::open && now >= due_) {
+        // What a writer drops during a long window should not wait for its end.
+        probes = now >= end || (window_.may_drop && !known.is_reader_unreachable);
+        due_ = std::min(end, after(now, Timing::unreachable));
+    }
+    if (probes) {
+        phase_ = Phase::probed;
+        probed_ = now;
+        is_last_probe_ = now >= end;
+        ask(known, now);
+    }
+    if (phase_ == Phase::probed) conclude(known, now, doubts);
+    return probes;
+}
+
+// Only stored samples can be sent, so the daemon first catches up with the answer.
+void Pair::conclude(const WriterEvidence& known, MonoTime now, Doubts& doubts) {
+    due_ = MonoTime::max();
+    if (answer_ != Answer::given) return;
+    if (is_ahead(known)) {
+        due_ = after(now, std::max(Timing::probe_answer, (now - probed_) / 2));
+        return;
+    }
+    add_dropped(held_, doubts);
+    if (const MonoTime end = end_of(window_, known); probed_ < end) {
+        phase_ = Phase::open;
+        due_ = std::min(end, after(now, Timing::unreachable));
+        return;
+    }
+    phase_ = Phase::settled;
+    if (window_.competes) doubts.order.competing.insert(traits_.source);
+    if (window_.is_between_hosts && now < after(window_.since, window_.timeout))
+        due_ = after(window_.since, window_.timeout);
+    if (window_.competes && window_.may_await_heartbeat) due_ = after(now, Timing::periodic_repair);
+}
+
+MonoTime Pair::next_deadline(const Timing& timing) const {
+    return answer_ == Answer::pending ? std::min(due_, after(asked_, timing.writer_answer)) : due_;
+}
+
+}  // namespace durability::service

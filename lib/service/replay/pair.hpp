@@ -1,0 +1,115 @@
+// One reader and one writer that match. During a settling window the writer may not reach the
+// reader yet. At the window's end a probe shows what the writer still holds, and the rest becomes
+// a doubt. Pure; tests/service/pair_test.cpp is its table.
+#pragma once
+
+#include "service/core/timing.hpp"
+#include "service/replay/doubts.hpp"
+
+namespace durability::service {
+
+// What is known now about a writer, and about its path to the reader.
+struct WriterEvidence {
+    MonoTime heard{MonoTime::min()};  // when the writer's process was last heard
+    // The history that the writer announced last. Nothing: the daemon has not matched it.
+    std::optional<SequenceRange> held{};
+    SequenceNumber received{};                // by the daemon
+    MonoTime first_written{MonoTime::max()};  // see SourceWriter
+    // Writer and reader know each other's participant, and both have answered every probe.
+    bool is_responsive{false};
+    bool is_reader_unreachable{false};
+    // The writer has come back over a link, with samples from the time of the outage.
+    bool has_backlog{false};
+    MonoTime missed{MonoTime::min()};  // when either last left a probe unanswered
+    // When the two have discovered each other at the latest, by how long the daemon took for each.
+    MonoTime discovered_by{MonoTime::min()};
+};
+
+struct Window {
+    MonoTime since{};
+    Duration if_responsive{};
+    Duration timeout{};
+    Arrival after{0};           // the reader needs no earlier sample of the writer
+    SequenceNumber written{};   // the writer had got this far before `since`
+    bool may_drop{false};       // the writer may drop samples that the reader needs
+    bool competes{false};       // its history may follow other writers' newer values
+    bool is_outage{false};      // the two were matched, and the reader was unreachable
+    bool is_writer_new{false};  // the reader was there first
+    bool may_be_old{false};  // the daemon has just started, and the two may have matched long ago
+    bool is_between_hosts{false};     // packets can be lost, so the evidence can mislead
+    bool may_await_heartbeat{false};  // see discovery::may_await_periodic_heartbeat()
+};
+
+// max(): the window does not end before the reader answers again.
+[[nodiscard]] MonoTime end_of(const Window& window, const WriterEvidence& known);
+
+class Pair {
+  public:
+    enum class Phase : std::uint8_t {
+        open,
+        probed,  // the answer, or a sample that it names, is outstanding
+        settled
+    };
+    enum class Answer : std::uint8_t {
+        pending,
+        given,
+        none  // the writer is silent or has ended, so the daemon stands in for it
+    };
+    struct Traits {
+        Guid source;
+        VendorId vendor{};
+        bool serves_history{true};  // it sends this reader what it holds
+        bool answers_probes{true};
+    };
+
+    explicit Pair(const Traits& traits) : traits_(traits) {}
+
+    // Extends a window that is not settled.
+    void open(const Window& window);
+    // The caller probes the writer. One that has been silent since its last probe is not awaited.
+    void ask(const WriterEvidence& known, MonoTime now);
+    void on_answer(SequenceRange held, MonoTime now);
+    void on_end(const EndedWriter& ended, Doubts& doubts);
+    // Returns whether to probe the writer.
+    [[nodiscard]] bool step(const WriterEvidence& known,
+                            const Timing& timing,
+                            MonoTime now,
+                            Doubts& doubts);
+    [[nodiscard]] MonoTime next_deadline(const Timing& timing) const;
+
+    [[nodiscard]] const Traits& traits() const { return traits_; }
+    [[nodiscard]] const Window& window() const { return window_; }
+    [[nodiscard]] Phase phase() const { return phase_; }
+    [[nodiscard]] Answer answer() const { return answer_; }
+    [[nodiscard]] SequenceRange held() const { return held_; }  // by the last answer
+    [[nodiscard]] MonoTime asked() const { return asked_; }
+    [[nodiscard]] bool has_ended() const { return has_ended_; }
+    // Whether a window has settled, so that the reader has the writer's own history.
+    [[nodiscard]] bool has_served() const { return has_window_ && phase_ == Phase::settled; }
+    // Whether the pair can still add a doubt without a new window.
+    [[nodiscard]] bool is_active() const {
+        return phase_ != Phase::settled || due_ != MonoTime::max();
+    }
+    // Whether the writer has announced samples that the daemon has not received.
+    [[nodiscard]] bool is_ahead(const WriterEvidence& known) const {
+        return known.held && !held_.empty() && known.received < held_.last;
+    }
+
+  private:
+    void conclude(const WriterEvidence& known, MonoTime now, Doubts& doubts);
+    void add_dropped(SequenceRange held, Doubts& doubts);
+
+    Traits traits_;
+    Window window_;
+    Phase phase_{Phase::settled};
+    MonoTime due_{MonoTime::max()};
+    MonoTime probed_{MonoTime::min()};  // for the window
+    Answer answer_{Answer::given};
+    MonoTime asked_{MonoTime::min()};  // for the window, or for a round
+    SequenceRange held_{};
+    bool is_last_probe_{false};  // the window had ended at `probed_`
+    bool has_window_{false};
+    bool has_ended_{false};
+};
+
+}  // namespace durability::service

@@ -1,0 +1,152 @@
+// The daemon sends a reader each sample once, whatever happens to the daemon meanwhile, and
+// overwrites nothing that it has missed.
+#include "sim/world.hpp"
+
+#include <catch2/catch.hpp>
+
+#include <algorithm>
+#include <map>
+
+namespace once_test {
+
+using namespace durability;
+using namespace durability::test;
+
+struct OneHost : World {
+    // 0: KEEP_ALL.
+    explicit OneHost(std::uint32_t depth) {
+        use_hosts(1);
+        applications_describe_types = true;
+        if (depth != 0) {
+            config.default_contract.history = ContractHistory::keep_last;
+            config.default_contract.depth = depth;
+        }
+        start_daemon();
+        run(5s);
+    }
+    Application& start(VendorId vendor) { return start_application(vendor, Placement{}); }
+    void restart(Ending ending) {
+        end_daemon(ending);
+        start_daemon();
+    }
+};
+
+const EndpointChoice persistent{.durability = DurabilityKind::persistent};
+
+TEST_CASE("an order check that is pending across two restarts sends no duplicate") {
+    const VendorId vendor = GENERATE(from_range(both_vendors));
+    const Ending ending = GENERATE(Ending::stopped, Ending::killed);
+    for (Duration pause = 1ms; pause < 600ms; pause += pause / 4) {
+        CAPTURE(vendor.value, ending, pause / 1us);
+        OneHost world(0);
+        Application& talker = world.start(vendor::eclipse);
+        const Guid writer = world.write_history(talker, 30, persistent).guid();
+        world.run(5s);
+        const AppReader& reader = world.create_reader(world.start(vendor), {.depth = 100});
+        REQUIRE(world.run_until([&] { return reader.count() > 0; }, 10s));
+        world.restart(ending);
+        world.run(pause);
+        world.restart(ending);
+        world.run(20s);
+        CHECK(reader.numbers_of(writer) == numbers(1, 30));
+    }
+}
+
+TEST_CASE("a reader gets no sample twice from a daemon that is interrupted in a window") {
+    const VendorId vendor = GENERATE(from_range(both_vendors));
+    const int interruption = GENERATE(0, 1, 2);
+    const int moment = GENERATE(5, 30, 55);
+    CAPTURE(vendor.value, interruption, moment);
+    World world;
+    world.start_daemon();
+    ModelWriter& writer = world.write_history(
+        world.start_application(vendor::eprosima), 10, {.depth = 1, .applies_depth = true});
+    world.run(5s);
+    const AppReader& reader = world.create_reader(world.start_application(vendor), {});
+    for (int step = 0; step < 100; ++step) {
+        world.write(writer);
+        world.run(20ms);
+        if (step != moment) continue;
+        if (interruption == 0) {
+            world.end_daemon(Ending::killed);
+            world.start_daemon();
+        } else if (interruption == 1) {
+            world.replace_participants();
+        } else {
+            const std::vector<TopicRule> rules = std::exchange(world.config.topics, {});
+            world.reload();
+            world.run(2s);
+            world.config.topics = rules;
+            world.reload();
+        }
+    }
+    world.run(20s);
+    std::map<std::int64_t, int> from_daemon;
+    for (const Delivered& sample : reader.received)
+        from_daemon[sample.id.number.value] += sample.replayed ? 1 : 0;
+    CHECK(from_daemon.size() == 110);
+    CHECK(std::ranges::count_if(from_daemon, [](const auto& one) { return one.second > 1; }) == 0);
+}
+
+TEST_CASE("a stored value does not overwrite one that the daemon knows it has missed") {
+    const VendorId vendor = GENERATE(from_range(both_vendors));
+    const std::uint32_t depth = GENERATE(0U, 1U, 10U);
+    const bool is_keyed = GENERATE(false, true);
+    const bool is_other_writer = GENERATE(false, true);
+    CAPTURE(vendor.value, depth, is_keyed, is_other_writer);
+    OneHost world(depth);
+    const EndpointChoice choice{.durability = DurabilityKind::persistent, .keyed = is_keyed};
+    Application* talker = &world.start(vendor::eclipse);
+    ModelWriter* writer = &world.create_writer(*talker, choice);
+    world.run(1s);
+    world.change(*talker, *writer, {.key = 1, .value = 1});
+    world.run(1s);
+    world.end_daemon(Ending::killed);
+    world.run(34s);
+    if (is_other_writer) {
+        talker = &world.start(vendor::eclipse);
+        writer = &world.create_writer(*talker, choice);
+    }
+    const AppReader& reader =
+        world.create_reader(world.start(vendor), {.depth = 5, .keyed = is_keyed});
+    world.run(1s);
+    world.change(*talker, *writer, {.key = 1, .value = 2});
+    world.run(1s);
+    world.start_daemon();
+    world.run(20s);
+    REQUIRE(reader.count() == 1);
+    CHECK_FALSE(reader.received.back().replayed);
+    CHECK(world.daemon().status().readers.at(0).state != "complete");
+}
+
+TEST_CASE("a reader that waited for the daemon gets the value of a writer that ended unseen") {
+    OneHost world(1);
+    Application& talker = world.start(vendor::eclipse);
+    world.write_history(talker, 1, persistent);
+    world.end_daemon(Ending::killed);
+    world.end_application(talker, Ending::killed);
+    const AppReader& reader = world.create_reader(world.start(vendor::eclipse), {});
+    world.run(1s);
+    world.start_daemon();
+    world.run(20s);
+    CHECK(reader.count() == 1);
+    CHECK(world.daemon().events_of(EventKind::OrderUnverified) == 1);
+}
+
+TEST_CASE("a reader for which a sample was skipped is not called complete") {
+    OneHost world(10);
+    Application& talker = world.start(vendor::eclipse);
+    world.write_history(talker, 3, persistent);
+    world.write_history(talker, 3, {.durability = DurabilityKind::transient});
+    world.end_application(talker, Ending::killed);
+    world.run(20s);
+    const AppReader& reader = world.create_reader(world.start(vendor::eclipse), {.depth = 1});
+    world.run(20s);
+    CHECK(reader.count() == 3);
+    const std::vector<ReaderStatus> matches = world.daemon().status().readers;
+    REQUIRE(matches.size() == 2);
+    for (const ReaderStatus& match : matches)
+        CHECK(match.state == (match.owed == 3 ? "complete" : "unconfirmed"));
+}
+
+}  // namespace once_test
