@@ -391,7 +391,7 @@ void Interpreter::names(const Node& node, const std::string& shown, TopicRule& r
     // ROS 2 knows no stronger one: whoever names one of its topics means the latched ones.
     if (!has("serve")) rule.serve = ServeKind::transient_local;
     if (!has("hold") && !asks_for_cover(rule)) rule.hold = std::chrono::seconds{10};
-    if (!rule.contract.scope) rule.contract.scope = ContractScope::node;
+    rule.default_scope = ContractScope::node;
 }
 
 }  // namespace

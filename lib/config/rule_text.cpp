@@ -27,16 +27,20 @@ std::string other_options(const Config& config, TopicRule rule, const std::strin
         keep_instead_of_cover(rule);
         rule.hold = plain.hold;
     }
-    // Topics of ROS have one of their own.
-    if (plain.contract.scope && !rule.contract.scope)
-        rule.contract.scope = config.default_contract.scope;
+    // A rule with a ROS 2 name has another default scope.
+    const ContractScope standard = config.default_contract.scope;
+    const ContractScope scope = rule.default_scope.value_or(standard);
+    if (!rule.contract.scope && plain.default_scope.value_or(standard) != scope)
+        rule.contract.scope = scope;
     rule.type = ros_type_of_dds(rule.type).value_or(rule.type);
     std::string text;
     std::string_view section;
     for (const Option& option : options()) {
         if (list_of(option) != "topics") continue;
         const std::string_view path = option.path.substr(std::string_view("topics[].").size());
-        if (path == "topic" || path == "serve" || path == "storage" || path == "flush") continue;
+        if (path == "topic" || path == "serve" || path == "storage" || path == "flush" ||
+            path == "each_node")
+            continue;
         const std::string value = format_value(option, option.slot(Target{.rule = &rule}));
         if (value == format_value(option, option.slot(Target{.rule = &plain}))) continue;
         const std::size_t dot = path.find('.');

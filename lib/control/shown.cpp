@@ -81,6 +81,7 @@ std::string encode_data(const std::vector<RuleForTopic>& rules) {
         row["until_launch_ends"] = rule.until_launch_ends;
         row["local_readers"] = rule.local_readers;
         row["flush_ns"] = rule.flush.count();
+        row["each_node"] = rule.each_node;
         put_name(row, "options", rule.options);
         rows.push_back(std::move(row));
     }
@@ -104,6 +105,7 @@ std::vector<RuleForTopic> read_rules(const Json& data) {
         rule.until_launch_ends = row.value("until_launch_ends", false);
         rule.local_readers = row.value("local_readers", false);
         rule.flush = std::chrono::nanoseconds(row.value("flush_ns", std::int64_t{0}));
+        rule.each_node = row.value("each_node", false);
         rule.options = get_name(row, "options");
     }
     return rules;

@@ -36,6 +36,7 @@ struct RuleForTopic {
     bool until_launch_ends{false};       // the latter
     bool local_readers{false};           // it says `readers: local`
     std::chrono::nanoseconds flush{0};
+    bool each_node{false};
     friend bool operator==(const RuleForTopic&, const RuleForTopic&) = default;
 };
 

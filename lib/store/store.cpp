@@ -55,7 +55,8 @@ struct Store::Impl : LoadedStore {
                               recovery,
                               reader,
                               buffer,
-                              versions}};
+                              versions,
+                              saver}};
     GroupFiles chores{{context, arrivals, quota, health, compactor, writers, lifecycle, buffer}};
     WriteRetry retry{{context,
                       records,

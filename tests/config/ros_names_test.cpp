@@ -79,7 +79,8 @@ TEST_CASE("a rule for a topic of ROS 2 means its latched messages, under either 
         CHECK(rule.topic == "rt/map");
         CHECK(rule.serve == ServeKind::transient_local);
         CHECK(rule.hold == 10s);
-        CHECK(rule.contract.scope == ContractScope::node);
+        CHECK(rule.default_scope == ContractScope::node);
+        CHECK_FALSE(rule.contract.scope);
     }
     const Loaded other = good(
         "topics:\n  - { topic: /map, serve: persistent, hold: 0s, contract: { scope: topic } }\n");

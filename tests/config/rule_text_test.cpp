@@ -38,7 +38,11 @@ TEST_CASE("with its other options a rule for one topic is like the one for many"
     CHECK(rule.topic == topic);
     // What holds where a rule does not say it.
     const ContractScope standard = config.default_contract.scope;
-    CHECK(rule.contract.scope.value_or(standard) == wanted.contract.scope.value_or(standard));
+    const auto scope_of = [&](const TopicRule& one) {
+        return one.contract.scope.value_or(one.default_scope.value_or(standard));
+    };
+    CHECK(scope_of(rule) == scope_of(wanted));
+    rule.default_scope = wanted.default_scope;
     rule.contract.scope = wanted.contract.scope;
     rule.topic = wanted.topic;
     rule.origin = wanted.origin;
@@ -48,6 +52,12 @@ TEST_CASE("with its other options a rule for one topic is like the one for many"
 TEST_CASE("a rule that says nothing else has no other options") {
     const Config config = config_of("  - topic: \"/*\"\n    storage: memory\n");
     CHECK(other_options(config, config.topics.front(), "rt/map").empty());
+}
+
+TEST_CASE("scope node is among the other options only if the rule names it") {
+    const Config config = config_of("  - {topic: \"/*\", contract: {scope: node}}\n");
+    CHECK(other_options(config, config.topics.front(), "rt/map") ==
+          "    contract:\n      scope: node\n");
 }
 
 TEST_CASE("crash cover and its hold are not among the other options") {

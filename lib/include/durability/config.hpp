@@ -196,6 +196,11 @@ struct TopicRule {
     std::chrono::nanoseconds flush{0};
     // How many replaced states of a KEEP_LAST topic on disk are kept, besides pinned ones.
     std::uint64_t versions{default_versions};
+    // Each ROS 2 node publishes its own part of the topic, which only that node replaces. The
+    // scope is then ContractScope::node, whatever `contract` says.
+    bool each_node{false};
+    // Takes the place of default_contract.scope. The loader sets it for a rule with a ROS 2 name.
+    std::optional<ContractScope> default_scope{};
     friend bool operator==(const TopicRule&, const TopicRule&) = default;
 };
 

@@ -124,6 +124,8 @@ struct ServedGroup {
     std::set<Guid> returning;
     // Source writers of which something may be kept.
     std::set<Guid> authors;
+    // On tf_static: there are samples, and none has a transform. Set by PublisherTable.
+    bool lacks_frames{false};
     // When its last publisher went; nothing while one is there, or when it went before this run.
     std::optional<MonoTime> unpublished_since;
     GroupType types;

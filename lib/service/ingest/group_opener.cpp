@@ -73,8 +73,7 @@ ServedGroup GroupOpener::unopened(const discovery::EndpointData& writer,
     set_rule(group, find_rule(context_.config.topics, key));
     meta.qos = writer.qos;
     meta.disable_positive_acks = writer.disable_positive_acks;
-    resolve(group.rule, writer.qos.durability_service, context_.config.default_contract)
-        .apply_to(meta);
+    resolve_group(group.rule, meta, context_.config.default_contract).apply_to(meta);
     meta.storage = resolve_storage(group.rule, writer.qos.durability);
     // Observed samples must last as long as those that they outdate.
     if (const ServedGroup* kept = kept_beside(context_.groups, key);
@@ -205,6 +204,7 @@ void GroupOpener::report_conflict(const ServedGroup& group, SourceWriter& writer
     if (group.meta.contract_source == ContractSource::rule) return;
     const Contract theirs = resolve(nullptr, announced, context_.config.default_contract).contract;
     Contract in_force = group.meta.contract;
+    in_force.scope = theirs.scope;  // DURABILITY_SERVICE has none
     if (writer.data.qos.durability == DurabilityKind::transient_local) {
         in_force.history = theirs.history;
         in_force.depth = theirs.depth;

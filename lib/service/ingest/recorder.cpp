@@ -3,7 +3,7 @@
 #include "types/topic_keys.hpp"
 
 #include "service/ingest/lost_range.hpp"
-#include "service/ros/static_transforms.hpp"
+#include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -229,7 +229,7 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
     if (group.lacks_newest && !group.is_outranked(source)) group.lacks_newest = false;
     publishers_.on_sample(group, sample.meta, sample.payload.view());
     if (group.policy.skips_streams && source.pace.is_stream_after_sample(now.mono) &&
-        !group.meta.key.keyed && !is_static_transforms(group.meta.key.topic))
+        !group.meta.key.keyed && !has_frames(group))
         streams_.insert(source.data.guid);
     if (sample.meta.lifecycle == Lifecycle::unregister ||
         sample.meta.lifecycle == Lifecycle::dispose_unregister) {

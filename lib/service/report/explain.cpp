@@ -13,6 +13,7 @@
 #include "service/peers/secured_peers.hpp"
 #include "service/peers/unusable_input.hpp"
 #include "service/replay/replay.hpp"
+#include "service/report/parts_remark.hpp"
 #include "service/report/report.hpp"
 #include "service/rules/contract_resolver.hpp"
 #include "service/rules/crash_cover.hpp"
@@ -327,6 +328,11 @@ TopicExplanation explain_topic(const DomainSnapshot& domain, const std::string& 
     explain_writers(domain, result);
     explain_readers(domain, result);
     remark_hidden(domain, result);
+    for (const ServedGroup* group : domain.groups.of_topic(topic)) {
+        std::string remark = parts_remark(*group, domain.publishers);
+        if (!remark.empty() && std::ranges::count(result.remarks, remark) == 0)
+            result.remarks.push_back(std::move(remark));
+    }
     return result;
 }
 

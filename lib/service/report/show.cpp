@@ -89,6 +89,8 @@ ShownGroup show_group(const GroupReport& group, const Config& config) {
     if (rule != nullptr && rule->versions != default_versions)
         result.values.push_back(
             {"versions", std::to_string(rule->versions), ValueOrigin::rule, rule->origin});
+    if (rule != nullptr && rule->each_node)
+        result.values.push_back({"each_node", "true", ValueOrigin::rule, rule->origin});
     const auto append = [&result](std::vector<ShownValue> more) {
         std::move(more.begin(), more.end(), std::back_inserter(result.values));
     };

@@ -9,11 +9,6 @@
 
 namespace durability::service {
 
-bool keeps_one_value(const ServedGroup& group) {
-    return group.meta.contract.history == ContractHistory::keep_last && !group.meta.key.keyed &&
-           !is_static_transforms(group.meta.key.topic);
-}
-
 template <class Change>
 void PublisherTable::update(const Guid& source, const Change& change) {
     const auto [entry, is_new] = lives_.try_emplace(source);
@@ -90,6 +85,7 @@ void PublisherTable::on_group_opened(const ServedGroup& group) {
         });
         lives_.at(source).topic = group.meta.key.topic;
     }
+    check_frames(group.meta.key);
     changed_topics_.insert(group.meta.key.topic);
 }
 
@@ -101,6 +97,7 @@ void PublisherTable::on_alive(const ServedGroup& group,
     const auto life = lives_.find(writer.source);
     if (life == lives_.end()) return;
     life->second.topic = group.meta.key.topic;
+    life->second.is_discovered = true;
     update(writer.source, [&](Publisher& publisher) {
         if (!publisher.is_live()) publisher.cover_end = Publisher::CoverEnd::none;
         publisher.ended_at = MonoTime::min();
@@ -153,8 +150,8 @@ void PublisherTable::on_first_write(ServedGroup& group,
         on_clock(writer.source, WriterClock::synchronized);
     if (writer.source != writer.data.guid)
         update(writer.source, [&](Publisher& publisher) { publisher.endpoint = writer.data.guid; });
-    // One broadcaster's transforms say nothing about those of the others.
-    if (is_static_transforms(group.meta.key.topic)) return;
+    // One node's transforms or part say nothing about those of the others.
+    if (has_frames(group) || (has_parts(group) && restart_replaces(group))) return;
     for (const Guid& source : group.authors) {
         if (of(source).is_of_earlier_boot)
             update(source, [](Publisher& old) { old.held_since = MonoTime::min(); });
@@ -188,12 +185,12 @@ void PublisherTable::on_sample(const ServedGroup& group, const SampleMeta& meta,
         update(source,
                [](Publisher& publisher) { publisher.outdated_for = Publisher::Readers::none; });
     const std::string& topic = group.meta.key.topic;
-    const bool has_frames = is_static_transforms(topic);
-    if (!has_frames && !group.policy.is_cover()) return;
+    const bool may_have_frames = is_static_transforms(group.meta.key);
+    if (!may_have_frames && !group.policy.is_cover()) return;
     const WriteOrder order{of(source).is_live() ? ++last_received_ : 0, meta.source_timestamp};
     if (const auto life = lives_.find(source); life != lives_.end())
         life->second.last_write = order;
-    if (!has_frames) return;
+    if (!may_have_frames) return;
     update(source, [&](Publisher& publisher) {
         for (const std::string& frame : placed_frames(payload)) {
             publisher.inherited_frames.erase(frame);
@@ -206,7 +203,22 @@ void PublisherTable::on_sample(const ServedGroup& group, const SampleMeta& meta,
         }
     });
     record_frames(group);
+    check_frames(group.meta.key);
     changed_topics_.insert(topic);
+}
+
+// One transform suffices, so that a malformed message cannot outdate those of other broadcasters.
+void PublisherTable::check_frames(const GroupKey& key) {
+    if (!is_static_transforms(key)) return;
+    const auto may_have_frames = [](const PublisherLife* life) {
+        const Publisher& publisher = life->publisher;
+        return !publisher.frames.empty() || publisher.origin == Publisher::Origin::old_store ||
+               publisher.origin == Publisher::Origin::lost;
+    };
+    for (ServedGroup* group : context_.groups.of_topic(key.topic)) {
+        const std::vector<const PublisherLife*> lives = lives_on(group->meta.key);
+        group->lacks_frames = !lives.empty() && std::ranges::none_of(lives, may_have_frames);
+    }
 }
 
 void PublisherTable::on_end(const ServedGroup& group,
@@ -232,9 +244,7 @@ void PublisherTable::on_end(const ServedGroup& group,
 
 // Late subscribers got a broadcaster's frames also after a tool had published others.
 void PublisherTable::on_answered(const ServedGroup& group, const Guid& source) {
-    if (!is_static_transforms(group.meta.key.topic) ||
-        of(source).outdated_for == Publisher::Readers::none)
-        return;
+    if (!has_frames(group) || of(source).outdated_for == Publisher::Readers::none) return;
     update(source, [](Publisher& publisher) { publisher.outdated_for = Publisher::Readers::none; });
 }
 
@@ -286,10 +296,15 @@ void PublisherTable::on_restarted(const Guid& source, Arrival last) {
 bool PublisherTable::has_successor(const ServedGroup& group,
                                    const Guid& source,
                                    MonoTime last_heard) const {
-    if (group.meta.contract.scope != ContractScope::node || !keeps_one_value(group)) return false;
+    if (!restart_replaces(group)) return false;
+    const bool is_part = has_parts(group) || (has_frames(group) && of(source).frames.empty());
+    if (!is_part && !has_one_series(group)) return false;
     PublisherLife life = life_of(source);
     life.ended = last_heard;
     return std::ranges::any_of(lives_on(group.meta.key), [&](const PublisherLife* other) {
+        if (is_part)
+            return other != &life_of(source) && other->appeared >= last_heard &&
+                   replaces_part(life, *other);
         return other->appeared > last_heard && is_successor(life, *other, true);
     });
 }
@@ -305,7 +320,7 @@ void PublisherTable::on_unrecorded_writer(const std::string& topic,
             update(source, [&](Publisher& publisher) {
                 publisher.outdated_for = std::max(publisher.outdated_for, readers);
             });
-            if (is_static_transforms(topic) && of(source).is_live()) probes_.push_back(source);
+            if (has_frames(*group) && of(source).is_live()) probes_.push_back(source);
         }
     }
 }
@@ -319,8 +334,7 @@ void PublisherTable::give_up(ServedGroup& group, const Guid& source) {
     group.authors.erase(source);
     const PublisherLife& given_up = life_of(source);
     const auto may_be_older = [&](const PublisherLife& other) {
-        if (!is_static_transforms(group.meta.key.topic))
-            return !keeps_one_value(group) || !wrote_after(other, given_up);
+        if (!has_frames(group)) return !keeps_one_value(group) || !wrote_after(other, given_up);
         return std::ranges::any_of(given_up.publisher.frames, [&](const auto& frame) {
             return other.publisher.frames.contains(frame.first);
         });
@@ -360,7 +374,8 @@ PublisherTable::Changes PublisherTable::settle() {
     Changes changes{std::exchange(changed_topics_, {}), std::exchange(probes_, {})};
     for (const std::string& topic : changes.topics) {
         for (ServedGroup* group : context_.groups.of_topic(topic)) {
-            if (group->meta.contract.scope == ContractScope::node) settle(*group, changes.probes);
+            check_frames(group->meta.key);
+            if (restart_replaces(*group)) settle(*group, changes.probes);
             if (group->policy.is_cover() && keeps_one_value(*group)) end_cover_of_replaced(*group);
         }
     }
@@ -372,7 +387,7 @@ PublisherTable::Changes PublisherTable::settle() {
 void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
     const GroupKey& key = group.meta.key;
     const std::vector<const PublisherLife*> lives = lives_on(key);
-    const bool has_one_value = keeps_one_value(group);
+    const bool has_one_value = has_one_series(group);
     // Two publishers that have not changed were compared before.
     std::set<const PublisherLife*> changed;
     for (const Guid& source : changed_sources_)
@@ -394,7 +409,8 @@ void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
         if (life.publisher.is_live() && std::ranges::any_of(news, is_namesake))
             probes.push_back(source);
         if (group.is_relayed(source)) continue;
-        const bool is_replaced = is_succeeded(life, others, has_one_value);
+        const bool is_replaced = has_parts(group) ? is_part_replaced(life, lives)
+                                                  : is_succeeded(life, others, has_one_value);
         if (is_replaced) succeeded.push_back(source);
         const auto is_newer = [&](const PublisherLife* other) { return follows(life, *other); };
         if (is_replaced || (has_one_value && std::ranges::any_of(others, is_newer)))
@@ -412,12 +428,13 @@ void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
 
 void PublisherTable::save_versions(const ServedGroup& group, const std::vector<Guid>& outdated) {
     if (outdated.empty() || group.meta.storage != StorageKind::disk) return;
-    const bool has_one_value = keeps_one_value(group);
+    const bool has_one_value = has_one_series(group);
     std::set<Guid> successors;
     for (const ServedGroup* const other : context_.groups.of_topic(group.meta.key.topic)) {
         for (const Guid& author : other->authors) {
             const auto is_outdated = [&](const Guid& source) {
-                return outdates(life_of(source), life_of(author), has_one_value);
+                return has_parts(group) ? replaces_part(life_of(source), life_of(author))
+                                        : outdates(life_of(source), life_of(author), has_one_value);
             };
             if (std::ranges::any_of(outdated, is_outdated)) successors.insert(author);
         }

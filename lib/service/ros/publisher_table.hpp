@@ -4,6 +4,7 @@
 
 #include "service/core/context.hpp"
 #include "service/ros/succession.hpp"
+#include "service/rules/topic_kind.hpp"
 
 #include <deque>
 #include <map>
@@ -12,10 +13,6 @@
 #include <vector>
 
 namespace durability::service {
-
-// Whether the group is KEEP_LAST and has neither keys nor frames, so any new sample outdates the
-// old ones.
-[[nodiscard]] bool keeps_one_value(const ServedGroup& group);
 
 class PublisherTable {
   public:
@@ -45,6 +42,8 @@ class PublisherTable {
     // Takes `count` values of WriteOrder::received, and returns the one before them.
     [[nodiscard]] std::uint64_t reserve_frame_order(std::uint64_t count);
     void on_sample(const ServedGroup& group, const SampleMeta& meta, ByteView payload);
+    // Sets ServedGroup::lacks_frames for the groups of the key's topic.
+    void check_frames(const GroupKey& key);
     void on_end(const ServedGroup& group,
                 const Guid& source,
                 Publisher::End end,
@@ -83,7 +82,7 @@ class PublisherTable {
 
     [[nodiscard]] bool has_samples_of(const GuidPrefix& participant) const;
     // Whether the source's node has started again and published since `last_heard`, although the
-    // source's lease may last.
+    // source's lease may last. min(): the source was not heard in this run.
     [[nodiscard]] bool has_successor(const ServedGroup& group,
                                      const Guid& source,
                                      MonoTime last_heard) const;

@@ -3,9 +3,8 @@
 // kept of another one: a listener believes what comes last.
 #pragma once
 
+#include "model/group.hpp"
 #include "wire/tf_message.hpp"
-
-#include <string_view>
 
 namespace durability::service {
 
@@ -13,9 +12,11 @@ using wire::max_transforms;
 using wire::placed_frames;
 using wire::without_frames;
 
-// Whether the DDS topic is the ROS topic tf_static, in any namespace.
-[[nodiscard]] inline bool is_static_transforms(std::string_view topic) {
-    return topic.starts_with("rt/") && topic.ends_with("/tf_static");
+// Whether the names are those of the ROS topic tf_static, in any namespace, and of its type.
+// has_frames() of rules/topic_kind.hpp also considers the payloads.
+[[nodiscard]] inline bool is_static_transforms(const GroupKey& key) {
+    return key.topic.starts_with("rt/") && key.topic.ends_with("/tf_static") &&
+           key.type == "tf2_msgs::msg::dds_::TFMessage_";
 }
 
 }  // namespace durability::service

@@ -59,6 +59,24 @@ bool is_successor(const PublisherLife& earlier, const PublisherLife& later, bool
     return is_return && later.appeared >= earlier.ended;
 }
 
+bool replaces_part(const PublisherLife& earlier, const PublisherLife& later) {
+    const Publisher& old = earlier.publisher;
+    if (&earlier == &later || old.node.empty()) return false;
+    if (is_successor(earlier, later, true)) return true;
+    // If both wrote before the daemon started, the run that is still there is the current one.
+    const bool is_current =
+        later.first_write > earlier.first_write ||
+        (!earlier.first_write && later.is_discovered && later.publisher.is_live());
+    return is_current && later.publisher.origin == Publisher::Origin::discovered &&
+           serves_same_readers(old, later.publisher) && has_same_identity(old, later.publisher);
+}
+
+bool is_part_replaced(const PublisherLife& earlier, std::span<const PublisherLife* const> others) {
+    return !earlier.publisher.is_live() &&
+           std::ranges::any_of(
+               others, [&](const PublisherLife* other) { return replaces_part(earlier, *other); });
+}
+
 bool follows(const PublisherLife& earlier, const PublisherLife& later) {
     return &earlier != &later && !earlier.publisher.is_live() && later.first_write &&
            later.first_write > earlier.first_write && later.appeared >= earlier.ended &&

@@ -16,6 +16,7 @@ struct PublisherLife {
     MonoTime ended{MonoTime::min()};  // when an ended publisher was last heard
     std::optional<MonoTime> first_write{};
     bool was_live_before_start{false};  // when the last run of the daemon in this boot ended
+    bool is_discovered{false};          // in this run
     // Frames that it has repeated, or taken over from a purged predecessor. Under crash cover
     // they enter its record only when they outdate another publisher's.
     std::map<std::string, WriteOrder> unrecorded_frames{};
@@ -38,6 +39,13 @@ struct PublisherLife {
 [[nodiscard]] bool is_successor(const PublisherLife& earlier,
                                 const PublisherLife& later,
                                 bool has_one_value);
+
+// On a topic with parts: whether `later` has a newer part of the same node, if `earlier` has ended.
+// The two runs may have overlapped, because nothing else would ever outdate the older part.
+[[nodiscard]] bool replaces_part(const PublisherLife& earlier, const PublisherLife& later);
+// Whether `earlier` has ended, and one of `others` replaces its part.
+[[nodiscard]] bool is_part_replaced(const PublisherLife& earlier,
+                                    std::span<const PublisherLife* const> others);
 
 // Whether `later` began after `earlier` had ended, and has written.
 [[nodiscard]] bool follows(const PublisherLife& earlier, const PublisherLife& later);

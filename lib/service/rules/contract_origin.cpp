@@ -28,6 +28,14 @@ bool says(ContractField field, const DurabilityServiceQos& announced) {
     return false;
 }
 
+// Whether the scope follows from the rule's name or from its each_node.
+bool implies(const TopicRule* rule, ContractScope scope) {
+    if (rule == nullptr) return false;
+    if (rule->each_node) return scope == ContractScope::node;
+    return !rule->contract.scope && rule->default_scope &&
+           (scope == rule->default_scope || scope == ContractScope::topic);
+}
+
 }  // namespace
 
 ContractOrigins origins_of(const Contract& in_force,
@@ -45,7 +53,8 @@ ContractOrigins origins_of(const Contract& in_force,
         const bool is_in_rule =
             rule != nullptr &&
             (rule->contract.*in_rule || (field == ContractField::history && rule->contract.depth));
-        if (is_in_rule && is_in_force(resolve(rule, {}, daemon_default).contract)) {
+        const bool is_implied = field == ContractField::scope && implies(rule, in_force.scope);
+        if (is_implied || (is_in_rule && is_in_force(resolve(rule, {}, daemon_default).contract))) {
             origin = {ValueOrigin::rule, rule->origin};
             return;
         }

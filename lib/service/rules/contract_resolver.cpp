@@ -8,6 +8,8 @@
 #include "model/cover_rule.hpp"
 #include "model/ros_names.hpp"
 #include "model/rtps_time.hpp"
+#include "service/ros/static_transforms.hpp"
+#include "service/rules/topic_kind.hpp"
 
 #include <fmt/format.h>
 
@@ -194,6 +196,7 @@ std::vector<RuleForTopic> rules_for(const Config& config, const std::string& top
         found.until_launch_ends = rule.until == ServeUntil::launch_end;
         found.local_readers = rule.readers == ReaderHosts::local;
         found.flush = rule.flush;
+        found.each_node = rule.each_node;
         found.is_partial = rule.type != "*" || rule.partition != "*";
         found.options = config::other_options(config, rule, topic);
         if (!found.is_partial) break;
@@ -213,14 +216,31 @@ ResolvedContract resolve(const TopicRule* rule,
         apply_announced(*announced, result.contract);
         result.source = ContractSource::announced;
     }
-    if (rule == nullptr || rule->contract.empty()) return result;
+    if (rule == nullptr || (rule->contract.empty() && !rule->default_scope && !rule->each_node))
+        return result;
+    result.contract.scope = rule->default_scope.value_or(result.contract.scope);
     const ContractOverride& given = rule->contract;
     for_each_field([&](ContractField, auto value, auto in_rule) {
         if (given.*in_rule) result.contract.*value = *(given.*in_rule);
     });
     // A depth alone means keep that many.
     if (given.depth && !given.history) result.contract.history = ContractHistory::keep_last;
+    if (rule->each_node) result.contract.scope = ContractScope::node;
     result.source = ContractSource::rule;
+    return result;
+}
+
+ResolvedContract resolve_group(const TopicRule* rule,
+                               const GroupMeta& meta,
+                               const Contract& daemon_default) {
+    ResolvedContract result = resolve(rule, meta.qos.durability_service, daemon_default);
+    Contract& contract = result.contract;
+    // One broadcaster's transforms must not evict those of another.
+    const bool evicts_frames =
+        contract.history == ContractHistory::keep_last && is_static_transforms(meta.key);
+    if (contract.scope == ContractScope::node && !names_node_scope(rule) && !evicts_frames &&
+        is_requested_history(rule, meta.key.durability, contract))
+        contract.scope = ContractScope::topic;
     return result;
 }
 

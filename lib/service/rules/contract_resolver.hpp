@@ -121,6 +121,17 @@ struct ResolvedContract {
                                        const std::optional<DurabilityServiceQos>& announced,
                                        const Contract& daemon_default);
 
+// The same for a group. A requested history has scope `node` only if its rule says so. Otherwise
+// its limits count over the topic, and so across the restarts of its nodes.
+[[nodiscard]] ResolvedContract resolve_group(const TopicRule* rule,
+                                             const GroupMeta& meta,
+                                             const Contract& daemon_default);
+
+// Whether the rule itself asks that a restarted node replaces its samples.
+[[nodiscard]] inline bool names_node_scope(const TopicRule* rule) {
+    return rule != nullptr && (rule->each_node || rule->contract.scope == ContractScope::node);
+}
+
 // Disk for PERSISTENT, memory for TRANSIENT; TRANSIENT_LOCAL, served because an operator asked for
 // it to outlive its node, goes to disk; a rule may override.
 [[nodiscard]] StorageKind resolve_storage(const TopicRule* rule, DurabilityKind offered);

@@ -1,6 +1,7 @@
 #include "service/rules/topic_kind.hpp"
 
 #include "service/ros/static_transforms.hpp"
+#include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
 
 namespace durability::service {
@@ -9,18 +10,40 @@ bool is_history(const ServedGroup& group) {
     const Contract& contract = group.meta.contract;
     if (group.policy.defers_to_live_writers || is_observed(group)) return false;
     if (contract.history == ContractHistory::keep_all) return true;
-    const bool is_requested = group.meta.key.durability > DurabilityKind::transient_local ||
-                              (group.rule != nullptr && group.rule->contract.depth);
-    return contract.depth > 1 && is_requested && !has_frames(group);
+    return is_requested_history(group.rule, group.meta.key.durability, contract) &&
+           !has_frames(group);
 }
 
 bool has_parts(const ServedGroup& group) {
+    if (group.rule != nullptr && group.rule->each_node) return !has_frames(group);
     return group.meta.contract.scope == ContractScope::writer &&
            !group.policy.defers_to_live_writers;
 }
 
 bool has_frames(const ServedGroup& group) {
-    return is_static_transforms(group.meta.key.topic);
+    return is_static_transforms(group.meta.key) && !group.lacks_frames;
+}
+
+bool has_one_series(const ServedGroup& group) {
+    return group.meta.contract.history == ContractHistory::keep_last && !group.meta.key.keyed &&
+           !has_frames(group) && !has_parts(group);
+}
+
+bool keeps_one_value(const ServedGroup& group) {
+    return has_one_series(group) && !is_history(group);
+}
+
+bool restart_replaces(const ServedGroup& group) {
+    return group.meta.contract.scope == ContractScope::node &&
+           (names_node_scope(group.rule) || !is_history(group));
+}
+
+bool is_requested_history(const TopicRule* rule, DurabilityKind offered, const Contract& contract) {
+    const bool keeps_all = contract.history == ContractHistory::keep_all;
+    if ((!keeps_all && contract.depth <= 1) || offered < weakest_served(rule)) return false;
+    if (offered > DurabilityKind::transient_local) return true;
+    return rule != nullptr && !policy_of(rule, offered).is_cover() &&
+           (keeps_all ? rule->contract.history.has_value() : rule->contract.depth.has_value());
 }
 
 }  // namespace durability::service

@@ -13,7 +13,23 @@ namespace durability::service {
 // Whether each writer has a part of its own, which the samples of other writers do not outdate.
 [[nodiscard]] bool has_parts(const ServedGroup& group);
 
-// Whether the samples are tf_static messages, in which each child frame is a value.
+// Whether the samples are tf_static messages, in which each child frame is a value. The answer
+// can change with a sample, because it is false while no stored payload is a TFMessage.
 [[nodiscard]] bool has_frames(const ServedGroup& group);
+
+// Whether the group is KEEP_LAST without keys, frames or parts, so all its samples form one series.
+[[nodiscard]] bool has_one_series(const ServedGroup& group);
+
+// Whether that series is no history, so any new sample outdates the old ones.
+[[nodiscard]] bool keeps_one_value(const ServedGroup& group);
+
+// Whether the samples of a restarted node replace those of its earlier run (rule H6).
+[[nodiscard]] bool restart_replaces(const ServedGroup& group);
+
+// Whether `contract` keeps older samples for the whole topic, and not merely as the QoS of one
+// latched writer. `rule` may be null.
+[[nodiscard]] bool is_requested_history(const TopicRule* rule,
+                                        DurabilityKind offered,
+                                        const Contract& contract);
 
 }  // namespace durability::service

@@ -20,7 +20,8 @@ PendingPut::PendingPut(const store::BeginPut& put,
                               .program = origin,
                               .vendor = writer.vendor});
     }
-    if (put.has_frames) decoder.emplace(description, largest_payload);
+    if (std::ranges::any_of(description.groups, is_static_transforms, &GroupMeta::key))
+        decoder.emplace(description, largest_payload);
 }
 
 // The frames get no timestamp: no clock may rank them above those of a live publisher.
@@ -38,6 +39,11 @@ void PendingPut::inspect(ByteView piece) {
                 frames[frame] = {inspected};
         }
     }
+}
+
+bool PendingPut::has_frames() const {
+    return std::ranges::any_of(publishers,
+                               [](const Publisher& one) { return !one.frames.empty(); });
 }
 
 bool PendingPut::shares_frame(const Publisher& other) const {

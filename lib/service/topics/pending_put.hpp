@@ -22,6 +22,8 @@ struct PendingPut {
     // Notes the frames in the next piece of the samples, on a tf_static topic. The store refuses
     // what is malformed.
     void inspect(ByteView piece);
+    // Whether the samples so far have any frame.
+    [[nodiscard]] bool has_frames() const;
     // Whether the publisher has published one of the put's frames.
     [[nodiscard]] bool shares_frame(const Publisher& other) const;
 

@@ -7,6 +7,7 @@
 #include "service/core/endpoint_names.hpp"
 #include "service/replay/replay.hpp"
 #include "service/ros/publisher_table.hpp"
+#include "service/rules/contract_resolver.hpp"
 #include "service/topics/put_plan.hpp"
 #include "service/topics/topic_manager.hpp"
 
@@ -33,6 +34,25 @@ store::Record undelivered_record(const PendingPut& put) {
     for (const GroupMeta& group : put.description.groups)
         write_sized_text(out, writer_name(group.key));
     return record;
+}
+
+// Whether the put's topic has a part for each node.
+bool has_node_parts(const PendingPut& put, const Config& config) {
+    return !put.has_frames() && std::ranges::any_of(put.description.groups, [&](const auto& group) {
+        const TopicRule* const rule = find_rule(config.topics, group.key);
+        return rule != nullptr && rule->each_node;
+    });
+}
+
+// The put's writers whose parts the live publisher replaces. A part without a node's name may be
+// anybody's.
+std::set<Guid> parts_replaced_by(const Publisher& live, const PendingPut& put) {
+    std::set<Guid> writers;
+    for (std::size_t i = 0; i < put.publishers.size(); ++i) {
+        if (put.publishers[i].node.empty() || has_same_identity(put.publishers[i], live))
+            writers.insert(put.description.writers[i].guid);
+    }
+    return writers;
 }
 
 }  // namespace
@@ -74,6 +94,12 @@ store::CommitPut PutHandler::commit_command(PendingPut& put) {
     }
     command.has_live_frames = std::ranges::any_of(
         command.live, [&](const Guid& source) { return put.shares_frame(publishers_.of(source)); });
+    command.has_parts = put.has_frames();
+    if (has_node_parts(put, context_.config)) {
+        command.has_parts = true;
+        for (const Guid& source : command.live)
+            command.outdated.merge(parts_replaced_by(publishers_.of(source), put));
+    }
     command.records.push_back(undelivered_record(put));
     return command;
 }
@@ -84,7 +110,10 @@ PutOutcome PutHandler::on_answer(const PendingPut& put, const store::PutResult& 
     for (const Guid& source : live_sources(put.description.topic)) {
         const std::string& node = publishers_.of(source).node;
         // Of the broadcasters on tf_static, an exact put concerns only those with its frames.
-        if (put.is_exact && put.decoder && !put.shares_frame(publishers_.of(source))) continue;
+        if (put.is_exact && put.has_frames() && !put.shares_frame(publishers_.of(source))) continue;
+        if (has_node_parts(put, context_.config) &&
+            parts_replaced_by(publishers_.of(source), put).empty())
+            continue;
         outcome.publishers.push_back(node.empty() ? to_string(source) : node);
     }
     for (const GroupMeta& group : put.description.groups) {
@@ -133,6 +162,7 @@ void PutHandler::serve_group(const store::OpenedGroup& stored, Now now) {
         types_.describe(*group, stored.meta.qos.type_information, stored.meta.type_objects);
         topics_.announce_settled(now);
     }
+    publishers_.check_frames(group->meta.key);
     replay_.on_put(*group, sources);
 }
 

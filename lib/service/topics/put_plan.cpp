@@ -5,7 +5,6 @@
 #include "model/ros_names.hpp"
 #include "service/core/domain_options.hpp"
 #include "service/ingest/admission.hpp"
-#include "service/ros/static_transforms.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "wire/cdr.hpp"
 
@@ -108,7 +107,7 @@ Result<GroupMeta> receiving_group(const Context& context,
         return tl::unexpected(kept.error());
     if (const auto denied = context.access.denial(meta.key))
         return fail(Errc::permission, fmt::format("{}; {}", denied->reason, denied->cure));
-    resolve(rule, meta.qos.durability_service, context.config.default_contract).apply_to(meta);
+    resolve_group(rule, meta, context.config.default_contract).apply_to(meta);
     if (delay_after_writer(meta.contract) <= Duration::zero()) {
         return fail(Errc::configuration,
                     "contract.cleanup_delay is 0, so the content would be removed at once; raise "
@@ -134,7 +133,6 @@ Result<store::BeginPut> plan_put(const Context& context,
                         .description = {content.topic},
                         .mode = options.mode,
                         .dry_run = options.dry_run,
-                        .has_frames = is_static_transforms(content.topic),
                         .is_readable = is_in_representation};
     std::vector<GroupMeta>& groups = put.description.groups;
     std::vector<std::uint32_t> places;  // groups that differ only in protection may become one

@@ -79,7 +79,7 @@ void TopicManager::open_dormant(Now now) {
         // A changed rule wins over the stored contract (semantics.md, section 3).
         if (!is_too_weak(key)) {
             const ResolvedContract wanted =
-                resolve(rule, meta.qos.durability_service, context_.config.default_contract);
+                resolve_group(rule, meta, context_.config.default_contract);
             ingest_.losses().on_contract_changed(meta, wanted.contract);
             wanted.apply_to(meta);
             meta.storage = storage_of_stored(rule, meta);
@@ -139,7 +139,7 @@ void TopicManager::open_exact_rules(Now now) {
         meta.key = key_of(rule, context_.access);
         meta.qos.durability = meta.key.durability;
         meta.qos.reliability = ReliabilityKind::reliable;
-        resolve(&rule, std::nullopt, context_.config.default_contract).apply_to(meta);
+        resolve_group(&rule, meta, context_.config.default_contract).apply_to(meta);
         meta.storage = resolve_storage(&rule, meta.key.durability);
         ingest_.opener().open(std::move(meta), ServedGroup::Origin::rule, now);
     }
@@ -263,7 +263,7 @@ std::vector<TopicEffect::Kind> TopicManager::apply_rule(ServedGroup& group, cons
         flush_of(group.rule) != flush_of(rule) || versions_of(group.rule) != versions_of(rule);
     set_rule(group, rule);
     const ResolvedContract wanted =
-        resolve(group.rule, group.meta.qos.durability_service, context_.config.default_contract);
+        resolve_group(group.rule, group.meta, context_.config.default_contract);
     // A pending request to the store may carry another contract.
     const bool is_same = group.ticket == 0 && wanted.contract == group.meta.contract &&
                          wanted.source == group.meta.contract_source;

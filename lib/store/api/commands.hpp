@@ -315,7 +315,6 @@ struct BeginPut {
     TopicDescription description;  // with this store's contracts, and GUIDs of put_writer.hpp
     PutMode mode{PutMode::replace};
     bool dry_run{false};
-    bool has_frames{false};  // a newer sample outdates only parts of an older one
     // Whether a payload may be sent to the group's readers. Pure; may be empty.
     std::function<bool(const GroupKey&, ByteView)> is_readable{};
     WallTime now{};
@@ -332,6 +331,10 @@ struct CommitPut {
     std::set<Guid> live{};          // source writers whose samples stay
     std::vector<Record> records{};  // saved before the put takes effect, if it does
     bool has_live_frames{false};    // a live writer has published a frame of the put
+    // The topic consists of frames or of parts, so a live writer's value outdates only the put's
+    // writers in `outdated`.
+    bool has_parts{false};
+    std::set<Guid> outdated{};
 };
 struct AbortPut {
     std::uint64_t id{0};

@@ -107,6 +107,17 @@ void VersionSaver::save_before_put(const std::string& topic,
     enqueue(topic, entries_of(topic, [](const auto&, const auto&) { return true; }), save, out);
 }
 
+void VersionSaver::save_before_merge(const Group& group, const Contract& next, Out& out) {
+    if (group.meta.contract.scope != ContractScope::node || next.scope != ContractScope::topic ||
+        next.history != ContractHistory::keep_last || group.by_guid.size() < 2)
+        return;
+    const auto is_unsaved = [&](const SourceWriter& one) { return needs_version(group, one); };
+    const std::string& topic = group.meta.key.topic;
+    Entries state = entries_of(topic, [](const auto&, const auto&) { return true; });
+    if (state.size() > next.depth && std::ranges::any_of(group.writers, is_unsaved))
+        enqueue(topic, std::move(state), std::make_shared<Save>(), out);
+}
+
 void VersionSaver::save_pinned(const std::string& topic, Done done, Out& out) {
     Entries state = entries_of(topic, [](const auto&, const auto&) { return true; });
     if (state.empty()) return done(fail(Errc::not_found, "nothing of it is kept on disk"), out);

@@ -44,6 +44,8 @@ class VersionSaver : private VersionSaverParts {
                          const std::set<Guid>& staying,
                          const Result<std::shared_ptr<Snapshot>>& put,
                          Out& out);
+    // Before the group gets `next`, if that merges the histories of its nodes beyond its depth.
+    void save_before_merge(const Group& group, const Contract& next, Out& out);
     void save_pinned(const std::string& topic, Done done, Out& out);
 
     // Whether the group's files must stay as they are, because a version is not durable yet.

@@ -30,6 +30,7 @@ void GroupLifecycle::open_group(const OpenGroup& command, Out& out) {
     migration_.consider(group.handle);
     // Recovery would apply a new contract to all frames of the write buffer.
     if (group.meta.contract != command.meta.contract) buffer_.flush(group, out);
+    saver_.save_before_merge(group, command.meta.contract, out);
     writers_.follow_rule(group, command.meta, out);
     const bool changed = known != nullptr && takes_effect(group.meta, command.meta) &&
                          apply_contract(group, command.meta);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "store/maintenance/migration.hpp"
+#include "store/maintenance/version_saver.hpp"
 #include "store/maintenance/writer_lifecycle.hpp"
 #include "store/read/sample_reader.hpp"
 #include "store/recovery/recovery.hpp"
@@ -22,6 +23,7 @@ struct GroupLifecycleParts : StoreContext {
     SampleReader& reader_;
     WriteBuffer& buffer_;
     VersionTable& versions_;
+    VersionSaver& saver_;
 };
 
 class GroupLifecycle : private GroupLifecycleParts {

@@ -131,7 +131,8 @@ std::optional<Result<PutOutcome::Kind>> PutTable::judge(Put& put, TopicReplaceme
         state_of_topic(*this, request.description.topic).has_local_writer)
         return PutOutcome::Kind::kept_local;
     const std::uint64_t given = put.staged.samples();
-    change.yield_to_staying();
+    if (!put.request.has_parts) change.yield_to_staying();
+    put.staged.drop_writers(put.request.outdated);
     const std::uint64_t left = put.staged.samples();
     if (left == 0 && given > 0) return PutOutcome::Kind::kept_local;
     if (request.mode == PutMode::exact && (left < given || put.request.has_live_frames))

@@ -55,7 +55,7 @@ Group* TopicReplacement::staged_for(const Group& group) const {
 }
 
 void TopicReplacement::yield_to_staying() {
-    if (staying_.empty() || put_.request().has_frames) return;
+    if (staying_.empty()) return;
     for (Group& staged : put_.groups()) {
         const Contract& contract = staged.meta.contract;
         const bool has_own_history = contract.history != ContractHistory::keep_last ||

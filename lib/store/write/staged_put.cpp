@@ -229,6 +229,18 @@ void StagedPut::drop_instance(Group& group, const InstanceKey* key) {
     account_evicted();
 }
 
+void StagedPut::drop_writers(const std::set<Guid>& writers) {
+    if (writers.empty()) return;
+    const auto is_dropped = [&](const SampleIndex::Entry& entry) {
+        return writers.contains(writer_of(segments_of_put_[entry.log]).guid);
+    };
+    for (Group& group : staged_) {
+        for (const auto& history : group.histories)
+            history->index.remove_if(is_dropped, evicted_);
+    }
+    account_evicted();
+}
+
 Status StagedPut::drop_empty_writers() {
     for (const StagedSegment& segment : segments_of_put_) {
         if (writer_of(segment).retained > 0) continue;

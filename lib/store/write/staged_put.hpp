@@ -46,6 +46,8 @@ class StagedPut : private StagedPutParts {
     [[nodiscard]] Status close();
     // Evicts an instance from the group's histories. `key` is null for a topic without key.
     void drop_instance(Group& group, const InstanceKey* key);
+    // Evicts all samples of these writers.
+    void drop_writers(const std::set<Guid>& writers);
     // Removes the segments of writers without retained samples.
     [[nodiscard]] Status drop_empty_writers();
     void discard() const { folders_.discard(files_); }

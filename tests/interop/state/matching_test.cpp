@@ -62,24 +62,23 @@ TEST_CASE("a stored ROS 2 message is withheld from a subscriber with another typ
     world.stop_daemon();
 }
 
-TEST_CASE("a subscriber with the announced depth holds the transforms of five crashed nodes") {
-    const Words transforms = ros_type("tf2_msgs::msg::dds_::TFMessage_");
-    World world;
-    use_packaged_rules(world);
+TEST_CASE("a subscriber with the announced depth holds the parts of five crashed nodes") {
+    const Words markers = ros_type("visualization_msgs::msg::dds_::Marker_");
+    World world("  - {topic: /markers, after: crash, each_node: true}\n");
     world.start_daemon();
     const Values all{1, 2, 3, 4, 5};
     std::vector<Peer> nodes;
     for (const std::uint32_t value : all) {
-        const Words node{"--node", fmt::format("broadcaster_{}", value)};
-        nodes.push_back(latch(world, "rt/tf_static", static_cast<int>(value), transforms + node));
+        const Words node{"--node", fmt::format("adapter_{}", value)};
+        nodes.push_back(latch(world, "rt/markers", static_cast<int>(value), markers + node));
     }
     for (const Peer& node : nodes)
         meet(*node, Fate::killed);
 
     // The subscriber takes nothing until all has arrived, so it holds only as much as its depth.
-    const Peer bridge = join(
-        world, Vendor::cyclone, "rt/tf_static", transforms + Words{"--announced-depth", "--lazy"});
-    const Values values = leave_when_served(world, *bridge, "rt/tf_static").values[0];
+    const Peer bridge =
+        join(world, Vendor::cyclone, "rt/markers", markers + Words{"--announced-depth", "--lazy"});
+    const Values values = leave_when_served(world, *bridge, "rt/markers").values[0];
     INFO(bridge->output());
     CHECK_THAT(values, Catch::UnorderedEquals(all));
     world.stop_daemon();

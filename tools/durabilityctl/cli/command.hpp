@@ -51,6 +51,7 @@ struct Arguments {
     bool utc{false};
     bool until_reboot{false};
     bool until_launch_ends{false};
+    bool each_node{false};
     std::optional<std::chrono::nanoseconds> flush;
     bool full_length{false};
     std::uint64_t kept_version{0};  // of a topic; 0: its current state

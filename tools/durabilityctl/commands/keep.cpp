@@ -59,6 +59,7 @@ std::string rule_text(const TopicSelector& topic,
     std::string command = arguments.until_reboot ? "keep --until-reboot" : "keep";
     if (arguments.until_launch_ends) command += " --until-launch-ends";
     if (arguments.flush) command += " --flush " + format_duration(*arguments.flush);
+    if (arguments.each_node) command += " --each-node";
     std::string text = fmt::format("# Made by `{}`; `{}` removes it.\ntopics:\n",
                                    topic.command(command),
                                    topic.command("forget"));
@@ -77,6 +78,7 @@ std::string rule_text(const TopicSelector& topic,
         const std::chrono::nanoseconds flush = arguments.flush.value_or(rule.flush);
         if (flush.count() > 0 && storage_of(arguments) == StorageKind::disk)
             text += fmt::format("    flush: {}\n", format_duration(flush));
+        if (arguments.each_node || rule.each_node) text += "    each_node: true\n";
         if (!arguments.until_launch_ends) continue;
         text += "    until: launch_end\n";
         if (rule.crash_cover && rule.local_readers) text += "    readers: local\n";
@@ -313,20 +315,25 @@ tl::unexpected<Error> held_up(const TopicStatus& row, StorageKind wanted, const 
             place(wanted)));
 }
 
+tl::unexpected<Error> lacks_option(const RuleForTopic& rule,
+                                   const TopicSelector& topic,
+                                   std::string_view option) {
+    return fail(Errc::configuration,
+                fmt::format("the rule at {} decides for {}; write {} there, then run "
+                            "'sudo durabilityctl reload'",
+                            rule.where,
+                            topic.label(),
+                            option));
+}
+
 // Whether the flush interval that was asked for is in force for one of the rows, if there are any.
 Status check_flush(const Arguments& arguments,
                    const Rule& rule,
                    const RuleForTopic& general,
                    const std::vector<TopicStatus>& rows) {
     if (!arguments.flush) return {};
-    if (general.flush != *arguments.flush) {
-        return fail(Errc::configuration,
-                    fmt::format("the rule at {} decides for {}; write flush: {} there, then run "
-                                "'sudo durabilityctl reload'",
-                                general.where,
-                                rule.topic.label(),
-                                format_duration(*arguments.flush)));
-    }
+    if (general.flush != *arguments.flush)
+        return lacks_option(general, rule.topic, "flush: " + format_duration(*arguments.flush));
     const auto keeps_all = [](const TopicStatus& row) {
         return row.contract.history == ContractHistory::keep_all;
     };
@@ -342,6 +349,10 @@ std::string flush_text(const RuleForTopic& rule) {
     return fmt::format("; a power cut loses at most its last {}", format_duration(rule.flush));
 }
 
+std::string parts_text(const RuleForTopic& rule) {
+    return rule.each_node ? "; each node has its own part" : "";
+}
+
 // What has become of a topic that is to be kept there.
 Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
     const StorageKind wanted = storage_of(arguments);
@@ -352,7 +363,9 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
     const RuleForTopic general = general_rule(*rules);
     if (general.storage != wanted || !lasts_as_asked(general, arguments))
         return decided_by(general, rule.topic);
-    std::string by = flush_text(general);
+    if (arguments.each_node && !general.each_node)
+        return lacks_option(general, rule.topic, "each_node: true");
+    std::string by = parts_text(general) + flush_text(general);
     if (!rule.is_at(general.where)) by += fmt::format("; the rule at {} says so", general.where);
     const auto is_ruled = [&](const TopicStatus& row) {
         return row.rule == general.where || rule.is_at(row.rule);

@@ -202,6 +202,8 @@ constexpr auto all_options = std::to_array<CommandOption>({
     {"until-launch-ends", "", "serve the topic only while its node's launch runs",
      turn_on<&Arguments::until_launch_ends>},
     {"flush", "DURATION", "write to the disk at most this often, such as 60s", read_flush_option},
+    {"each-node", "", "keep each node's message; nodes do not outdate each other",
+     turn_on<&Arguments::each_node>},
     {"full-length", "", "do not shorten long arrays and strings (-f)",
      turn_on<&Arguments::full_length>, 'f'},
     {"listen", "ADDRESS", "ADDRESS[:PORT] of the page (default: 127.0.0.1:7480)",

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include <sys/stat.h>
 
@@ -31,8 +32,19 @@ bool needs_no_depth(const TopicDescription& topic) {
            std::ranges::all_of(topic.groups, follows_qos);
 }
 
+// Whether the group has no more samples than its writer's QoS keeps.
+bool is_within_own_depth(const GroupMeta& group) {
+    const History own = group.qos.durability_service.value_or(DurabilityServiceQos{}).history;
+    return group.contract.history == ContractHistory::keep_last &&
+           own.kind == HistoryKind::keep_last &&
+           std::cmp_less_equal(group.contract.depth, own.depth);
+}
+
 // The store's own daemon decides later how many versions stay.
-std::string rule_keeping(const TopicDescription& topic) {
+std::string rule_keeping(const TopicDescription& topic, bool is_store_temporary) {
+    // A depth would serve a value as a history. A lasting store needs it for what it already has.
+    const bool is_value =
+        is_store_temporary && std::ranges::all_of(topic.groups, is_within_own_depth);
     const ContractScope scope =
         topic.groups.empty() ? ContractScope::topic : topic.groups.front().contract.scope;
     return fmt::format(
@@ -41,7 +53,7 @@ std::string rule_keeping(const TopicDescription& topic) {
         "{{{}scope: {}, max_samples: unlimited, max_instances: unlimited, "
         "max_samples_per_instance: unlimited, cleanup_delay: infinite}}}}\n",
         TopicSelector::exactly(topic.topic).yaml(),
-        needs_no_depth(topic) ? "" : fmt::format("depth: {}, ", greatest_depth),
+        is_value || needs_no_depth(topic) ? "" : fmt::format("depth: {}, ", greatest_depth),
         name(scope));
 }
 
@@ -56,7 +68,7 @@ Result<std::string> write_private_config(const std::string& folder,
         std::string text = "topics:\n";
         for (const auto& topic :
              topics.subspan(first, std::min(rules_per_file, topics.size() - first)))
-            text += rule_keeping(topic);
+            text += rule_keeping(topic, is_store_temporary);
         if (auto written = replace_file(fmt::format("{}/{}.yaml", rules, first), text); !written)
             return tl::unexpected(written.error());
     }
