@@ -276,7 +276,7 @@ Problem Loaded::problem(const std::string& path, std::string message, std::strin
 
 std::string control_socket(const Config& config) {
     const std::string socket = legacy_settings(config).control_socket;
-    return socket.starts_with('/') ? socket : config.store.runtime_directory + "/" + socket;
+    return socket.starts_with("/") ? socket : config.store.runtime_directory + "/" + socket;
 }
 
 tl::expected<Loaded, std::vector<Problem>> load(const Sources& sources) {

@@ -35,6 +35,7 @@ enum class Cause : std::uint8_t {
     foreign_dispose,
     log_behind_live,
     ended_unheard,
+    unregistered_unseen,
     dropped_in_discovery,
     ended_in_discovery,
     newest_again,

@@ -205,6 +205,8 @@ class ReaderJudge {
         if (model_.received(newer) == never) {
             const Time noticed = notice_deadline(model_, newer);
             if (state.last->at < noticed && may_be_delayed(*state.last)) cause = Cause::in_flight;
+            if (is_dropped_unseen(newer) && !model_.writer_of(newer).forgets_acknowledged())
+                cause = Cause::unregistered_unseen;
             if (noticed == never) cause = Cause::ended_unheard;
         } else if (model_.is_followed_by_older(newer)) {
             cause = Cause::received_in_that_order;

@@ -141,6 +141,7 @@ std::string_view name(Cause cause) {
                 "the reader need not understand another vendor's dispose, so both are sent",
                 "a history is sent behind live samples",
                 "the newer value's writer ended before the daemon could hear of that value",
+                "the writer dropped it with an unregister, which looks like a replacement",
                 "the writer may have dropped it before it discovered the reader",
                 "the writer ended before it need have discovered the reader",
                 "the newest value is repeated, because an older one may have followed it",

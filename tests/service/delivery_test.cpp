@@ -32,7 +32,7 @@ struct Facts : DeliveryFacts {
         return {};
     }
     std::set<std::string> frames_of(const Guid&) const override { return {}; }
-    bool has_unrecorded_writer(const LateReader&) const override { return false; }
+    bool has_unseen_writer(const LateReader&, bool) const override { return false; }
     WriterEvidence evidence(const Guid&, const LateReader&, MonoTime) const override { return {}; }
     SourceStanding standing(const ServedGroup&, const Guid&, const LateReader&) const override {
         return source;

@@ -2,6 +2,7 @@
 
 #include "types/topic_keys.hpp"
 
+#include "discovery/peer_facts.hpp"
 #include "service/ingest/lost_range.hpp"
 #include "service/rules/topic_kind.hpp"
 
@@ -111,8 +112,12 @@ void Recorder::skip(ServedGroup& group,
     if (loss)
         losses_.add(group, *loss, static_cast<std::uint64_t>(last.value - range.number.value), now);
     // A writer drops a sample for its depth only when it has a later one of the instance.
-    if (loss && !range.too_large && !group.is_outranked(source) &&
-        (loss->cause == Loss::Cause::before_match || last == range.number))
+    const bool is_unreplaced =
+        (loss && loss->cause == Loss::Cause::before_match) ||
+        (last == range.number &&
+         (loss || discovery::peer_facts(source.data.vendor).drops_unregistered));
+    if (is_unreplaced && !range.too_large && !group.is_outranked(source) &&
+        !group.policy.is_cover())
         group.missed.add({{source.source, range.number}, now, source.location});
     // Before the mark: nothing of a set that is still to be stored may be acknowledged by it.
     sets_.on_missing(source.sets);

@@ -185,13 +185,15 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
     reader.data.qos.durability = immutable;
     // A participant counts as confined until the daemon has heard it by multicast.
     if (reader.has_decided && reader.location.is_confined && !announced.location.is_confined) {
+        Reordering& order = reader.settling.doubts().order;
         for (const Guid& source : group_.authors) {
-            if (facts_.standing(group_, source, reader).is_foreign &&
-                !facts_.standing(group_, source, announced).is_foreign)
-                resend(reader.data.guid, source);
+            order.competing.insert(source);
+            if (!facts_.standing(group_, source, reader).is_foreign ||
+                facts_.standing(group_, source, announced).is_foreign)
+                continue;
+            resend(reader.data.guid, source);
+            if (reader.has_replay) order.overtaken.insert(source);
         }
-        reader.settling.doubts().order.competing.insert(group_.authors.begin(),
-                                                        group_.authors.end());
     }
     reader.location = announced.location;
     // A daemon that restarts within its lease has missed at most the samples of that time.
@@ -256,7 +258,6 @@ void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
 
 void Delivery::begin_waiting(LateReader& reader, MonoTime now) {
     reader.waiting_since = now;
-    reader.claim = {};
     reader.claim.rule = reader.rule = ordering_rule(group_, reader);
     reader.claim.policy = group_.policy;
     reader.launch_asked = MonoTime::min();
@@ -277,7 +278,7 @@ void Delivery::on_writer_found(const SourceWriter& writer, MonoTime now) {
 void Delivery::on_writer_answered(const SourceWriter& writer, SequenceRange held, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
         reader.settling.on_answer(writer.data.guid, held, now);
-        reader.withheld.erase(writer.source);
+        if (group_.policy.is_cover()) reader.withheld.erase(writer.source);
     }
 }
 

@@ -37,7 +37,9 @@ class DeliveryFacts {
                                                   const Guid& source,
                                                   const LateReader& reader) const = 0;
     // Whether a writer that matches the reader may have values that the daemon does not record.
-    [[nodiscard]] virtual bool has_unrecorded_writer(const LateReader& reader) const = 0;
+    // `counts_unheard`: also a recorded writer that has not said yet whether it has samples.
+    [[nodiscard]] virtual bool has_unseen_writer(const LateReader& reader,
+                                                 bool counts_unheard) const = 0;
     // The groups whose values compete with those of `group` at the reader, `group` included.
     [[nodiscard]] virtual std::vector<const ServedGroup*> rivals(
         const ServedGroup& group, const LateReader& reader) const = 0;

@@ -162,11 +162,13 @@ bool may_be_reordered(const store::ListedSample& sample, const Claim& claim) {
             (claim.rule.by_source_timestamp && !sample.is_left))
             return false;
     }
-    if (sample.arrival > order.unknown_after || order.overtaken.contains(sample.id.writer))
-        return claim.rule.kind != OrderingRule::Kind::log ||
-               claim.last_word.has(sample.instance, [&](const OrderedValue& other) {
-                   return value.is_dispose || other.is_dispose;
-               });
+    const auto disposes = [&](const OrderedValue& one) {
+        return value.is_dispose || one.is_dispose;
+    };
+    if ((sample.arrival > order.unknown_after || order.overtaken.contains(sample.id.writer)) &&
+        (claim.rule.kind != OrderingRule::Kind::log ||
+         claim.last_word.has(sample.instance, disposes)))
+        return true;
     const auto last = order.sent.find(claim.rule.series_of(sample.instance, sample.id.writer));
     if (last != order.sent.end() &&
         claim.rule.needs_repeat(value, ranked(last->second, last->second.replayed_as, claim)))

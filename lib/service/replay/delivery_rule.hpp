@@ -120,7 +120,6 @@ struct Claim {
     bool has_other_input{false};
     // Only `doubts` add to an earlier decision, whose counts stay.
     bool is_resend_only{false};
-    Arrival heard_after{0};          // see SourceStanding, for the sources that are heard
     std::uint64_t samples_taken{0};  // see Reordering
 
     [[nodiscard]] SourceStanding standing(const Guid& source) const;

@@ -52,7 +52,6 @@ void count_resent(ServedGroup& group, LateReader& reader, std::uint64_t samples)
 }  // namespace
 
 MonoTime Delivery::step(Now now) {
-    const Timing timing = context_.timing();
     MonoTime due = MonoTime::max();
     for (auto& [guid, reader] : readers_) {
         reader.settling.step(scope(reader, now.mono));
@@ -63,7 +62,7 @@ MonoTime Delivery::step(Now now) {
     if (ticket_ == 0) due = std::min(due, start_ready(now));
     if (ticket_ == 0 && !would_reach_sibling(readers_)) give_numbers();
     for (const auto& [guid, reader] : readers_)
-        due = std::min(due, reader.settling.next_deadline(timing));
+        due = std::min(due, reader.settling.next_deadline(context_.timing()));
     return due;
 }
 
@@ -73,10 +72,12 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
     if (!reader.is_open() || (reader.state != State::monitoring && reader.state != State::sending))
         return MonoTime::max();
     Decision& decision = reader.decision;
-    // The next round must not wait for a window. Only a process with several readers needs the
-    // tail.
+    // The next round need not wait for a window, unless only the tail can make up for a writer's
+    // end: beside other readers of the process, or for a router's samples.
     const Doubts& doubts = reader.settling.doubts();
+    const auto is_relayed = [](const auto& share) { return !share.second.relayed.empty(); };
     const bool gives_way = (readers_.size() == 1 || !reader.shares_position()) &&
+                           std::ranges::none_of(reader.claim.living, is_relayed) &&
                            !(doubts.lacks.empty() && doubts.order.sent.empty());
     std::erase_if(decision.promised, [&](const auto& entry) {
         const Pair* const sender = reader.settling.sender_of(entry.first);
@@ -297,22 +298,12 @@ void Delivery::start_deciding(LateReader& reader, MonoTime now) {
     claim.missing = progress_.find(key_, reader.data.guid)->missing;
     claim.acknowledged = progress_.find(key_, reader.data.guid)->acknowledged;
     claim.samples_taken = context_.groups.samples_taken(group_.meta.key.topic);
-    claim.heard_after = reader.entry == LateReader::Entry::returned
-                            ? 0
-                            : progress_.arrival_at(reader.present_since);
     if (!claim.is_resend_only) claim.released.merge(std::exchange(reader.withheld, {}));
     search_->add(reader, scope(reader, now));
     if (!claim.doubts.lacks.empty()) reader.resend_reason = claim.doubts.reason;
     const Decision earlier = std::exchange(reader.decision, {});
     if (claim.is_resend_only) reader.decision.counts = earlier.counts;
-    std::string reason;
-    for (const auto& [source, share] : claim.living) {
-        reason += fmt::format("{}writer {} sends from {} on",
-                              reason.empty() ? "" : "; ",
-                              to_string(source),
-                              share.history.first.value);
-    }
-    enter(reader, State::deciding, reason.empty() ? "no live writer sends history" : reason);
+    enter(reader, State::deciding, fmt::format("{} live writers", claim.living.size()));
 }
 
 void Delivery::continue_search(Now now) {
@@ -332,22 +323,19 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
     Decision& decision = reader.decision;
     reader.has_decided = true;
     reader.withheld.merge(decision.withheld);
+    const bool is_large = decision.promised_octets > small_history;
     for (const auto& [source, ranges] : decision.promised)
-        reader.settling.rely_on(scope(reader, now.mono),
-                                source,
-                                ranges.front().first,
-                                decision.promised_octets > small_history);
-    if (decision.unverified && reader.rule.kind != OrderingRule::Kind::log)
-        context_.report(make_event(EventKind::OrderUnverified,
-                                   {{"topic", reader.data.topic},
-                                    {"writer", to_string(*decision.unverified)},
-                                    {"delay", "unknown"},
-                                    {"effect",
-                                     "the writer ended during an outage, so a reader may have had "
-                                     "a newer value than the stored one"},
-                                    {"cure", "publish the current value again"}}),
-                        reader.data.topic,
-                        now);
+        reader.settling.rely_on(scope(reader, now.mono), source, ranges.front().first, is_large);
+    if (decision.unverified && reader.rule.kind != OrderingRule::Kind::log) {
+        const Event event =
+            make_event(EventKind::OrderUnverified,
+                       {{"topic", reader.data.topic},
+                        {"writer", to_string(*decision.unverified)},
+                        {"delay", "unknown"},
+                        {"effect", "a reader may have had a newer value during an outage"},
+                        {"cure", "publish the current value again"}});
+        context_.report(event, reader.data.topic, now);
+    }
     reader.claim.held.clear();
     count_resent(group_, reader, decision.resent);
     if (!decision.repeats.empty()) reader.resend_reason = resend_after_reordering;

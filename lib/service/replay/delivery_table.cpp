@@ -39,6 +39,7 @@ void DeliveryTable::remove(const Match& match) {
     delivery.remove_reader(match.reader);
     matches_.erase({match.reader, match.key.writer});
     has_freed_ = true;
+    wake_reader(match.reader);
     const bool is_empty = delivery.readers().empty();
     schedule(delivery, is_empty ? MonoTime::max() : MonoTime::min());
     if (is_empty) deliveries_.erase(match.key);
@@ -94,6 +95,11 @@ std::vector<Delivery*> DeliveryTable::active_of(const std::string& topic) {
             found.push_back(find(key));
     }
     return found;
+}
+
+void DeliveryTable::wake_reader(const Guid& reader) {
+    for (const Match& match : of_reader(reader))
+        due_.set(match.key, MonoTime::min());
 }
 
 void DeliveryTable::wake_active() {

@@ -43,6 +43,7 @@ class DeliveryTable {
     // A fact of the delivery has changed, so its step() is due.
     void wake(const Delivery& delivery) { due_.set(delivery.key(), MonoTime::min()); }
     void wake_active();
+    void wake_reader(const Guid& reader);
     [[nodiscard]] std::vector<DeliveryKey> take_due(MonoTime now) { return due_.take(now); }
     void schedule(const Delivery& delivery, MonoTime due);
     [[nodiscard]] MonoTime next_deadline() const { return due_.first(); }

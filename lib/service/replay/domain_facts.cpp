@@ -17,6 +17,27 @@ bool is_newer_frame(const OrderingRule& rule, const OrderedValue& one, const Ord
     return rule.outdates(one, other);
 }
 
+// Whether the reader matches only the group's Fast DDS writers, which check fewer policies.
+bool matches_only_fastdds(const ServedGroup& group, const discovery::EndpointData& reader) {
+    if (reader.vendor != vendor::eprosima ||
+        discovery::match(group.replay, reader) == discovery::MismatchReason::none)
+        return false;
+    discovery::EndpointData source = group.replay;
+    source.vendor = vendor::eprosima;
+    return discovery::match(source, reader) == discovery::MismatchReason::none;
+}
+
+// The writer of a copy may have been on any host that the sender could reach.
+bool is_foreign(const ServedGroup& group, const Publisher& publisher, const LateReader& reader) {
+    // A put counts as a publisher on this host, with every transport and discovery server.
+    if (publisher.origin == Publisher::Origin::put)
+        return reader.location.is_confined && !reader.location.is_local;
+    if (publisher.origin == Publisher::Origin::copied && reader.location.is_confined &&
+        !group.meta.key.stays_on_host)
+        return true;
+    return !discovery::could_discover(publisher.location, reader.location);
+}
+
 }  // namespace
 
 // --- readers
@@ -38,16 +59,6 @@ bool DomainFacts::matches(const ServedGroup& group, const discovery::EndpointDat
             std::ranges::any_of(group.writers, [](const auto& entry) {
                 return entry.second.data.vendor == vendor::eprosima;
             }));
-}
-
-bool DomainFacts::matches_only_fastdds(const ServedGroup& group,
-                                       const discovery::EndpointData& reader) {
-    if (reader.vendor != vendor::eprosima ||
-        discovery::match(group.replay, reader) == discovery::MismatchReason::none)
-        return false;
-    discovery::EndpointData source = group.replay;
-    source.vendor = vendor::eprosima;
-    return discovery::match(source, reader) == discovery::MismatchReason::none;
 }
 
 LateReader DomainFacts::describe(const ServedGroup& group,
@@ -150,8 +161,9 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
     window.may_drop = !serves_history || keeps_too_little;
     window.is_writer_new =
         !is_back && (reader.appeared <= writer.appeared || reader.entry != Entry::late);
-    // A reader without a record gets the newest values in any case.
-    window.may_be_old = window.since < after(started_, context_.timing().writer_answer) &&
+    // Endpoints that the daemon finds at its start may have matched long ago. A reader without a
+    // record gets the newest values in any case.
+    window.is_trusted = window.since < after(started_, context_.timing().writer_answer) &&
                         !is_back && (reader.entry == Entry::stayed || !reader.rule.drops_older());
     window.is_between_hosts = !writer.location.is_local || !reader.location.is_local;
     window.may_await_heartbeat =
@@ -275,23 +287,6 @@ MonoTime DomainFacts::last_newcomer(const LateReader& reader) const {
 }
 
 // --- whose samples a reader may get
-
-// The writer of a copy may have been on any host that the sender could reach.
-bool DomainFacts::is_foreign(const ServedGroup& group,
-                             const Publisher& publisher,
-                             const LateReader& reader) {
-    // A put counts as a publisher on this host, with every transport and discovery server.
-    if (publisher.origin == Publisher::Origin::put)
-        return reader.location.is_confined && !reader.location.is_local;
-    if (publisher.origin == Publisher::Origin::copied && reader.location.is_confined &&
-        !group.meta.key.stays_on_host)
-        return true;
-    return !discovery::could_discover(publisher.location, reader.location);
-}
-
-bool DomainFacts::has_unrecorded_writer(const LateReader& reader) const {
-    return has_unseen_writer(reader, false);
-}
 
 // Such a writer, a command-line tool for one, may have a value that the daemon cannot see.
 bool DomainFacts::has_unseen_writer(const LateReader& reader, bool counts_unheard) const {

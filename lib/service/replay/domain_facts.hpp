@@ -56,7 +56,8 @@ class DomainFacts final : public DeliveryFacts {
                                                            const std::set<std::string>& frames,
                                                            const LateReader& reader) const override;
     [[nodiscard]] std::set<std::string> frames_of(const Guid& source) const override;
-    [[nodiscard]] bool has_unrecorded_writer(const LateReader& reader) const override;
+    [[nodiscard]] bool has_unseen_writer(const LateReader& reader,
+                                         bool counts_unheard) const override;
     [[nodiscard]] WriterEvidence evidence(const Guid& writer,
                                           const LateReader& reader,
                                           MonoTime since) const override;
@@ -87,18 +88,10 @@ class DomainFacts final : public DeliveryFacts {
     [[nodiscard]] bool sends_key_hashes(const Guid& source) const;
 
   private:
-    [[nodiscard]] static bool is_foreign(const ServedGroup& group,
-                                         const Publisher& publisher,
-                                         const LateReader& reader);
     // Whether crash cover withholds the source from the reader, whatever its launch answers.
     [[nodiscard]] bool is_uncovered(const ServedGroup& group,
                                     const Guid& source,
                                     const LateReader& reader) const;
-    // `counts_unheard`: also a recorded writer that has not said yet whether it has samples.
-    [[nodiscard]] bool has_unseen_writer(const LateReader& reader, bool counts_unheard) const;
-    // Whether the reader matches only the group's Fast DDS writers, which check fewer policies.
-    [[nodiscard]] static bool matches_only_fastdds(const ServedGroup& group,
-                                                   const discovery::EndpointData& reader);
     // Whether a writer that has ended, or seems to, may have sent the reader its history while the
     // daemon was down or cut off.
     [[nodiscard]] bool may_have_met_unseen(const PublisherLife& life,

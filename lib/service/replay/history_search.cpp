@@ -44,7 +44,9 @@ void add_sources(const ServedGroup& group, LateReader& reader, const Settling::S
             claim.unheard_after =
                 std::max(claim.unheard_after, scope.progress.arrival_at(standing.ended));
         if (!standing.is_heard) continue;
-        standing.heard_after = std::min(standing.heard_after, claim.heard_after);
+        if (reader.entry == LateReader::Entry::returned) standing.heard_after = 0;
+        if (standing.heard_after != 0)
+            standing.heard_after = scope.progress.arrival_at(reader.present_since);
         claim.has_other_input = true;
     }
     // The newest value was too large to be stored, and its writer sends it.
@@ -119,7 +121,7 @@ void HistorySearch::add(LateReader& reader, const Settling::Scope& scope) {
     claim.has_rival_groups = rivals.size() > 1;
     claim.has_other_input = reader.has_decided || reader.was_served_before();
     claim.has_unrecorded_writer = newest_value_wins(*group_) && !claim.policy.is_cover() &&
-                                  !reader.is_daemon() && facts.has_unrecorded_writer(reader);
+                                  !reader.is_daemon() && facts.has_unseen_writer(reader, false);
     // A source that has moved between groups is judged by this one.
     for (const ServedGroup* group : rivals) {
         if (group != group_) add_sources(*group, reader, scope);

@@ -74,7 +74,7 @@ void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
     // A new writer that exits this late has stayed as long as it would without the daemon.
     const MonoTime exit =
         after(window_.since, Timing::first_acknowledgement + Timing::endpoint_discovery);
-    if (has_outlived || window_.may_be_old ||
+    if (has_outlived || window_.is_trusted ||
         (window_.is_writer_new && ended.has_exited && ended.last_heard >= exit))
         return add_dropped({ended.first_held, max_sequence_number}, doubts);
     doubts.add(traits_.source,
@@ -93,7 +93,10 @@ bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now,
     const MonoTime end = end_of(window_, known);
     if (phase_ == Phase::settled && now >= due_) {
         due_ = MonoTime::max();
-        if (window_.is_between_hosts && probed_ < end) {
+        // A probe that was lost since shows that the evidence for an early end was misleading.
+        if (window_.is_between_hosts &&
+            probed_ < std::min(end, after(window_.since, window_.timeout))) {
+            window_.is_trusted = true;
             phase_ = Phase::open;
             due_ = now;
         } else if (window_.competes && window_.may_await_heartbeat) {
@@ -132,7 +135,8 @@ void Pair::conclude(const WriterEvidence& known, MonoTime now, Doubts& doubts) {
     }
     phase_ = Phase::settled;
     if (window_.competes) doubts.order.competing.insert(traits_.source);
-    if (window_.is_between_hosts && now < after(window_.since, window_.timeout))
+    if (window_.is_between_hosts && (window_.may_drop || window_.competes) &&
+        now < after(window_.since, window_.timeout))
         due_ = after(window_.since, window_.timeout);
     if (window_.competes && window_.may_await_heartbeat) due_ = after(now, Timing::periodic_repair);
 }

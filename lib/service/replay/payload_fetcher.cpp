@@ -132,7 +132,7 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
                             to_fastdds_3};
         rtps::ReplaySample& replay =
             samples.emplace_back(to_replay(sample, read.bytes, group, reader.data.vendor, form));
-        replay.available = replay.available && screen(*delivery, reader, sample, replay, told);
+        replay.available = replay.available && screen({*delivery, reader, told}, sample, replay);
         if (replay.available) {
             ++delivery->group().replayed;
         } else {
@@ -143,11 +143,8 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     delivery->on_read(request.reader, superseded, now);
 }
 
-bool PayloadFetcher::screen(const Delivery& delivery,
-                            const LateReader& reader,
-                            const store::ReadSample& sample,
-                            rtps::ReplaySample& replay,
-                            std::span<Settling* const> told) const {
+bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& replay) const {
+    const auto& [delivery, reader, told] = to;
     const ServedGroup& group = delivery.group();
     const Claim& claim = reader.claim;
     const Guid& source = sample.meta.id.writer;
@@ -165,7 +162,7 @@ bool PayloadFetcher::screen(const Delivery& delivery,
         claim.rule.drops_older() && claim.is_outdated(listed, comes_last(listed, claim));
     const bool drops = may_drop(delivery, reader);
     if (is_outdated && drops) return false;
-    if (goes_by_frames(group) && !screen_frames(group, reader, sample, replay, told)) return false;
+    if (goes_by_frames(group) && !screen_frames(to, sample, replay)) return false;
     replay.instance = drops ? claim.rule.series_of(listed.instance, source) : 0;
     if (told.empty() || listed.instance == 0 || listed.lifecycle == Lifecycle::unregister)
         return true;
@@ -178,11 +175,9 @@ bool PayloadFetcher::screen(const Delivery& delivery,
     return true;
 }
 
-bool PayloadFetcher::screen_frames(const ServedGroup& group,
-                                   const LateReader& reader,
-                                   const store::ReadSample& sample,
-                                   rtps::ReplaySample& replay,
-                                   std::span<Settling* const> told) const {
+bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgoing& replay) const {
+    const auto& [delivery, reader, told] = to;
+    const ServedGroup& group = delivery.group();
     const Guid& source = sample.meta.id.writer;
     const std::set<std::string> frames = placed_frames(sample.payload);
     const std::map<std::string, Guid> newer = facts_.newer_frames(group, source, frames, reader);

@@ -41,6 +41,13 @@ class PayloadFetcher {
 
   private:
     using Wanted = participant::Participant::PayloadRequest;
+    using Stored = store::ReadSample;
+    using Outgoing = rtps::ReplaySample;
+    struct Target {
+        const Delivery& delivery;
+        const LateReader& reader;
+        std::span<Settling* const> told;  // of each value that is sent
+    };
     struct Request {
         EntityId writer;
         Guid reader;
@@ -51,17 +58,10 @@ class PayloadFetcher {
     // Puts the request into `ready_`, cut to what may be sent now, or else into `parked_`.
     void sort(Wanted wanted);
     // Removes what has become outdated from `replay`. False: nothing of the sample is left.
-    // `told` learn of what is sent.
-    [[nodiscard]] bool screen(const Delivery& delivery,
-                              const LateReader& reader,
-                              const store::ReadSample& sample,
-                              rtps::ReplaySample& replay,
-                              std::span<Settling* const> told) const;
-    [[nodiscard]] bool screen_frames(const ServedGroup& group,
-                                     const LateReader& reader,
-                                     const store::ReadSample& sample,
-                                     rtps::ReplaySample& replay,
-                                     std::span<Settling* const> told) const;
+    [[nodiscard]] bool screen(const Target& to, const Stored& sample, Outgoing& replay) const;
+    [[nodiscard]] bool screen_frames(const Target& to,
+                                     const Stored& sample,
+                                     Outgoing& replay) const;
     void recall_frames(Delivery& delivery,
                        const Guid& reader,
                        const LiveSample& live,

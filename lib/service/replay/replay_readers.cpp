@@ -214,8 +214,7 @@ void Replay::on_acknowledgement(const participant::ParticipantEvent& event, Now 
         Delivery* const delivery = deliveries_.find(delivered->replay_writer, delivered->reader);
         if (delivery == nullptr) return;
         delivery->on_delivered(delivered->reader, now.mono);
-        for (const DeliveryTable::Match& one : deliveries_.of_reader(delivered->reader))
-            deliveries_.wake(*deliveries_.find(one.key));
+        deliveries_.wake_reader(delivered->reader);
     }
 }
 

@@ -4,6 +4,7 @@
 #include "service/replay/history_search.hpp"
 
 #include <algorithm>
+#include <functional>
 
 namespace durability::service {
 namespace {
@@ -15,12 +16,14 @@ WriterEvidence evidence_of(const Settling::Scope& scope, const Guid& writer, con
 }  // namespace
 
 // Probes of both participants are the evidence that ends a window early, or extends it.
-void Settling::gather_evidence(const Scope& scope, const Guid& writer, const Pair& pair) {
+void Settling::gather_evidence(const Scope& scope,
+                               const Guid& writer,
+                               const Pair& pair,
+                               MonoTime end) {
     const Window& window = pair.window();
+    const bool watches_loss = window.may_drop || (window.is_between_hosts && window.competes);
     const MonoTime until =
-        window.may_drop || window.is_between_hosts
-            ? after(std::max(window.since, scope.now - Timing::unreachable), window.timeout)
-            : after(window.since, window.if_responsive);
+        std::max(end, after(window.since, watches_loss ? window.timeout : window.if_responsive));
     if (until <= scope.now || window.if_responsive == window.timeout) return;
     for (const GuidPrefix& participant : {writer.prefix, scope.reader.data.guid.prefix})
         probes_.emplace_back(action::Monitor{participant, until});
@@ -54,10 +57,8 @@ void Settling::start(const Scope& scope, const GuidPrefix& process) {
 Covered::Unconfirmed Settling::unconfirmed(const Scope& scope) const {
     Covered::Unconfirmed sources;
     if (!scope.group.policy.resends_in_doubt || scope.reader.is_daemon()) return sources;
-    const auto note = [&](const Guid& source, Arrival after) {
-        note_unconfirmed(sources, source, after);
-    };
-    if (silent_since_ != MonoTime::max()) note({}, scope.progress.arrival_at(silent_since_));
+    const auto note = std::bind_front(note_unconfirmed, std::ref(sources));
+    if (silent_since_ != MonoTime::max()) note(Guid{}, scope.progress.arrival_at(silent_since_));
     // An older outage of the reader is known by now.
     for (const Guid& source : ended_)
         note(source, scope.progress.arrival_at(scope.now - 2 * Timing::unreachable));
@@ -69,7 +70,7 @@ Covered::Unconfirmed Settling::unconfirmed(const Scope& scope) const {
         if (!pair.is_active()) continue;
         if (pair.window().competes) note(pair.traits().source, store::max_arrival);
         if (scope.group.writers.contains(writer) &&
-            (pair.window().may_drop || !pair.window().may_be_old) &&
+            (pair.window().may_drop || !pair.window().is_trusted) &&
             (pair.phase() != Pair::Phase::settled || pair.window().is_between_hosts))
             note(pair.traits().source, pair.window().after);
     }
@@ -286,7 +287,7 @@ void Settling::rely_on(const Scope& scope, const Guid& source, Arrival first, bo
         Window window =
             pair.is_active() ? pair.window() : Window{pair.asked(), Timing::endpoint_discovery};
         window.after = first - 1;
-        window.is_writer_new = window.may_be_old = false;
+        window.is_writer_new = window.is_trusted = false;
         if (is_large)
             window.if_responsive = std::max(window.if_responsive, scope.timing.writer_answer);
         window.timeout =
@@ -302,9 +303,13 @@ void Settling::step(const Scope& scope) {
     for (auto& [writer, pair] : pairs_) {
         if (!pair.is_active() && pair.answer() != Pair::Answer::pending) continue;
         const WriterEvidence known = evidence_of(scope, writer, pair);
-        if (!pair.step(known, scope.timing, scope.now, doubts_)) continue;
+        const bool probes = pair.step(known, scope.timing, scope.now, doubts_);
+        // A silent writer with a persistence GUID is back as another endpoint.
+        if (pair.answer() == Pair::Answer::none && sender_of(pair.traits().source) != nullptr)
+            pair.on_end({}, doubts_);
+        if (!probes) continue;
         probes_.emplace_back(action::ProbeWriter{writer});
-        if (scope.now < end_of(pair.window(), known)) gather_evidence(scope, writer, pair);
+        gather_evidence(scope, writer, pair, end_of(pair.window(), known));
     }
     check_backlogs(scope);
     const std::set<Guid>& authors = scope.group.authors;

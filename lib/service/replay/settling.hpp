@@ -66,7 +66,10 @@ class Settling {
   private:
     // Null: the writer does not match the reader.
     [[nodiscard]] Pair* pair_with(const Scope& scope, const SourceWriter& writer);
-    void gather_evidence(const Scope& scope, const Guid& writer, const Pair& pair);
+    void gather_evidence(const Scope& scope,
+                         const Guid& writer,
+                         const Pair& pair,
+                         MonoTime end = {});
     void check_backlogs(const Scope& scope);
     void add_share(const Scope& scope, const Guid& writer, Claim& claim) const;
     void add_newer_frames(const Scope& scope, Reordering& order) const;

@@ -35,34 +35,20 @@ Waiting must_wait(const Circumstances& reader, MonoTime now) {
 }
 
 std::string_view name(Wait wait) {
-    switch (wait) {
-        case Wait::nothing:
-            return "";
-        case Wait::type:
-            return "the daemon is requesting the topic's type description";
-        case Wait::agreement:
-            return "the reader's process has not yet confirmed that the types match";
-        case Wait::announcement:
-            return "the reader's process has not yet answered the daemon";
-        case Wait::publisher:
-            return "the samples are from before a reboot or a crash, and a publisher may still "
-                   "come";
-        case Wait::company:
-            return "the daemon waits a few milliseconds for more readers of the same process";
-        case Wait::returning_writers:
-            return "live writers may still be discovered";
-        case Wait::living_writers:
-            return "a live writer has not yet announced its samples";
-        case Wait::other_service:
-            return "another daemon may serve the reader";
-        case Wait::launch:
-            return "a process of the publisher's launch has not yet answered";
-        case Wait::promised:
-            return "live writers send the history; the daemon steps in if one of them ends now";
-        case Wait::store:
-            return "the daemon is reading the history from the store";
-    }
-    return "?";
+    constexpr std::array<std::string_view, 12> names{
+        "",
+        "the daemon is requesting the topic's type description",
+        "the reader's process has not yet confirmed that the types match",
+        "the reader's process has not yet answered the daemon",
+        "another daemon may serve the reader",
+        "the samples are from before a reboot or a crash, and a publisher may still come",
+        "the daemon waits a few milliseconds for more readers of the same process",
+        "live writers may still be discovered",
+        "a live writer has not yet announced its samples",
+        "the daemon is reading the history from the store",
+        "live writers send the history; the daemon steps in if one of them ends now",
+        "a process of the publisher's launch has not yet answered"};
+    return names.at(static_cast<std::size_t>(wait));
 }
 
 MonoTime ready_at(const Circumstances& reader) {
