@@ -71,7 +71,7 @@ TEST_CASE("a restart replaces a log while its rule names scope node", "[history]
         await([&] { return kept_samples(robot.world(), "/alarms") == 2; },
               "the first run is purged");
         robot.world().configure(alarms_rule("history: keep_all"), "");
-        robot.await_output({"reload"}, "scope");
+        run_tool(robot.world(), {"reload"});
         run_node(robot, {robot, vendor, "monitor"}, alarms(5, 5));
         expect_alarms(robot, alarms(3, 5));
     });

@@ -87,7 +87,7 @@ TEST_CASE("after a reboot one node's new part does not end the hold of another's
         watch();
         viewer.expect_received("/markers", {"closed"});
         robot.world().configure("  - {topic: /markers, each_node: true, hold: 1s}\n", "");
-        robot.await_output({"reload"}, "hold");
+        run_tool(robot.world(), {"reload"});
         viewer.await_value("/markers", "up");
         viewer.expect_received("/markers", {"closed", "up"});
     });
