@@ -202,6 +202,9 @@ class BurstOrders {
     bool go_on(const Publication& publication) {
         std::unique_lock lock(mutex_);
         while (paused_ && !leave_) {
+            // PAUSED says that every reader matched before the order has acknowledged. Cyclone DDS
+            // waits only for what was written after a match, so one more burst follows the order.
+            if (std::exchange(owes_burst_, false)) return true;
             if (!std::exchange(answered_, true))
                 emit(fmt::format("PAUSED {}", publication.written()));
             changed_.wait(lock);
@@ -217,6 +220,7 @@ class BurstOrders {
             }
             const std::scoped_lock lock(mutex_);
             paused_ = line == "pause";
+            owes_burst_ = paused_;
             if (paused_) answered_ = false;
             changed_.notify_all();
         }
@@ -228,6 +232,7 @@ class BurstOrders {
     std::mutex mutex_;
     std::condition_variable changed_;
     bool paused_{false};
+    bool owes_burst_{false};
     bool answered_{false};
     bool leave_{false};
     std::jthread thread_;  // last: it uses everything above
