@@ -74,8 +74,14 @@ inline std::string_view name(dds_instance_state_t state) {
 template <class Access>
 class CycloneReader final : public Reader {
   public:
-    explicit CycloneReader(dds_entity_t reader) : reader_(reader) {}
-    ~CycloneReader() override { dds_delete(reader_); }
+    explicit CycloneReader(dds_entity_t reader)
+        : reader_(reader),
+          publications_(dds_create_reader(
+              dds_get_participant(reader), DDS_BUILTIN_TOPIC_DCPSPUBLICATION, nullptr, nullptr)) {}
+    ~CycloneReader() override {
+        dds_delete(reader_);
+        dds_delete(publications_);
+    }
 
     void take(const std::function<void(const Received&)>& each) override {
         while (take_batch(each) > 0) {
@@ -110,11 +116,16 @@ class CycloneReader final : public Reader {
         const auto known = guids_.find(writer);
         if (known != guids_.end()) return known->second;
         std::string text;
-        // A writer that has left cannot be looked up any more; its handle then stands for it.
+        void* loan = nullptr;
+        dds_sample_info_t info;
         if (auto* endpoint = dds_get_matched_publication_data(reader_, writer)) {
             for (const auto octet : endpoint->key.v)
                 text += fmt::format("{:02x}", octet);
             dds_builtintopic_free_endpoint(endpoint);
+        } else if (dds_read_instance(publications_, &loan, &info, 1, 1, writer) > 0) {
+            for (const auto octet : static_cast<const dds_builtintopic_endpoint_t*>(loan)->key.v)
+                text += fmt::format("{:02x}", octet);
+            dds_return_loan(publications_, &loan, 1);
         } else {
             text = fmt::format("handle-{:x}", writer);
         }
@@ -122,6 +133,7 @@ class CycloneReader final : public Reader {
     }
 
     dds_entity_t reader_;
+    dds_entity_t publications_;  // also knows the writers that have left
     std::map<dds_instance_handle_t, std::string> guids_;
 };
 

@@ -171,7 +171,8 @@ class ReaderSession {
         }
         if (options_.quiet || options_.bench) return;
         emit_buffered(fmt::format(
-            "SAMPLE {} id={} seq={} size={} hash={:016x} ok={} src_ts={} valid={} state={} pub={}",
+            "SAMPLE {} id={} seq={} size={} hash={:016x} ok={} src_ts={} valid={} state={} pub={} "
+            "taken_ts={}",
             tag_,
             sample.id,
             sample.seq,
@@ -181,7 +182,8 @@ class ReaderSession {
             sample.source_ns,
             sample.valid ? 1 : 0,
             sample.state,
-            sample.publication));
+            sample.publication,
+            std::chrono::system_clock::now().time_since_epoch() / std::chrono::nanoseconds{1}));
     }
 
     const Options& options_;

@@ -9,13 +9,6 @@
 namespace durability::interop::state::newest_value_test {
 namespace {
 
-void await_value(const test::Process& reader, std::uint32_t key, std::uint32_t value) {
-    const auto has_arrived = [&] {
-        return std::ranges::count(taken_by(reader).values[key], value) > 0;
-    };
-    REQUIRE(test::wait_until(has_arrived, patience));
-}
-
 TEST_CASE("a rule that is deeper than a live writer puts no old value behind the newest") {
     const Vendor vendor = GENERATE(Vendor::cyclone, Vendor::fastdds);
     World world("  - {topic: level, serve: transient_local, contract: {depth: 5}}\n");

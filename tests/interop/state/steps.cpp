@@ -1,5 +1,7 @@
 #include "steps.hpp"
 
+#include "interop/sample_line.hpp"
+
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -8,15 +10,6 @@
 
 namespace durability::interop::state {
 namespace {
-
-std::string field_of(const std::string& line, std::string_view name) {
-    const std::size_t begin = line.find(fmt::format(" {}=", name)) + name.size() + 2;
-    return line.substr(begin, line.find(' ', begin) - begin);
-}
-
-std::uint32_t number_of(const std::string& line, std::string_view name) {
-    return static_cast<std::uint32_t>(std::stoul(field_of(line, name)));
-}
 
 // Waits until the daemon's answer contains none of `parts`.
 void await_absence(const World& world, const Words& command, const Words& parts) {
@@ -41,13 +34,11 @@ Words operator+(Words first, const Words& second) {
 Taken taken_by(const test::Process& subscriber) {
     Taken taken;
     std::map<std::uint32_t, std::string> states;
-    for (const std::string& line : subscriber.lines()) {
-        if (!line.starts_with("SAMPLE ")) continue;
-        const std::uint32_t key = number_of(line, "id");
-        states[key] = field_of(line, "state");
-        if (field_of(line, "valid") != "1") continue;
-        if (field_of(line, "ok") != "1") FAIL("a damaged sample: " << line);
-        taken.values[key].push_back(number_of(line, "seq"));
+    for (const SampleLine& sample : sample_lines(subscriber)) {
+        states[sample.key] = sample.state;
+        if (!sample.has_value) continue;
+        if (!sample.is_intact) FAIL("sample " << sample.number << " is damaged");
+        taken.values[sample.key].push_back(sample.number);
     }
     Words rows;
     for (const auto& [key, state] : states) {
@@ -59,6 +50,13 @@ Taken taken_by(const test::Process& subscriber) {
     }
     taken.table = fmt::to_string(fmt::join(rows, " "));
     return taken;
+}
+
+void await_value(const test::Process& reader, std::uint32_t key, std::uint32_t value) {
+    const auto has_arrived = [&] {
+        return std::ranges::count(taken_by(reader).values[key], value) > 0;
+    };
+    REQUIRE(test::wait_until(has_arrived, patience));
 }
 
 Peer publish(const World& world, Vendor vendor, const Words& options) {

@@ -19,6 +19,7 @@ struct Taken {
     std::string table;
 };
 [[nodiscard]] Taken taken_by(const test::Process& subscriber);
+void await_value(const test::Process& reader, std::uint32_t key, std::uint32_t value);
 
 // Starts a publisher, and returns when its samples are acknowledged.
 [[nodiscard]] Peer publish(const World& world, Vendor vendor, const Words& options);
