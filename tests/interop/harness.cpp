@@ -329,6 +329,12 @@ bool await_served(const World& world, const std::string& topic, std::size_t matc
     return false;
 }
 
+bool has_settled(const World& world, const std::string& topic) {
+    const std::string text = ask_daemon(world, {"readers", topic});
+    const auto says = [&](const char* part) { return text.find(part) != std::string::npos; };
+    return !says("waiting") && !says("replaying") && !says("still checking");
+}
+
 std::string not_acknowledged(Process& publisher) {
     return publisher.wait_line("ACKED ", patience) ? std::string() : publisher.output();
 }

@@ -148,6 +148,9 @@ std::uint64_t kept_samples(const World& world, const std::string& topic);
 // which it serves it, and none of them waits for history. False when patience ends first.
 bool await_served(const World& world, const std::string& topic, std::size_t matches);
 
+// Whether the daemon has nothing more to send to the topic's readers, and nothing more to check.
+bool has_settled(const World& world, const std::string& topic);
+
 // Waits for a publisher's ACKED line, after which the samples are the daemon's to keep.
 // Empty, or what it said instead.
 std::string not_acknowledged(test::Process& publisher);

@@ -23,7 +23,7 @@ class Generator {
 
     Scenario generate() && {
         choose_topic();
-        if (is_simulated_) choose_network();
+        choose_network();
         if (one_in(3)) start_reader();
         start_writer();
         for (std::size_t left = is_simulated_ ? 5 + below(12) : 4 + below(5); left > 0; --left) {
@@ -95,6 +95,10 @@ class Generator {
 
     void choose_network() {
         using enum Network;
+        if (!is_simulated_) {
+            scenario_.network = any_of({clean, clean, two_hosts});
+            return;
+        }
         scenario_.network = any_of({clean, clean, lossy, reordering, two_hosts, two_hosts});
         scenario_.link_delay = any_of<Time>({500us, 5ms, 30ms});
         // A handshake takes as long to compute as several scenarios.
@@ -114,6 +118,8 @@ class Generator {
 
     Reader any_reader() {
         Reader reader = any_endpoint();
+        // All parts share one instance, so a real reader's depth could drop one before it is taken.
+        if (!is_simulated_ && scenario_.topic.has_writer_scope) reader.depth = keep_all;
         if (one_in(6))
             reader.durability = any_of({Durability::volatile_kind, Durability::transient});
         return reader;
@@ -150,8 +156,23 @@ class Generator {
         if (choice < 12) return end_writer();
         if (choice < 13) return restart_writer();
         if (choice < 14 || is_daemon_down_) return toggle_daemon();
+        if (!is_simulated_) return act_without_daemon();
         if (scenario_.network == Network::two_hosts) return toggle_link();
         operate_some();
+    }
+
+    void act_without_daemon() {
+        add(one_in(2) ? Action::stop_daemon : Action::kill_daemon);
+        for (std::size_t left = 1 + below(3); left > 0; --left) {
+            const auto action = any_of({&Generator::operate_some,
+                                        &Generator::start_reader,
+                                        &Generator::publish_while_reader_joins,
+                                        &Generator::start_writer,
+                                        &Generator::end_writer});
+            (this->*action)();
+            pause();
+        }
+        add(Action::start_daemon);
     }
 
     void start_writer() {
@@ -201,6 +222,10 @@ class Generator {
             std::set<int>& registered = registered_[writer];
             if (registered.contains(operation.key) && one_in(4))
                 operation.change = any_of({Change::dispose, Change::dispose, Change::unregister});
+            // A TRANSIENT writer of Fast DDS 2.9 can hang after an unregister.
+            if (!is_simulated_ && operation.change == Change::unregister &&
+                scenario_.writers[writer].has_persistence_guid())
+                operation.change = Change::dispose;
             registered.insert(operation.key);
             if (operation.change == Change::unregister) registered.erase(operation.key);
         }

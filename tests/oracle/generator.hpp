@@ -7,8 +7,8 @@ namespace oracle {
 
 enum class Stage : std::uint8_t {
     simulator,
-    // One host, a clean network, no security, short pauses, no lifespans, writers that restart
-    // without their database, and a daemon that restarts at once.
+    // One or two hosts without loss, no security, short pauses, no lifespans, and writers that
+    // restart without their database.
     stock_peers
 };
 

@@ -8,6 +8,15 @@
 #include <algorithm>
 
 namespace durability::interop::no_harm {
+namespace {
+
+// With --address instead, Fast DDS 2.9 can abort in its OutputTrafficManager.
+Words on_cable(Words options) {
+    options.insert(options.end(), {"--loopback", "no", "--shared-memory", "no"});
+    return options;
+}
+
+}  // namespace
 
 Host::Host(std::string name, int number)
     : name_(std::move(name)),
@@ -25,6 +34,7 @@ Host::Host(std::string name, int number)
     std::filesystem::create_directory(world_.directory() / "conf.d");
     std::filesystem::copy(packaged_rules(), world_.directory() / "conf.d");
     world_.start_daemon_with(entry());
+    world_.start_peers_with(entry());
     world_.use_daemon_interfaces({});
     world_.add_daemon_options({"--log-level", "trace"});
 }
@@ -41,6 +51,14 @@ std::unique_ptr<test::Process> Host::launch(const Words& command, pid_t process_
     words.insert(words.end(), command.begin(), command.end());
     return std::make_unique<test::Process>(
         test::Launch{words.front(), {words.begin() + 1, words.end()}, {}, process_group});
+}
+
+std::unique_ptr<test::Process> Host::publisher(Vendor vendor, Words options) const {
+    return world_.publisher(vendor, on_cable(std::move(options)));
+}
+
+std::unique_ptr<test::Process> Host::subscriber(Vendor vendor, Words options) const {
+    return world_.subscriber(vendor, on_cable(std::move(options)));
 }
 
 void Host::shell(const std::string& script) const {

@@ -23,6 +23,9 @@ class Host {
 
     [[nodiscard]] std::unique_ptr<test::Process> launch(const Words& command,
                                                         pid_t process_group = 0) const;
+    // Stock peers of tests/peers on the cable.
+    [[nodiscard]] std::unique_ptr<test::Process> publisher(Vendor vendor, Words options) const;
+    [[nodiscard]] std::unique_ptr<test::Process> subscriber(Vendor vendor, Words options) const;
 
     // `rules` precede the packaged rules; `more` is other sections of the configuration.
     void start_daemon(std::string_view rules = "", std::string_view more = "");

@@ -1,9 +1,12 @@
 // Generated scenarios with stock peers, judged by the reference model of tests/oracle.
 // DURABILITYD_SIM_SEED and DURABILITYD_SIM_RUNS choose other scenarios.
+#include "interop/no_harm/host.hpp"
 #include "oracle/generator.hpp"
 #include "oracle/report.hpp"
 #include "player.hpp"
 #include "sim/schedules.hpp"
+
+#include "support/skip.hpp"
 
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
@@ -19,7 +22,7 @@ using namespace durability;
 namespace {
 
 // Scenarios wait most of the time, so several run at once.
-constexpr int scenarios_at_once = 6;
+constexpr int scenarios_at_once = 12;
 
 struct Run {
     oracle::Scenario scenario;
@@ -48,6 +51,8 @@ void play_all(std::vector<Run>& runs) {
 }  // namespace
 
 TEST_CASE("oracle: stock readers end as the model says", "[oracle]") {
+    if (const std::string reason = interop::no_harm::no_hosts(); !reason.empty())
+        return test::skip_test(reason);
     std::vector<Run> runs;
     for (const std::uint64_t seed : test::chosen_seeds(36))
         runs.push_back({oracle::generate(seed, oracle::Stage::stock_peers)});
@@ -61,7 +66,7 @@ TEST_CASE("oracle: stock readers end as the model says", "[oracle]") {
         hung += has_hung ? 1 : 0;
         CHECK((error.empty() || has_hung));
         if (!error.empty()) {
-            WARN(error);
+            WARN(error << oracle::trace(scenario, oracle::Outcome(scenario), {}));
             continue;
         }
         const oracle::Findings findings = oracle::judge(scenario, played.outcome);

@@ -1,7 +1,8 @@
 #include "player.hpp"
 
-#include "interop/harness.hpp"
+#include "interop/sample_line.hpp"
 #include "oracle/report.hpp"
+#include "testbed.hpp"
 
 #include <fmt/format.h>
 
@@ -17,6 +18,7 @@ constexpr std::size_t numbers_per_writer = 10'000;
 // Readers have this long to reach the model's state, and must then stay in it.
 constexpr auto time_to_converge = 40s;
 constexpr auto time_to_stay = 1s;
+constexpr auto poll_interval = 250ms;
 
 std::string history_word(int depth) {
     return depth == oracle::keep_all ? "keep_all" : fmt::format("keep_last:{}", depth);
@@ -34,10 +36,6 @@ std::string rule_of(const oracle::Topic& topic) {
         topic.depth == oracle::keep_all ? "history: keep_all"
                                         : fmt::format("depth: {}", topic.depth),
         topic.has_writer_scope ? "writer" : "topic");
-}
-
-Vendor vendor_of(const oracle::Endpoint& endpoint) {
-    return endpoint.vendor == oracle::Vendor::cyclone ? Vendor::cyclone : Vendor::fastdds;
 }
 
 Words options_of(const oracle::Topic& topic, const oracle::Endpoint& endpoint) {
@@ -82,23 +80,43 @@ Words options_of_writer(const oracle::Scenario& scenario, std::size_t index, boo
     return words;
 }
 
-std::string field(const std::string& line, std::string_view key) {
-    const std::size_t begin = line.find(fmt::format(" {}=", key)) + key.size() + 2;
-    return line.substr(begin, line.find(' ', begin) - begin);
+oracle::Sender sender_of(const SampleLine& sample) {
+    if (sample.sender.empty()) return oracle::Sender::unknown;
+    return sample.is_from_daemon() ? oracle::Sender::daemon : oracle::Sender::writer;
 }
 
-// A GUID starts with its vendor's id. Cyclone DDS cannot name a writer that has left.
-oracle::Sender sender_of(const std::string& line) {
-    const std::string publication = field(line, "pub");
-    if (publication.starts_with("handle-")) return oracle::Sender::unknown;
-    return publication.starts_with("017f") ? oracle::Sender::daemon : oracle::Sender::writer;
+// Cyclone DDS leaves the history of a TRANSIENT or PERSISTENT writer to a durability service.
+bool serves_history(const oracle::Writer& writer) {
+    return writer.vendor != oracle::Vendor::cyclone ||
+           writer.durability == oracle::Durability::transient_local;
+}
+
+// Whether the writer may have dropped the operation unsent by the time of operation `last`. Only a
+// KEEP_ALL writer keeps an unregistered instance, and only for a reader that it has matched.
+bool may_be_dropped(const oracle::Scenario& scenario,
+                    std::size_t operation,
+                    std::size_t last,
+                    bool is_matched) {
+    const oracle::Operation& own = scenario.operations[operation];
+    const int depth = scenario.writers[own.writer].depth;
+    if (depth == oracle::keep_all && is_matched) return false;
+    int held = 0;
+    for (std::size_t index = operation; index <= last; ++index) {
+        const oracle::Operation& one = scenario.operations[index];
+        if (one.writer != own.writer || one.key != own.key) continue;
+        if (one.change == oracle::Change::unregister && (index > operation || !is_matched))
+            return true;
+        ++held;
+    }
+    return depth != oracle::keep_all && held > depth;
 }
 
 class Player {
   public:
     explicit Player(const oracle::Scenario& scenario)
-        : scenario_(scenario), world_(rule_of(scenario.topic)), outcome_(scenario) {
-        world_.add_daemon_options({"--log-level", "trace"});
+        : scenario_(scenario),
+          testbed_(scenario.network, rule_of(scenario.topic)),
+          outcome_(scenario) {
         world_.start_daemon();
     }
 
@@ -113,14 +131,21 @@ class Player {
             perform(step);
         }
         confirm_all();
-        const auto is_right = [this] {
+        for (Publisher& publisher : publishers_) {
+            if (publisher.is_live) confirm_history(publisher);
+        }
+        // Asking the daemon starts a process, so it is done at a low rate.
+        const auto is_done = [this] {
+            std::this_thread::sleep_for(poll_interval);
             read_all();
-            return oracle::faults(oracle::judge(scenario_, outcome_)).empty();
+            return oracle::faults(oracle::judge(scenario_, outcome_)).empty() && is_settled();
         };
-        const auto stays_right = [&] {
-            return is_right() && !test::wait_until([&] { return !is_right(); }, time_to_stay);
+        const auto stays_done = [&] {
+            return is_done() && !test::wait_until([&] { return !is_done(); }, time_to_stay);
         };
-        const bool has_converged = test::wait_until(stays_right, time_to_converge);
+        const bool has_converged = test::wait_until(stays_done, time_to_converge);
+        if (!has_converged && !is_settled())
+            throw std::runtime_error("the daemon does not finish with a reader:\n" + logs());
         return {std::move(outcome_), has_converged ? "" : logs()};
     }
 
@@ -130,14 +155,27 @@ class Player {
         bool is_recorded{false};
         std::vector<std::size_t> values{};       // the operations, by the peer's number
         std::vector<std::size_t> unconfirmed{};  // operations
+        bool is_live{true};
+        bool is_new_to_daemon{false};  // it has started during the present downtime
+        // The operations in its history when the daemon matched it, and the time of that.
+        std::vector<std::size_t> history{};
+        oracle::Time matched{};
     };
 
-    [[nodiscard]] oracle::Time elapsed() const {
-        return std::chrono::duration_cast<oracle::Time>(std::chrono::steady_clock::now() - start_);
+    [[nodiscard]] oracle::Time elapsed(
+        SampleLine::Time until = std::chrono::system_clock::now()) const {
+        return std::chrono::duration_cast<oracle::Time>(until - start_);
     }
 
+    [[nodiscard]] bool is_daemon_down() const {
+        return !outcome_.daemon_down.empty() && outcome_.daemon_down.back().to == oracle::never;
+    }
+
+    [[nodiscard]] bool is_settled() const { return has_settled(world_, topic_of(scenario_.topic)); }
+
     [[nodiscard]] std::string logs() const {
-        std::string text = run_tool(world_, {"readers", "--wide"});
+        std::string text =
+            run_tool(world_, {"readers", "--wide"}) + run_tool(world_, {"writers", "--wide"});
         if (world_.has_daemon()) text += world_.daemon().output();
         for (std::size_t index = 0; index < subscribers_.size(); ++index)
             text += fmt::format("r{}:\n{}", index, subscribers_[index]->output());
@@ -151,9 +189,9 @@ class Player {
             case oracle::Action::start_writer:
                 return start_writer(step.subject);
             case oracle::Action::delete_writer:
-                return meet(*publishers_[step.subject].process, Fate::ended);
+                return end_writer(step.subject, Fate::ended);
             case oracle::Action::crash_writer:
-                return meet(*publishers_[step.subject].process, Fate::killed);
+                return end_writer(step.subject, Fate::killed);
             case oracle::Action::start_reader:
                 return start_reader(scenario_.readers[step.subject]);
             case oracle::Action::stop_daemon:
@@ -161,17 +199,18 @@ class Player {
             case oracle::Action::kill_daemon:
                 return world_.kill_daemon();
             case oracle::Action::start_daemon:
-                return world_.start_daemon();
+                return restart_daemon();
             case oracle::Action::drop_link:
             case oracle::Action::restore_link:
                 throw std::runtime_error("stock peers have no link to drop");
         }
     }
 
-    static void order(test::Process& peer, const std::string& line, std::string_view answer) {
+    void order(test::Process& peer, const std::string& line, std::string_view answer) const {
         const std::size_t from = peer.line_count();
         if (!peer.write_line(line) || !peer.wait_line(answer, time_to_converge, from))
-            throw std::runtime_error(fmt::format("no answer to {}:\n{}", line, peer.output()));
+            throw std::runtime_error(
+                fmt::format("no answer to {}:\n{}{}", line, peer.output(), logs()));
     }
 
     [[nodiscard]] static std::size_t matches_of(const test::Process& peer) {
@@ -182,52 +221,107 @@ class Player {
         return count;
     }
 
-    // A writer begins when it has matched the present readers and, if it is kept, the daemon.
-    void start_writer(std::size_t index) {
-        const oracle::Writer& writer = scenario_.writers[index];
-        const bool is_kept =
-            scenario_.topic.has_rule || writer.durability >= oracle::Durability::transient;
-        const auto readers = static_cast<std::size_t>(std::count_if(
+    [[nodiscard]] std::size_t present_readers(const oracle::Writer& writer) const {
+        return static_cast<std::size_t>(std::count_if(
             scenario_.readers.begin(),
             scenario_.readers.begin() + std::ssize(subscribers_),
             [&](const oracle::Reader& reader) { return oracle::matches(writer, reader); }));
-        // A present Fast DDS reader never acknowledges a writer that has lost its database.
-        const bool may_restart = readers == 0;
-        Publisher& publisher = publishers_.emplace_back(Publisher{
-            world_.publisher(vendor_of(writer), options_of_writer(scenario_, index, may_restart))});
+    }
+
+    // Waits until the writer has matched the present readers and, if it is kept, a running daemon.
+    void await_matches(std::size_t index) {
+        const oracle::Writer& writer = scenario_.writers[index];
+        Publisher& publisher = publishers_[index];
         const test::Process& peer = *publisher.process;
+        const std::size_t expected = present_readers(writer) + (is_daemon_down() ? 0 : 1);
         // Nothing tells that the daemon will leave a writer alone.
-        publisher.is_recorded = test::wait_until([&] { return matches_of(peer) > readers; },
-                                                 is_kept ? time_to_converge : time_to_stay);
-        if (is_kept && !publisher.is_recorded)
+        const bool is_certain = is_daemon_down() || scenario_.topic.has_rule ||
+                                writer.durability >= oracle::Durability::transient;
+        const bool is_matched = test::wait_until([&] { return matches_of(peer) >= expected; },
+                                                 is_certain ? time_to_converge : time_to_stay);
+        if (is_certain && !is_matched)
             throw std::runtime_error(fmt::format("w{} is not matched:\n{}", index, peer.output()));
+        publisher.is_new_to_daemon = is_daemon_down();
+        publisher.is_recorded = is_matched && !is_daemon_down();
+    }
+
+    void start_writer(std::size_t index) {
+        const oracle::Writer& writer = scenario_.writers[index];
+        // A present Fast DDS reader never acknowledges a writer that has lost its database.
+        const bool may_restart = present_readers(writer) == 0;
+        publishers_.push_back(
+            {testbed_.publisher(writer, options_of_writer(scenario_, index, may_restart))});
+        await_matches(index);
+    }
+
+    void end_writer(std::size_t index, Fate fate) {
+        Publisher& publisher = publishers_[index];
+        meet(*publisher.process, fate);
+        publisher.is_live = false;
+        publisher.unconfirmed.clear();
+    }
+
+    // The daemon gets the backlogs of all writers in an unknown order, so they share one time.
+    void restart_daemon() {
+        world_.start_daemon();
+        outcome_.daemon_down.back().to = elapsed();
+        std::vector<std::size_t> backlog;
+        std::vector<Publisher*> newcomers;
+        for (std::size_t index = 0; index < publishers_.size(); ++index) {
+            Publisher& publisher = publishers_[index];
+            if (publisher.is_live && publisher.is_new_to_daemon) {
+                await_matches(index);
+                publisher.history = std::exchange(publisher.unconfirmed, {});
+                if (!serves_history(scenario_.writers[index])) publisher.history.clear();
+                newcomers.push_back(&publisher);
+            } else if (publisher.is_recorded) {
+                backlog.insert(
+                    backlog.end(), publisher.unconfirmed.begin(), publisher.unconfirmed.end());
+            }
+        }
+        confirm_all();
+        const oracle::Time now = elapsed();
+        for (const std::size_t operation : backlog)
+            outcome_.operations[operation].received = now;
+        for (Publisher* publisher : newcomers)
+            publisher->matched = now;
     }
 
     void start_reader(const oracle::Reader& reader) {
         Words options = options_of(scenario_.topic, reader);
         options.emplace_back("--stay");
-        subscribers_.push_back(world_.subscriber(vendor_of(reader), options));
+        subscribers_.push_back(testbed_.subscriber(reader, options));
     }
 
     void operate(std::size_t index) {
         const oracle::Operation& operation = scenario_.operations[index];
         Publisher& publisher = publishers_[operation.writer];
         if (operation.change == oracle::Change::write) publisher.values.push_back(index);
-        // A writer with a short history may replace an operation before it has sent it.
-        if (scenario_.writers[operation.writer].depth != oracle::keep_all) {
-            std::erase_if(publisher.unconfirmed, [&](std::size_t older) {
-                return scenario_.operations[older].key == operation.key;
-            });
-        }
         publisher.unconfirmed.push_back(index);
+        std::erase_if(publisher.unconfirmed, [&](std::size_t older) {
+            return may_be_dropped(scenario_, older, index, !publisher.is_new_to_daemon);
+        });
+        std::erase_if(publisher.history, [&](std::size_t older) {
+            return may_be_dropped(scenario_, older, index, false);
+        });
         const char letter = std::string_view("wdu").at(static_cast<std::size_t>(operation.change));
         order(*publisher.process, fmt::format("ops {}{}", letter, operation.key), "WRITTEN ");
     }
 
+    // A writer does not wait for the acknowledgement of what it wrote before the match. So only a
+    // later acknowledgement, or a life up to the end, shows that the daemon was given its history.
+    void confirm_history(Publisher& publisher) {
+        for (const std::size_t operation : std::exchange(publisher.history, {})) {
+            if (publisher.is_recorded) outcome_.operations[operation].received = publisher.matched;
+        }
+    }
+
     void confirm_all() {
+        if (is_daemon_down()) return;
         for (Publisher& publisher : publishers_) {
             if (publisher.unconfirmed.empty()) continue;
             order(*publisher.process, "wait_acks", "ACKED ");
+            confirm_history(publisher);
             for (const std::size_t operation : std::exchange(publisher.unconfirmed, {})) {
                 oracle::OperationRecord& record = outcome_.operations[operation];
                 if (publisher.is_recorded) record.received = record.written;
@@ -235,22 +329,23 @@ class Player {
         }
     }
 
-    void read(const std::string& line, oracle::ReaderRecord& record) const {
-        const int key = scenario_.topic.keys > 0 ? std::stoi(field(line, "id")) : 0;
-        const std::string state = field(line, "state");
-        const bool has_value = field(line, "valid") == "1";
+    void read(const SampleLine& sample, oracle::ReaderRecord& record) const {
+        const int key = scenario_.topic.keys > 0 ? static_cast<int>(sample.key) : 0;
         record.disposed->erase(key);
-        if (state == "disposed") record.disposed->insert(key);
+        if (sample.state == "disposed") record.disposed->insert(key);
         record.ended_by.erase(key);
         // A line with a value names the sender of the value alone.
-        if (state != "alive")
-            record.ended_by[key] = has_value ? oracle::Sender::unknown : sender_of(line);
-        if (!has_value) return;
-        const std::size_t number = std::stoul(field(line, "seq")) - 1;
+        if (sample.state != "alive")
+            record.ended_by[key] = sample.has_value ? oracle::Sender::unknown : sender_of(sample);
+        if (!sample.has_value) return;
+        if (sample.sender.empty())
+            throw std::runtime_error("a reader cannot name a sender:\n" + logs());
+        const std::size_t number = sample.number - 1;
         const auto& values = publishers_.at(number / numbers_per_writer).values;
-        if (field(line, "ok") != "1") ++record.unknown_samples;
-        record.samples.push_back(
-            {.operation = values.at(number % numbers_per_writer), .sender = sender_of(line)});
+        if (!sample.is_intact) ++record.unknown_samples;
+        record.samples.push_back({.operation = values.at(number % numbers_per_writer),
+                                  .sender = sender_of(sample),
+                                  .at = elapsed(sample.taken)});
     }
 
     void read_all() {
@@ -259,15 +354,16 @@ class Player {
             record = {.started = record.started, .disposed = std::set<int>{}};
             for (const std::string& line : subscribers_[index]->lines()) {
                 if (line.starts_with("ERROR ")) throw std::runtime_error(line);
-                if (line.starts_with("SAMPLE ")) read(line, record);
+                if (line.starts_with("SAMPLE ")) read(parse_sample(line), record);
             }
         }
     }
 
     const oracle::Scenario& scenario_;
-    World world_;
+    Testbed testbed_;
+    World& world_{testbed_.world()};
     oracle::Outcome outcome_;
-    std::chrono::steady_clock::time_point start_{std::chrono::steady_clock::now()};
+    SampleLine::Time start_{std::chrono::system_clock::now()};
     std::vector<Publisher> publishers_;
     std::vector<std::unique_ptr<test::Process>> subscribers_;
 };

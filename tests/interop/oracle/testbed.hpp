@@ -1,0 +1,27 @@
+// Where a scenario's processes run: on the loopback, or on two hosts of which the first has the
+// daemon.
+#pragma once
+
+#include "interop/no_harm/host.hpp"
+#include "oracle/scenario.hpp"
+
+namespace durability::interop {
+
+class Testbed {
+  public:
+    // The daemon has no other rules than `rules`, and is not started yet.
+    Testbed(oracle::Network network, std::string_view rules);
+
+    [[nodiscard]] World& world() const { return loopback_ ? *loopback_ : first_->world(); }
+    [[nodiscard]] std::unique_ptr<test::Process> publisher(const oracle::Endpoint& endpoint,
+                                                           const Words& options) const;
+    [[nodiscard]] std::unique_ptr<test::Process> subscriber(const oracle::Endpoint& endpoint,
+                                                            const Words& options) const;
+
+  private:
+    std::unique_ptr<World> loopback_;  // null with two hosts
+    std::unique_ptr<no_harm::Host> first_;
+    std::unique_ptr<no_harm::Host> second_;
+};
+
+}  // namespace durability::interop
