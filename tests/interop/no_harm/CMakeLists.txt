@@ -6,4 +6,4 @@ durabilityd_add_test(no_harm_test
     BY_CASE
     SOURCES ${no_harm_sources} ../harness.cpp ../networks.cpp
     LIBS durability::base)
-add_dependencies(no_harm_test durabilityd durabilityctl ros_node_cyclone ros_node_fastdds)
+add_dependencies(no_harm_test durabilityd durabilityctl ros_node_cyclone ros_node_fastdds peer_cyclone peer_fastdds)
