@@ -1,4 +1,4 @@
-# `tools/demo dds`: a keyed PERSISTENT table. Sourced by tools/demo, inside its private network.
+# `tools/demo dds`: a keyed PERSISTENT table, and a history. Sourced by tools/demo, inside its private network.
 # A sample's number is its value.
 # shellcheck shell=bash disable=SC2154
 
@@ -32,6 +32,29 @@ read_table() {
     [ "$(tail -n 1 <<<"$live")" = "$(sort -n <<<"$live" | tail -n 1)" ] || die "the $2 reader ends with an old value"
 }
 
+# read_history PROGRAM VENDOR: a late reader, which must get the last 100 samples and then follow the writer.
+read_history() {
+    local first last count old
+    "$bin/$1" sub --topic Readings --durability transient_local --history keep_all --expect 250 --settle 0 --timeout 60 \
+        >"$work/reader" 2>&1 </dev/null || { cat "$work/reader" >&2 && die "the $2 reader gets too few samples"; }
+    # A sample is old if it was written before the first one from the daemon (vendor id 017f) arrived.
+    read -r first last count old < <(awk '/^SAMPLE .* ok=1 .* valid=1 / {
+            for (i = 2; i <= NF; i++) { split($i, pair, "="); field[pair[1]] = pair[2] }
+            number = field["seq"] + 0
+            written[number] = field["src_ts"] + 0
+            if (!first || number < first) first = number
+            if (number > last) last = number
+            if (!replayed && / pub=017f/) replayed = field["taken_ts"] + 0
+        }
+        END {
+            for (number in written) { count++; if (written[number] < replayed) old++ }
+            print first, last, count, old + 0
+        }' "$work/reader")
+    note "$(printf '%-12s' "$2:")   samples $first to $last: $old of the history, and $((count - old)) new ones"
+    [ "$old" -ge 100 ] || die "the $2 reader lacks a part of the last 100 samples"
+    [ "$count" -eq $((last - first + 1)) ] || die "the $2 reader has a gap"
+}
+
 title "1. A writer fills a table and exits"
 start_daemon
 note "The daemon runs with the packaged configuration, which has no rule for this topic."
@@ -60,6 +83,20 @@ read_table peer_fastdds "Fast DDS"
 kill -0 "$writer" || die "the second writer has ended"
 kill_writer 2>/dev/null
 
+title "5. The last 100 samples, beside a live writer"
+note "A Cyclone DDS writer (PERSISTENT) of the topic Readings asks for the last 100 samples in its"
+note "DURABILITY_SERVICE, and writes 50 a second. It keeps none of them for late readers itself."
+: >"$work/writer"
+"$bin/peer_cyclone" pub --topic Readings --durability persistent --durability-service keep_last:100 --rate 50 --burst 50 \
+    <"$work/stdin" >"$work/writer" 2>&1 &
+writer=$!
+wait_for "$work/writer" "ACKED 150"
+read_history peer_cyclone "Cyclone DDS"
+read_history peer_fastdds "Fast DDS"
+kill -0 "$writer" || die "the writer of Readings has ended"
+kill_writer 2>/dev/null
+
 title "Result"
 note "Both readers have keys 1 to 3 as the first writer left them, and the second writer's newest value of key 4."
-note "Neither got the outdated 4 = 100. No program was changed, and none knows of the daemon."
+note "Neither got the outdated 4 = 100. Both got the last 100 readings, and the new ones without a gap."
+note "No program was changed, and none knows of the daemon."
