@@ -75,15 +75,19 @@ class DuplicateJudge {
     // the daemon has had the values out of order.
     [[nodiscard]] bool may_be_repeat(const Sample& copy) const {
         const std::size_t value = copy.operation;
+        bool is_replaced = false;
         bool has_other_sender = model_.is_followed_by_older(value);
         for (std::size_t other = 0; other < model_.scenario.operations.size(); ++other) {
             if (!matches(model_.writer_of(other), reader_) || model_.written(other) > copy.at)
                 continue;
-            if (other > value && is_known_replacement(other, copy)) return false;
+            is_replaced = is_replaced || (other > value && is_known_replacement(other, copy));
+            // A value that expires has evicted the older ones of its own group only.
+            if (model_.instance_of(other) == model_.instance_of(value) && model_.expires(other))
+                is_replaced = false;
             has_other_sender = has_other_sender || model_.may_seem_alive(other, record_.started) ||
                                model_.is_autodisposed(other) != Answer::no;
         }
-        return has_other_sender;
+        return has_other_sender && !is_replaced;
     }
 
     [[nodiscard]] bool is_known_replacement(std::size_t later, const Sample& copy) const {
@@ -109,8 +113,9 @@ void judge_duplicates(const Model& model, std::size_t reader, Findings& findings
     for (const Sample& sample : model.outcome.readers[reader].samples)
         by_sample[{sample.operation, sample.is_autodispose}].push_back(sample);
     for (auto& [id, copies] : by_sample) {
-        std::ranges::stable_partition(
-            copies, [](const Sample& one) { return one.sender != Sender::daemon; });
+        std::stable_partition(copies.begin(), copies.end(), [](const Sample& one) {
+            return one.sender != Sender::daemon;
+        });
         for (std::size_t at = 1; at < copies.size(); ++at) {
             Cause cause = Cause::sent_by_writer;
             if (copies[at - 1].sender == Sender::daemon) {

@@ -37,7 +37,8 @@ class ReaderJudge {
         if (reader_.durability == Durability::volatile_kind) return;
         const auto is_matched = [this](const Writer& writer) { return matches(writer, reader_); };
         for (const auto& [instance, history] : model_.histories(is_matched)) {
-            judge_harm(states_[instance]);
+            // A real reader does not show where a dispose stood among its samples.
+            if (!record_.disposed || model_.is_value(history.back())) judge_harm(states_[instance]);
             judge_end(instance, history);
             if (is_log()) judge_log(history);
             if (topic_.depth != keep_all && takes_history()) judge_depth(history);
@@ -63,6 +64,9 @@ class ReaderJudge {
         return topic_.depth != 1 &&
                (reader_.depth != 1 || reader_.vendor != Vendor::cyclone || topic_.has_writer_scope);
     }
+    [[nodiscard]] bool announces_log() const {
+        return is_log() && reader_.vendor == Vendor::cyclone;
+    }
     [[nodiscard]] bool has(std::size_t operation) const { return had_.contains(2 * operation); }
     [[nodiscard]] bool is_readable(std::size_t operation) const {
         return model_.writer_of(operation).version == reader_.version;
@@ -78,7 +82,7 @@ class ReaderJudge {
     void take(const Sample& sample) {
         const std::size_t operation = sample.operation;
         if (is_forbidden(sample)) add(Flaw::forbidden, Cause::none, operation);
-        const bool is_new = had_.insert(rank(sample)).second;
+        had_.insert(rank(sample));
         // A writer's own sample of another type version says nothing about the daemon.
         if (!is_readable(operation)) return;
         State& state = states_[model_.instance_of(operation)];
@@ -94,7 +98,7 @@ class ReaderJudge {
         const bool is_write_dispose = topic_.keys == 0 && state.newest->operation == operation;
         if (is_older && !is_current && !is_write_dispose &&
             !model_.expires(state.newest->operation))
-            add(Flaw::inversion, why_inverted(sample, *state.newest, is_new), operation);
+            add(Flaw::inversion, why_inverted(sample, *state.newest), operation);
         state.last = sample;
         if (sample.sender == Sender::writer) state.direct = sample;
     }
@@ -130,7 +134,7 @@ class ReaderJudge {
         return passes;
     }
 
-    [[nodiscard]] Cause why_inverted(const Sample& older, const Sample& newer, bool is_new) const {
+    [[nodiscard]] Cause why_inverted(const Sample& older, const Sample& newer) const {
         if (older.sender != Sender::daemon) return Cause::sent_by_writer;
         const Time known = model_.received(newer.operation);
         if (known == never) return Cause::never_received;
@@ -148,7 +152,8 @@ class ReaderJudge {
             return Cause::received_in_that_order;
         if (is_stand_in(older.operation)) return Cause::stand_in;
         if (takes_history())
-            return newer.sender != Sender::daemon || !is_new || is_sent_directly(newer.operation)
+            return model_.may_seem_alive(newer.operation, record_.started) ||
+                           model_.may_seem_alive(older.operation, record_.started)
                        ? Cause::log_behind_live
                        : Cause::none;
         const bool may_be_in_flight =
@@ -166,9 +171,12 @@ class ReaderJudge {
         };
         if (takes_history())
             return std::ranges::any_of(model_.holders_of(operation), ends_beside_reader);
+        return writer.life.to > record_.started && is_unregistered_later(operation);
+    }
+
+    [[nodiscard]] bool is_unregistered_later(std::size_t operation) const {
         const std::vector<Operation>& all = model_.scenario.operations;
-        return writer.life.to > record_.started &&
-               std::any_of(all.begin() + static_cast<std::ptrdiff_t>(operation),
+        return std::any_of(all.begin() + static_cast<std::ptrdiff_t>(operation),
                            all.end(),
                            [&](const Operation& later) {
                                return later.change == Change::unregister &&
@@ -205,11 +213,13 @@ class ReaderJudge {
         if (model_.received(newer) == never) {
             const Time noticed = notice_deadline(model_, newer);
             if (state.last->at < noticed && may_be_delayed(*state.last)) cause = Cause::in_flight;
-            if (is_dropped_unseen(newer) && !model_.writer_of(newer).forgets_acknowledged())
-                cause = Cause::unregistered_unseen;
+            if (is_unregistered_later(newer)) cause = Cause::unregistered_unseen;
+            if (announces_log()) cause = Cause::log_behind_live;
             if (noticed == never) cause = Cause::ended_unheard;
         } else if (model_.is_followed_by_older(newer)) {
             cause = Cause::received_in_that_order;
+        } else if (reader_.is_remote && model_.may_seem_confined(newer)) {
+            cause = Cause::seemed_confined;
         }
         add(Flaw::harm, cause, newer);
     }
@@ -292,6 +302,11 @@ class ReaderJudge {
         if (may_have_live_owner(model_.instance_of(newer), last)) return Cause::live_owner;
         if (last && last->operation < newer && model_.received(last->operation) == never)
             return Cause::never_received;
+        // A real reader can take another vendor's live dispose for that of another instance.
+        if (record_.disposed && !model_.is_value(newer) &&
+            record_.started < model_.written(newer) &&
+            model_.writer_of(newer).vendor != reader_.vendor)
+            return Cause::foreign_dispose;
         if (model_.is_followed_by_older(newer)) return Cause::received_in_that_order;
         if (reader_.is_remote && model_.may_seem_confined(newer)) return Cause::seemed_confined;
         if (!has(newer)) return why_lacking(newer);
@@ -346,9 +361,8 @@ class ReaderJudge {
         const bool is_lost =
             is_addressed(operation) && !model_.outcome.operations[operation].is_held;
         if (is_lost) return Cause::lost_by_writer;
-        const bool announces_log = is_log() && reader_.vendor == Vendor::cyclone;
-        return !announces_log && may_have_missed_newer(operation) ? Cause::missed_newer
-                                                                  : Cause::none;
+        return !announces_log() && may_have_missed_newer(operation) ? Cause::missed_newer
+                                                                    : Cause::none;
     }
 
     // Whether the reader may have a newer operation that the daemon could not get. The daemon knows

@@ -387,7 +387,7 @@ TEST_CASE("the newest value is sent again if an older one may have followed it")
         reader.rule.kind = row.kind;
         const std::vector<store::ListedSample> stored{
             Stored(5, 1, 5), Stored(11, 2, 1), row.newest};
-        reader.doubts.order.sent = {{store::unkeyed_instance, reader.value_of(stored.front())}};
+        reader.doubts.order.sent = {{store::unkeyed_instance, stored.front()}};
         reader.living[writer(2)].fence = SequenceNumber{row.fence};
         Decision decision;
         note_newer(stored, reader);

@@ -45,7 +45,8 @@ std::string text_of(const Doubts& doubts, Duration time) {
 
 // Steps the pair only when it asks for that, or at an event.
 std::string play(const Story& story) {
-    Pair pair({.source = {}, .serves_history = story.serves_history});
+    Pair pair;
+    pair.traits.serves_history = story.serves_history;
     pair.open({.since = start,
                .if_responsive = 200ms,
                .timeout = 1'300ms,

@@ -1,4 +1,4 @@
-#include "service/ros/static_transforms.hpp"
+#include "service/rules/static_transforms.hpp"
 
 #include "support/ros_graph.hpp"
 

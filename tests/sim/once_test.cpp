@@ -133,6 +133,20 @@ TEST_CASE("a reader that waited for the daemon gets the value of a writer that e
     CHECK(world.daemon().events_of(EventKind::OrderUnverified) == 1);
 }
 
+TEST_CASE("a reader that met a writer during an outage gets no older value of it") {
+    OneHost world(1);
+    Application& talker = world.start(vendor::eclipse);
+    const EndpointChoice latched{.depth = 5, .applies_depth = true};
+    const Guid writer = world.write_history(talker, 3, latched).guid();
+    world.end_daemon(Ending::stopped);
+    const AppReader& reader = world.create_reader(world.start(vendor::eclipse), latched);
+    world.run(1s);
+    world.end_application(talker, Ending::farewell);
+    world.start_daemon();
+    world.run(20s);
+    CHECK(reader.numbers_of(writer) == "1 2 3 3");
+}
+
 TEST_CASE("a reader for which a sample was skipped is not called complete") {
     OneHost world(10);
     Application& talker = world.start(vendor::eclipse);

@@ -260,6 +260,7 @@ TEST_CASE("a transform that another node says again takes the place of the old o
     world.start_daemon();
     EndpointChoice transforms = latched;
     transforms.topic = "rt/tf_static";
+    transforms.type = "tf2_msgs::msg::dds_::TFMessage_";
     const auto publish = [&](const std::string& node, const std::vector<std::string>& frames) {
         Application& process = world.start_application(vendor, Placement{});
         ModelWriter& info = world.create_writer(process, graph);

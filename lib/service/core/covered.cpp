@@ -30,6 +30,9 @@ void Covered::go(Arrival last) {
     }
     miss_only(std::exchange(missing, {}));
     until = missing.empty() ? last : std::max(last, missing.back().last);
+    // A round may have begun after the reader was last heard.
+    if (last < until) missing.push_back({last + 1, until});
+    miss_only(std::exchange(missing, {}));
 }
 
 void Covered::miss_only(std::vector<ArrivalRange> ranges) {

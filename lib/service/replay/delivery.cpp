@@ -124,19 +124,18 @@ void Delivery::add_reader(LateReader added, Now now) {
     // Sibling readers may have begun before this one was discovered.
     if (reader.shares_position() && all_ask(readers_))
         actions_.emplace_back(action::ExpectSingleReader{});
-    // The link to another host may have come up just now.
+    // The link to another host may have come up just now. Writers that keep no history may be
+    // behind it.
     const bool is_found_late = reader.data.created.valid() && !reader.precedes_daemon &&
                                after(reader.created, Timing::unreachable) < now.mono &&
-                               now.mono > group_.opened;
+                               now.mono > group_.opened &&
+                               group_.meta.key.durability > DurabilityKind::transient_local;
     if (reader.entry == LateReader::Entry::returned ||
         ((is_found_late || !group_.policy.resends_in_doubt) &&
          !reader.location.is_on_this_machine()))
         reader.link_settles = after(now.mono, Timing::periodic_repair);
     begin_waiting(reader, now.mono);
-    if (known != nullptr && known->is_there()) {
-        reader.matched_at = known->missing.back().last;
-        return;
-    }
+    if (known != nullptr && known->is_there()) return;
     reader.ticket = context_.next_ticket();
     actions_.emplace_back(store::ListSamples{
         reader.ticket, group_.handle, store::max_arrival, store::max_arrival, 0});
@@ -259,7 +258,6 @@ void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
 void Delivery::begin_waiting(LateReader& reader, MonoTime now) {
     reader.waiting_since = now;
     reader.claim.rule = reader.rule = ordering_rule(group_, reader);
-    reader.claim.policy = group_.policy;
     reader.launch_asked = MonoTime::min();
     for (const ServedGroup* group : facts_.rivals(group_, reader)) {
         for (const auto& [guid, writer] : group->writers)
@@ -323,10 +321,8 @@ void Delivery::on_listed(const store::SamplesListed& page, Now now) {
         search_->on_page(page, readers_in(State::deciding));
         return continue_search(now);
     }
-    for (auto& [guid, reader] : readers_) {
-        if (reader.ticket != page.ticket) continue;
-        reader.matched_at = page.last_arrival;
-        progress_.on_present(key_, guid, page.last_arrival);
+    for (const auto& [guid, reader] : readers_) {
+        if (reader.ticket == page.ticket) progress_.on_present(key_, guid, page.last_arrival);
     }
 }
 

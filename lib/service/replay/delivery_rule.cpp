@@ -13,15 +13,6 @@ bool precedes_restart(const store::ListedSample& sample, const Claim& claim) {
     return sample.arrival <= claim.standing(sample.id.writer).restarted_after;
 }
 
-// Values from before a restart rank below number 1, in the order of their arrival.
-OrderedValue ranked(OrderedValue value, Arrival arrival, const Claim& claim) {
-    if (arrival > claim.standing(value.id.writer).restarted_after) return value;
-    value.id.number.value =
-        std::numeric_limits<std::int64_t>::min() + static_cast<std::int64_t>(arrival);
-    value.is_live = false;
-    return value;
-}
-
 // See WriteOrder::received.
 Arrival reception_of(const store::ListedSample& sample,
                      const SourceStanding& source,
@@ -144,7 +135,7 @@ bool competes(const Guid& competitor,
         !is_live ||
         (claim.overwritten.contains(competitor) &&
          share->second.stored <= share->second.held.last.value - share->second.held.first.value);
-    return (claim.evicts && may_be_evicted) ||
+    return (claim.evicts && may_be_evicted && claim.rule.kind != OrderingRule::Kind::log) ||
            claim.last_word.has(instance, [&](const OrderedValue& value) {
                return value.id.writer == competitor && claim.rule.needs_repeat(newest, value);
            });
@@ -162,16 +153,16 @@ bool may_be_reordered(const store::ListedSample& sample, const Claim& claim) {
             (claim.rule.by_source_timestamp && !sample.is_left))
             return false;
     }
+    if (const auto last = order.sent.find(claim.rule.series_of(sample.instance, sample.id.writer));
+        last != order.sent.end() && claim.rule.needs_repeat(value, claim.value_of(last->second)))
+        return true;
+    if (may_overwrite_missed(sample, claim)) return false;
     const auto disposes = [&](const OrderedValue& one) {
         return value.is_dispose || one.is_dispose;
     };
     if ((sample.arrival > order.unknown_after || order.overtaken.contains(sample.id.writer)) &&
         (claim.rule.kind != OrderingRule::Kind::log ||
          claim.last_word.has(sample.instance, disposes)))
-        return true;
-    const auto last = order.sent.find(claim.rule.series_of(sample.instance, sample.id.writer));
-    if (last != order.sent.end() &&
-        claim.rule.needs_repeat(value, ranked(last->second, last->second.replayed_as, claim)))
         return true;
     // Where timestamps and arrivals disagree, the order among writers is left to the reader.
     const auto is_later = [&](const OrderedValue& other) {
@@ -194,7 +185,7 @@ bool needs_repeat(const store::ListedSample& sample, const Claim& claim) {
             !(source.is_withheld || (source.is_observed && !replaces_kept(sample, claim)))) &&
            !claim.last_word.outdates(
                claim.rule, sample.instance, claim.value_of(sample), store::max_arrival) &&
-           may_be_reordered(sample, claim) && !may_overwrite_missed(sample, claim);
+           may_be_reordered(sample, claim);
 }
 
 void add_to_round(const store::ListedSample& sample, Decision& decision) {
@@ -212,7 +203,7 @@ void note_owed(const store::ListedSample& sample, Claim& claim, Decision& decisi
         (share != claim.living.end() && share->second.history.empty() &&
          share->second.held.contains(sample.id.number)))
         ++decision.resent;
-    if (claim.standing(sample.id.writer).has_ended_unseen) decision.unverified = sample.id.writer;
+    if (claim.standing(sample.id.writer).ended_unseen) decision.unverified = sample.id.writer;
     // One writer's samples are stored in the order in which it wrote them.
     if (!claim.rule.drops_older() || claim.sources.size() < 2 ||
         sample.lifecycle == Lifecycle::unregister)
@@ -240,7 +231,9 @@ Verdict judge(const store::ListedSample& sample, const Claim& claim) {
     const SourceStanding source = claim.standing(sample.id.writer);
     if (source.is_foreign) return Verdict::foreign;
     if (living_sender(sample, claim) != nullptr)
-        return is_understood(sample, claim) ? Verdict::living_writer : Verdict::deferred;
+        return is_understood(sample, claim) || may_overwrite_missed(sample, claim)
+                   ? Verdict::living_writer
+                   : Verdict::deferred;
     if (source.is_withheld) return Verdict::withheld;
     if (sample.is_held) return Verdict::held;
     if (source.is_observed && !replaces_kept(sample, claim)) return Verdict::observed;
@@ -276,14 +269,19 @@ SourceStanding Claim::standing(const Guid& source) const {
 
 OrderedValue Claim::value_of(const store::ListedSample& sample) const {
     const SourceStanding source = standing(sample.id.writer);
-    const OrderedValue value{
+    OrderedValue value{
         .id = sample.id,
         .order = {reception_of(sample, source, *this), sample.source_timestamp, source.clock},
         .is_live = source.is_live,
         .is_dispose =
             sample.lifecycle != Lifecycle::data || sample.id.number == source.autodisposed_at,
         .is_observed = source.is_observed};
-    return source.restarted_after == 0 ? value : ranked(value, sample.arrival, *this);
+    if (sample.arrival > source.restarted_after) return value;
+    // Values from before a restart rank below number 1, in the order of their arrival.
+    value.id.number.value =
+        std::numeric_limits<std::int64_t>::min() + static_cast<std::int64_t>(sample.arrival);
+    value.is_live = false;
+    return value;
 }
 
 bool Claim::is_outdated(const store::ListedSample& sample, bool comes_last) const {
@@ -295,7 +293,7 @@ bool Claim::depends_on_later() const {
     if (!doubts.order.empty() || !held.empty() || !missed.empty() || !moved.empty() ||
         unheard_after != 0)
         return true;
-    return rule.drops_older() && (sources.size() > 1 || has_rival_groups || has_other_input);
+    return rule.drops_older() && (sources.size() > 1 || has_other_input);
 }
 
 bool Claim::judges_runs_alike(ArrivalRange range) const {
@@ -303,9 +301,7 @@ bool Claim::judges_runs_alike(ArrivalRange range) const {
                             range.last <= missing.front().last;
     return misses_all && !rule.drops_older() && !depends_on_later() && doubts.lacks.empty() &&
            acknowledged.empty() && released.empty() &&
-           std::ranges::all_of(
-               living,
-               [](const auto& one) { return one.second.empty() && one.second.held.empty(); }) &&
+           std::ranges::all_of(living, [](const auto& one) { return one.second.empty(); }) &&
            std::ranges::none_of(sources, [](const auto& one) { return one.second.is_observed; });
 }
 

@@ -63,7 +63,7 @@ struct LivingShare {
     };
     std::vector<Relayed> relayed;
 
-    [[nodiscard]] bool empty() const { return history.empty() && relayed.empty(); }
+    [[nodiscard]] bool empty() const { return history.empty() && held.empty() && relayed.empty(); }
 };
 
 // The writer of stored samples, as it concerns one reader.
@@ -73,11 +73,10 @@ struct SourceStanding {
     bool is_foreign{false};   // see Verdict
     bool is_withheld{false};  // likewise
     WriterClock clock{WriterClock::unknown};
-    bool is_observed{false};          // see rules/observed_groups.hpp
-    bool has_successor{false};        // see PublisherTable::has_successor()
-    bool is_heard{false};             // it was there at the same time as the reader
-    MonoTime ended{MonoTime::min()};  // see PublisherLife
-    bool has_ended_unseen{false};     // it may have gone on writing during an outage
+    bool is_observed{false};                 // see rules/observed_groups.hpp
+    bool has_successor{false};               // see PublisherTable::has_successor()
+    bool is_heard{false};                    // it was there at the same time as the reader
+    std::optional<MonoTime> ended_unseen{};  // since then it may have written during an outage
     // The reader may have the samples that arrived after this one from the writer itself.
     Arrival heard_after{store::max_arrival};
     Arrival restarted_after{0};  // see Publisher
@@ -113,10 +112,9 @@ struct Claim {
     LastWord last_word;
     ServePolicy policy;
     std::set<Guid> postponed;  // sources that this search leaves to the next one
-    bool evicts{false};        // the contract is KEEP_LAST
-    bool has_rival_groups{false};
+    bool evicts{false};        // a contract of the topic is KEEP_LAST
     bool has_unrecorded_writer{false};
-    // The reader may have samples from their writers, or from an earlier decision.
+    // The reader may have samples from their writers, another group or an earlier decision.
     bool has_other_input{false};
     // Only `doubts` add to an earlier decision, whose counts stay.
     bool is_resend_only{false};
@@ -124,9 +122,6 @@ struct Claim {
 
     [[nodiscard]] SourceStanding standing(const Guid& source) const;
     [[nodiscard]] OrderedValue value_of(const store::ListedSample& sample) const;
-    [[nodiscard]] bool is_autodisposed(const SampleId& id) const {
-        return id.number == standing(id.writer).autodisposed_at;
-    }
     // By `last_word`. `comes_last`: the sample is sent behind those that arrived later.
     [[nodiscard]] bool is_outdated(const store::ListedSample& sample,
                                    bool comes_last = false) const;
@@ -157,7 +152,7 @@ struct Decision {
     // Only later arrivals can be newer than an owed sample and reach the reader before it.
     Arrival unordered_after{store::max_arrival};
     bool has_history{false};         // more than repeats is owed
-    std::optional<Guid> unverified;  // a source of `owed` with SourceStanding::has_ended_unseen
+    std::optional<Guid> unverified;  // a source of `owed` with SourceStanding::ended_unseen
 
     [[nodiscard]] std::uint64_t count(Verdict verdict) const {
         return counts.at(static_cast<std::size_t>(verdict));

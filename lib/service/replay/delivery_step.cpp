@@ -134,9 +134,8 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
         !doubts.order.empty() && std::ranges::none_of(facts_.rivals(group_, reader), is_sending);
     if (!is_released && doubts.lacks.empty() && !checks_order) return;
     progress_.on_present(key_, guid, 0);
-    std::string_view reason = doubts.lacks.empty() ? resend_after_reordering : doubts.reason;
-    if (is_released) reason = "withheld samples are served now";
-    enter(reader, State::waiting, reason);
+    const std::string_view reason = doubts.lacks.empty() ? resend_after_reordering : doubts.reason;
+    enter(reader, State::waiting, is_released ? "withheld samples are served now" : reason);
     begin_waiting(reader, now);
     reader.claim.is_resend_only = !is_released;
     if (checks_order) reader.claim.doubts.order = reader.settling.begin_round(now);
@@ -203,9 +202,11 @@ Circumstances Delivery::circumstances(const LateReader& reader, MonoTime now) co
     result.answers_until =
         reader.settling.answers_until(scope(reader, now), may_be_outdated || !order.empty());
     MonoTime& writers_until = result.returning_until = facts_.returning_until(group_);
+    // No repeat can correct what overwrites the value of a writer that keeps no history.
+    const bool is_latched = group_.meta.key.durability == DurabilityKind::transient_local;
+    const Duration search = is_latched ? Timing::endpoint_discovery : Timing::unreachable;
     if (reader.precedes_daemon && reader.rule.kind != OrderingRule::Kind::log)
-        writers_until =
-            std::max(writers_until, after(reader.present_since, Timing::endpoint_discovery));
+        writers_until = std::max(writers_until, after(reader.present_since, search));
     const bool is_resend = reader.claim.is_resend_only;
     const bool has_lacks = !reader.settling.doubts().lacks.empty();
     if (is_resend && !has_lacks &&
@@ -337,15 +338,15 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
         context_.report(event, reader.data.topic, now);
     }
     reader.claim.held.clear();
+    const std::vector<ArrivalRange>& missing = reader.claim.missing;
     count_resent(group_, reader, decision.resent);
     if (!decision.repeats.empty()) reader.resend_reason = resend_after_reordering;
-    if (!reader.rule.drops_older() && !reader.claim.is_resend_only)
-        decision.unordered_after = std::min(decision.unordered_after, reader.matched_at);
-    State next = State::decided;
+    if (!reader.rule.drops_older() && !missing.empty())
+        decision.unordered_after = std::min(decision.unordered_after, missing.back().last);
+    State next =
+        decision.owed.empty() && reader.claim.is_resend_only ? State::done : State::decided;
     // A HEARTBEAT would end the reader's history, so none is sent while it may be empty.
     if (decision.owed.empty() && reader.is_open()) next = State::monitoring;
-    if (decision.owed.empty() && reader.claim.is_resend_only && !reader.is_open())
-        next = State::done;
     enter(reader, next, summary_of(decision));
 }
 

@@ -175,7 +175,8 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
         !window.is_writer_new ||
         (reader.precedes_daemon && reader.entry != Entry::stayed &&
          writer.appeared <= after(reader.appeared, Timing::unreachable));
-    window.competes = serves_history && has_history &&
+    const bool has_crashed = writer.has_written && !from_.publishers.of(writer.source).is_live();
+    window.competes = serves_history && has_history && !has_crashed &&
                       (reader.entry != Entry::before_writers || writer.appeared > reader.appeared);
     window.if_responsive = window.is_between_hosts || !window.may_drop ? Timing::endpoint_discovery
                                                                        : Timing::probe_answer;
@@ -326,7 +327,8 @@ bool DomainFacts::may_have_met_unseen(const PublisherLife& life, const LateReade
 SourceStanding DomainFacts::standing(const ServedGroup& group,
                                      const Guid& source,
                                      const LateReader& reader) const {
-    const Publisher& publisher = from_.publishers.of(source);
+    const PublisherLife& life = from_.publishers.life_of(source);
+    const Publisher& publisher = life.publisher;
     SourceStanding result;
     result.is_live =
         publisher.is_live() && (group.has_writer_of(source) || group.policy.defers_to_live_writers);
@@ -342,20 +344,19 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
     result.is_observed = is_observed(group);
     result.is_heard = publisher.origin == Publisher::Origin::discovered &&
                       (publisher.is_live() || reader.entry == LateReader::Entry::returned ||
-                       from_.publishers.life_of(source).ended > reader.present_since);
-    result.ended = from_.publishers.life_of(source).ended;
-    result.has_ended_unseen = !result.is_live && !reader.is_daemon() &&
-                              group.policy.resends_in_doubt &&
-                              may_have_met_unseen(from_.publishers.life_of(source), reader);
-    if ((result.has_ended_unseen || (reader.precedes_daemon && result.is_heard && !result.is_live &&
-                                     group.policy.resends_in_doubt)) &&
+                       life.ended > reader.present_since);
+    const bool may_be_unseen =
+        !result.is_live && !reader.is_daemon() && group.policy.resends_in_doubt;
+    if (may_be_unseen && may_have_met_unseen(life, reader)) result.ended_unseen = life.ended;
+    if ((result.ended_unseen || (may_be_unseen && reader.precedes_daemon && result.is_heard)) &&
         !reader.was_served_before() && may_keep_history(group, source)) {
         result.is_heard = true;
         result.heard_after = 0;
     }
-    if (const auto* owner = from_.writers.participants().find(source.prefix);
-        owner != nullptr && result.is_live)
-        result.has_successor = from_.publishers.has_successor(group, source, owner->heard);
+    const auto* owner = from_.writers.participants().find(source.prefix);
+    const MonoTime heard = owner != nullptr && result.is_live ? owner->heard : MonoTime::min();
+    result.has_successor = publisher.is_live() && (owner != nullptr || !result.is_live) &&
+                           from_.publishers.has_successor(group, source, heard);
     result.is_foreign = is_foreign(group, publisher, reader) ||
                         (!sends_key_hashes(source) && matches_only_fastdds(group, reader.data));
     result.is_withheld =
@@ -386,20 +387,15 @@ std::vector<Guid> DomainFacts::awaited_launches(const ServedGroup& group,
     return sources;
 }
 
-bool DomainFacts::is_rival(const ServedGroup& group,
-                           const ServedGroup& other,
-                           const LateReader& reader) const {
-    if (&other == &group) return true;
-    return other.meta.key.type == group.meta.key.type &&
-           other.meta.key.keyed == group.meta.key.keyed &&
-           (other.state != ServedGroup::State::open || matches(other, reader.data));
-}
-
 std::vector<const ServedGroup*> DomainFacts::rivals(const ServedGroup& group,
                                                     const LateReader& reader) const {
     std::vector<const ServedGroup*> found;
     for (const ServedGroup* other : context_.groups.of_topic(group.meta.key.topic)) {
-        if (is_rival(group, *other, reader)) found.push_back(other);
+        const GroupKey& key = other->meta.key;
+        if (key.type != group.meta.key.type || key.keyed != group.meta.key.keyed) continue;
+        if (other == &group || other->state != ServedGroup::State::open ||
+            matches(*other, reader.data))
+            found.push_back(other);
     }
     return found;
 }

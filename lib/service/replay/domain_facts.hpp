@@ -66,10 +66,6 @@ class DomainFacts final : public DeliveryFacts {
                                           const LateReader& reader) const override;
     [[nodiscard]] std::vector<const ServedGroup*> rivals(const ServedGroup& group,
                                                          const LateReader& reader) const override;
-    // Whether `other`, a group of the same topic, is one of rivals().
-    [[nodiscard]] bool is_rival(const ServedGroup& group,
-                                const ServedGroup& other,
-                                const LateReader& reader) const;
     [[nodiscard]] MonoTime hold_until(const ServedGroup& group,
                                       const LateReader& reader) const override;
     [[nodiscard]] std::vector<Guid> awaited_launches(const ServedGroup& group,

@@ -17,8 +17,8 @@ namespace durability::service {
 struct Lack {
     Arrival after{0};
     SequenceNumber through{max_sequence_number};
-    SequenceRange held{};  // the writer still had these when it had discovered the reader
-    friend bool operator==(const Lack&, const Lack&) = default;
+    SequenceRange held{};        // the writer still had these when it had discovered the reader
+    bool may_have_holes{false};  // `held`, if the topic has a key; see HeldSamples
 };
 
 // Why the newest value of an instance may not have reached the reader last.
@@ -27,7 +27,7 @@ struct Reordering {
     static constexpr std::size_t most_sent = 4'096;
 
     // The last value that the daemon sent, by OrderingRule::series_of().
-    std::unordered_map<std::uint64_t, OrderedValue> sent{};
+    std::unordered_map<std::uint64_t, store::ListedSample> sent{};
     // Sources whose own history may have arrived after the newer values of others.
     std::set<Guid> competing{};
     // Sources of which any value may have been followed by an older one. So may any later arrival.
@@ -39,6 +39,9 @@ struct Reordering {
     // Set: `sent` is in order unless the topic's ServedGroups::samples_taken() differs from this.
     std::optional<std::uint64_t> samples_taken{};
 
+    [[nodiscard]] bool follows_replay() const {
+        return !sent.empty() || unknown_after != store::max_arrival;
+    }
     [[nodiscard]] bool is_only_sent() const {
         return competing.empty() && overtaken.empty() && unknown_after == store::max_arrival;
     }
@@ -59,7 +62,8 @@ struct Doubts {
         known = {std::min(known.after, lack.after),
                  std::max(known.through, lack.through),
                  {std::max(known.held.first, lack.held.first),
-                  known.held.empty() ? known.held.last : lack.held.last}};
+                  known.held.empty() ? known.held.last : lack.held.last},
+                 known.may_have_holes || lack.may_have_holes};
         reason = why;
     }
 };

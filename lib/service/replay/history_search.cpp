@@ -39,16 +39,21 @@ void add_sources(const ServedGroup& group, LateReader& reader, const Settling::S
         SourceStanding& standing = claim.sources[source] =
             scope.facts.standing(group, source, reader);
         if (standing.autodisposed_at.value != 0) reader.may_get_dispose = true;
-        if (standing.has_ended_unseen && reader.was_served_before() &&
-            (claim.evicts || claim.rule.drops_older()) && !claim.rule.is_per_writer)
+        if (standing.ended_unseen && reader.was_served_before() &&
+            (newest_value_wins(scope.group) || claim.rule.drops_older()) &&
+            !claim.rule.is_per_writer)
             claim.unheard_after =
-                std::max(claim.unheard_after, scope.progress.arrival_at(standing.ended));
+                std::max(claim.unheard_after, scope.progress.arrival_at(*standing.ended_unseen));
         if (!standing.is_heard) continue;
         if (reader.entry == LateReader::Entry::returned) standing.heard_after = 0;
         if (standing.heard_after != 0)
             standing.heard_after = scope.progress.arrival_at(reader.present_since);
         claim.has_other_input = true;
     }
+}
+
+void add_unstored(const ServedGroup& group, LateReader& reader, const Settling::Scope& scope) {
+    Claim& claim = reader.claim;
     // The newest value was too large to be stored, and its writer sends it.
     for (const auto& [source, oversized] : group.oversized) {
         if (group.lacks_newest && group.has_writer_of(source))
@@ -114,17 +119,19 @@ bool may_keep_history(const ServedGroup& group, const Guid& source) {
 }
 
 void HistorySearch::add(LateReader& reader, const Settling::Scope& scope) {
-    const DeliveryFacts& facts = scope.facts;
     Claim& claim = reader.claim;
-    const std::vector<const ServedGroup*> rivals = facts.rivals(*group_, reader);
-    claim.evicts = group_->meta.contract.history == ContractHistory::keep_last;
-    claim.has_rival_groups = rivals.size() > 1;
-    claim.has_other_input = reader.has_decided || reader.was_served_before();
+    const std::vector<const ServedGroup*> rivals = scope.facts.rivals(*group_, reader);
+    claim.evicts = std::ranges::any_of(rivals, [](const ServedGroup* group) {
+        return group->meta.contract.history == ContractHistory::keep_last;
+    });
+    claim.has_other_input = reader.has_decided || reader.was_served_before() || rivals.size() > 1;
     claim.has_unrecorded_writer = newest_value_wins(*group_) && !claim.policy.is_cover() &&
-                                  !reader.is_daemon() && facts.has_unseen_writer(reader, false);
+                                  !reader.is_daemon() &&
+                                  scope.facts.has_unseen_writer(reader, false);
     // A source that has moved between groups is judged by this one.
     for (const ServedGroup* group : rivals) {
         if (group != group_) add_sources(*group, reader, scope);
+        add_unstored(*group, reader, scope);
     }
     add_sources(*group_, reader, scope);
     reader.settling.complete(scope, claim);
@@ -133,8 +140,8 @@ void HistorySearch::add(LateReader& reader, const Settling::Scope& scope) {
     undecided_ = span_of(undecided_, range);
     if (!claim.depends_on_later()) return;
     for (const ServedGroup* group : rivals) {
-        // A history ends with the newest value that the reader can read.
-        const bool is_unreadable = !claim.rule.drops_older() && !claim.doubts.order.sent.empty() &&
+        // A replay ends with the newest value that the reader can read.
+        const bool is_unreadable = claim.doubts.order.follows_replay() &&
                                    have_other_type_hash(group->replay.qos, reader.data.qos);
         if (group->state == ServedGroup::State::open && !is_unreadable)
             rivals_[group->handle].push_back(reader.data.guid);
@@ -164,21 +171,19 @@ void HistorySearch::on_page(const store::SamplesListed& page,
                             std::span<LateReader* const> readers) {
     const bool is_last = !page.more || page.samples.empty();
     const Arrival next = is_last ? 0 : page.samples.back().last_arrival() + 1;
-    if (rivals_.empty()) {
-        for (LateReader* reader : readers) {
-            Decision& decision = reader->decision;
-            decision.unordered_after = std::min(decision.unordered_after, page.last_arrival);
+    for (LateReader* reader : readers) {
+        Decision& decision = reader->decision;
+        decision.unordered_after = std::min(decision.unordered_after, page.last_arrival);
+        if (rivals_.empty()) {
             decide(page.samples, reader->claim, decision);
+        } else if (std::ranges::count(rivals_.begin()->second, reader->data.guid) != 0) {
+            reader->claim.overwritten.insert(page.overwritten.begin(), page.overwritten.end());
+            note_newer(page.samples, reader->claim, page.group == group_->handle);
         }
+    }
+    if (rivals_.empty()) {
         undecided_ = is_last ? ArrivalRange{1, 0} : ArrivalRange{next, undecided_.last};
         return;
-    }
-    for (LateReader* reader : readers) {
-        if (std::ranges::count(rivals_.begin()->second, reader->data.guid) == 0) continue;
-        reader->decision.unordered_after =
-            std::min(reader->decision.unordered_after, page.last_arrival);
-        reader->claim.overwritten.insert(page.overwritten.begin(), page.overwritten.end());
-        note_newer(page.samples, reader->claim, page.group == group_->handle);
     }
     next_of_rival_ = is_last ? first_of_rivals_ : next;
     if (is_last) rivals_.erase(rivals_.begin());

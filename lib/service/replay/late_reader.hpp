@@ -39,12 +39,10 @@ struct LateReader {
     Entry entry{Entry::late};
     MonoTime appeared{};
     MonoTime created{};           // at most Timing::rediscovery before `appeared`
-    Arrival matched_at{0};        // the last arrival in the store when the reader was matched
     MonoTime present_since{};     // from when it may have received the samples of live writers
     bool precedes_daemon{false};  // it may have been there before the daemon started
     bool has_other_type{false};   // its ROS 2 type hash differs from that of the samples
-    bool ignores_vendor_policies{
-        false};  // it requests one that it accepts from its own vendor only
+    bool ignores_vendor_policies{false};  // it accepts a requested one only from its own vendor
     OrderingRule rule;
 
     State state{State::waiting};
@@ -54,7 +52,7 @@ struct LateReader {
     // What the reader may have to wait for.
     bool knows_us{false};
     bool types_may_differ{false};
-    std::uint64_t ticket{0};  // of the request for `matched_at`
+    std::uint64_t ticket{0};  // of the request for the last arrival at its match
     MonoTime waiting_since{};
     MonoTime siblings_until{MonoTime::min()};
     MonoTime link_settles{MonoTime::min()};  // writers behind the reader's link may be undiscovered

@@ -36,15 +36,18 @@ void Pair::ask(const WriterEvidence& known, MonoTime now) {
     const bool is_silent = answer_ == Answer::none && known.heard <= asked_;
     if (is_silent || answer_ == Answer::pending) return;
     asked_ = now;
+    received_ = known.received;
     answer_ = Answer::pending;
-    if (!traits_.answers_probes) on_answer({next(known.received), known.received}, now);
+    if (!traits.answers_probes) on_answer({}, now);
 }
 
 void Pair::on_answer(SequenceRange held, MonoTime now) {
     const Answer before = std::exchange(answer_, Answer::given);
     has_ended_ = false;
     if (before == Answer::given) return;
-    held_ = held;
+    // Fast DDS lowers its last number when it drops an unregistered instance.
+    const SequenceNumber last = std::max(held.last, received_);
+    held_ = {held.empty() ? next(last) : held.first, last};
     // A writer that could not answer could not reach the reader either.
     if (before == Answer::none && phase_ != Phase::settled) {
         window_.since = now;
@@ -56,15 +59,16 @@ void Pair::on_answer(SequenceRange held, MonoTime now) {
 void Pair::add_dropped(SequenceRange held, Doubts& doubts) {
     if (!window_.may_drop || held.last <= window_.written) return;
     window_.written = held.last;
-    doubts.add(traits_.source,
-               {window_.after, held.last, traits_.serves_history ? held : SequenceRange{}},
+    doubts.add(traits.source,
+               traits.serves_history ? Lack{window_.after, held.last, held, true}
+                                     : Lack{window_.after, held.last},
                window_.is_outage ? resend_after_drop_in_outage : resend_after_drop);
 }
 
 void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
     has_ended_ = true;
     if (answer_ == Answer::pending) answer_ = Answer::none;
-    if (window_.competes && is_active()) doubts.order.competing.insert(traits_.source);
+    if (window_.competes && is_active()) doubts.order.competing.insert(traits.source);
     due_ = MonoTime::max();
     const Phase phase = std::exchange(phase_, Phase::settled);
     if (phase == Phase::settled) return;
@@ -77,7 +81,7 @@ void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
     if (has_outlived || window_.is_trusted ||
         (window_.is_writer_new && ended.has_exited && ended.last_heard >= exit))
         return add_dropped({ended.first_held, max_sequence_number}, doubts);
-    doubts.add(traits_.source,
+    doubts.add(traits.source,
                {window_.after},
                window_.is_outage ? resend_after_outage : resend_after_short_life);
 }
@@ -89,7 +93,7 @@ bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now,
         if (answer_ == Answer::pending) answer_ = Answer::none;
     }
     if (!is_active()) return false;
-    window_.competes = window_.competes || (known.has_backlog && traits_.serves_history);
+    window_.competes = window_.competes || (known.has_backlog && traits.serves_history);
     const MonoTime end = end_of(window_, known);
     if (phase_ == Phase::settled && now >= due_) {
         due_ = MonoTime::max();
@@ -100,7 +104,7 @@ bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now,
             phase_ = Phase::open;
             due_ = now;
         } else if (window_.competes && window_.may_await_heartbeat) {
-            doubts.order.competing.insert(traits_.source);
+            doubts.order.competing.insert(traits.source);
         }
     }
     bool probes = false;
@@ -134,7 +138,7 @@ void Pair::conclude(const WriterEvidence& known, MonoTime now, Doubts& doubts) {
         return;
     }
     phase_ = Phase::settled;
-    if (window_.competes) doubts.order.competing.insert(traits_.source);
+    if (window_.competes) doubts.order.competing.insert(traits.source);
     if (window_.is_between_hosts && (window_.may_drop || window_.competes) &&
         now < after(window_.since, window_.timeout))
         due_ = after(window_.since, window_.timeout);

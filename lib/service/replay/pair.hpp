@@ -62,7 +62,7 @@ class Pair {
         bool answers_probes{true};
     };
 
-    explicit Pair(const Traits& traits) : traits_(traits) {}
+    Traits traits;  // discovery may change them
 
     // Extends a window that is not settled.
     void open(const Window& window);
@@ -77,7 +77,6 @@ class Pair {
                             Doubts& doubts);
     [[nodiscard]] MonoTime next_deadline(const Timing& timing) const;
 
-    [[nodiscard]] const Traits& traits() const { return traits_; }
     [[nodiscard]] const Window& window() const { return window_; }
     [[nodiscard]] Phase phase() const { return phase_; }
     [[nodiscard]] Answer answer() const { return answer_; }
@@ -99,7 +98,6 @@ class Pair {
     void conclude(const WriterEvidence& known, MonoTime now, Doubts& doubts);
     void add_dropped(SequenceRange held, Doubts& doubts);
 
-    Traits traits_;
     Window window_;
     Phase phase_{Phase::settled};
     MonoTime due_{MonoTime::max()};
@@ -107,6 +105,7 @@ class Pair {
     Answer answer_{Answer::given};
     MonoTime asked_{MonoTime::min()};  // for the window, or for a round
     SequenceRange held_{};
+    SequenceNumber received_{};  // by the daemon at `asked_`
     bool is_last_probe_{false};  // the window had ended at `probed_`
     bool has_window_{false};
     bool has_ended_{false};

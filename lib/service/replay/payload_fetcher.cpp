@@ -3,7 +3,7 @@
 #include "discovery/peer_facts.hpp"
 #include "service/replay/history_search.hpp"
 #include "service/replay/replay_sample.hpp"
-#include "service/ros/static_transforms.hpp"
+#include "service/rules/static_transforms.hpp"
 #include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
@@ -125,20 +125,17 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
             told.push_back(&one.settling(match.reader));
     }
     for (store::ReadSample& sample : read.samples) {
-        if (reader.may_get_dispose && reader.claim.is_autodisposed(sample.meta.id) &&
-            sample.meta.lifecycle == Lifecycle::data)
+        if (reader.may_get_dispose && sample.meta.lifecycle == Lifecycle::data &&
+            sample.meta.id.number == reader.claim.standing(sample.meta.id.writer).autodisposed_at)
             sample.meta.lifecycle = Lifecycle::dispose;
         const HashForm form{sample.meta.key && facts_.sends_key_hashes(sample.meta.id.writer),
                             to_fastdds_3};
         rtps::ReplaySample& replay =
             samples.emplace_back(to_replay(sample, read.bytes, group, reader.data.vendor, form));
         replay.available = replay.available && screen({*delivery, reader, told}, sample, replay);
-        if (replay.available) {
-            ++delivery->group().replayed;
-        } else {
-            ++superseded;
-        }
+        if (!replay.available) ++superseded;
     }
+    delivery->group().replayed += samples.size() - superseded;
     participant_.provide_payloads(request.writer, request.reader, std::move(samples), now);
     delivery->on_read(request.reader, superseded, now);
 }
@@ -158,18 +155,15 @@ bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& re
     listed.source_timestamp = sample.meta.source_timestamp;
     listed.lifecycle = sample.meta.lifecycle;
     listed.instance = replay.instance;
-    const bool is_outdated =
-        claim.rule.drops_older() && claim.is_outdated(listed, comes_last(listed, claim));
+    const bool is_outdated = claim.is_outdated(listed, comes_last(listed, claim));
     const bool drops = may_drop(delivery, reader);
     if (is_outdated && drops) return false;
     if (goes_by_frames(group) && !screen_frames(to, sample, replay)) return false;
     replay.instance = drops ? claim.rule.series_of(listed.instance, source) : 0;
     if (told.empty() || listed.instance == 0 || listed.lifecycle == Lifecycle::unregister)
         return true;
-    OrderedValue value = claim.value_of(listed);
-    value.replayed_as = sample.arrival;
     for (Settling* settling : told) {
-        settling->on_sent(reader, listed.instance, value);
+        settling->on_sent(reader, listed);
         if (is_outdated) settling->doubts().order.samples_taken.reset();
     }
     return true;
@@ -209,7 +203,7 @@ void PayloadFetcher::on_live(const LiveSample& live, MonoTime now) {
             const OrderingRule& rule = reader.claim.rule;
             const bool is_concerned =
                 reader.state != LateReader::State::done && rule.drops_older() &&
-                facts_.is_rival(group, *live.group, reader) &&
+                (live.group == &group || deliveries_.find(live.group->replay.guid.entity, guid)) &&
                 !facts_.standing(*live.group, live.id.writer, reader).is_foreign;
             if (!is_concerned) continue;
             if (reader.state == LateReader::State::waiting) deliveries_.wake(*delivery);

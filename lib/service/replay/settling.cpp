@@ -16,11 +16,8 @@ WriterEvidence evidence_of(const Settling::Scope& scope, const Guid& writer, con
 }  // namespace
 
 // Probes of both participants are the evidence that ends a window early, or extends it.
-void Settling::gather_evidence(const Scope& scope,
-                               const Guid& writer,
-                               const Pair& pair,
-                               MonoTime end) {
-    const Window& window = pair.window();
+void Settling::gather_evidence(const Scope& scope, const Guid& writer, MonoTime end) {
+    const Window& window = pairs_.at(writer).window();
     const bool watches_loss = window.may_drop || (window.is_between_hosts && window.competes);
     const MonoTime until =
         std::max(end, after(window.since, watches_loss ? window.timeout : window.if_responsive));
@@ -28,8 +25,6 @@ void Settling::gather_evidence(const Scope& scope,
     for (const GuidPrefix& participant : {writer.prefix, scope.reader.data.guid.prefix})
         probes_.emplace_back(action::Monitor{participant, until});
 }
-
-// --- the record
 
 void Settling::start(const Scope& scope, const GuidPrefix& process) {
     const LateReader& reader = scope.reader;
@@ -68,20 +63,20 @@ Covered::Unconfirmed Settling::unconfirmed(const Scope& scope) const {
         note(source, store::max_arrival);
     for (const auto& [writer, pair] : pairs_) {
         if (!pair.is_active()) continue;
-        if (pair.window().competes) note(pair.traits().source, store::max_arrival);
+        if (pair.window().competes) note(pair.traits.source, store::max_arrival);
         if (scope.group.writers.contains(writer) &&
             (pair.window().may_drop || !pair.window().is_trusted) &&
             (pair.phase() != Pair::Phase::settled || pair.window().is_between_hosts))
-            note(pair.traits().source, pair.window().after);
+            note(pair.traits.source, pair.window().after);
     }
     return sources;
 }
 
-// --- events
-
 Pair* Settling::pair_with(const Scope& scope, const SourceWriter& writer) {
     const auto traits = scope.facts.traits(writer, scope.reader);
-    return traits ? &pairs_.try_emplace(writer.data.guid, *traits).first->second : nullptr;
+    if (traits) pairs_[writer.data.guid].traits = *traits;
+    if (!traits) pairs_.erase(writer.data.guid);
+    return traits ? &pairs_.at(writer.data.guid) : nullptr;
 }
 
 void Settling::on_matched(const Scope& scope, const SourceWriter& writer) {
@@ -96,15 +91,16 @@ void Settling::on_matched(const Scope& scope, const SourceWriter& writer) {
     }
     if (!scope.group.policy.resends_in_doubt || pair->is_active() || pair->has_served()) return;
     Window window = scope.facts.window(writer, scope.reader);
-    // The window of the daemon's last run had not settled.
-    if (doubts_.order.competing.contains(writer.source)) {
+    // The daemon's last run had not finished its order check.
+    if (doubts_.order.competing.contains(writer.source) && window.since == MonoTime::min()) {
         window.since = scope.now;
-        window.competes = pair->traits().serves_history;
+        window.may_drop = false;
+        window.competes = pair->traits.serves_history;
     }
     if (after(window.since, window.timeout) <= scope.now) return;
     window.after = scope.progress.arrival_at(window.since);
     pair->open(window);
-    gather_evidence(scope, guid, *pair);
+    gather_evidence(scope, guid);
 }
 
 void Settling::on_answer(const Guid& writer, SequenceRange held, MonoTime now) {
@@ -115,11 +111,8 @@ void Settling::on_end(const Scope& scope, const EndedWriter& ended) {
     if (pairs_.contains(ended.writer)) pairs_.at(ended.writer).on_end(ended, doubts_);
     if (ended.group != &scope.group) return;
     ended_.insert(ended.source);
-    if (!scope.group.meta.key.keyed) return;
-    // Only a live writer's depth tells which samples inside its range it holds.
-    if (doubts_.lacks.contains(ended.source)) doubts_.lacks.at(ended.source).held = {};
     // A reader disposes only the instances that it has from the deleted writer itself.
-    if (ended.disposes_after &&
+    if (ended.disposes_after && scope.group.meta.key.keyed &&
         (scope.reader.has_replay || scope.reader.state != LateReader::State::done))
         doubts_.add(ended.source,
                     {.after = scope.progress.arrival_at(scope.now - Timing::unreachable),
@@ -150,20 +143,19 @@ bool Settling::on_reader_answered(const Scope& scope, std::optional<MonoTime> ou
     return true;
 }
 
-void Settling::on_sent(const LateReader& sender,
-                       std::uint64_t instance,
-                       const OrderedValue& value) {
+void Settling::on_sent(const LateReader& sender, const store::ListedSample& value) {
     const Claim& claim = sender.claim;
     Reordering& order = doubts_.order;
     if (order.sent.empty()) order.samples_taken = claim.samples_taken;
-    if (!claim.rule.drops_older() && (claim.has_other_input || claim.has_rival_groups))
-        order.samples_taken.reset();
+    if (!claim.rule.drops_older() && claim.has_other_input) order.samples_taken.reset();
     // Another writer's value can be newer although it arrived earlier, as before an autodispose.
-    order.first_sent = claim.sources.size() > 1 ? 0 : std::min(order.first_sent, value.replayed_as);
+    order.first_sent = claim.sources.size() > 1 ? 0 : std::min(order.first_sent, value.arrival);
     order.summary = std::min(order.summary, sender.decision.unordered_after);
-    const std::uint64_t series = claim.rule.series_of(instance, value.id.writer);
+    const std::uint64_t series = claim.rule.series_of(value.instance, value.id.writer);
     if (const auto last = order.sent.find(series); last != order.sent.end()) {
-        if (claim.rule.needs_repeat(last->second, value)) order.samples_taken.reset();
+        if (order.samples_taken &&
+            claim.rule.needs_repeat(claim.value_of(last->second), claim.value_of(value)))
+            order.samples_taken.reset();
         last->second = value;
     } else if (order.sent.size() < Reordering::most_sent) {
         order.sent.emplace(series, value);
@@ -177,8 +169,6 @@ void Settling::on_absence(const Scope& scope, MonoTime since) {
         doubts_.add(source, {scope.progress.arrival_at(since)}, resend_after_restart);
 }
 
-// --- rounds
-
 void Settling::ask(const Scope& scope, const SourceWriter& writer) {
     Pair* const pair = pair_with(scope, writer);
     if (pair == nullptr) return;
@@ -187,22 +177,20 @@ void Settling::ask(const Scope& scope, const SourceWriter& writer) {
 }
 
 Reordering Settling::begin_round(MonoTime now) {
-    if (!doubts_.order.sent.empty() || doubts_.order.unknown_after != store::max_arrival)
-        served_ = now;
+    if (doubts_.order.follows_replay()) served_ = now;
     return std::exchange(doubts_.order, {});
 }
 
 MonoTime Settling::answers_until(const Scope& scope, bool catches_up) const {
     const MonoTime start = scope.reader.waiting_since;
+    const Duration limit = scope.timing.writer_answer;
     MonoTime until = MonoTime::min();
     for (const auto& [writer, pair] : pairs_) {
         if (pair.answer() == Pair::Answer::none) continue;
         // A steady writer's next sample makes a repeat of its last one needless.
         if (scope.reader.claim.is_resend_only)
             until = std::max(until, after(start, Timing::probe_answer));
-        const MonoTime timeout =
-            after(std::min(pair.asked(), after(start, scope.timing.writer_answer)),
-                  scope.timing.writer_answer);
+        const MonoTime timeout = after(std::min(pair.asked(), after(start, limit)), limit);
         if (pair.answer() == Pair::Answer::pending) until = std::max(until, timeout);
         if (catches_up && pair.is_ahead(evidence_of(scope, writer, pair)))
             until = std::max(until, std::min(timeout, after(scope.now, Timing::probe_answer)));
@@ -211,12 +199,16 @@ MonoTime Settling::answers_until(const Scope& scope, bool catches_up) const {
 }
 
 void Settling::complete(const Scope& scope, Claim& claim) {
-    for (const auto& [source, lack] : std::exchange(doubts_.lacks, {}))
+    for (const auto& [source, lack] : std::exchange(doubts_.lacks, {})) {
         claim.doubts.add(source, lack, doubts_.reason);
+        // add_share() has a better depth for a live writer.
+        if (lack.may_have_holes && scope.group.meta.key.keyed)
+            claim.held.try_emplace(source, WriterDepth{}, SequenceRange{});
+    }
     if (goes_by_frames(scope.group)) add_newer_frames(scope, claim.doubts.order);
     claim.living.clear();
     for (const auto& [writer, pair] : pairs_) {
-        const Guid& source = pair.traits().source;
+        const Guid& source = pair.traits.source;
         const bool is_silent = pair.answer() == Pair::Answer::none;
         if (!claim.doubts.order.empty() &&
             (is_silent || pair.is_ahead(evidence_of(scope, writer, pair))))
@@ -232,7 +224,7 @@ void Settling::complete(const Scope& scope, Claim& claim) {
 
 void Settling::add_share(const Scope& scope, const Guid& writer, Claim& claim) const {
     const Pair& pair = pairs_.at(writer);
-    const auto& [source, vendor, serves_history, answers_probes] = pair.traits();
+    const auto& [source, vendor, serves_history, answers_probes] = pair.traits;
     const WriterEvidence known = evidence_of(scope, writer, pair);
     const auto found = scope.group.writers.find(writer);
     const SourceWriter* const own = found == scope.group.writers.end() ? nullptr : &found->second;
@@ -283,21 +275,19 @@ void Settling::add_newer_frames(const Scope& scope, Reordering& order) const {
 
 void Settling::rely_on(const Scope& scope, const Guid& source, Arrival first, bool is_large) {
     for (auto& [writer, pair] : pairs_) {
-        if (pair.traits().source != source || pair.has_ended()) continue;
+        if (pair.traits.source != source || pair.has_ended()) continue;
         Window window =
             pair.is_active() ? pair.window() : Window{pair.asked(), Timing::endpoint_discovery};
         window.after = first - 1;
         window.is_writer_new = window.is_trusted = false;
-        if (is_large)
-            window.if_responsive = std::max(window.if_responsive, scope.timing.writer_answer);
-        window.timeout =
-            std::max({window.timeout, window.if_responsive, scope.timing.writer_answer});
+        const Duration to_send = scope.timing.writer_answer;
+        if (is_large) window.if_responsive = std::max(window.if_responsive, to_send);
+        if (is_large || !window.may_drop)
+            window.timeout = std::max({window.timeout, window.if_responsive, to_send});
         pair.open(window);
-        gather_evidence(scope, writer, pair);
+        gather_evidence(scope, writer);
     }
 }
-
-// --- time
 
 void Settling::step(const Scope& scope) {
     for (auto& [writer, pair] : pairs_) {
@@ -305,11 +295,11 @@ void Settling::step(const Scope& scope) {
         const WriterEvidence known = evidence_of(scope, writer, pair);
         const bool probes = pair.step(known, scope.timing, scope.now, doubts_);
         // A silent writer with a persistence GUID is back as another endpoint.
-        if (pair.answer() == Pair::Answer::none && sender_of(pair.traits().source) != nullptr)
+        if (pair.answer() == Pair::Answer::none && sender_of(pair.traits.source) != nullptr)
             pair.on_end({}, doubts_);
         if (!probes) continue;
         probes_.emplace_back(action::ProbeWriter{writer});
-        gather_evidence(scope, writer, pair, end_of(pair.window(), known));
+        gather_evidence(scope, writer, end_of(pair.window(), known));
     }
     check_backlogs(scope);
     const std::set<Guid>& authors = scope.group.authors;
@@ -330,7 +320,7 @@ void Settling::check_backlogs(const Scope& scope) {
         const Pair& pair = pairs_.at(writer);
         const WriterEvidence known = evidence_of(scope, writer, pair);
         if (pair.answer() != Pair::Answer::given || pair.is_ahead(known)) return false;
-        const Guid& source = pair.traits().source;
+        const Guid& source = pair.traits.source;
         const auto was_sent = [this](const std::string& frame) { return frames_.contains(frame); };
         if (known.first_written >= served_ ||
             (goes_by_frames(scope.group) &&
@@ -358,7 +348,7 @@ bool Settling::is_settled() const {
 
 const Pair* Settling::sender_of(const Guid& source) const {
     for (const auto& [writer, pair] : pairs_) {
-        if (pair.traits().source == source && pair.answer() != Pair::Answer::none) return &pair;
+        if (pair.traits.source == source && pair.answer() != Pair::Answer::none) return &pair;
     }
     return nullptr;
 }

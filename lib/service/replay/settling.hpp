@@ -35,7 +35,7 @@ class Settling {
     // The reader may lack any sample that has arrived since then.
     void on_absence(const Scope& scope, MonoTime since);
     // The daemon sends a value, in the round of `sender`: the same reader with any group.
-    void on_sent(const LateReader& sender, std::uint64_t instance, const OrderedValue& value);
+    void on_sent(const LateReader& sender, const store::ListedSample& value);
     void on_frame_sent(const std::string& frame, const Guid& source) { frames_[frame] = source; }
 
     // --- rounds
@@ -66,10 +66,7 @@ class Settling {
   private:
     // Null: the writer does not match the reader.
     [[nodiscard]] Pair* pair_with(const Scope& scope, const SourceWriter& writer);
-    void gather_evidence(const Scope& scope,
-                         const Guid& writer,
-                         const Pair& pair,
-                         MonoTime end = {});
+    void gather_evidence(const Scope& scope, const Guid& writer, MonoTime end = {});
     void check_backlogs(const Scope& scope);
     void add_share(const Scope& scope, const Guid& writer, Claim& claim) const;
     void add_newer_frames(const Scope& scope, Reordering& order) const;

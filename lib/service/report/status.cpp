@@ -23,13 +23,19 @@ std::string_view state_of(const LateReader& reader) {
     return reader.reason.empty() ? "complete" : "unserved";
 }
 
+constexpr std::string_view still_checking =
+    "the daemon is still checking what the reader may have missed of live writers";
+
+bool is_being_checked(const LateReader& reader) {
+    return reader.state != LateReader::State::done || !reader.settling.is_settled();
+}
+
 // Why the daemon cannot vouch that a reader which is done has its history. Empty: it can.
 std::string_view why_unconfirmed(const Replay& replay,
                                  const Delivery& delivery,
                                  const LateReader& reader) {
     const Decision& decision = reader.decision;
-    if (reader.state != LateReader::State::done || !reader.settling.is_settled())
-        return "the daemon is still checking what the reader may have missed of live writers";
+    if (is_being_checked(reader)) return still_checking;
     for (const Verdict skip : {Verdict::unrecorded, Verdict::missed}) {
         if (decision.count(skip) > 0) return name(skip);
     }
@@ -59,6 +65,7 @@ void judge_completeness(const DomainView& domain,
     if (const Loss* const loss = domain.ingest.losses().find(delivery.group().meta.key)) {
         reader.state = "incomplete";
         reader.reason = explain(*loss).text;
+        if (is_being_checked(late)) reader.reason += fmt::format("; {}", still_checking);
     } else if (const std::string_view doubt = why_unconfirmed(domain.replay, delivery, late);
                !doubt.empty()) {
         reader.state = "unconfirmed";

@@ -1,8 +1,8 @@
 #include "service/ros/publisher_table.hpp"
 
 #include "service/core/identity.hpp"
-#include "service/ros/static_transforms.hpp"
 #include "service/rules/contract_resolver.hpp"
+#include "service/rules/static_transforms.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,5 +1,7 @@
 #include "service/ros/succession.hpp"
 
+#include "discovery/location.hpp"
+
 #include <algorithm>
 #include <string_view>
 

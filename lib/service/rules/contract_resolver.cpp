@@ -8,7 +8,7 @@
 #include "model/cover_rule.hpp"
 #include "model/ros_names.hpp"
 #include "model/rtps_time.hpp"
-#include "service/ros/static_transforms.hpp"
+#include "service/rules/static_transforms.hpp"
 #include "service/rules/topic_kind.hpp"
 
 #include <fmt/format.h>

@@ -1,8 +1,8 @@
 #include "service/rules/topic_kind.hpp"
 
-#include "service/ros/static_transforms.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
+#include "service/rules/static_transforms.hpp"
 
 namespace durability::service {
 

@@ -1,6 +1,6 @@
 #include "service/topics/pending_put.hpp"
 
-#include "service/ros/static_transforms.hpp"
+#include "service/rules/static_transforms.hpp"
 
 #include <algorithm>
 

@@ -9,7 +9,7 @@
 namespace durability::interop::state::newest_value_test {
 namespace {
 
-TEST_CASE("a rule that is deeper than a live writer puts no old value behind the newest") {
+TEST_CASE("a rule that is deeper than a live writer gives the history, and the newest value last") {
     const Vendor vendor = GENERATE(Vendor::cyclone, Vendor::fastdds);
     World world("  - {topic: level, serve: transient_local, contract: {depth: 5}}\n");
     world.start_daemon();
@@ -27,13 +27,15 @@ TEST_CASE("a rule that is deeper than a live writer puts no old value behind the
         world.daemon().kill(SIGCONT);
         const Values values = leave_when_served(world, *reader, "level").values.at(0);
         CAPTURE(name(vendor), name(reads), values);
-        CHECK(std::ranges::is_sorted(values));
-        CHECK(values.back() == 6);
+        CHECK(values == Values{6, 2, 3, 4, 5, 6});
     }
+    const Peer last_only = join(world, Vendor::cyclone, "level", {"--history", "keep_last:1"});
+    await_value(*last_only, 0, 6);
+    CHECK(leave_when_served(world, *last_only, "level").values.at(0) == Values{6});
     world.stop_daemon();
 }
 
-TEST_CASE("a reader that met a writer while the daemon was down gets no older value") {
+TEST_CASE("a reader that met a writer while the daemon was down ends with the newest value") {
     const Vendor vendor = GENERATE(Vendor::cyclone, Vendor::fastdds);
     CAPTURE(name(vendor));
     World world(
@@ -53,7 +55,7 @@ TEST_CASE("a reader that met a writer while the daemon was down gets no older va
     meet(*writer, Fate::ended);
     world.start_daemon();
     const Values values = leave_when_served(world, *reader, "level").values.at(0);
-    CHECK(std::ranges::count(values, 3) == std::ssize(values));
+    CHECK(values == Values{3, 1, 2, 3});
 
     const Peer later = join(world, vendor, "level", deep);
     await_value(*later, 0, 3);

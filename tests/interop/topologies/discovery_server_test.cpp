@@ -29,7 +29,8 @@ TEST_CASE("clients are recorded and served while their server is away and after 
     meet(*publish(world, server.client(), 3), Fate::ended);
     const Peer publisher = publish(world, server.client(), 3, 4);
     const Peer present = subscribe(world, server.client());
-    await_samples(*present, 6);
+    // The newest sample comes again, behind the history of the ended writer.
+    await_samples(*present, 6 + 1);
     await_output(world, {"status", "--json"}, R"("connected":true,"participants":2)");
 
     server.kill();
@@ -37,7 +38,7 @@ TEST_CASE("clients are recorded and served while their server is away and after 
     await_output(world, {"status", "--json"}, R"("connected":false)");
     publisher->write_line("write 3");
     await_kept(world, 9);
-    await_samples(*present, 9);
+    await_samples(*present, 9 + 1);
     // The samples of a writer that ends this soon after it met a reader would be resent.
     std::this_thread::sleep_for(5s);
     meet(*publisher, Fate::killed);
@@ -53,7 +54,7 @@ TEST_CASE("clients are recorded and served while their server is away and after 
     expect_exactly(*subscribe(world, server.client()), 10);
     // A client of Fast DDS itself may take a lease to return to its server, and miss the tenth.
     present->write_line("exit");
-    CHECK(summaries(*present).at(0).duplicates == 0);
+    CHECK(summaries(*present).at(0).duplicates == 1);
 }
 
 TEST_CASE("a client with a best-effort reader is served", "[server]") {

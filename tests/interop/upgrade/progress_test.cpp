@@ -112,6 +112,10 @@ TEST_CASE("readers that run through an upgrade get nothing again", "[live]") {
     if (release == nullptr) {
         Records records(folder);
         expected = records.of(RecordKind::readers);
+        // Format 1 has no record of acknowledged samples.
+        std::erase_if(expected, [](const auto& one) {
+            return service::decode_acknowledged(one.key, one.value).has_value();
+        });
         downgrade_progress(records.file, 5);
         // An upgrade that changes the daemon's ports also replaces its identity.
         if (is_killed) {
