@@ -14,6 +14,12 @@ void append_to(Buffer& out, ByteView bytes) {
     out.insert(out.end(), bytes.begin(), bytes.end());
 }
 
+// Fast DDS 2.9 drops the rest of a datagram behind a submessage for secure SPDP.
+bool ends_datagram(const wire::Frame& frame) {
+    const EntityId sender = wire::endpoints_of(frame)->sender;
+    return sender == wire::secure_entity::spdp_writer || sender == wire::secure_entity::spdp_reader;
+}
+
 }  // namespace
 
 void MessageSealer::seal(const rtps::Transmit& clear, Traffic traffic) {
@@ -31,6 +37,7 @@ void MessageSealer::seal(const rtps::Transmit& clear, Traffic traffic) {
     ByteView timestamp;  // the INFO_TS in force
     bool is_timestamp_written = true;
     bool has_content = false;
+    bool is_ended = false;
     begin_message(job);
     for (auto frame = wire::take_frame(frames); frame; frame = wire::take_frame(frames)) {
         if (frame->id == wire::submessage_id::info_timestamp) {
@@ -39,8 +46,8 @@ void MessageSealer::seal(const rtps::Transmit& clear, Traffic traffic) {
         }
         submessage_.clear();
         if (!wire::has_content(*frame) || !seal_submessage(*frame, job.link, submessage_)) continue;
-        if (has_content &&
-            overhead + message_.size() + timestamp.size() + submessage_.size() > limit) {
+        const std::size_t size = overhead + message_.size() + timestamp.size() + submessage_.size();
+        if (std::exchange(is_ended, ends_datagram(*frame)) || (has_content && size > limit)) {
             end_message(job);
             begin_message(job);
             is_timestamp_written = false;

@@ -603,6 +603,29 @@ TEST_CASE("handshakes beyond the limit wait, and those in progress go on") {
 
 // Fast DDS 2.9 can lose the match of its handshake reader when it discovers two participants at
 // once.
+TEST_CASE("nothing follows a submessage for secure SPDP in its datagram") {
+    SecuredWorld world({.discovery = "SIGN", .message = "NONE"});
+    int seen = 0;
+    int followers = 0;
+    world.loses = [&](const Buffer& datagram) {
+        bool is_ended = false;
+        for_each_frame(datagram, [&](const wire::Frame& frame) {
+            if (!wire::has_content(frame)) return;
+            followers += is_ended ? 1 : 0;
+            const EntityId sender = wire::endpoints_of(frame)->sender;
+            is_ended = sender == wire::secure_entity::spdp_writer ||
+                       sender == wire::secure_entity::spdp_reader;
+            seen += is_ended ? 1 : 0;
+        });
+        return false;
+    };
+    world.start_daemon();
+    world.record_history();
+    CHECK(world.stored() == 3);
+    CHECK(seen > 0);
+    CHECK(followers == 0);
+}
+
 TEST_CASE("a Fast DDS peer that ignores the handshake is made to discover the daemon again") {
     SecuredWorld world;
     world.start_daemon();
