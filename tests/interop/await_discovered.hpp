@@ -1,4 +1,4 @@
-// For tests that expect no duplicate: during discovery, the overlap may send a sample twice.
+// For tests that expect no duplicate: during discovery, the daemon may resend a sample.
 #pragma once
 
 #include "harness.hpp"
@@ -10,7 +10,7 @@
 
 namespace durability::interop {
 
-// As await_served(), and the overlaps of these readers with live writers have ended.
+// As await_served(), and the settling windows of these readers with live writers have ended.
 [[nodiscard]] inline bool await_discovered(const World& world,
                                            const std::string& topic,
                                            std::size_t matches) {

@@ -227,7 +227,7 @@ TEST_CASE(
             INFO(topic << ": " << *line);
             const Summary found = parse_summary(*line);
             CHECK(found.valid == samples + found.duplicates);
-            // Such a writer may drop its samples before the reader asks, so the overlap has them.
+            // Such a writer may drop its samples before the reader asks, so they are resent.
             const bool overlaps = writer == Vendor::cyclone && kind == Kind::transient;
             CHECK(found.duplicates <= (overlaps ? samples : 0));
         }

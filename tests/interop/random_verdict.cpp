@@ -64,7 +64,7 @@ void judge_one(const std::vector<Sample>& had,
     Words twice;
     Words late;
     for (const Sample& sample : had) {
-        // A follow-up can overtake the history of a writer that is slow to discover the reader.
+        // A repeat can overtake the history of a writer that is slow to discover the reader.
         const bool is_early =
             sample.is_replayed && repeats_newest && ends_a_writer(written, had, sample) &&
             std::any_of(&sample, had.data() + had.size(), [&](const Sample& later) {

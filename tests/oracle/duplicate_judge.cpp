@@ -81,9 +81,6 @@ class DuplicateJudge {
             if (!matches(model_.writer_of(other), reader_) || model_.written(other) > copy.at)
                 continue;
             is_replaced = is_replaced || (other > value && is_known_replacement(other, copy));
-            // A value that expires has evicted the older ones of its own group only.
-            if (model_.instance_of(other) == model_.instance_of(value) && model_.expires(other))
-                is_replaced = false;
             has_other_sender = has_other_sender || model_.may_seem_alive(other, record_.started) ||
                                model_.is_autodisposed(other) != Answer::no;
         }

@@ -52,7 +52,7 @@ TEST_CASE(
         ModelWriter& writer = world.write_history(talker, 10, transient);
         Application& listener = world.start_application(readers);
         const AppReader& reader = world.create_reader(listener, transient);
-        // Until the overlap is over.
+        // Until the settling window has ended.
         world.run(4s);
         CHECK(reader.numbers_of(writer.guid()) == numbers(1, 10));
         CHECK(replayed(reader) == 10);
@@ -88,7 +88,7 @@ TEST_CASE("a reader that comes while a TRANSIENT writer of Cyclone DDS writes mi
 }
 
 // The writer drops its samples at the daemon's acknowledgement, also if a new reader's request for
-// them is still to come. So the overlap sends them once more.
+// them is still to come. So the daemon sends them once more.
 TEST_CASE("what a TRANSIENT writer of Cyclone DDS has just written comes in order, and again") {
     for (const VendorId readers : both_vendors) {
         CAPTURE(readers.value);

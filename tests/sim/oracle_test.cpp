@@ -93,7 +93,7 @@ TEST_CASE("oracle: every reader and the store end as the model says", "[oracle][
 TEST_CASE("oracle: rare situations beyond the usual seeds", "[oracle][rare]") {
     const std::map<std::string_view, std::vector<std::uint64_t>> seeds{
         {"the daemon restarts during discovery or an outage", {4020, 4140, 6033, 6276, 8125, 9393}},
-        {"the daemon restarts before a follow-up", {4821, 6311, 9517}},
+        {"the daemon restarts before an order check", {4821, 6311, 9517}},
         {"a writer returns with its database to a reader that stayed", {5427}},
         {"a reader starts while the daemon is down", {2268, 3086, 5718, 7791}},
         {"a remembered writer returns late", {2765, 3934}},
@@ -104,6 +104,8 @@ TEST_CASE("oracle: rare situations beyond the usual seeds", "[oracle][rare]") {
         {"a writer still holds an unregistered instance", {4077}},
         {"an autodispose without a key follows another writer's value", {8041}},
         {"an autodispose follows a newer value in another group", {3116}},
+        {"a persistence GUID returns without samples during an order check", {3634}},
+        {"a value has expired that evicted the newest one", {3845, 4406}},
     };
     const Enclaves enclaves;
     for (const auto& [situation, some] : seeds) {

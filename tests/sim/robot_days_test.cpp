@@ -150,7 +150,7 @@ TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[d
     }
 }
 
-TEST_CASE("robot days: follow-ups under crash cover repair only what was replayed", "[days]") {
+TEST_CASE("robot days: repeats under crash cover repair only what was replayed", "[days]") {
     const Plan plan = generate_day_with_launches(GENERATE(5'706U, 7'107U, 7'820U));
     const Trace without = play_without_daemons(plan);
     const Trace with = play_with_daemons(plan, packaged_config());
@@ -173,10 +173,10 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a purged writer returns from an outage with a delayed transform", 3724},
         {"a daemon restarts during a network partition", 3808},
         {"a remote reader meets a writer that crashes, both while the daemon is down", 6111},
-        {"a follow-up is due while a sibling reader waits for a live writer", 6954},
+        {"a repeat is due while a sibling reader waits for a live writer", 6954},
         {"a reader meets a writer behind a link that is down", 7732},
         {"a confined node publishes the frame of a remote one", 8418},
-        {"a publisher starts just before a follow-up", 9471},
+        {"a publisher starts just before a repeat", 9471},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

@@ -289,8 +289,7 @@ void Delivery::on_writer_ended(const EndedWriter& ended, MonoTime now) {
             ended.group == &group_ && known != reader.claim.sources.end()) {
             known->second.autodisposed_at =
                 facts_.standing(group_, ended.source, reader).autodisposed_at;
-            reader.may_get_dispose =
-                reader.may_get_dispose || known->second.autodisposed_at.value != 0;
+            if (known->second.autodisposed_at.value != 0) reader.may_get_dispose = true;
         }
     }
 }

@@ -129,16 +129,20 @@ bool competes(const Guid& competitor,
               const Claim& claim) {
     if (competitor == newest.id.writer || claim.rule.is_per_writer) return false;
     const auto share = claim.living.find(competitor);
-    const bool is_live = share != claim.living.end();
     // The store does not say what it has evicted.
     const bool may_be_evicted =
-        !is_live ||
-        (claim.overwritten.contains(competitor) &&
-         share->second.stored <= share->second.held.last.value - share->second.held.first.value);
-    return (claim.evicts && may_be_evicted && claim.rule.kind != OrderingRule::Kind::log) ||
-           claim.last_word.has(instance, [&](const OrderedValue& value) {
-               return value.id.writer == competitor && claim.rule.needs_repeat(newest, value);
-           });
+        claim.evicts && claim.rule.kind != OrderingRule::Kind::log &&
+        (share == claim.living.end() ||
+         (claim.overwritten.contains(competitor) &&
+          share->second.stored <= share->second.held.last.value - share->second.held.first.value));
+    // An evicted value can be the newest if its replacement has expired.
+    const SourceStanding source = claim.standing(competitor);
+    const auto may_follow = [&](const OrderedValue& value) {
+        return (may_be_evicted && (claim.standing(value.id.writer).group == source.group ||
+                                   to_wall_time(value.order.written) > source.group_written)) ||
+               (value.id.writer == competitor && claim.rule.needs_repeat(newest, value));
+    };
+    return may_follow(newest) || claim.last_word.has(instance, may_follow);
 }
 
 bool may_be_reordered(const store::ListedSample& sample, const Claim& claim) {

@@ -47,13 +47,11 @@ struct LivingShare {
     SequenceRange history{};
     // Its later samples reach the reader after all that the daemon has sent in earlier rounds.
     SequenceNumber fence{max_sequence_number};
-    SequenceRange held{};         // by its answer, whether or not the reader can count on that
-    std::int64_t stored{0};       // samples of `held` that the store retains
-    bool outranks_daemon{false};  // by EXCLUSIVE ownership, at a reader that has `history`
-                                  // It has had the time to do so.
-    bool is_sent{false};
-    // It has dropped what it unregistered.
-    bool drops_unregistered{false};
+    SequenceRange held{};            // by its answer, whether or not the reader can count on that
+    std::int64_t stored{0};          // samples of `held` that the store retains
+    bool outranks_daemon{false};     // by EXCLUSIVE ownership, at a reader that has `history`
+    bool is_sent{false};             // it has had the time to send `history`
+    bool drops_unregistered{false};  // from `history`
     // The reader finds the right instance for its disposes and unregisters.
     bool operations_understood{true};
     // What others that live send of its samples, in its name.
@@ -68,6 +66,8 @@ struct LivingShare {
 
 // The writer of stored samples, as it concerns one reader.
 struct SourceStanding {
+    GroupHandle group{0};
+    WallTime group_written{};  // see ServedGroup::last_written
     bool is_live{false};
     bool is_copy{false};      // its samples came from a router or another daemon
     bool is_foreign{false};   // see Verdict

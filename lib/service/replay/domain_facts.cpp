@@ -329,7 +329,7 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
                                      const LateReader& reader) const {
     const PublisherLife& life = from_.publishers.life_of(source);
     const Publisher& publisher = life.publisher;
-    SourceStanding result;
+    SourceStanding result{group.handle, group.last_written};
     result.is_live =
         publisher.is_live() && (group.has_writer_of(source) || group.policy.defers_to_live_writers);
     result.is_copy = publisher.origin == Publisher::Origin::copied;

@@ -14,10 +14,6 @@ constexpr Duration worth_it = burst / 2;
 
 }  // namespace
 
-bool RateLimit::is_unlimited() const {
-    return rate_ == unlimited;
-}
-
 Duration RateLimit::time_of(std::uint64_t octets) const {
     const double seconds = static_cast<double>(octets) / static_cast<double>(rate_);
     // Far beyond any sample at the lowest rate; keeps the sum below the end of time.
@@ -27,7 +23,7 @@ Duration RateLimit::time_of(std::uint64_t octets) const {
 }
 
 std::uint64_t RateLimit::credit(MonoTime now) const {
-    if (is_unlimited()) return unlimited;
+    if (rate_ == unlimited) return unlimited;
     if (now < ready_at()) return 0;
     const Duration earned =
         earned_at_ < now ? burst : burst - std::min<Duration>(burst, earned_at_ - now);
@@ -37,18 +33,16 @@ std::uint64_t RateLimit::credit(MonoTime now) const {
 }
 
 MonoTime RateLimit::ready_at() const {
-    if (is_unlimited() || earned_at_ == MonoTime::min()) return MonoTime::min();
+    if (earned_at_ == MonoTime::min()) return MonoTime::min();
     return earned_at_ - (burst - worth_it);
 }
 
 void RateLimit::spend(std::uint64_t octets, MonoTime now) {
-    if (is_unlimited()) return;
-    earned_at_ = after(std::max(earned_at_, now), time_of(octets));
+    if (rate_ != unlimited) earned_at_ = after(std::max(earned_at_, now), time_of(octets));
 }
 
 void RateLimit::give_back(std::uint64_t octets) {
-    if (is_unlimited() || earned_at_ == MonoTime::min()) return;
-    earned_at_ -= time_of(octets);
+    if (earned_at_ != MonoTime::min()) earned_at_ -= time_of(octets);
 }
 
 }  // namespace durability::service

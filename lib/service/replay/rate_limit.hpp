@@ -28,7 +28,6 @@ class RateLimit {
     void give_back(std::uint64_t octets);
 
   private:
-    [[nodiscard]] bool is_unlimited() const;
     [[nodiscard]] Duration time_of(std::uint64_t octets) const;
 
     std::uint64_t rate_;

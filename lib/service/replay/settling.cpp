@@ -231,7 +231,10 @@ void Settling::add_share(const Scope& scope, const Guid& writer, Claim& claim) c
     const bool is_trusted = claim.policy.defers_to_live_writers;
     LivingShare& share = claim.living[source];
     share.held = pair.held();
-    if (pair.answer() == Pair::Answer::given && !pair.has_ended()) share.fence = pair.held().last;
+    // The stored numbers of a persistence GUID that holds nothing may be those of an earlier run.
+    if (pair.answer() == Pair::Answer::given && !pair.has_ended() &&
+        (source == writer || !pair.held().empty()))
+        share.fence = pair.held().last;
     // check_backlogs() decides on a writer that was found during the round. A needless repeat could
     // follow a newer value that crash cover does not record.
     if (is_trusted && own != nullptr && own->appeared > served_ &&

@@ -61,8 +61,9 @@ TEST_CASE("oracle: stock readers end as the model says", "[oracle]") {
     int hung = 0;
     for (const auto& [scenario, played, error] : runs) {
         INFO("DURABILITYD_SIM_SEED=" << scenario.seed);
-        // A Fast DDS 2.9 publisher can spin inside a write, which leaves no outcome to judge.
-        const bool has_hung = error.starts_with("no answer to ops");
+        // A Fast DDS 2.9 publisher can spin after an unregister, which leaves no outcome to judge.
+        const bool has_hung =
+            error.starts_with("no answer to ops") || error.starts_with("the peer spins");
         hung += has_hung ? 1 : 0;
         CHECK((error.empty() || has_hung));
         if (!error.empty()) {

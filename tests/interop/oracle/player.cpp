@@ -208,9 +208,15 @@ class Player {
 
     void order(test::Process& peer, const std::string& line, std::string_view answer) const {
         const std::size_t from = peer.line_count();
-        if (!peer.write_line(line) || !peer.wait_line(answer, time_to_converge, from))
-            throw std::runtime_error(
-                fmt::format("no answer to {}:\n{}{}", line, peer.output(), logs()));
+        const double cpu_before = peer.cpu_seconds().value_or(0);
+        if (peer.write_line(line) && peer.wait_line(answer, time_to_converge, from)) return;
+        // A peer that only waits needs no second of processor time.
+        const bool spins = peer.cpu_seconds().value_or(0) > cpu_before + 1;
+        throw std::runtime_error(fmt::format("{}no answer to {}:\n{}{}",
+                                             spins ? "the peer spins; " : "",
+                                             line,
+                                             peer.output(),
+                                             logs()));
     }
 
     [[nodiscard]] static std::size_t matches_of(const test::Process& peer) {
