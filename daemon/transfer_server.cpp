@@ -9,6 +9,7 @@ namespace durability::daemon {
 struct TransferServer::FeedWait {
     runtime::Transfers& transfers;
     std::string known_state;
+    std::optional<FleetTopics> fleet;
     MonoTime until;
     ControlServer::Answer answer;
     boost::asio::steady_timer timer;
@@ -21,6 +22,7 @@ void TransferServer::feed(const control::Request& request, ControlServer::Answer
     const bool is_paced = !request.state.empty() && now < after(last_feed_, feed_period);
     look(std::make_shared<FeedWait>(FeedWait{**transfers,
                                              request.state,
+                                             request.fleet,
                                              after(now, feed_wait),
                                              std::move(answer),
                                              boost::asio::steady_timer(runtime_.context())}),
@@ -39,7 +41,7 @@ void TransferServer::look(const std::shared_ptr<FeedWait>& wait, Duration delay)
     wait->timer.expires_after(delay);
     wait->timer.async_wait(
         [wait, on_feed, is_open = is_open_](const boost::system::error_code& error) {
-            if (!error && *is_open) wait->transfers.feed(on_feed);
+            if (!error && *is_open) wait->transfers.feed(wait->fleet, on_feed);
         });
 }
 

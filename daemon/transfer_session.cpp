@@ -117,11 +117,14 @@ void TransferSession::read_bytes(std::size_t count, std::function<void(Buffer)> 
 void TransferSession::fetch() {
     if (is_finishing_ || at_store_ > 0 || output_.size() >= pieces_in_flight) return;
     ++at_store_;
-    transfers_->get(
-        request_.topic, request_.number, cursor_, [self = shared_from_this()](auto piece) {
-            --self->at_store_;
-            if (!self->is_finishing_) self->on_piece(std::move(piece));
-        });
+    transfers_->get(request_.topic,
+                    request_.number,
+                    request_.authors,
+                    cursor_,
+                    [self = shared_from_this()](auto piece) {
+                        --self->at_store_;
+                        if (!self->is_finishing_) self->on_piece(std::move(piece));
+                    });
 }
 
 void TransferSession::on_piece(Result<runtime::Transfers::Piece> piece) {

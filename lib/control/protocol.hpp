@@ -79,10 +79,12 @@ struct Request {
     // metrics: the text format of Prometheus 0.0.4 in place of OpenMetrics 1.0
     bool prometheus{false};
     std::string state{};  // feed: as the last reply named it; the answer waits for another
-    PutMode mode{PutMode::replace};  // put
-    std::string origin{};            // put
-    std::size_t bytes{0};            // put, data: so many raw bytes follow the line
-    std::uint64_t number{0};         // get, pin, unpin: of a version
+    PutMode mode{PutMode::replace};      // put
+    std::string origin{};                // put
+    std::size_t bytes{0};                // put, data: so many raw bytes follow the line
+    std::uint64_t number{0};             // get, pin, unpin: of a version
+    std::optional<FleetTopics> fleet{};  // feed
+    Authors authors{Authors::all};       // get
     friend bool operator==(const Request&, const Request&) = default;
 };
 

@@ -28,7 +28,9 @@ enum Member : std::uint32_t {
     mode = 1U << 10U,
     origin = 1U << 11U,
     bytes = 1U << 12U,
-    version_number = 1U << 13U,
+    fleet_patterns = 1U << 13U,
+    own_only = 1U << 14U,
+    version_number = 1U << 15U,
 };
 // A run's name is short; another text names none of ours.
 constexpr std::size_t longest_run = 64;
@@ -60,8 +62,8 @@ constexpr std::array command_rules{
     Rule{"history", topic | domain, topic},
     Rule{"pin", topic | domain | version_number, topic},
     Rule{"unpin", topic | domain | version_number, topic},
-    Rule{"feed", domain | state},
-    Rule{"get", topic | domain | version_number, topic},
+    Rule{"feed", domain | state | fleet_patterns},
+    Rule{"get", topic | own_only | domain | version_number, topic},
     Rule{"put", topic | domain | mode | origin | dry_run | bytes, topic | bytes},
     Rule{"data", bytes, bytes},
     Rule{"commit"}};
@@ -88,6 +90,28 @@ Status read_domain(const Json& value, std::optional<std::uint32_t>& into) {
     if (!value.is_number_unsigned() || value.get<std::uint64_t>() > greatest)
         return refuse("domain is not a domain's number");
     into = value.get<std::uint32_t>();
+    return {};
+}
+
+// The members by which durability-fleet asks for this computer's own state.
+Status read_fleet_member(const std::string& key,
+                         const Json& value,
+                         Request& request,
+                         std::uint32_t& seen) {
+    if (key == "own") {
+        seen |= own_only;
+        if (!value.is_boolean()) return refuse("own is neither true nor false");
+        request.authors = value.get<bool>() ? Authors::own : Authors::all;
+        return {};
+    }
+    if (key != "send" && key != "receive")
+        return refuse(fmt::format("unknown member {}", quote_if_needed(key)));
+    seen |= fleet_patterns;
+    if (!value.is_array() ||
+        !std::all_of(value.begin(), value.end(), [](const Json& one) { return one.is_string(); }))
+        return refuse(key + " is not a list of patterns");
+    FleetTopics& topics = request.fleet ? *request.fleet : request.fleet.emplace();
+    value.get_to(key == "send" ? topics.send : topics.receive);
     return {};
 }
 
@@ -132,7 +156,7 @@ Status read_transfer_member(const std::string& key,
         request.number = value.get<std::uint64_t>();
         return {};
     }
-    return refuse(fmt::format("unknown member {}", quote_if_needed(key)));
+    return read_fleet_member(key, value, request, seen);
 }
 
 // One member beside version and command; `seen` gets its bit.
@@ -223,6 +247,10 @@ std::string_view name_of(std::uint32_t member) {
             return "mode";
         case origin:
             return "origin";
+        case fleet_patterns:
+            return "send or receive";
+        case own_only:
+            return "own";
         case bytes:
             return "bytes";
         case version_number:
@@ -295,6 +323,11 @@ std::string encode(const Request& request) {
     if (request.after) json["after"] = *request.after;
     if (!request.run.empty()) json["run"] = request.run;
     if (request.prometheus) json["format"] = "prometheus";
+    if (request.fleet) {
+        json["send"] = request.fleet->send;
+        json["receive"] = request.fleet->receive;
+    }
+    if (request.authors == Authors::own) json["own"] = true;
     if (!request.state.empty()) json["state"] = request.state;
     if (request.mode != PutMode::replace)
         json["mode"] = mode_names.at(static_cast<std::size_t>(request.mode));

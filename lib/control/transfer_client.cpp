@@ -50,9 +50,12 @@ class DaemonContent final : public DecodedContent {
 
 }  // namespace
 
-Result<Feed> feed(const DaemonAddress& daemon, const std::string& known_state) {
+Result<Feed> feed(const DaemonAddress& daemon,
+                  const std::string& known_state,
+                  const std::optional<FleetTopics>& fleet) {
     Request request = transfer_request(Command::feed, daemon, {});
     request.state = known_state;
+    request.fleet = fleet;
     const auto line = exchange(daemon.socket_path, request, daemon.timeout);
     if (!line) return tl::unexpected(line.error());
     return decode_feed(*line);
@@ -60,12 +63,14 @@ Result<Feed> feed(const DaemonAddress& daemon, const std::string& known_state) {
 
 Result<std::unique_ptr<ContentSource>> get(const DaemonAddress& daemon,
                                            const std::string& topic,
-                                           std::uint64_t version) {
+                                           std::uint64_t version,
+                                           Authors authors) {
     auto connection = Connection::open(daemon.socket_path, daemon.timeout);
     if (!connection) return tl::unexpected(connection.error());
     Buffer piece;
     Request request = transfer_request(Command::get, daemon, topic);
     request.number = version;
+    request.authors = authors;
     const Status sent = connection->send(request);
     const auto more = sent ? receive_piece(*connection, piece) : tl::unexpected(sent.error());
     if (!more) return tl::unexpected(more.error());

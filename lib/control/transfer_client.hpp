@@ -23,7 +23,10 @@ struct DaemonAddress {
 
 // Answers at once if the daemon's Feed::state differs from `known_state`. Otherwise it answers when
 // the state changes (at most five times a second), or after five seconds with the same state.
-[[nodiscard]] Result<Feed> feed(const DaemonAddress& daemon, const std::string& known_state = {});
+// With `fleet` the feed is of Authors::own, and the daemon remembers these topics.
+[[nodiscard]] Result<Feed> feed(const DaemonAddress& daemon,
+                                const std::string& known_state = {},
+                                const std::optional<FleetTopics>& fleet = {});
 
 // The topic's content at one moment, whatever is published while it is read. A topic without
 // samples has an empty description and is no error. The daemon ends a get that is not read for 30
@@ -31,7 +34,8 @@ struct DaemonAddress {
 // again), corrupt, not_found (no such version). Version 0 is the current state.
 [[nodiscard]] Result<std::unique_ptr<ContentSource>> get(const DaemonAddress& daemon,
                                                          const std::string& topic,
-                                                         std::uint64_t version = 0);
+                                                         std::uint64_t version = 0,
+                                                         Authors authors = Authors::all);
 
 // The topic's versions in the domain, or else in each domain. An unknown topic is no error.
 [[nodiscard]] Result<Histories> history(const DaemonAddress& daemon, const std::string& topic);

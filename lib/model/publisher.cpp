@@ -3,6 +3,7 @@
 #include "base/byte_reader.hpp"
 #include "base/byte_strings.hpp"
 #include "base/byte_writer.hpp"
+#include "model/put_writer.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -40,6 +41,16 @@ std::string_view name_of_end(const Publisher& publisher) {
     if (publisher.end == Publisher::End::exit) return "exit";
     if (publisher.end == Publisher::End::unknown) return "unseen";
     return publisher.location.is_on_this_machine() ? "crash" : "lost";
+}
+
+bool is_daemon_copy(const Guid& source, const Publisher& publisher) {
+    return publisher.origin == Publisher::Origin::copied && !publisher.is_imported &&
+           (is_put_writer(source) || publisher.program == another_daemon);
+}
+
+bool is_passed_to_daemons(const Guid& source, const Publisher& publisher) {
+    return !is_put_writer(source) ||
+           (publisher.origin == Publisher::Origin::put && !publisher.program.starts_with("fleet "));
 }
 
 Buffer source_key(SourceRecord kind, const Guid& source) {

@@ -97,6 +97,9 @@ struct Publisher {
     CoverEnd cover_end{CoverEnd::none};
     MonoTime ended_at{MonoTime::min()};        // for display, within one boot; min(): not known
     std::set<std::string> inherited_frames{};  // of a predecessor, and never published by this one
+    // A put on this host had the same samples, so they count as its own. See
+    // SourceRecord::imported.
+    bool is_imported{false};
 
     [[nodiscard]] bool is_live() const { return end == End::none; }
     [[nodiscard]] WriterClock clock() const {
@@ -114,6 +117,14 @@ struct Publisher {
 // See EndpointOwner::end. Empty also for a publisher that the daemon has not discovered itself.
 [[nodiscard]] std::string_view name_of_end(const Publisher& publisher);
 
+// Publisher::program of a source whose samples another daemon has replayed.
+inline constexpr std::string_view another_daemon = "another daemon";
+// Whether this host has the source's samples only from another daemon.
+[[nodiscard]] bool is_daemon_copy(const Guid& source, const Publisher& publisher);
+// Whether other daemons may get the source's samples. Of puts they get only an operator's on this
+// host, because each further way would bring the same state under another GUID.
+[[nodiscard]] bool is_passed_to_daemons(const Guid& source, const Publisher& publisher);
+
 // The kinds of record about a source writer.
 enum class SourceRecord : std::uint8_t {
     relayed = 'r',    // a router or another daemon sends its samples
@@ -122,6 +133,7 @@ enum class SourceRecord : std::uint8_t {
     repaired = 'Q',   // the same, as `repair` has found it in a quarantined file
     scope = 'S',      // the publisher's Scope, unless it is the default
     launch = 'G',     // the GUID is a participant's: see LaunchMember
+    imported = 'I',   // present while Publisher::is_imported
 };
 [[nodiscard]] Buffer source_key(SourceRecord kind, const Guid& source);
 // Nothing for a key of another kind.

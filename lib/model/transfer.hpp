@@ -10,6 +10,19 @@
 
 namespace durability {
 
+// The patterns of the topics that this computer's durability-fleet exchanges.
+struct FleetTopics {
+    std::vector<std::string> send;
+    std::vector<std::string> receive;
+    friend bool operator==(const FleetTopics&, const FleetTopics&) = default;
+};
+
+// Whose samples count as a topic's state.
+enum class Authors : std::uint8_t {
+    all,
+    own  // without the copies from other daemons
+};
+
 struct FeedTopic {
     std::string topic;
     Revision revision{};

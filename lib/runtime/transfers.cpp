@@ -34,9 +34,15 @@ tl::unexpected<Error> put_has_ended() {
 
 }  // namespace
 
-void Transfers::feed(std::function<void(Result<Feed>)> done) {
+void Transfers::feed(const std::optional<FleetTopics>& fleet,
+                     std::function<void(Result<Feed>)> done) {
+    if (fleet) {
+        service_->set_fleet_topics(*fleet);
+        turn_();
+    }
     requests_.send<store::TopicsListed>(
-        store::ListTopics{}, [this, done = std::move(done)](Result<Feed> feed) {
+        store::ListTopics{0, fleet ? Authors::own : Authors::all},
+        [this, done = std::move(done)](Result<Feed> feed) {
             if (!feed) return done(std::move(feed));
             feed->domain = service_->domain();
             for (FeedTopic& topic : feed->topics) {
@@ -50,10 +56,11 @@ void Transfers::feed(std::function<void(Result<Feed>)> done) {
 
 void Transfers::get(const std::string& topic,
                     std::uint64_t version,
+                    Authors authors,
                     const Piece& before,
                     std::function<void(Result<Piece>)> done) {
-    requests_.send<store::ContentRead>(store::ReadContent{0, topic, before.snapshot, version},
-                                       std::move(done));
+    requests_.send<store::ContentRead>(
+        store::ReadContent{0, topic, before.snapshot, version, authors}, std::move(done));
 }
 
 Result<std::uint64_t> Transfers::begin_put(const TopicDescription& content,

@@ -30,11 +30,13 @@ class Transfers {
               std::function<void()> turn)
         : requests_(requests), service_(service), turn_(std::move(turn)) {}
 
-    void feed(std::function<void(Result<Feed>)> done);
+    // With `fleet`, the feed is of Authors::own.
+    void feed(const std::optional<FleetTopics>& fleet, std::function<void(Result<Feed>)> done);
     // The first piece is the topic's description. To get the next one, pass the last as `before`,
     // unless its snapshot is null. Version 0 is the current state.
     void get(const std::string& topic,
              std::uint64_t version,
+             Authors authors,
              const Piece& before,
              std::function<void(Result<Piece>)> done);
 

@@ -56,6 +56,10 @@ void DomainService::settle_publishers(Now now) {
         replay_->on_publishers_changed(topic, now);
 }
 
+void DomainService::set_fleet_topics(const FleetTopics& topics) {
+    ingest_->recorder().copies().set_fleet_topics(topics);
+}
+
 void DomainService::send_probes(Now now) {
     for (const Guid& writer : replay_->take_probes())
         participants_[Side::ingest]->probe_writer(writer, now.mono);

@@ -123,6 +123,8 @@ class DomainService {
 
     // --- for the control socket
     [[nodiscard]] PutHandler puts();
+    // See DaemonCopies::set_fleet_topics().
+    void set_fleet_topics(const FleetTopics& topics);
     // See TopicManager::adopt().
     [[nodiscard]] Result<std::uint64_t> adopt(const std::string& topic, Now now);
 

@@ -104,7 +104,7 @@ struct Store::Impl : LoadedStore {
     }
     void execute(const QueryInventory& /*command*/, Out& out) { out.push_back(inventory()); }
     void execute(const ListTopics& command, Out& out) {
-        out.push_back(list_topics(context, records, command.ticket));
+        out.push_back(list_topics(context, records, command));
     }
     void execute(ReadContent& command, Out& out) {
         out.push_back(read_content(context, records, versions, std::move(command)));

@@ -52,6 +52,7 @@ refused() {
     expect "$2"
 }
 has_logged() { as_root journalctl -b -q -u durability-fleet -g "$1" >/dev/null; }
+has_logged_twice() { [ "$(as_root journalctl -b -q -u durability-fleet -g "$1" | wc -l)" -ge 2 ]; }
 is_sound() { robot 'sudo durability-fleet status --check' >"$logs/output" 2>&1; }
 
 # make_map NAME SHADE: a Nav2 map in the user's folder.
@@ -81,7 +82,7 @@ prepare_computer() {
         for name in r17 r18; do nspawn_options+=("--bind=$scratch/$name/home/robot/durabilityd:/mnt/$name"); done
         ip -n site link add name switch type bridge
         ip -n site address add 192.0.2.1/24 dev switch
-        ip -n site link set switch up multicast off
+        ip -n site link set switch up
     else
         chroot "$root" systemctl --quiet disable nats-server
     fi
@@ -90,12 +91,11 @@ prepare_computer() {
     as_root sh -c 'dpkg --no-triggers -i /*.deb' >"$logs/output" 2>&1 || fail "the packages cannot be installed"
 }
 
-# Without multicast, so that no topic reaches another computer by DDS.
 connect_robot() {
     ip -n site link add name "$1" type veth peer name eth0 netns "$1"
-    ip -n site link set "$1" up master switch multicast off
+    ip -n site link set "$1" up master switch
     ip -n "$1" address add "192.0.2.${1#r}/24" dev eth0
-    ip -n "$1" link set eth0 up multicast off
+    ip -n "$1" link set eth0 up
 }
 
 follow_the_manual() {
@@ -117,8 +117,16 @@ exchange_maps() {
     type_in 'sudo durabilityctl import own.yaml'
     await has_logged 'event=TopicSent topic=/map'
     on site
+    make_map better 128
+    type_in 'sudo durabilityctl import better.yaml --topic /site_map'
+    await has_logged_twice 'event=TopicSent topic=/site_map'
     await is_sound
     expect '/map ('
+    for name in "${computers[@]}"; do
+        on "$name"
+        type_in 'sudo durabilityctl dump /site_map'
+        [ "$(grep -c '^{' "$logs/output")" -eq 1 ] || fail "$name has not one copy of the site's map"
+    done
 }
 
 enroll_beside_an_operators_lines() {

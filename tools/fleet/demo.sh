@@ -1,8 +1,8 @@
 # `tools/demo fleet`: a server, a site and two robots. Sourced by tools/demo, inside its private network.
-# Each computer is a folder, a DDS domain, a daemon and a link.
+# Each computer is a folder, a network namespace, a daemon and a link. All share a switch and DDS domain 0.
 # shellcheck shell=bash disable=SC2154
 
-declare -A domain=([site]=0 [r1]=1 [r2]=2) running=()
+declare -A number=([site]=1 [r1]=2 [r2]=3) running=()
 end() {
     [ ${#running[@]} -eq 0 ] || kill -KILL "${running[@]}" 2>/dev/null || true
     wait 2>/dev/null || true
@@ -12,11 +12,20 @@ end() {
 fleet() { "$bin/durability-fleet" --config "$work/$1.yaml" "${@:2}"; }
 show_status() { fleet site status | sed 's/^./     &/'; }
 
+plug_in() {
+    unshare -n -u sh -c "hostname $1 && echo entered && exec sleep 3600" >"$work/$1.entered" &
+    running[$1]=$!
+    wait_for "$work/$1.entered" entered
+    ip link add name "$1" up master switch type veth peer name eth0 netns "${running[$1]}"
+    nsenter -n -t "${running[$1]}" sh -ec "ip link set lo up multicast on
+        ip address add 192.0.2.${number[$1]}/24 dev eth0; ip link set eth0 up; ip route add default dev eth0"
+}
+
 switch_on() {
     local name=$1 disk=$work/$1
     mkdir -p "$disk"
     rm -f "$disk"/*.log
-    "$bin/durabilityd" --config "$work/daemon.yaml" --domain "${domain[$name]}" --state-dir "$disk/state" \
+    nsenter -n -u -t "${running[$name]}" "$bin/durabilityd" --config "$work/daemon.yaml" --state-dir "$disk/state" \
         --runtime-dir "$disk/run" 2>"$disk/daemon.log" &
     running[$name-daemon]=$!
     wait_for "$disk/daemon.log" event=Ready
@@ -35,16 +44,35 @@ switch_off() {
     done
 } 2>/dev/null
 
-# peer COMPUTER pub|sub TOPIC [OPTION...]
+# peer COMPUTER pub|sub TOPIC [OPTION...]: the robots' nodes are confined to localhost, and the site's are not.
 peer() {
-    "$bin/peer_cyclone" "$2" --domain "${domain[$1]}" --topic "rt$3" --durability transient_local \
-        --history keep_last:1 "${@:4}" >"$work/peer.log" 2>&1
+    local confined=yes
+    [ "$1" != site ] || confined=no
+    nsenter -n -u -t "${running[$1]}" "$bin/peer_cyclone" "$2" --domain 0 --loopback $confined --topic "rt$3" \
+        --durability transient_local --history keep_last:1 "${@:4}" >"$work/peer.log" 2>&1
 }
 # publish COMPUTER TOPIC [MAP]: maps are numbered, and the good one is 1.
 publish() {
-    printf 'wait_acks\nexit\n' |
+    local sent
+    sent=$(grep -c "event=TopicSent topic=$2" "$work/$1/link.log" || true)
+    { await_events "$1" "TopicSent topic=$2" $((sent + 1)) && echo exit; } |
         peer "$1" pub "$2" --node map_server --count 1 --size 2000000 --seed "${3:-1}" --wait-matched 1
-    wait_for "$work/$1/link.log" "event=TopicSent topic=$2"
+}
+# await_events COMPUTER EVENT COUNT: until the link has reported so many since it started.
+await_events() {
+    local i
+    for ((i = 0; i < 400; i++)); do
+        [ "$(grep -c "event=$2" "$work/$1/link.log")" -lt "$3" ] || return 0
+        sleep 0.1
+    done
+    die "$1 did not report $2"
+}
+# has_one_copy COMPUTER TOPIC
+has_one_copy() {
+    local copies
+    copies=$("$bin/durabilityctl" --socket "$work/$1/run/control.sock" dump "$2" | wc -l)
+    [ "$copies" -eq 1 ] || die "$1 stores $copies copies of $2"
+    note "$1 stores one copy of $2."
 }
 # late_reader_gets COMPUTER TOPIC [MAP DESCRIPTION]
 late_reader_gets() {
@@ -56,12 +84,9 @@ late_reader_gets() {
 }
 # robots_receive COUNT MAP DESCRIPTION: waits until each robot has received so many site maps since it started.
 robots_receive() {
-    local robot i
+    local robot
     for robot in r1 r2; do
-        for ((i = 0; i < 200; i++)); do
-            [ "$(grep -c event=TopicReceived "$work/$robot/link.log")" -lt "$1" ] || break
-            sleep 0.1
-        done
+        await_events $robot TopicReceived "$1"
         late_reader_gets $robot /site_map "$2" "$3"
     done
 }
@@ -82,7 +107,9 @@ done
 echo 'send: [/site_map]' >>"$work/site.yaml"
 printf 'send: [/map]\nreceive: [/site_map]\n' | tee -a "$work/r1.yaml" >>"$work/r2.yaml"
 
-title "1. A server, a site and two robots"
+title "1. A server, a site and two robots, on one network and in one DDS domain"
+ip link add name switch up type bridge mcast_snooping 0
+for name in site r1 r2; do plug_in $name; done
 /usr/sbin/nats-server --addr 127.0.0.1 --jetstream --store_dir "$work/server" 2>"$work/server.log" &
 running[server]=$!
 wait_for "$work/server.log" 'Server is ready'
@@ -123,4 +150,6 @@ robots_receive 3 1 "the good map"
 title "Result"
 await_confirmations 2
 show_status
+for name in site r1 r2; do has_one_copy $name /site_map; done
+has_one_copy r1 /map
 note "No node was changed, and none published a map twice. A real fleet uses TLS; see durability-fleet(8)."

@@ -24,6 +24,7 @@ class Ingest {
     void restore(const store::Record& record) {
         relayed_.restore(record);
         losses_.restore(record);
+        recorder_.copies().restore(record);
     }
 
     void on_writer_found(const discovery::EndpointData& writer, Now now);

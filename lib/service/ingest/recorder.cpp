@@ -3,7 +3,9 @@
 #include "types/topic_keys.hpp"
 
 #include "discovery/peer_facts.hpp"
+#include "model/put_writer.hpp"
 #include "service/ingest/lost_range.hpp"
+#include "service/peers/peer_services.hpp"
 #include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
@@ -129,7 +131,8 @@ void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now n
     const SampleVerdict verdict =
         judge_sample(sample, sample.writer, group.meta.key, participant_.prefix());
     const Guid& source = verdict.meta.id.writer;
-    if (verdict.kind != SampleVerdict::Kind::store || source == sample.writer)
+    if (verdict.kind != SampleVerdict::Kind::store || source == sample.writer ||
+        !copies_.admits(group.meta.key.topic, source))
         return batch_.mark(group.handle, sample.writer, sample.number);
     const bool is_known = std::ranges::any_of(copied_, [&](const CopiedSource& one) {
         return one.group == group.handle && one.source == source;
@@ -153,7 +156,13 @@ void Recorder::note_copy(ServedGroup& group,
                          const Guid& source,
                          const GuidPrefix& sender,
                          Now now) {
-    publishers_.on_copy(group, source, participant_.spdp().location_of(sender), now.mono);
+    const discovery::Location location = participant_.spdp().location_of(sender);
+    const bool is_daemon = is_service(participant_, sender, ServiceRole::replay);
+    if (is_daemon && is_put_writer(source) && !group.authors.contains(source)) {
+        submit();
+        copies_.drop_replaced(group.meta.key.topic, source, location);
+    }
+    publishers_.on_copy(group, source, location, is_daemon, now.mono);
     if (!group.has_writer_of(source)) relayed_.add(source);
 }
 

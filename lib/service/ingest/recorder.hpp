@@ -5,6 +5,7 @@
 #include "service/core/coherent_sets.hpp"
 #include "service/core/context.hpp"
 #include "service/core/writer_news.hpp"
+#include "service/ingest/daemon_copies.hpp"
 #include "service/ingest/loss_table.hpp"
 #include "service/ingest/relayed_sources.hpp"
 #include "service/ingest/sample_verdict.hpp"
@@ -30,7 +31,8 @@ class Recorder {
           participant_(participant),
           publishers_(publishers),
           relayed_(relayed),
-          losses_(losses) {}
+          losses_(losses),
+          copies_(context, publishers) {}
 
     void take(ServedGroup& group, SourceWriter& source, rtps::ReceivedSample& sample, Now now);
     // Takes a sample from the replay writer of another daemon, under its original writer's name.
@@ -63,6 +65,7 @@ class Recorder {
     // The writers that have proved to be streams, where that keeps a topic from being recorded.
     [[nodiscard]] std::set<Guid> take_streams() { return std::exchange(streams_, {}); }
 
+    [[nodiscard]] DaemonCopies& copies() { return copies_; }
     [[nodiscard]] std::size_t batch_bytes() const { return batch_.bytes(); }
     [[nodiscard]] const CoherentSets& sets() const { return sets_; }
     [[nodiscard]] std::uint64_t samples_taken() const { return samples_taken_; }
@@ -96,6 +99,7 @@ class Recorder {
     PublisherTable& publishers_;
     RelayedSources& relayed_;
     LossTable& losses_;
+    DaemonCopies copies_;
     store::AppendBatch batch_;
     CoherentSets sets_;
     std::map<Guid, Stall> wide_sets_;  // writers whose open set may exceed an ACKNACK's window

@@ -302,13 +302,13 @@ void Delivery::on_live(const Guid& reader, const LiveSample& live, std::size_t s
     late.note_superseded(superseded);
 }
 
-void Delivery::on_put(std::span<const Guid> sources) {
+void Delivery::on_put(std::span<const Guid> sources, bool is_new) {
     for (auto& [guid, reader] : readers_) {
         if (!reader.wants_history()) continue;
         for (const Guid& source : sources) {
-            resend(guid, source);
+            if (is_new || reader.location.is_confined) resend(guid, source);
             // A search that is under way would find only some of the samples. The next finds all.
-            if (reader.state == State::deciding) reader.claim.postponed.insert(source);
+            if (is_new && reader.state == State::deciding) reader.claim.postponed.insert(source);
         }
     }
 }

@@ -47,7 +47,7 @@ class Delivery {
     // `superseded` of the samples in the reader's window were dropped for the live one.
     void on_live(const Guid& reader, const LiveSample& live, std::size_t superseded);
     // No reader has the samples of these writers.
-    void on_put(std::span<const Guid> sources);
+    void on_put(std::span<const Guid> sources, bool is_new);
     // The reader may lack any sample of the source.
     void resend(const Guid& reader, const Guid& source) {
         readers_.at(reader).withheld[source] = 0;

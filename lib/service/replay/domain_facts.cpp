@@ -30,7 +30,7 @@ bool matches_only_fastdds(const ServedGroup& group, const discovery::EndpointDat
 // The writer of a copy may have been on any host that the sender could reach.
 bool is_foreign(const ServedGroup& group, const Publisher& publisher, const LateReader& reader) {
     // A put counts as a publisher on this host, with every transport and discovery server.
-    if (publisher.origin == Publisher::Origin::put)
+    if (publisher.origin == Publisher::Origin::put || publisher.is_imported)
         return reader.location.is_confined && !reader.location.is_local;
     if (publisher.origin == Publisher::Origin::copied && reader.location.is_confined &&
         !group.meta.key.stays_on_host)
@@ -358,6 +358,7 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
     result.has_successor = publisher.is_live() && (owner != nullptr || !result.is_live) &&
                            from_.publishers.has_successor(group, source, heard);
     result.is_foreign = is_foreign(group, publisher, reader) ||
+                        (reader.is_daemon() && !is_passed_to_daemons(source, publisher)) ||
                         (!sends_key_hashes(source) && matches_only_fastdds(group, reader.data));
     result.is_withheld =
         group.policy.is_cover() && (group.is_hidden || is_uncovered(group, source, reader) ||

@@ -110,9 +110,9 @@ void Replay::on_writer_ended(const EndedWriter& ended, Now now) {
     }
 }
 
-void Replay::on_put(const ServedGroup& group, std::span<const Guid> sources) {
+void Replay::on_put(const ServedGroup& group, std::span<const Guid> sources, bool is_new) {
     for (Delivery* delivery : deliveries_.of_group(group)) {
-        delivery->on_put(sources);
+        delivery->on_put(sources, is_new);
         deliveries_.wake(*delivery);
     }
 }

@@ -44,8 +44,8 @@ class Replay {
     void on_writer_ended(const EndedWriter& ended, Now now);
     void on_live(const LiveSample& live, Now now) { fetcher_.on_live(live, now.mono); }
     void on_copied(const CopiedSource& copied) { copied_.push_back(copied); }
-    // The group has got the samples of these writers by a put.
-    void on_put(const ServedGroup& group, std::span<const Guid> sources);
+    // A put has brought the samples of these writers, or has opened them to confined readers.
+    void on_put(const ServedGroup& group, std::span<const Guid> sources, bool is_new);
     void on_publishers_changed(const std::string& topic, Now now);
     // A type, another daemon or a returning writer that readers may wait for has changed.
     void wake_waiting() { deliveries_.wake_active(); }

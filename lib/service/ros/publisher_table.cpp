@@ -1,5 +1,6 @@
 #include "service/ros/publisher_table.hpp"
 
+#include "model/put_writer.hpp"
 #include "service/core/identity.hpp"
 #include "service/rules/contract_resolver.hpp"
 #include "service/rules/static_transforms.hpp"
@@ -36,11 +37,14 @@ void PublisherTable::restore(const store::Record& record) {
             decode_scope(record.value).value_or(discovery::Scope{.has_udp = false});
         return;
     }
+    if (const auto source = source_of_key(SourceRecord::imported, record.key))
+        lives_[*source].publisher.is_imported = true;
     has_lost_records_ = has_lost_records_ || record.key == Buffer{store::records_lost_key};
     if (const auto source = source_of_key(SourceRecord::publisher, record.key)) {
         auto stored = decode_publisher(record.value);
         if (!stored) return;
         stored->location.scope = of(*source).location.scope;
+        stored->is_imported = of(*source).is_imported;
         lives_[*source].publisher = *stored;
         restore(*source, *stored, is_first_of_boot_);
     } else if (const auto author = source_of_key(SourceRecord::author, record.key)) {
@@ -161,12 +165,14 @@ void PublisherTable::on_first_write(ServedGroup& group,
 void PublisherTable::on_copy(ServedGroup& group,
                              const Guid& source,
                              const discovery::Location& sender,
+                             bool is_daemon,
                              MonoTime now) {
     group.authors.insert(source);
     if (lives_.contains(source)) return;
     update(source, [&](Publisher& publisher) {
         publisher.origin = Publisher::Origin::copied;
         publisher.location = sender;
+        if (is_daemon) publisher.program = another_daemon;
     });
     lives_.at(source).first_write = now;
 }
@@ -175,13 +181,30 @@ void PublisherTable::on_put(const Guid& source, const Publisher& publisher, Mono
     lives_[source] = {.publisher = publisher, .first_write = now};
 }
 
+bool PublisherTable::on_imported(const Guid& source) {
+    const Publisher& known = of(source);
+    const bool is_remote =
+        known.origin == Publisher::Origin::copied ||
+        (known.origin == Publisher::Origin::discovered && !known.location.is_local);
+    if (!is_remote || known.is_imported) return false;
+    lives_.at(source).publisher.is_imported = true;
+    context_.save(store::RecordKind::identity, source_key(SourceRecord::imported, source), {1});
+    return true;
+}
+
 std::uint64_t PublisherTable::reserve_frame_order(std::uint64_t count) {
     return std::exchange(last_received_, last_received_ + count);
 }
 
 void PublisherTable::on_sample(const ServedGroup& group, const SampleMeta& meta, ByteView payload) {
     const Guid& source = meta.id.writer;
-    if (of(source).outdated_for != Publisher::Readers::none)
+    const Publisher& known = of(source);
+    // The import did not have a writer's further samples. A put has none.
+    if (known.is_imported && !is_put_writer(source)) {
+        lives_.at(source).publisher.is_imported = false;
+        context_.erase(store::RecordKind::identity, source_key(SourceRecord::imported, source));
+    }
+    if (known.outdated_for != Publisher::Readers::none)
         update(source,
                [](Publisher& publisher) { publisher.outdated_for = Publisher::Readers::none; });
     const std::string& topic = group.meta.key.topic;
@@ -359,6 +382,8 @@ void PublisherTable::forget(const Guid& source) {
         synchronized_.push_back(source);
     }
     context_.erase(store::RecordKind::identity, source_key(SourceRecord::publisher, source));
+    if (life.mapped().publisher.is_imported)
+        context_.erase(store::RecordKind::identity, source_key(SourceRecord::imported, source));
     if (life.mapped().publisher.location.scope != discovery::Scope{})
         context_.erase(store::RecordKind::identity, source_key(SourceRecord::scope, source));
 }

@@ -36,9 +36,12 @@ class PublisherTable {
     void on_copy(ServedGroup& group,
                  const Guid& source,
                  const discovery::Location& sender,
+                 bool is_daemon,
                  MonoTime now);
     // The put has stored the publisher's record itself.
     void on_put(const Guid& source, const Publisher& publisher, MonoTime now);
+    // See Publisher::is_imported. False: the source's samples reach all local readers anyway.
+    bool on_imported(const Guid& source);
     // Takes `count` values of WriteOrder::received, and returns the one before them.
     [[nodiscard]] std::uint64_t reserve_frame_order(std::uint64_t count);
     void on_sample(const ServedGroup& group, const SampleMeta& meta, ByteView payload);

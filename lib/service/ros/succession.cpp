@@ -38,7 +38,7 @@ bool are_across_bridge(const Publisher& earlier, const Publisher& later) {
 
 bool has_same_name(const Publisher& earlier, const Publisher& later) {
     if (!earlier.node.empty()) return without_process(earlier.node) == without_process(later.node);
-    return earlier.origin != Publisher::Origin::put && !earlier.program.empty() &&
+    return earlier.origin == Publisher::Origin::discovered && !earlier.program.empty() &&
            earlier.program == later.program;
 }
 
@@ -53,7 +53,7 @@ bool is_successor(const PublisherLife& earlier, const PublisherLife& later, bool
     if (old.origin == Publisher::Origin::lost) return false;
     // Many processes run one program, each with its own frames or instances.
     if (old.node.empty() && !has_one_value) return false;
-    if (old.node.empty() && (old.program.empty() || old.origin == Publisher::Origin::put))
+    if (old.node.empty() && (old.program.empty() || old.origin != Publisher::Origin::discovered))
         return true;
     const bool is_return = has_same_identity(old, later.publisher) ||
                            (has_one_value && has_same_name(old, later.publisher) &&

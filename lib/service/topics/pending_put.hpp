@@ -35,6 +35,7 @@ struct PendingPut {
     std::vector<Publisher> publishers;
     std::uint64_t inspected{0};          // samples
     std::vector<ArrivalRange> arrivals;  // of the samples that the store has taken so far
+    std::uint64_t samples_taken{0};      // of the topic, when the commit began
     std::optional<SampleDecoder> decoder;
 };
 

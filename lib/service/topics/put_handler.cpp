@@ -83,6 +83,7 @@ std::set<Guid> PutHandler::live_sources(const std::string& topic) const {
 
 store::CommitPut PutHandler::commit_command(PendingPut& put) {
     store::CommitPut command{.id = put.id, .live = live_sources(put.description.topic)};
+    put.samples_taken = context_.groups.samples_taken(put.description.topic);
     const std::uint64_t before = publishers_.reserve_frame_order(put.inspected);
     for (std::size_t i = 0; i < put.publishers.size(); ++i) {
         for (auto& [frame, order] : put.publishers[i].frames)
@@ -107,6 +108,7 @@ store::CommitPut PutHandler::commit_command(PendingPut& put) {
 PutOutcome PutHandler::on_answer(const PendingPut& put, const store::PutResult& result, Now now) {
     PutOutcome outcome{result.kind, result.revision};
     if (result.has_changed && phase_ != Phase::ended) on_stored(put, result, now);
+    if (phase_ != Phase::ended) on_equal(put, result.equal_writers);
     for (const Guid& source : live_sources(put.description.topic)) {
         const std::string& node = publishers_.of(source).node;
         // Of the broadcasters on tf_static, an exact put concerns only those with its frames.
@@ -146,6 +148,18 @@ void PutHandler::on_stored(const PendingPut& put, const store::PutResult& result
         serve_group(group, now);
 }
 
+// Samples from other hosts that a put would bring again are served like that put, and stored once.
+void PutHandler::on_equal(const PendingPut& put, const std::set<Guid>& writers) {
+    const std::string& topic = put.description.topic;
+    if (context_.groups.samples_taken(topic) != put.samples_taken) return;
+    for (const Guid& source : writers) {
+        if (!publishers_.on_imported(source)) continue;
+        for (const ServedGroup* const group : context_.groups.of_topic(topic)) {
+            if (group->authors.contains(source)) replay_.on_put(*group, {&source, 1}, false);
+        }
+    }
+}
+
 // A group that is being opened learns of the new writers from the store's answer.
 void PutHandler::serve_group(const store::OpenedGroup& stored, Now now) {
     ServedGroup* const group = context_.groups.find(stored.meta.key);
@@ -163,7 +177,7 @@ void PutHandler::serve_group(const store::OpenedGroup& stored, Now now) {
         topics_.announce_settled(now);
     }
     publishers_.check_frames(group->meta.key);
-    replay_.on_put(*group, sources);
+    replay_.on_put(*group, sources, true);
 }
 
 void PutHandler::restore(const store::Record& record) {

@@ -298,6 +298,7 @@ struct WithholdGroup {
 // The revisions of all topics.
 struct ListTopics {
     std::uint64_t ticket{0};
+    Authors authors{Authors::all};
 };
 class ContentStream;
 // Without a snapshot, takes one and answers with its encoded description. With it, answers with the
@@ -306,7 +307,8 @@ struct ReadContent {
     std::uint64_t ticket{0};
     std::string topic;
     std::shared_ptr<ContentStream> snapshot;
-    std::uint64_t version{0};  // 0: the current state
+    std::uint64_t version{0};       // 0: the current state
+    Authors authors{Authors::all};  // of the current state
 };
 // A put replaces the samples of a topic, in all its groups. It ends with the first error, with the
 // answer to CommitPut, or with AbortPut; only a commit changes anything.
@@ -626,6 +628,7 @@ struct PutResult {
     bool has_changed{false};
     std::vector<ArrivalRange> arrivals{};  // of the put's samples so far; not set by the commit
     std::vector<OpenedGroup> groups{};     // that have got samples
+    std::set<Guid> equal_writers{};  // the stored ones, if a real put has found them to be the same
 };
 // The answer to PutSamples and to CommitPut.
 struct PutAnswered {

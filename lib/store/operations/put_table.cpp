@@ -128,7 +128,7 @@ void PutTable::do_slice(Out& out) {
 std::optional<Result<PutOutcome::Kind>> PutTable::judge(Put& put, TopicReplacement& change) {
     const BeginPut& request = put.staged.request();
     if (request.mode == PutMode::restore &&
-        state_of_topic(*this, request.description.topic).has_local_writer)
+        own_state_of_topic(*this, records_.table(), request.description.topic).has_local_writer)
         return PutOutcome::Kind::kept_local;
     const std::uint64_t given = put.staged.samples();
     if (!put.request.has_parts) change.yield_to_staying();
@@ -324,6 +324,10 @@ void PutTable::finish(Put& put, const Result<PutOutcome::Kind>& kind, Out& out) 
     const BeginPut& request = put.staged.request();
     if (kind) {
         PutResult result{*kind, state_of_topic(*this, request.description.topic).revision};
+        if (put.comparison && *kind == PutOutcome::Kind::same && !request.dry_run) {
+            for (const ContentWriter& writer : put.comparison->first().writers)
+                result.equal_writers.insert(writer.guid);
+        }
         if (put.stage == Stage::committing) {
             result.has_changed = true;
             for (const GroupHandle handle : put.pinned)

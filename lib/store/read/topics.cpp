@@ -43,6 +43,65 @@ void add_to_state(const SegmentTable& segments, const Group& group, FeedTopic& t
     if (!group.on_disk()) topic.storage = StorageKind::memory;
 }
 
+// The writers with retained samples that are copies from other daemons.
+std::set<Guid> copies_in(const Group& group, const RecordFile::Table& records) {
+    std::set<Guid> copies;
+    for (const SourceWriter& writer : group.writers) {
+        if (writer.retained == 0) continue;
+        const auto publisher = find_publisher(records, writer.guid);
+        if (publisher && is_daemon_copy(writer.guid, *publisher) &&
+            !records.contains(
+                {RecordKind::identity, source_key(SourceRecord::imported, writer.guid)}))
+            copies.insert(writer.guid);
+    }
+    return copies;
+}
+
+// Calls `visit` with each retained sample that is no copy, and its writer. Returns false instead if
+// the topic has no copies.
+template <class Visit>
+bool visit_own(const StoreContext& store,
+               const RecordFile::Table& records,
+               const std::string& topic,
+               const Visit& visit) {
+    const std::vector<Group*> groups = groups_of_topic(store.groups_, topic);
+    std::set<Guid> copies;
+    for (const Group* group : groups)
+        copies.merge(copies_in(*group, records));
+    if (copies.empty()) return false;
+    for (const Group* group : groups) {
+        visit_retained(*group, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
+            const Guid& writer = group->writers[store.segments_[entry.log].writer].guid;
+            if (!copies.contains(writer)) visit(entry, writer);
+        });
+    }
+    return true;
+}
+
+Status check_readable(const StoreContext& store, const std::string& topic) {
+    for (const Group* group : groups_of_topic(store.groups_, topic)) {
+        if (!group->is_loaded() || group->is_degraded()) {
+            return fail(
+                Errc::unavailable,
+                fmt::format("{} is being loaded or moved, or is not writable", group->folder));
+        }
+    }
+    return {};
+}
+
+Result<std::shared_ptr<ContentStream>> open_own_content(const StoreContext& store,
+                                                        const RecordFile::Table& records,
+                                                        const std::string& topic) {
+    std::vector<SampleIndex::Entry> own;
+    const auto add = [&](const SampleIndex::Entry& entry, const Guid& /*writer*/) {
+        own.push_back(entry);
+    };
+    if (!check_readable(store, topic) || !visit_own(store, records, topic, add))
+        return take_snapshot(store, records, topic);
+    std::ranges::sort(own, {}, [](const SampleIndex::Entry& entry) { return entry.arrival; });
+    return take_snapshot(store, records, topic, own);
+}
+
 void identify_writer(const RecordFile::Table& records, ContentWriter& writer) {
     // Without DDS Security, a GUID begins with the vendor id.
     const auto& prefix = writer.guid.prefix.octets;
@@ -120,6 +179,22 @@ FeedTopic state_of_topic(const StoreContext& store, const std::string& topic) {
     return state;
 }
 
+FeedTopic own_state_of_topic(const StoreContext& store,
+                             const RecordFile::Table& records,
+                             const std::string& topic) {
+    const FeedTopic all = state_of_topic(store, topic);
+    FeedTopic own = all;
+    own.revision = {};
+    own.payload_bytes = 0;
+    own.has_local_writer = false;
+    const auto add = [&](const SampleIndex::Entry& entry, const Guid& writer) {
+        own.revision = {std::max(own.revision.newest, entry.arrival), own.revision.samples + 1};
+        own.payload_bytes += entry.payload_size;
+        own.has_local_writer = own.has_local_writer || !is_put_writer(writer);
+    };
+    return visit_own(store, records, topic, add) ? own : all;
+}
+
 void ensure_store_id(RecordFile& records) {
     auto [kind, key] = store_id_key();
     if (records.table().contains({kind, key})) return;
@@ -132,12 +207,16 @@ void ensure_store_id(RecordFile& records) {
 
 TopicsListed list_topics(const StoreContext& store,
                          const RecordFile& records,
-                         std::uint64_t ticket) {
+                         const ListTopics& command) {
+    const std::uint64_t ticket = command.ticket;
+    std::set<std::string_view> with_copies;
     std::map<std::string_view, FeedTopic> topics;
     for (const auto& group : store.groups_) {
         if (!group->is_loaded())
             return {ticket, fail(Errc::unavailable, "the store is still being loaded")};
         const std::string& name = group->meta.key.topic;
+        if (command.authors == Authors::own && !copies_in(*group, records.table()).empty())
+            with_copies.insert(name);
         add_to_state(
             store.segments_, *group, topics.try_emplace(name, FeedTopic{name}).first->second);
     }
@@ -145,7 +224,10 @@ TopicsListed list_topics(const StoreContext& store,
     if (const auto id = records.table().find(store_id_key()); id != records.table().end())
         feed.store = to_hex(id->second);
     for (auto& [name, topic] : topics) {
-        if (topic.revision.samples > 0 || topic.is_damaged) feed.topics.push_back(std::move(topic));
+        if (topic.revision.samples == 0 && !topic.is_damaged) continue;
+        if (with_copies.contains(name))
+            topic = own_state_of_topic(store, records.table(), topic.topic);
+        feed.topics.push_back(std::move(topic));
     }
     return {ticket, std::move(feed)};
 }
@@ -155,12 +237,9 @@ Result<std::shared_ptr<Snapshot>> take_snapshot(const StoreContext& store,
                                                 const std::string& topic) {
     SnapshotWriters writers(store, records, topic);
     std::vector<const SampleIndex*> indexes;
+    if (auto readable = check_readable(store, topic); !readable)
+        return tl::unexpected(readable.error());
     for (const Group* group : groups_of_topic(store.groups_, topic)) {
-        if (!group->is_loaded() || group->is_degraded()) {
-            return fail(
-                Errc::unavailable,
-                fmt::format("{} is being loaded or moved, or is not writable", group->folder));
-        }
         for (WriterIndex index = 0; index < group->writers.size(); ++index) {
             if (group->writers[index].retained > 0) writers.add(*group, index);
         }
@@ -218,7 +297,9 @@ ContentRead read_content(const StoreContext& store,
             return {command.ticket, tl::unexpected(done.error())};
     } else {
         auto snapshot =
-            open_content(store, records.table(), versions, command.topic, command.version);
+            command.authors == Authors::own && command.version == 0
+                ? open_own_content(store, records.table(), command.topic)
+                : open_content(store, records.table(), versions, command.topic, command.version);
         if (!snapshot) return {command.ticket, tl::unexpected(snapshot.error())};
         piece.snapshot = *std::move(snapshot);
         encode_description(piece.snapshot->description(), piece.bytes);

@@ -13,11 +13,15 @@ namespace durability::store {
 [[nodiscard]] std::vector<Group*> groups_of_topic(const GroupTable& groups,
                                                   const std::string& topic);
 [[nodiscard]] FeedTopic state_of_topic(const StoreContext& store, const std::string& topic);
+// The same without the copies from other daemons.
+[[nodiscard]] FeedTopic own_state_of_topic(const StoreContext& store,
+                                           const RecordFile::Table& records,
+                                           const std::string& topic);
 // Gives a store that has none its random id.
 void ensure_store_id(RecordFile& records);
 [[nodiscard]] TopicsListed list_topics(const StoreContext& store,
                                        const RecordFile& records,
-                                       std::uint64_t ticket);
+                                       const ListTopics& command);
 
 // `records` has the publishers' nodes. Errors: unavailable (a group takes no writes, so its files
 // may lack samples), and those of Snapshot::make().

@@ -1,5 +1,6 @@
 #include "store/tables/arbiter.hpp"
 
+#include "model/put_writer.hpp"
 #include "store/tables/instances.hpp"
 
 #include <limits>
@@ -61,6 +62,11 @@ bool Arbiter::outdates(const SampleIndex::Entry& stored, const Candidate& sample
     if (!holds_value(stored.flags) && !disposes(stored.flags)) return false;
     const SourceWriter& writer = group_.writers[sample.writer];
     const SourceWriter& other = group_.writers[logs_[stored.log]->writer];
+    // A put gives its samples new GUIDs, so only the timestamp shows what it has or has replaced.
+    if (sample.from_daemon && other.guid.prefix != writer.guid.prefix &&
+        ((is_put_writer(other.guid) && stored.source_timestamp >= written) ||
+         (is_put_writer(writer.guid) && stored.source_timestamp == written)))
+        return true;
     if (sample.from_daemon || !is_by_source(group_)) {
         // Values compete only within one KEEP_LAST history. A dispose acts on all histories.
         const bool competes = (other.history == writer.history && keeps_last(sample)) ||

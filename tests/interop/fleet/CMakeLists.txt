@@ -9,9 +9,13 @@ durabilityd_add_test(fleet_test
     LABELS interop
     BY_CASE
     SOURCES computer.cpp fault_test.cpp fleet_test.cpp nats_server.cpp rights_test.cpp setup_test.cpp versions_test.cpp
+            one_way_test.cpp ../networks.cpp ../no_harm/host.cpp
             ../harness.cpp ../security/secured_world.cpp ../../support/pseudo_terminal.cpp
     LIBS durability_fleet_program durability_test_keystore PkgConfig::LIBLZ4)
 add_dependencies(fleet_test durabilityd durabilityctl durability-fleet peer_cyclone peer_fastdds)
+
+add_test(NAME "fleet_test: more seeds" COMMAND fleet_test "[seeded]")
+set_tests_properties("fleet_test: more seeds" PROPERTIES LABELS slow ENVIRONMENT "DURABILITYD_SIM_SEED=3;DURABILITYD_SIM_RUNS=20")
 
 add_test(NAME "demo: fleet" COMMAND ${CMAKE_SOURCE_DIR}/tools/demo fleet)
 set_tests_properties("demo: fleet" PROPERTIES LABELS interop
@@ -32,7 +36,7 @@ set_tests_properties("fleet_test: read by npm" PROPERTIES LABELS interop SKIP_RE
 set_tests_properties("fleet_test: read by rosbags" PROPERTIES LABELS slow SKIP_RETURN_CODE 77)
 
 if(DURABILITYD_BENCH)
-    durabilityd_add_benchmark(fleet_bench bench.cpp computer.cpp nats_server.cpp ../harness.cpp)
+    durabilityd_add_benchmark(fleet_bench bench.cpp computer.cpp nats_server.cpp ../harness.cpp ../networks.cpp ../no_harm/host.cpp)
     target_include_directories(fleet_bench PRIVATE ${CMAKE_SOURCE_DIR}/tests)
     target_link_libraries(fleet_bench PRIVATE durability_warnings durability_test_processes durability_fleet_program)
     add_dependencies(fleet_bench durabilityd durability-fleet peer_cyclone)

@@ -1,5 +1,9 @@
 #include "computer.hpp"
 
+#include "interop/no_harm/host.hpp"
+
+#include "control/transfer_client.hpp"
+
 #include <fmt/format.h>
 
 #include <csignal>
@@ -7,23 +11,39 @@
 #include <stdexcept>
 
 namespace durability::interop {
+namespace {
+
+std::shared_ptr<World> host_on_switch(const std::string& name) {
+    constexpr int addresses = 250;
+    static const Network network;
+    static int hosts = 0;
+    if (hosts == 0)
+        network.ip(
+            {"link", "add", "name", "switch", "up", "type", "bridge", "mcast_snooping", "0"});
+    const auto host = std::make_shared<no_harm::Host>(name, hosts++ % addresses + 1);
+    host->plug_into(network);
+    host->world().configure(keep_maps, "");
+    return {host, &host->world()};
+}
+
+Revision revision_of(const World& world, const std::string& topic) {
+    const Feed feed = control::feed({world.directory() / "run/control.sock"}).value_or(Feed{});
+    const auto found = std::ranges::find(feed.topics, topic, &FeedTopic::topic);
+    return found == feed.topics.end() ? Revision{} : found->revision;
+}
+
+}  // namespace
 
 Computer::Computer(const NatsServers& servers, std::string name, std::shared_ptr<World> world)
     : servers_(servers), name_(std::move(name)), world_(std::move(world)) {}
 
 Computer::Computer(const NatsServers& servers, std::string name, const Computer* original)
-    : servers_(servers),
-      name_(std::move(name)),
-      world_(original == nullptr
-                 ? std::make_shared<World>(keep_maps)
-                 : std::make_shared<World>(original->world_->domain(), keep_maps, "")) {
+    : servers_(servers), name_(std::move(name)), world_(host_on_switch(name_)) {
     if (original != nullptr) {
         constexpr auto recursive = std::filesystem::copy_options::recursive;
         std::filesystem::copy(
             original->world_->state_directory(), world_->state_directory(), recursive);
         std::filesystem::copy(original->link_directory(), link_directory(), recursive);
-        // The domain is the same, because it is part of the store; the two must not meet.
-        world_->add_daemon_options({"--offline"});
     }
     world_->start_daemon();
 }
@@ -78,6 +98,7 @@ test::Ran Computer::roll_back(Words words) const {
 }
 
 std::unique_ptr<test::Process> Computer::start_publisher(const Map& map, const std::string& topic) {
+    const Revision before = revision_of(*world_, topic);
     auto publisher = world_->publisher(Vendor::cyclone,
                                        {"--topic",
                                         topic,
@@ -93,11 +114,17 @@ std::unique_ptr<test::Process> Computer::start_publisher(const Map& map, const s
                                         std::to_string(map.size),
                                         "--seed",
                                         std::to_string(map.seed),
+                                        "--loopback",
+                                        name_ == "site" ? "no" : "yes",
                                         "--wait-matched",
                                         "1"});
     publisher->write_line("wait_acks");
     if (const std::string said = not_acknowledged(*publisher); !said.empty())
         throw std::runtime_error(said);
+    // The acknowledgement may be that of another computer's daemon.
+    if (!test::wait_until([&] { return revision_of(*world_, topic).newest > before.newest; },
+                          patience))
+        throw std::runtime_error("the map is not stored:\n" + world_->daemon().output());
     return publisher;
 }
 

@@ -1,4 +1,6 @@
-// A member of a fleet: a daemon on a DDS domain of its own, and durability-fleet beside it.
+// A member of a fleet: a daemon with the packaged rules, and durability-fleet beside it. All
+// members share a switch and the default DDS domain. The site's publishers use that network, and
+// all other nodes are confined to their host.
 #pragma once
 
 #include "nats_server.hpp"
@@ -38,6 +40,7 @@ class Computer {
     // Waits for a line of the link that comes after the one that was awaited last.
     void await(const std::string& text);
     [[nodiscard]] bool has_said(const std::string& text) const;
+    [[nodiscard]] std::size_t link_lines() const { return link_ ? link_->line_count() : 0; }
     // Runs durability-fleet with this computer's settings.
     test::Ran run(Words words) const;
     test::Ran roll_back(Words words) const;

@@ -37,32 +37,19 @@ TEST_CASE("a wiped robot gets its state back, and a late reader receives it") {
 }
 
 TEST_CASE("a map that was confined to its host is restored as confined") {
-    // Loopback is a publisher's choice only on a host that has another network.
-    need_success({"sh",
-                  {"-ec",
-                   "ip link add eth0 type veth peer name eth1; ip address add 192.0.2.1/24 dev "
-                   "eth0; ip link set eth0 up; ip link set eth1 up"},
-                  {}});
-    const auto start = [](Computer& robot) {
-        robot.world().stop_daemon();
-        robot.world().use_daemon_interfaces({});
-        robot.world().start_daemon();
-        robot.start_link();
-    };
     const NatsServers servers;
     servers.set_up();
     Computer robot(servers, "r1");
-    start(robot);
+    robot.start_link();
     robot.publish({1});
     robot.await("event=TopicSent");
     Computer wiped(servers, "r1");
-    start(wiped);
+    wiped.start_link();
     wiped.await("event=TopicRestored");
     const auto content = control::get({wiped.world().directory() / "run/control.sock"}, "rt/map");
     REQUIRE(content);
     CHECK((*content)->description().groups.at(0).key.stays_on_host);
     CHECK(wiped.flaws_of({1}) == "");
-    need_success({"ip", {"link", "delete", "eth0"}, {}});
 }
 
 TEST_CASE("a site map reaches every robot, also one that was off, and status shows who has it") {

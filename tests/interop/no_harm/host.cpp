@@ -82,6 +82,18 @@ void Host::connect_to(const Host& other) const {
     }
 }
 
+void Host::plug_into(const Network& network) const {
+    const std::string port = fmt::format("port{}", number_);
+    connect(network, port, network_, "eth0");
+    network.ip({"link", "set", port, "master", "switch", "up"});
+    shell(
+        fmt::format("ip address add 192.0.2.{}/24 dev eth0; ip link set eth0 up;"
+                    "ip route add default dev eth0; ip link set lo multicast on",
+                    number_));
+    await([&] { return network_.ip({"link"}).find("state UP") != std::string::npos; },
+          "the link comes up");
+}
+
 void Host::contain(const Host& container) const {
     const std::string port = fmt::format("veth{}", container.number_);
     connect(network_, port, container.network_, "eth0");

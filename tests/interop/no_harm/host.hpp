@@ -13,6 +13,9 @@ class Host {
 
     // Joins two hosts by a cable. As on a stock system, the loopbacks have no multicast.
     void connect_to(const Host& other) const;
+    // Plugs the host into the bridge `switch` of that network. Its loopback gets multicast, which
+    // the stock peers need to be confined.
+    void plug_into(const Network& network) const;
     // Makes the other host a container on this one's bridge, as Docker does by default.
     void contain(const Host& container) const;
     // Gives the cable's end another address, and the host another name, as a new container has.

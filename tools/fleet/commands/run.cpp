@@ -37,7 +37,9 @@ class LinkService final : public Host {
         : settings_(settings),
           directory_(directory),
           stream_(settings),
-          daemon_(std::move(daemon), ctl::callers_packages()),
+          daemon_(std::move(daemon),
+                  ctl::callers_packages(),
+                  FleetTopics{settings.policy.send.patterns, settings.policy.receive.patterns}),
           link_(settings.policy, stream_, daemon_, *this, std::move(ledger)) {}
 
     // Returns only if libnats refuses the TLS files at the start.

@@ -14,11 +14,11 @@
 namespace durability::fleet {
 
 Result<Feed> SocketDaemon::feed() {
-    return control::feed(address_);
+    return control::feed(address_, {}, topics_);
 }
 
 Result<Daemon::State> SocketDaemon::get(const std::string& topic) {
-    const auto content = control::get(address_, topic);
+    const auto content = control::get(address_, topic, 0, Authors::own);
     if (!content) return tl::unexpected(content.error());
     const TopicDescription& description = (*content)->description();
     if (description.revision.samples == 0) return State{};

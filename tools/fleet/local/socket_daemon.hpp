@@ -15,8 +15,13 @@ namespace durability::fleet {
 class SocketDaemon final : public Daemon {
   public:
     // A state gets the definitions of the ROS 2 messages that are installed in `packages`.
-    SocketDaemon(control::DaemonAddress address, std::vector<std::string> packages)
-        : address_(std::move(address)), packages_(std::move(packages)) {}
+    // Only the link names its `topics`.
+    SocketDaemon(control::DaemonAddress address,
+                 std::vector<std::string> packages,
+                 std::optional<FleetTopics> topics = {})
+        : address_(std::move(address)),
+          packages_(std::move(packages)),
+          topics_(std::move(topics)) {}
 
     Result<Feed> feed() override;
     Result<State> get(const std::string& topic) override;
@@ -27,6 +32,7 @@ class SocketDaemon final : public Daemon {
   private:
     control::DaemonAddress address_;
     std::vector<std::string> packages_;
+    std::optional<FleetTopics> topics_;
 };
 
 // Checks an untrusted file whole: it must hold `topic` and no other, within the size limit.

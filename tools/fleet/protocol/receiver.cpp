@@ -26,10 +26,17 @@ void Receiver::watch_store() {
     std::vector<std::string> published;
     for (const FeedTopic& local : context_.store.topics()) {
         if (!local.has_local_writer || !context_.policy.receives(local.topic)) continue;
+        // On one network the daemon also hears the site's publisher, whose state the site then
+        // sends.
+        const auto received = context_.ledger.received.find(local.topic);
+        if (received != context_.ledger.received.end() &&
+            received->second.revision == local.revision)
+            continue;
         published.push_back(local.topic);
         context_.problems.raise("LocalPublisher",
                                 local.topic,
-                                "readers here get its value instead of the site's; stop it and run "
+                                "readers here get a publisher's value that the site has not sent; "
+                                "unless it is the site's publisher, stop it and run "
                                 "'sudo durabilityctl purge', or take the topic out of 'receive'");
     }
     context_.problems.keep_only("LocalPublisher", published);

@@ -47,6 +47,8 @@ bool Sender::is_unsent(const std::string& topic) const {
     const Revision revision = context_.store.revision(topic);
     const Entry* entry = find_entry(ownership_.head().topics, topic);
     if (entry == nullptr) return revision.samples > 0;
+    // A topic that has only other daemons' samples left was not purged, so its backup stays.
+    if (revision.samples == 0 && context_.store.find(topic) != nullptr) return false;
     if (awaits_restore(*entry, context_.ledger)) return false;
     const auto own = context_.ledger.own.find(topic);
     return own == context_.ledger.own.end() || upkeep_.has_lost_part(*entry) ||

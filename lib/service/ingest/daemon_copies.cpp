@@ -1,0 +1,103 @@
+#include "service/ingest/daemon_copies.hpp"
+
+#include "base/byte_reader.hpp"
+#include "base/byte_strings.hpp"
+#include "base/byte_writer.hpp"
+#include "base/invariant.hpp"
+#include "model/put_writer.hpp"
+#include "service/ros/publisher_table.hpp"
+
+#include <algorithm>
+
+#include <fnmatch.h>
+
+namespace durability::service {
+namespace {
+
+constexpr std::uint8_t fleet_topics_key = 'F';
+
+bool is_among(const std::vector<std::string>& patterns, const std::string& topic) {
+    return std::ranges::any_of(patterns, [&](const std::string& pattern) {
+        return ::fnmatch(pattern.c_str(), topic.c_str(), FNM_NOESCAPE) == 0;
+    });
+}
+
+Buffer encode_fleet_topics(const FleetTopics& topics) {
+    Buffer value;
+    ByteWriter out(value);
+    for (const auto* patterns : {&topics.send, &topics.receive}) {
+        out.u32(static_cast<std::uint32_t>(patterns->size()));
+        for (const std::string& pattern : *patterns)
+            write_sized_text(out, pattern);
+    }
+    return value;
+}
+
+}  // namespace
+
+void DaemonCopies::restore(const store::Record& record) {
+    if (record.kind != store::RecordKind::identity || record.key != Buffer{fleet_topics_key})
+        return;
+    ByteReader in(record.value);
+    for (auto* patterns : {&fleet_.send, &fleet_.receive}) {
+        for (std::uint32_t left = in.u32(); left > 0 && in.ok(); --left)
+            patterns->push_back(read_sized_text(in));
+    }
+}
+
+void DaemonCopies::set_fleet_topics(const FleetTopics& topics) {
+    if (topics != fleet_) {
+        fleet_ = topics;
+        context_.save(store::RecordKind::identity, {fleet_topics_key}, encode_fleet_topics(topics));
+    }
+    for (const auto& entry : context_.groups.all()) {
+        const std::string& topic = entry.first.topic;
+        if (has_own_state(topic))
+            drop_copied_puts(*entry.second, [&](const Guid& copy) { return !admits(topic, copy); });
+    }
+}
+
+// The samples of a publisher that this daemon has missed still fill the gap in a topic it sends.
+bool DaemonCopies::admits(const std::string& topic, const Guid& source) const {
+    return !is_among(fleet_.receive, topic) &&
+           !(is_put_writer(source) && is_among(fleet_.send, topic));
+}
+
+void DaemonCopies::drop_replaced(const std::string& topic,
+                                 const Guid& source,
+                                 const discovery::Location& sender) {
+    invariant(is_put_writer(source), "only a put replaces a whole topic");
+    // A copy without a program is from before 0.9.0, when daemons also passed copies on.
+    const auto is_replaced = [&](const Guid& copy) {
+        const Publisher& earlier = publishers_.of(copy);
+        return copy.prefix != source.prefix &&
+               (earlier.program.empty() || (earlier.location.is_local == sender.is_local &&
+                                            earlier.location.host == sender.host));
+    };
+    for (ServedGroup* const group : context_.groups.of_topic(topic))
+        drop_copied_puts(*group, is_replaced);
+}
+
+bool DaemonCopies::has_own_state(const std::string& topic) const {
+    const auto is_own = [this](const Guid& source) {
+        return !is_daemon_copy(source, publishers_.of(source));
+    };
+    return std::ranges::any_of(context_.groups.of_topic(topic), [&](const ServedGroup* group) {
+        return std::ranges::any_of(group->authors, is_own);
+    });
+}
+
+void DaemonCopies::drop_copied_puts(ServedGroup& group,
+                                    const std::function<bool(const Guid&)>& is_chosen) {
+    if (group.state != ServedGroup::State::open) return;
+    std::erase_if(group.authors, [&](const Guid& source) {
+        const Publisher& publisher = publishers_.of(source);
+        if (!is_put_writer(source) || !is_daemon_copy(source, publisher) || !is_chosen(source))
+            return false;
+        context_.commands.emplace_back(store::PurgeSamples{0, group.handle, source, {}});
+        publishers_.forget(source);
+        return true;
+    });
+}
+
+}  // namespace durability::service

@@ -1,0 +1,39 @@
+// Which samples the daemon takes from other daemons, and which of these copies it drops again.
+#pragma once
+
+#include "model/transfer.hpp"
+#include "service/core/context.hpp"
+
+#include <functional>
+
+namespace durability::service {
+
+class PublisherTable;
+
+class DaemonCopies {
+  public:
+    DaemonCopies(Context& context, PublisherTable& publishers)
+        : context_(context), publishers_(publishers) {}
+
+    // Ignores records of other kinds.
+    void restore(const store::Record& record);
+    // Stores the topics. Those that have state of their own lose their copies of puts.
+    void set_fleet_topics(const FleetTopics& topics);
+
+    [[nodiscard]] bool admits(const std::string& topic, const Guid& source) const;
+    // The daemon at `sender` has made the put of `source`, which replaces its earlier puts. The
+    // samples of these must have been submitted to the store.
+    void drop_replaced(const std::string& topic,
+                       const Guid& source,
+                       const discovery::Location& sender);
+
+  private:
+    [[nodiscard]] bool has_own_state(const std::string& topic) const;
+    void drop_copied_puts(ServedGroup& group, const std::function<bool(const Guid&)>& is_chosen);
+
+    Context& context_;
+    PublisherTable& publishers_;
+    FleetTopics fleet_;
+};
+
+}  // namespace durability::service

@@ -1,0 +1,312 @@
+// State travels one way, although the members' daemons also meet in one DDS domain.
+#include "computer.hpp"
+#include "sim/schedules.hpp"
+
+#include "control/transfer_client.hpp"
+#include "support/file_content.hpp"
+
+#include <catch2/catch.hpp>
+#include <fmt/format.h>
+
+#include <random>
+#include <thread>
+
+namespace durability::interop::one_way_test {
+namespace {
+
+constexpr const char* own_map = "rt/map";
+constexpr const char* site_map = "rt/site_map";
+
+control::DaemonAddress socket_of(Computer& computer) {
+    return {computer.world().directory() / "run/control.sock"};
+}
+
+// Makes the files of maps, on a computer without a network. A later file has a later timestamp.
+class MapFiles {
+  public:
+    explicit MapFiles(const NatsServers& servers)
+        : desk_(servers, "desk", std::make_shared<World>(keep_maps)) {
+        desk_.world().start_daemon();
+    }
+
+    void import(Computer& computer, const Map& map, const std::string& topic) {
+        const std::string file = desk_.world().directory() / fmt::format("{}.mcap", map.seed);
+        if (!std::filesystem::exists(file)) {
+            desk_.publish(map, topic);
+            REQUIRE(test::wait_until([&] { return kept_samples(desk_.world(), topic) == 1; },
+                                     patience));
+            run_tool(desk_.world(), {"export", file, "--topic", topic});
+        }
+        need_success({test::program_path("durabilityctl"),
+                      {"import", file, "--socket", socket_of(computer).socket_path},
+                      {}});
+    }
+
+  private:
+    Computer desk_;
+};
+
+// The hashes of the payloads that the daemon stores.
+std::vector<std::size_t> stored(Computer& computer, const std::string& topic) {
+    std::vector<std::size_t> hashes;
+    const auto content = control::get(socket_of(computer), topic);
+    if (!content) return hashes;
+    for (auto sample = (*content)->next(); sample && *sample != nullptr;
+         sample = (*content)->next()) {
+        const ByteView payload = (*sample)->payload;
+        hashes.push_back(std::hash<std::string>{}({payload.begin(), payload.end()}));
+    }
+    return hashes;
+}
+
+bool gets_count(Computer& computer, const std::string& topic, std::size_t samples) {
+    return test::wait_until([&] { return stored(computer, topic).size() == samples; }, patience);
+}
+
+// Whether both come to store one sample, and the same.
+bool agree(Computer& one, Computer& other, const std::string& topic) {
+    const auto are_equal = [&] {
+        const auto hashes = stored(one, topic);
+        return hashes.size() == 1 && hashes == stored(other, topic);
+    };
+    return test::wait_until(are_equal, patience);
+}
+
+// Changes with each sample that is stored, and with each transfer of the link.
+std::string activity_of(Computer& computer) {
+    std::uintmax_t files = 0;
+    std::error_code error;
+    for (std::filesystem::recursive_directory_iterator
+             at(computer.world().state_directory(), error),
+         end;
+         !error && at != end;
+         at.increment(error))
+        ++files;
+    return fmt::format("{} {} {};",
+                       control::feed(socket_of(computer)).value().state,
+                       files,
+                       computer.link_lines());
+}
+
+std::uint64_t bytes_received(Computer& computer) {
+    const std::string table =
+        test::content_of(fmt::format("/proc/{}/net/dev", computer.world().daemon().pid()));
+    return std::stoull(table.substr(table.find("eth0:") + 5));
+}
+
+// Whether four upload periods pass in which no store changes, and no map crosses the switch.
+bool comes_to_rest(const std::vector<Computer*>& computers) {
+    const auto look = [&] {
+        std::pair<std::string, std::uint64_t> all;
+        for (Computer* const computer : computers)
+            all = {all.first + activity_of(*computer), all.second + bytes_received(*computer)};
+        return all;
+    };
+    const auto is_quiet = [&] {
+        const auto before = look();
+        std::this_thread::sleep_for(4s);
+        const auto after = look();
+        return after.first == before.first && after.second - before.second < Map{}.size;
+    };
+    return test::wait_until(is_quiet, patience);
+}
+
+// A site and two robots, and the maps that their operators expect on them.
+class Fleet {
+  public:
+    explicit Fleet(std::uint64_t seed) : random_(seed) {
+        servers_.set_up();
+        site_.start_link();
+        import_at_site();
+        for (Robot& robot : robots_) {
+            switch_on(robot);
+            change_map(robot, true);
+        }
+        REQUIRE(agree(site_, *robots_[0].computer, site_map));
+        import_at_site();
+    }
+
+    // Each kind of step once, in a random order and for a random robot.
+    void play() {
+        std::vector<std::function<void(Robot&)>> steps{
+            [this](Robot&) { import_at_site(); },
+            [this](Robot&) { publish_at_site(); },
+            [this](Robot&) { roll_back_at_site(); },
+            [this](Robot&) { restart(site_); },
+            [this](Robot& robot) { change_map(robot, true); },
+            [this](Robot& robot) { change_map(robot, false); },
+            [this](Robot& robot) { replace_card(robot); },
+            [](Robot& robot) { restart(*robot.computer); }};
+        std::shuffle(steps.begin(), steps.end(), random_);
+        for (const auto& step : steps)
+            step(robots_.at(random_() % robots_.size()));
+    }
+
+    void check() {
+        REQUIRE(comes_to_rest({&site_, robots_[0].computer.get(), robots_[1].computer.get()}));
+        for (Robot& robot : robots_) {
+            INFO(robot.name);
+            Computer& computer = *robot.computer;
+            CHECK(agree(site_, computer, site_map));
+            CHECK(gets_count(computer, own_map, 1));
+            CHECK(computer.flaws_of(site_maps_.back(), site_map) == "");
+            CHECK(computer.flaws_of(robot.map) == "");
+            replace_card(robot);
+            CHECK(robot.computer->flaws_of(robot.map) == "");
+        }
+    }
+
+  private:
+    struct Robot {
+        std::string name;
+        std::unique_ptr<Computer> computer{};
+        Map map{};
+    };
+
+    static void restart(Computer& computer) {
+        computer.world().kill_daemon();
+        computer.world().start_daemon();
+    }
+    void switch_on(Robot& robot) {
+        robot.computer.reset();
+        robot.computer = std::make_unique<Computer>(servers_, robot.name);
+        robot.computer->start_link();
+    }
+    void replace_card(Robot& robot) {
+        switch_on(robot);
+        robot.computer->await("event=TopicRestored topic=/map");
+    }
+    void change_map(Robot& robot, bool by_import) {
+        robot.map = {++last_seed_};
+        if (by_import) files_.import(*robot.computer, robot.map, own_map);
+        if (!by_import) robot.computer->publish(robot.map);
+        robot.computer->await("event=TopicSent topic=/map");
+    }
+    void end_site_publisher() {
+        if (const auto publisher = std::move(publisher_)) meet(*publisher, Fate::ended);
+        const auto has_ended = [this] {
+            return ask_daemon(site_.world(), {"writers", site_map}).find("\"alive\":true") ==
+                   std::string::npos;
+        };
+        REQUIRE(test::wait_until(has_ended, patience));
+    }
+    void import_at_site() {
+        end_site_publisher();
+        files_.import(site_, site_maps_.emplace_back(Map{++last_seed_}), site_map);
+    }
+    void publish_at_site() {
+        publisher_ = site_.start_publisher(site_maps_.emplace_back(Map{++last_seed_}), site_map);
+    }
+    void roll_back_at_site() {
+        end_site_publisher();
+        run_tool(site_.world(), {"rollback", site_map});
+        site_maps_.pop_back();
+    }
+
+    std::mt19937_64 random_;
+    NatsServers servers_;
+    MapFiles files_{servers_};
+    Computer site_{servers_, "site"};
+    std::array<Robot, 2> robots_{{{"r1"}, {"r2"}}};
+    std::unique_ptr<test::Process> publisher_;
+    std::vector<Map> site_maps_;  // the last one is current
+    unsigned last_seed_{0};
+};
+
+}  // namespace
+
+TEST_CASE("a fleet on one network comes to rest, with one copy of each map", "[seeded]") {
+    for (const std::uint64_t seed : test::chosen_seeds(2)) {
+        INFO("DURABILITYD_SIM_SEED=" << seed);
+        Fleet fleet(seed);
+        fleet.play();
+        fleet.check();
+    }
+}
+
+TEST_CASE("robots that have copied each other's imports heal, and each gets its own map back") {
+    const NatsServers servers;
+    servers.set_up();
+    MapFiles files(servers);
+    Computer r2(servers, "r2");
+    {
+        Computer r1(servers, "r1");
+        files.import(r1, {1}, own_map);
+        files.import(r2, {2}, own_map);
+        REQUIRE(gets_count(r1, own_map, 2));
+        CHECK(r1.flaws_of({1}) == "");
+        r1.start_link();
+        r1.await("event=TopicSent");
+        CHECK(gets_count(r1, own_map, 1));
+    }
+    CHECK(flaws_after_new_card(servers, {1}) == "");
+}
+
+TEST_CASE("samples that another daemon has replayed are served, but not uploaded") {
+    const NatsServers servers;
+    servers.set_up();
+    MapFiles files(servers);
+    Computer site(servers, "site");
+    {
+        Computer robot(servers, "r1");
+        files.import(robot, {1}, own_map);
+        robot.world().stop_daemon();
+        site.publish({2}, own_map);
+        robot.world().start_daemon();
+        REQUIRE(gets_count(robot, own_map, 2));
+        robot.start_link();
+        robot.await("event=TopicSent");
+        CHECK(stored(robot, own_map).size() == 2);
+    }
+    CHECK(flaws_after_new_card(servers, {1}) == "");
+}
+
+TEST_CASE("a site map that a robot has also heard is stored once, and reaches its confined nodes") {
+    const NatsServers servers;
+    servers.set_up();
+    Computer site(servers, "site");
+    Computer robot(servers, "r1");
+    const auto publisher = site.start_publisher({1}, site_map);
+    REQUIRE(agree(site, robot, site_map));
+    const auto present = robot.world().subscriber(
+        Vendor::cyclone,
+        {"--topic", site_map, "--durability", "transient_local", "--expect", "1", "--seed", "1"});
+    REQUIRE(present->wait_line("MATCHED", patience));
+    site.start_link();
+    robot.start_link();
+    robot.await("event=TopicReceived");
+    CHECK(flaws(*present, 1) == "");
+    CHECK(stored(robot, site_map).size() == 1);
+    robot.world().stop_daemon();
+    robot.world().start_daemon();
+    CHECK(robot.flaws_of({1}, site_map) == "");
+    CHECK(test::wait_until(
+        [&] {
+            return servers.run({"status", "--check"}).status == 0;
+        },
+        patience));
+}
+
+TEST_CASE("two daemons without links share an import, and keep one copy of it") {
+    const NatsServers servers;
+    MapFiles files(servers);
+    Computer first(servers, "r1");
+    Computer second(servers, "r2");
+    files.import(first, {1}, own_map);
+    files.import(second, {1}, own_map);
+    REQUIRE(comes_to_rest({&first, &second}));
+    REQUIRE(agree(first, second, own_map));
+
+    // The second daemon keeps its own import, for the nodes that are confined to its host.
+    for (const unsigned seed : {2U, 3U, 2U}) {
+        files.import(first, {seed}, own_map);
+        const auto has_copy = [&] {
+            const auto hashes = stored(second, own_map);
+            return hashes.size() == 2 && std::vector{hashes.back()} == stored(first, own_map);
+        };
+        REQUIRE(test::wait_until(has_copy, patience));
+    }
+    CHECK(second.flaws_of({1}) == "");
+}
+
+}  // namespace durability::interop::one_way_test
