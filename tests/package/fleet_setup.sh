@@ -156,6 +156,23 @@ enroll_beside_an_operators_lines() {
     await is_sound
 }
 
+replace_a_lost_robot() {
+    on site
+    refused 'sudo durability-fleet status --check' 'r19: NeverHeard'
+    type_in 'sudo durability-fleet revoke r17 r19 && sudo durability-fleet enroll r17 && scp r17.bundle r17:'
+    on r17
+    await has_logged 'event=LinkDown.*is revoked'
+    type_in 'sudo durability-fleet join r17.bundle'
+    await is_sound
+}
+
+kill_the_server() {
+    on site
+    as_root systemctl kill --signal=KILL nats-server
+    await as_root sh -c 'systemctl show -p NRestarts nats-server | grep -qx NRestarts=1'
+    await is_sound
+}
+
 lose_the_right_to_the_key() {
     on r17
     type_in 'sudo chmod 600 /etc/durabilityd/fleet.key && sudo systemctl stop durability-fleet'
@@ -197,6 +214,8 @@ connect_robot r18
 follow_the_manual
 exchange_maps
 enroll_beside_an_operators_lines
+replace_a_lost_robot
+kill_the_server
 lose_the_right_to_the_key
 fill_the_servers_disk
 use_the_printed_configuration

@@ -27,6 +27,17 @@ foreach(part cluster servers)
     set_tests_properties("interop_debian_13: fleet ${part}" PROPERTIES LABELS "interop;debian_13" SKIP_RETURN_CODE 77)
 endforeach()
 
+set(provisioning ${CMAKE_CURRENT_SOURCE_DIR}/provisioning.sh $<TARGET_FILE_DIR:durability-fleet>)
+foreach(case lost_robot revocation_lasts revoke_fails cluster never_connected expired restart)
+    add_test(NAME "fleet_provisioning: ${case}" COMMAND ${provisioning} ${case})
+    set_tests_properties("fleet_provisioning: ${case}" PROPERTIES LABELS interop SKIP_RETURN_CODE 77)
+endforeach()
+foreach(case lost_robot cluster)
+    add_test(NAME "interop_debian_13: provisioning ${case}"
+        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/newer_server.sh ${provisioning} ${case})
+    set_tests_properties("interop_debian_13: provisioning ${case}" PROPERTIES LABELS "interop;debian_13" SKIP_RETURN_CODE 77)
+endforeach()
+
 foreach(reader npm rosbags)
     add_test(NAME "fleet_test: read by ${reader}"
         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/../mcap/with_reader.sh ${reader} ${CMAKE_CURRENT_BINARY_DIR}/${reader}

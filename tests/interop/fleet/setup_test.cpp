@@ -87,21 +87,53 @@ TEST_CASE(
     CHECK(with_site->starts_with(own + '\n'));
     CHECK(fleet::with_fleet(*with_site, {}).value() == *with_site);
 
-    const std::string first = fleet::with_robot(*with_site, "r10").value();
-    const std::string second = fleet::with_robot(first, "r1").value();
+    const std::string first = fleet::with_robot(*with_site, {"r10"}).value();
+    const std::string second = fleet::with_robot(first, {"r1"}).value();
     const std::size_t site = first.find("    { user: \"CN=site\"");
     CHECK(second.starts_with(first.substr(0, site) + "    { user: \"CN=r1\""));
     CHECK(second.ends_with(first.substr(site)));
-    CHECK(fleet::with_robot(second, "r10").value() == second);
+    CHECK(fleet::with_robot(second, {"r10"}).value() == second);
 
     CHECK_THAT(fleet::with_fleet(own + "\nJetStream: enabled\n", {}).error().text(),
                Contains(":8: the server has its own 'jetstream'"));
-    CHECK_THAT(fleet::with_robot(own, "r1").error().text(), Contains("by hand"));
+    CHECK_THAT(fleet::with_robot(own, {"r1"}).error().text(), Contains("by hand"));
+}
+
+TEST_CASE("a revoked user is renamed however an operator has written it") {
+    fleet::Revocations revocations;
+    revocations.revoke("r1", 100);
+    const auto changed = [&](const char* text) {
+        return fleet::with_current_subjects(text, revocations);
+    };
+    CHECK(changed("\t[{user:'CN=r10'},{user='CN=r1'}] # 'CN=r1'\r\n") ==
+          "\t[{user:'CN=r10'},{user='CN=r1,OU=100'}] # 'CN=r1'\r\n");
+    CHECK(changed("{\n user: \"CN=r1,OU=7\"\n}") == "{\n user: \"CN=r1,OU=100\"\n}");
+    CHECK(changed("'CN=r1,OU=other' 'CN=r1,O=7'") == "'CN=r1,OU=other' 'CN=r1,O=7'");
+    for (const char* twice : {"'CN=r1' 'CN=r1,OU=100'", "'CN=r1' 'CN=r1,OU=7'"})
+        CHECK(fleet::users_of(changed(twice)) == std::vector{revocations.current("r1")});
+}
+
+TEST_CASE("neither an older record nor a clock that goes back undoes a revocation") {
+    fleet::Revocations revocations;
+    revocations.revoke("r1", 100);
+    const std::string older = revocations.text();
+    revocations.enroll("r1");
+    REQUIRE(revocations.merge("older", older));
+    CHECK(!revocations.is_revoked("r1"));
+    revocations.revoke("r1", 0);
+    REQUIRE(revocations.merge("older", older));
+    CHECK(revocations.is_revoked("r1"));
+    CHECK(revocations.revoked_subjects("r1") ==
+          std::vector<fleet::Subject>{{"r1", 0}, {"r1", 100}});
+    CHECK(revocations.current("r10").text() == "CN=r10");
+    for (const char* line :
+         {"CN=r1 issued", "CN=r1,OU=-1 issued", "CN=r1,OU=5", "CN=R,OU=5 unused"})
+        CHECK(!revocations.merge("damaged", line));
 }
 
 TEST_CASE("a bundle that is cut short anywhere is refused") {
     const fleet::Identity authority = fleet::make_authority().value();
-    const fleet::Identity member = fleet::issue_for_member(authority, "r1").value();
+    const fleet::Identity member = fleet::issue_for_member(authority, {"r1"}).value();
     const std::string text = fleet::encode_bundle(
         {"name: r1\n", {authority.certificate, member.certificate, member.key}});
     CHECK(fleet::parse_bundle("b", text).value().credentials.key == member.key);

@@ -49,6 +49,13 @@ constexpr std::array commands{
             any_number,
             nullptr,
             enroll_members},
+    Command{"revoke",
+            "NAME... [--check] [--force]",
+            "Locks out all present bundles of these members, and keeps their backups.",
+            1,
+            any_number,
+            nullptr,
+            revoke_members},
     Command{"join",
             "BUNDLE [--force]",
             "Makes this computer the bundle's member, and starts its link.",
@@ -298,6 +305,14 @@ Status check_member_name(const std::string& name) {
     return fail(
         Errc::invalid_argument,
         fmt::format("'{}' is not a name; use 1 to 64 of a-z, 0-9, '_' and '-'", printable(name)));
+}
+
+Result<std::set<std::string>> member_names(const Arguments& arguments) {
+    for (const std::string& name : arguments.operands) {
+        if (auto checked = check_member_name(name); !checked)
+            return tl::unexpected(checked.error());
+    }
+    return std::set(arguments.operands.begin(), arguments.operands.end());
 }
 
 Status need_site(const Settings& settings, std::string_view what) {

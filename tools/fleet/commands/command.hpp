@@ -7,6 +7,7 @@
 #include "durability/error.hpp"
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +41,7 @@ Status forget_member(const Arguments& arguments, const Settings& settings);
 // These need no configuration.
 Status init_site(const Arguments& arguments);
 Status enroll_members(const Arguments& arguments);
+Status revoke_members(const Arguments& arguments);
 Status join_fleet(const Arguments& arguments);
 Status print_server_config(const Arguments& arguments);
 
@@ -49,6 +51,8 @@ void warn(std::string_view text);
 [[nodiscard]] std::uint64_t random_number();
 [[nodiscard]] std::string default_settings_file();
 [[nodiscard]] Status check_member_name(const std::string& name);
+// The operands, each checked.
+[[nodiscard]] Result<std::set<std::string>> member_names(const Arguments& arguments);
 [[nodiscard]] Status need_site(const Settings& settings, std::string_view what);
 // As parse_settings(), with all problems in one error.
 [[nodiscard]] Result<Settings> checked_settings(const std::string& path, std::string text);

@@ -2,6 +2,7 @@
 #include "fleet/commands/command.hpp"
 #include "fleet/nats/greeting.hpp"
 #include "fleet/pki/authority.hpp"
+#include "fleet/pki/expiry.hpp"
 #include "fleet/protocol/head.hpp"
 #include "fleet/provisioning/authority_folder.hpp"
 #include "fleet/provisioning/bundle.hpp"
@@ -9,6 +10,7 @@
 #include "fleet/provisioning/system.hpp"
 
 #include "base/clock.hpp"
+#include "base/quoting.hpp"
 #include "base/regular_file.hpp"
 #include "base/text.hpp"
 #include "config/service_access.hpp"
@@ -26,20 +28,10 @@
 namespace durability::fleet {
 namespace {
 
-const std::string server_unit = "nats-server.service";
-
 std::vector<std::string> split_list(std::string text) {
     std::ranges::replace(text, ',', ' ');
     std::istringstream words(text);
     return {std::istream_iterator<std::string>(words), {}};
-}
-
-Result<std::set<std::string>> member_names(const Arguments& arguments) {
-    for (const std::string& name : arguments.operands) {
-        if (auto checked = check_member_name(name); !checked)
-            return tl::unexpected(checked.error());
-    }
-    return std::set(arguments.operands.begin(), arguments.operands.end());
 }
 
 Result<std::vector<ServerAddress>> server_addresses(const Arguments& arguments) {
@@ -132,23 +124,30 @@ Status restart_server(std::uint16_t port) {
 
 Result<std::string> make_bundle(const Identity& authority,
                                 const MemberTemplates& templates,
-                                const std::string& name) {
+                                const Subject& subject) {
+    const std::string& name = subject.name;
     const bool is_site = name == site_name;
     const std::string settings =
         settings_of_member(name, is_site ? templates.site : templates.robot);
     const auto checked =
         checked_settings(is_site ? site_template_file : robot_template_file, settings);
     const auto identity =
-        checked ? issue_for_member(authority, name) : tl::unexpected(checked.error());
+        checked ? issue_for_member(authority, subject) : tl::unexpected(checked.error());
     if (!identity) return tl::unexpected(identity.error());
     return encode_bundle({settings, {authority.certificate, identity->certificate, identity->key}});
 }
 
-Status write_bundles(const Identity& authority,
+// The record is written first, so that the next `revoke` covers these bundles.
+Status write_bundles(const AuthorityFolder& folder,
+                     const Identity& authority,
                      const MemberTemplates& templates,
+                     Revocations revocations,
                      const std::set<std::string>& names) {
+    for (const std::string& name : names)
+        revocations.enroll(name);
+    if (auto recorded = folder.write_revocations(revocations); !recorded) return recorded;
     for (const std::string& name : names) {
-        const auto bundle = make_bundle(authority, templates, name);
+        const auto bundle = make_bundle(authority, templates, revocations.current(name));
         if (!bundle) return tl::unexpected(bundle.error());
         if (auto written = write_system_file("./" + name + ".bundle", *bundle, secret_for_caller());
             !written)
@@ -159,6 +158,28 @@ Status write_bundles(const Identity& authority,
                         name));
     }
     return {};
+}
+
+Result<std::string> with_members(const std::string& present,
+                                 const std::set<std::string>& names,
+                                 const Revocations& revocations) {
+    Result<std::string> config = with_current_subjects(present, revocations);
+    for (const std::string& name : names) {
+        if (config && name != site_name) config = with_robot(*config, revocations.current(name));
+    }
+    return config;
+}
+
+void note_earlier_bundles(const std::vector<Subject>& users,
+                          const std::set<std::string>& names,
+                          const Revocations& revocations) {
+    for (const Subject& user : users) {
+        if (names.contains(user.name) && !revocations.is_revoked(user.name))
+            print(fmt::format(
+                "The previous bundle of {} stays valid. If it is lost, run {} and enroll again.\n",
+                user.name,
+                cited(shell_command("sudo durability-fleet revoke", user.name))));
+    }
 }
 
 }  // namespace
@@ -185,10 +206,16 @@ Status init_site(const Arguments& arguments) {
     const auto config = present ? with_fleet(*present, local_server_facts()) : present;
     const auto authority = config ? find_or_make_authority(folder) : tl::unexpected(config.error());
     if (!authority) return tl::unexpected(authority.error());
+    const auto revocations = folder.read_revocations(*config);
+    if (!revocations) return tl::unexpected(revocations.error());
 
-    Status done = install_server_files(*authority, *servers, *account);
-    if (done) done = replace_server_config(*config);
-    if (done) done = write_bundles(*authority, *templates, {std::string(site_name)});
+    Status done = check_authority_dates(authority_certificate_file);
+    if (done) done = install_server_files(*authority, *servers, *account);
+    if (done) done = replace_server_config(with_current_subjects(*config, *revocations));
+    if (done) done = set_up_server_restart();
+    if (done)
+        done =
+            write_bundles(folder, *authority, *templates, *revocations, {std::string(site_name)});
     // The templates come last, so that an init that has failed can be repeated.
     if (done) done = folder.write_templates(*templates);
     if (!done) return done;
@@ -206,15 +233,18 @@ Status enroll_members(const Arguments& arguments) {
     const auto templates = folder.read_templates();
     const auto authority = templates ? folder.read_authority() : tl::unexpected(templates.error());
     const auto present = authority ? read_server_config() : tl::unexpected(authority.error());
-    auto config = present;
-    for (const std::string& name : *names) {
-        if (config && name != site_name) config = with_robot(*std::move(config), name);
-    }
+    const auto revocations =
+        present ? folder.read_revocations(*present) : tl::unexpected(present.error());
+    const auto config = revocations ? with_members(*present, *names, *revocations)
+                                    : tl::unexpected(revocations.error());
     if (!config) return tl::unexpected(config.error());
-    if (*config != *present) {
-        if (auto replaced = replace_server_config(*config); !replaced) return replaced;
-    }
-    if (auto written = write_bundles(*authority, *templates, *names); !written) return written;
+    Status done = check_authority_dates(authority_certificate_file);
+    if (done && *config != *present) done = replace_server_config(*config);
+    if (done) done = write_bundles(folder, *authority, *templates, *revocations, *names);
+    if (!done) return done;
+    note_earlier_bundles(users_of(*present), *names, *revocations);
+    // The `init` of 0.8 did not do this.
+    if (auto added = set_up_server_restart(); !added) warn("warning: " + added.error().text());
     // Also without a change, because an earlier enroll may have ended before its reload.
     const auto reloaded = reload_unit(server_unit);
     if (!reloaded) return tl::unexpected(reloaded.error());
@@ -231,8 +261,14 @@ Status print_server_config(const Arguments& arguments) {
     auto robots = member_names(arguments);
     if (!robots) return tl::unexpected(robots.error());
     robots->erase(std::string(site_name));
-    print("port: 4222\n" + fleet_server_config(local_server_facts(), *robots));
     std::error_code error;
+    auto revocations = read_public_revocations();
+    // With an operator's own authority, nothing is revoked, and the server's folder may be closed.
+    if (!revocations && !std::filesystem::exists(authority_folder, error))
+        revocations = Revocations{};
+    if (!revocations) return tl::unexpected(revocations.error());
+    print("port: 4222\n" +
+          with_current_subjects(fleet_server_config(local_server_facts(), *robots), *revocations));
     if (!std::filesystem::exists(server_store_folder, error) &&
         config::service_account(server_user))
         warn(fmt::format("the server needs its store: sudo install -d -o nats -g nats -m 750 {}",

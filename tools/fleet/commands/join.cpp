@@ -1,6 +1,7 @@
 // `join`: installs a bundle on its member.
 #include "durabilityctl/sources/child_program.hpp"
 #include "fleet/commands/command.hpp"
+#include "fleet/pki/expiry.hpp"
 #include "fleet/protocol/head.hpp"
 #include "fleet/provisioning/bundle.hpp"
 #include "fleet/provisioning/system.hpp"
@@ -109,6 +110,8 @@ Status join_fleet(const Arguments& arguments) {
                       settings->policy.name,
                       *keeps_settings ? "Renewed its certificate, and kept" : "Wrote",
                       path));
+    if (auto valid = check_member_dates(*settings); !valid)
+        warn("warning: " + valid.error().text());
     if (path != default_settings_file()) return {};
 
     if (auto kept = keep_topics(load_settings(path).value_or(*settings).policy); !kept) return kept;

@@ -6,7 +6,9 @@
 #include "fleet/local/state_directory.hpp"
 #include "fleet/nats/jetstream.hpp"
 #include "fleet/pki/credentials.hpp"
+#include "fleet/pki/expiry.hpp"
 #include "fleet/protocol/link.hpp"
+#include "fleet/provisioning/local_server.hpp"
 #include "fleet/provisioning/system.hpp"
 
 #include "base/clock.hpp"
@@ -122,6 +124,11 @@ Status check_settings(const Arguments& arguments, const Settings& settings) {
         if (auto usable = check_credentials(*settings.tls); !usable) return usable;
         paths.insert(paths.end(), {settings.tls->ca, settings.tls->certificate, settings.tls->key});
     }
+    // `run` starts all the same, because the clock may be set later.
+    Status valid = check_member_dates(settings);
+    if (valid && has_local_server(settings))
+        valid = check_chain_dates(server_certificate_file, "'init' with --force renews it");
+    if (!valid) return valid;
     // The caller is usually root, for whom every file opens.
     std::error_code missing;
     if (std::filesystem::equivalent(paths.front(), default_settings_file(), missing) &&

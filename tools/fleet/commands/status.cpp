@@ -3,8 +3,10 @@
 #include "fleet/commands/stream_view.hpp"
 #include "fleet/protocol/json.hpp"
 #include "fleet/protocol/ownership.hpp"
+#include "fleet/provisioning/roster.hpp"
 
 #include "base/clock.hpp"
+#include "base/quoting.hpp"
 #include "base/text.hpp"
 
 #include <fmt/format.h>
@@ -21,14 +23,15 @@ constexpr Duration silence = 3 * heartbeat;
 struct MemberRow {
     std::string name;
     std::optional<Head> head;    // empty: it cannot be read
-    std::int64_t last_heard{0};  // seconds since 1970, by the server's clock
+    std::int64_t last_heard{0};  // seconds since 1970, by the server's clock; 0: never
     std::vector<std::string> problems{};
     // The site's topics that it should have in another state, or not at all.
     std::vector<std::string> outdated{};
     bool is_silent{false};  // by this computer's clock
+    bool is_revoked{false};
 
     [[nodiscard]] bool is_sound() const {
-        return problems.empty() && outdated.empty() && !is_silent;
+        return problems.empty() && outdated.empty() && (!is_silent || is_revoked);
     }
 };
 
@@ -92,6 +95,56 @@ Result<std::vector<MemberRow>> read_rows(Stream& stream, std::vector<std::string
     return rows;
 }
 
+MemberRow& row_of(std::vector<MemberRow>& rows, const std::string& name) {
+    const auto found = std::ranges::find(rows, name, &MemberRow::name);
+    if (found != rows.end()) return *found;
+    return rows.emplace_back(MemberRow{.name = name, .head = {}, .is_silent = true});
+}
+
+// What a revoked member reported last is no longer a problem of the fleet.
+void mark_revoked(MemberRow& row, std::int64_t revoked_at) {
+    constexpr std::int64_t seconds_to_reload = 30;
+    row.is_revoked = true;
+    row.outdated.clear();
+    row.problems.clear();
+    if (!row.is_silent && row.last_heard > revoked_at + seconds_to_reload)
+        row.problems.push_back(
+            "RevocationIncomplete: was heard after it was revoked; run " +
+            cited(shell_command("sudo durability-fleet revoke --check", row.name)));
+}
+
+void apply_roster(std::vector<MemberRow>& rows, const Roster& roster) {
+    for (MemberRow& row : rows) {
+        if (roster.revocations.is_revoked(row.name))
+            mark_revoked(row, roster.revocations.current(row.name).generation);
+    }
+    for (const std::string& name : roster.enrolled) {
+        if (std::ranges::count(rows, name, &MemberRow::name) == 0)
+            row_of(rows, name)
+                .problems.emplace_back(
+                    "NeverHeard: is enrolled, but the stream has nothing of it; join it and start "
+                    "its link, or revoke it");
+    }
+    for (const std::string& name : roster.readmitted)
+        row_of(rows, name)
+            .problems.emplace_back(
+                "RevocationIncomplete: the server's configuration admits a revoked bundle; 'sudo "
+                "durability-fleet enroll site' corrects that");
+}
+
+// Without a roster, the heads are still worth showing.
+void apply_local_roster(std::vector<MemberRow>& rows,
+                        const Arguments& arguments,
+                        const Settings& settings) {
+    const auto roster = read_roster(settings);
+    if (roster) return apply_roster(rows, *roster);
+    if (roster.error().code == Errc::corrupt)
+        row_of(rows, settings.policy.name)
+            .problems.push_back("RevocationsUnreadable: " + roster.error().text());
+    else if (settings.tls && arguments.has("check") && !arguments.has("json"))
+        warn("robots that never connected are not checked: " + roster.error().text());
+}
+
 Json topics_json(const std::vector<Entry>& entries) {
     Json list = Json::array();
     for (const Entry& entry : entries) {
@@ -122,7 +175,8 @@ std::string status_json(const std::vector<MemberRow>& rows,
         item["former"] = topics_json(former_states(head));
         item["versions"] = head.versions.size();
         item["silent"] = row.is_silent;
-        item["up_to_date"] = row.head && row.outdated.empty();
+        item["revoked"] = row.is_revoked;
+        item["up_to_date"] = row.head && !row.is_revoked && row.outdated.empty();
         item["outdated"] = row.outdated;
         item["problems"] = row.problems;
     }
@@ -150,6 +204,24 @@ std::string topics_text(const std::vector<Entry>& entries) {
     return fmt::format("{} ({})", fmt::join(names, " "), rounded_size(bytes));
 }
 
+std::string notes_of(const MemberRow& row) {
+    std::string notes;
+    for (const std::string& topic : row.outdated)
+        notes +=
+            fmt::format("{}: lacks the site's newest state of {}\n", row.name, printable(topic));
+    if (row.is_revoked)
+        notes += fmt::format("{}: is revoked; its backup stays for a replacement\n", row.name);
+    else if (row.is_silent && row.last_heard != 0)
+        notes += fmt::format("{}: is off, or its link is down\n", row.name);
+    if (row.head && !row.head->versions.empty())
+        notes += fmt::format("{0}: has {1}; see 'sudo durability-fleet history {0}'\n",
+                             row.name,
+                             counted(row.head->versions.size(), "earlier version"));
+    for (const std::string& problem : row.problems)
+        notes += fmt::format("{}: {}\n", row.name, printable(problem, 1'024));
+    return notes;
+}
+
 std::string status_table(const std::vector<MemberRow>& rows) {
     if (rows.empty()) return "No member has been heard yet.\n";
     const std::int64_t now = seconds_of(system_now().wall);
@@ -170,21 +242,13 @@ std::string status_table(const std::vector<MemberRow>& rows) {
         const Head head = row.head.value_or(Head{});
         const auto unsent = static_cast<std::int64_t>(head.unsent_seconds);
         const char* from_site = head.report.received.empty() ? "-" : "up to date";
+        if (row.is_revoked) from_site = "revoked";
         text += line(row.name,
-                     age_text(now - row.last_heard) + " ago",
+                     row.last_heard == 0 ? "never" : age_text(now - row.last_heard) + " ago",
                      unsent == 0 ? "-" : age_text(unsent + now - row.last_heard),
                      row.outdated.empty() ? from_site : "outdated",
                      topics_text(head.topics));
-        for (const std::string& topic : row.outdated)
-            notes += fmt::format(
-                "{}: lacks the site's newest state of {}\n", row.name, printable(topic));
-        if (row.is_silent) notes += fmt::format("{}: is off, or its link is down\n", row.name);
-        if (!head.versions.empty())
-            notes += fmt::format("{0}: has {1}; see 'sudo durability-fleet history {0}'\n",
-                                 row.name,
-                                 counted(head.versions.size(), "earlier version"));
-        for (const std::string& problem : row.problems)
-            notes += fmt::format("{}: {}\n", row.name, printable(problem, 1'024));
+        notes += notes_of(row);
     }
     return notes.empty() ? text : text + '\n' + notes;
 }
@@ -214,8 +278,9 @@ Status show_status(const Arguments& arguments, const Settings& settings) {
         names = stream.members();
         if (!names) return tl::unexpected(names.error());
     }
-    const auto rows = read_rows(stream, *names);
+    auto rows = read_rows(stream, *names);
     if (!rows) return tl::unexpected(rows.error());
+    if (settings.policy.name == site_name) apply_local_roster(*rows, arguments, settings);
     if (arguments.has("json")) {
         print(status_json(*rows, *info));
     } else {

@@ -3,8 +3,10 @@
 #include "fleet/nats/call_timeout.hpp"
 #include "fleet/nats/socket_loop.hpp"
 #include "fleet/pki/credentials.hpp"
+#include "fleet/pki/expiry.hpp"
 
 #include "base/clock.hpp"
+#include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "config/quantity.hpp"
 
@@ -62,9 +64,15 @@ std::string advice_for(const std::string& error, const Settings& settings) {
     if (has("issuer") || has("self-signed") || has("self signed") || has("signature"))
         return "; tls.ca must be the authority that signed the server's certificate";
     if (has("authorization"))
-        return fmt::format("; the server must know this certificate's subject as the user CN={}",
-                           settings.policy.name);
+        return fmt::format(
+            "; the certificate of CN={} is revoked, or is not enrolled on this server; {} at the "
+            "site makes a new bundle",
+            settings.policy.name,
+            cited(shell_command("sudo durability-fleet enroll", settings.policy.name)));
     if (has("secure connection not available")) return "; set up TLS on the server";
+    // A server that refuses the certificate just closes the connection.
+    if (!check_member_dates(settings))
+        return "; a certificate is expired or not yet valid; see 'sudo durability-fleet check'";
     if (has("ssl") || has("connection closed") || has("pong"))
         return "; the server's log tells whether it refused tls.certificate";
     return {};

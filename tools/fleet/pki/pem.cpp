@@ -1,5 +1,9 @@
 #include "fleet/pki/pem.hpp"
 
+#include "fleet/pki/credentials.hpp"
+
+#include "base/regular_file.hpp"
+
 #include <openssl/err.h>
 #include <openssl/pem.h>
 
@@ -35,6 +39,17 @@ std::string written_pem(Write write) {
 
 Certificate parse_certificate(std::string_view pem) {
     return {read_pem(pem, PEM_read_bio_X509), X509_free};
+}
+
+std::vector<Certificate> read_certificates(const std::string& path) {
+    constexpr std::string_view start = "-----BEGIN CERTIFICATE-----";
+    const std::string pem = read_regular(path, largest_pem_file).value_or("");
+    std::vector<Certificate> certificates;
+    for (std::size_t at = pem.find(start); at != pem.npos; at = pem.find(start, at + 1)) {
+        if (auto certificate = parse_certificate(std::string_view(pem).substr(at)))
+            certificates.push_back(std::move(certificate));
+    }
+    return certificates;
 }
 
 PrivateKey parse_private_key(std::string_view pem) {

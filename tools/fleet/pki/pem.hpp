@@ -4,6 +4,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <openssl/evp.h>
 #include <openssl/x509.h>
@@ -16,6 +17,8 @@ using PrivateKey = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
 // The first one in the text; null if there is none. A key with a passphrase counts as none.
 [[nodiscard]] Certificate parse_certificate(std::string_view pem);
 [[nodiscard]] PrivateKey parse_private_key(std::string_view pem);
+// All of a file; none if it cannot be read.
+[[nodiscard]] std::vector<Certificate> read_certificates(const std::string& path);
 
 // Empty if OpenSSL fails.
 [[nodiscard]] std::string to_pem(const Certificate& certificate);

@@ -1,6 +1,7 @@
 #include "fleet/provisioning/authority_folder.hpp"
 
 #include "fleet/pki/credentials.hpp"
+#include "fleet/provisioning/server_config.hpp"
 #include "fleet/provisioning/system.hpp"
 
 #include "base/invariant.hpp"
@@ -18,8 +19,20 @@
 namespace durability::fleet {
 namespace {
 
-constexpr const char* authority_certificate_file = "/etc/durability-fleet/ca.pem";
 constexpr const char* authority_key_file = "/etc/durability-fleet/ca.key";
+constexpr const char* revocations_file = "/etc/durability-fleet/revocations";
+constexpr const char* public_revocations_file = "/etc/nats/revocations";
+
+Result<Revocations> merged_with_file(Revocations revocations, const char* path) {
+    constexpr std::size_t largest = 64 * 1024 * 1024;
+    const auto text = read_regular(path, largest + 1);
+    if (!text && text.error().code == Errc::not_found) return revocations;
+    if (!text) return tl::unexpected(text.error());
+    if (text->size() > largest) return fail(Errc::corrupt, fmt::format("{} is too large", path));
+    if (auto merged = revocations.merge(path, *text); !merged)
+        return tl::unexpected(merged.error());
+    return revocations;
+}
 
 }  // namespace
 
@@ -60,6 +73,16 @@ Result<MemberTemplates> AuthorityFolder::read_templates() const {
         fmt::format("{}; 'sudo durability-fleet init SERVER' writes it", robot.error().text()));
 }
 
+Result<Revocations> AuthorityFolder::read_revocations(std::string_view server_config) const {
+    invariant(static_cast<bool>(lock_), "the folder is locked while it is read");
+    auto revocations = read_public_revocations();
+    if (revocations) revocations = merged_with_file(*revocations, revocations_file);
+    if (!revocations) return revocations;
+    for (const Subject& user : users_of(server_config))
+        revocations->add_user(user);
+    return revocations;
+}
+
 Status AuthorityFolder::write_authority(const Identity& authority) const {
     if (auto written = write(authority_key_file, authority.key); !written) return written;
     return write(authority_certificate_file, authority.certificate);
@@ -70,6 +93,12 @@ Status AuthorityFolder::write_templates(const MemberTemplates& templates) const 
     return write(robot_template_file, templates.robot);
 }
 
+Status AuthorityFolder::write_revocations(const Revocations& revocations) const {
+    if (revocations.is_empty()) return {};
+    if (auto written = write(revocations_file, revocations.text()); !written) return written;
+    return write_system_file(public_revocations_file, revocations.text(), {});
+}
+
 Result<std::string> AuthorityFolder::read(const char* path) const {
     invariant(static_cast<bool>(lock_), "the folder is locked while it is read");
     return read_regular(path, largest_pem_file);
@@ -78,6 +107,10 @@ Result<std::string> AuthorityFolder::read(const char* path) const {
 Status AuthorityFolder::write(const char* path, const std::string& text) const {
     invariant(static_cast<bool>(lock_), "the folder is locked while it is written");
     return write_system_file(path, text, {0600});
+}
+
+Result<Revocations> read_public_revocations() {
+    return merged_with_file({}, public_revocations_file);
 }
 
 }  // namespace durability::fleet

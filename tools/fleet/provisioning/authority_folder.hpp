@@ -1,15 +1,18 @@
-// The folder that `init` makes: the authority, and the settings that new bundles get.
+// The folder that `init` makes: the authority, its revocations, and the settings of new bundles.
 #pragma once
 
 #include "fleet/pki/authority.hpp"
+#include "fleet/provisioning/revocations.hpp"
 
 #include "base/unique_fd.hpp"
 
 #include <string>
+#include <string_view>
 
 namespace durability::fleet {
 
 inline constexpr const char* authority_folder = "/etc/durability-fleet";
+inline constexpr const char* authority_certificate_file = "/etc/durability-fleet/ca.pem";
 inline constexpr const char* site_template_file = "/etc/durability-fleet/site.yaml";
 inline constexpr const char* robot_template_file = "/etc/durability-fleet/robot.yaml";
 
@@ -28,9 +31,13 @@ class AuthorityFolder {
     // Error of both: not_found if there is none yet.
     [[nodiscard]] Result<Identity> read_authority() const;
     [[nodiscard]] Result<MemberTemplates> read_templates() const;
+    // Also those that the public copy or the server's configuration shows, in case the folder is
+    // from an older backup.
+    [[nodiscard]] Result<Revocations> read_revocations(std::string_view server_config) const;
 
     Status write_authority(const Identity& authority) const;
     Status write_templates(const MemberTemplates& templates) const;
+    Status write_revocations(const Revocations& revocations) const;
 
   private:
     [[nodiscard]] Result<std::string> read(const char* path) const;
@@ -38,5 +45,8 @@ class AuthorityFolder {
 
     UniqueFd lock_;
 };
+
+// From the copy that write_revocations() leaves for commands that run without root.
+[[nodiscard]] Result<Revocations> read_public_revocations();
 
 }  // namespace durability::fleet

@@ -2,6 +2,7 @@
 
 #include "durabilityctl/sources/child_program.hpp"
 #include "fleet/nats/greeting.hpp"
+#include "fleet/pki/pem.hpp"
 #include "fleet/provisioning/system.hpp"
 
 #include "base/regular_file.hpp"
@@ -49,6 +50,26 @@ ServerFacts local_server_facts() {
         facts.can_sync = !version || *version >= first_with_sync;
     }
     return facts;
+}
+
+bool has_local_server(const Settings& settings) {
+    if (!settings.tls) return false;
+    const auto trusted = read_certificates(server_ca_file);
+    for (const Certificate& own : read_certificates(settings.tls->ca)) {
+        for (const Certificate& other : trusted) {
+            if (X509_cmp(own.get(), other.get()) == 0) return true;
+        }
+    }
+    return false;
+}
+
+// The number lets the override.conf of `systemctl edit` win.
+Status set_up_server_restart() {
+    return add_drop_in(server_unit,
+                       "10-durability-fleet.conf",
+                       "# Written by durability-fleet(8), which keeps your changes.\n"
+                       "[Unit]\nStartLimitIntervalSec=0\n\n"
+                       "[Service]\nRestart=always\nRestartSec=3\n");
 }
 
 Result<std::string> read_server_config() {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "fleet/provisioning/server_config.hpp"
+#include "fleet/settings/settings.hpp"
 
 #include <optional>
 #include <string>
@@ -13,6 +14,12 @@ namespace durability::fleet {
 
 // Without an installed server, those of a recent one on this computer's disk.
 [[nodiscard]] ServerFacts local_server_facts();
+
+// Whether this computer has a server that trusts an authority of these settings.
+[[nodiscard]] bool has_local_server(const Settings& settings);
+
+// Has systemd restart the server whenever it ends, which Debian's unit does not.
+[[nodiscard]] Status set_up_server_restart();
 
 // Empty if there is no file.
 [[nodiscard]] Result<std::string> read_server_config();

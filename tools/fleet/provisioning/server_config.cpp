@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <vector>
 
 namespace durability::fleet {
@@ -48,14 +49,14 @@ authorization {{
 
 constexpr std::string_view blanks = " \t\r";
 
-std::string user_entry(std::string_view name,
+std::string user_entry(const Subject& subject,
                        const std::vector<std::string>& publish,
                        const std::vector<std::string>& subscribe) {
     return fmt::format(
-        "    {{ user: \"CN={}\", permissions: {{\n"
+        "    {{ user: \"{}\", permissions: {{\n"
         "        publish: [\"{}\"]\n"
         "        subscribe: [\"{}\"] }} }}\n",
-        name,
+        subject.text(),
         fmt::join(publish, "\", \""),
         fmt::join(subscribe, "\", \""));
 }
@@ -72,12 +73,13 @@ std::string site_entry() {
     std::vector<std::string> publishes{"dur.site.>", "dur.*.head", reads_of("*")};
     for (const char* verb : {"CREATE", "UPDATE", "INFO", "PURGE"})
         publishes.push_back(stream_request(verb));
-    return user_entry(site_name, publishes, {"inbox.site.>"});
+    return user_entry({std::string(site_name)}, publishes, {"inbox.site.>"});
 }
 
-std::string robot_entry(const std::string& name) {
+std::string robot_entry(const Subject& robot) {
+    const std::string& name = robot.name;
     invariant(is_member_name(name) && name != site_name, "a robot's name needs no quoting");
-    return user_entry(name,
+    return user_entry(robot,
                       {fmt::format("dur.{}.>", name), reads_of(name), reads_of(site_name)},
                       {fmt::format("inbox.{}.>", name), head_subject(site_name)});
 }
@@ -124,11 +126,36 @@ std::vector<ConfigLine> lines_of(std::string_view config) {
     return lines;
 }
 
+struct ConfigUser {
+    Subject subject;
+    std::size_t offset{0};  // of the subject's text in the configuration
+};
+
+std::vector<ConfigUser> users_in(const ConfigLine& line) {
+    const std::string_view code = line.code;
+    const std::size_t offset =
+        line.offset + static_cast<std::size_t>(code.data() - line.text.data());
+    std::vector<ConfigUser> users;
+    for (std::size_t at = code.find("CN=", 1); at != code.npos; at = code.find("CN=", at + 1)) {
+        const char quote = code[at - 1];
+        if (quote != '"' && quote != '\'') continue;
+        if (const auto subject = parse_subject(code.substr(at, code.find(quote, at) - at)))
+            users.push_back({*subject, offset + at});
+    }
+    return users;
+}
+
+std::vector<ConfigUser> users_in(std::string_view config) {
+    std::vector<ConfigUser> users;
+    for (const ConfigLine& line : lines_of(config))
+        std::ranges::move(users_in(line), std::back_inserter(users));
+    return users;
+}
+
 const ConfigLine* line_of_user(const std::vector<ConfigLine>& lines, std::string_view name) {
     const auto has_user = [name](const ConfigLine& line) {
-        return std::ranges::any_of(std::array{'"', '\''}, [&](char quote) {
-            return line.code.find(fmt::format("{0}CN={1}{0}", quote, name)) != line.code.npos;
-        });
+        return std::ranges::any_of(
+            users_in(line), [name](const ConfigUser& user) { return user.subject.name == name; });
     };
     const auto found = std::ranges::find_if(lines, has_user);
     return found == lines.end() ? nullptr : &*found;
@@ -144,7 +171,7 @@ std::string option_of(const ConfigLine& line) {
 std::string fleet_server_config(const ServerFacts& facts, const std::set<std::string>& robots) {
     std::string users;
     for (const std::string& name : robots)
-        users += robot_entry(name);
+        users += robot_entry({name});
     return fmt::format(server_template,
                        fmt::arg("store", server_store_folder),
                        fmt::arg("certificate", server_certificate_file),
@@ -180,17 +207,41 @@ Result<std::string> with_fleet(std::string_view config, const ServerFacts& facts
 }
 
 // Robots go before the site, whose entry shows which list of users is the fleet's.
-Result<std::string> with_robot(std::string config, const std::string& name) {
+Result<std::string> with_robot(std::string config, const Subject& robot) {
     const std::vector<ConfigLine> lines = lines_of(config);
-    if (line_of_user(lines, name) != nullptr) return config;
+    if (line_of_user(lines, robot.name) != nullptr) return config;
     const ConfigLine* site = line_of_user(lines, site_name);
     if (site != nullptr && site->code.starts_with('{'))
-        return config.insert(site->offset, robot_entry(name));
+        return config.insert(site->offset, robot_entry(robot));
     return fail(Errc::configuration,
                 fmt::format("{} has no line that begins with {{ user: \"CN=site\"; add this user "
                             "by hand, and enroll again:\n{}",
                             server_config_file,
-                            robot_entry(name)));
+                            robot_entry(robot)));
+}
+
+std::vector<Subject> users_of(std::string_view config) {
+    std::vector<Subject> subjects;
+    std::ranges::transform(users_in(config), std::back_inserter(subjects), &ConfigUser::subject);
+    return subjects;
+}
+
+std::string with_current_subjects(std::string config, const Revocations& revocations) {
+    std::vector<Subject> taken = users_of(config);
+    const std::vector<ConfigUser> users = users_in(config);
+    // From the end, so that the other offsets stay true.
+    for (auto user = users.rbegin(); user != users.rend(); ++user) {
+        const Subject current = revocations.current(user->subject.name);
+        if (user->subject.generation >= current.generation) continue;
+        // The `enroll` of 0.8 adds a revoked subject beside the current one, and the server
+        // refuses two users with one name.
+        const std::string name = std::ranges::count(taken, current) == 0
+                                     ? current.text()
+                                     : fmt::format("revoked {} {}", current.name, user->offset);
+        config.replace(user->offset, user->subject.text().size(), name);
+        taken.push_back(current);
+    }
+    return config;
 }
 
 }  // namespace durability::fleet

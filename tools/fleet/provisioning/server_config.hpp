@@ -1,17 +1,21 @@
 // The text of nats-server's configuration. Pure.
 #pragma once
 
+#include "fleet/provisioning/revocations.hpp"
+
 #include "durability/error.hpp"
 
 #include <cstdint>
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace durability::fleet {
 
 // The places of Debian's package, and those that the configuration names.
 inline constexpr const char* server_config_file = "/etc/nats-server.conf";
+inline constexpr const char* server_unit = "nats-server.service";
 inline constexpr const char* server_user = "nats";
 inline constexpr const char* server_folder = "/etc/nats";
 inline constexpr const char* server_ca_file = "/etc/nats/ca.pem";
@@ -34,6 +38,11 @@ struct ServerFacts {
 [[nodiscard]] Result<std::string> with_fleet(std::string_view config, const ServerFacts& facts);
 
 // Inserts the robot's rights unless it has some, and changes no other line. Error: configuration.
-[[nodiscard]] Result<std::string> with_robot(std::string config, const std::string& name);
+[[nodiscard]] Result<std::string> with_robot(std::string config, const Subject& robot);
+
+// The users that are members.
+[[nodiscard]] std::vector<Subject> users_of(std::string_view config);
+// Renames each user whose subject is revoked. Its rights, which an operator may have edited, stay.
+[[nodiscard]] std::string with_current_subjects(std::string config, const Revocations& revocations);
 
 }  // namespace durability::fleet

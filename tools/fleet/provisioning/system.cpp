@@ -112,6 +112,17 @@ Status check_readable_by_link(const std::string& path) {
         fmt::format("the service's user {} cannot read {}; run {}", link_user, path, cited(fix)));
 }
 
+Status add_drop_in(const std::string& unit, const std::string& name, std::string_view text) {
+    constexpr const char* units = "/etc/systemd/system";
+    const std::string folder = fmt::format("{}/{}.d", units, unit);
+    const std::string path = folder + '/' + name;
+    if (::access(units, F_OK) != 0 || ::access(path.c_str(), F_OK) == 0) return {};
+    Status done = make_system_folder(folder, {0755});
+    if (done) done = write_system_file(path, text, {});
+    if (!done || !has_property(unit, "LoadState", "loaded")) return done;
+    return run_systemctl({"systemctl", "--no-ask-password", "daemon-reload"}).map([](bool) {});
+}
+
 Result<bool> restart_unit(const std::string& unit) {
     if (!has_property(unit, "LoadState", "loaded")) return false;
     return run_systemctl({"systemctl", "--no-ask-password", "restart", unit});

@@ -35,6 +35,10 @@ struct Access {
 // Fails with `configuration` and the fix, unless the link's systemd unit could read the file.
 [[nodiscard]] Status check_readable_by_link(const std::string& path);
 
+// Writes a drop-in file of the unit unless it exists, or systemd is not installed.
+[[nodiscard]] Status add_drop_in(const std::string& unit,
+                                 const std::string& name,
+                                 std::string_view text);
 // False, with nothing done, if systemd does not run or lacks the unit.
 [[nodiscard]] Result<bool> restart_unit(const std::string& unit);
 // Sends SIGHUP. False if the unit does not run.
