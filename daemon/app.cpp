@@ -333,7 +333,7 @@ void App::on_request(const control::Request& request, ControlServer::Answer answ
         case Command::purge:
             return runtime_->purge(
                 request.domain,
-                {request.topic, request.writer, request.instance, request.dry_run},
+                {request.topic, request.writer, request.instance, request.dry_run, request.pinned},
                 outcome);
         case Command::compact:
             return runtime_->compact(request.domain, request.topic, outcome);

@@ -279,6 +279,7 @@ void read_outcomes(const Json& data, Reply& reply) {
     purged.keyed = data.value("keyed", false);
     purged.versions = data.value("versions", std::uint64_t{0});
     purged.pinned_versions = data.value("pinned_versions", std::uint64_t{0});
+    purged.kept_pins = data.value("kept_pins", std::uint64_t{0});
     compaction.files = data.value("files", std::uint64_t{0});
     compaction.disk_bytes = data.value("disk_bytes", std::uint64_t{0});
     compaction.dead_bytes = data.value("dead_bytes", std::uint64_t{0});

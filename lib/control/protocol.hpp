@@ -83,6 +83,7 @@ struct Request {
     std::string origin{};                // put
     std::size_t bytes{0};                // put, data: so many raw bytes follow the line
     std::uint64_t number{0};             // get, pin, unpin: of a version
+    bool pinned{false};                  // purge: deletes pinned versions too
     std::optional<FleetTopics> fleet{};  // feed
     Authors authors{Authors::all};       // get
     friend bool operator==(const Request&, const Request&) = default;

@@ -31,6 +31,7 @@ enum Member : std::uint32_t {
     fleet_patterns = 1U << 13U,
     own_only = 1U << 14U,
     version_number = 1U << 15U,
+    pinned = 1U << 16U,
 };
 // A run's name is short; another text names none of ours.
 constexpr std::size_t longest_run = 64;
@@ -48,7 +49,7 @@ constexpr std::array command_rules{
     Rule{"readers"},
     Rule{"events", after | run},
     Rule{"stop", goodbye},
-    Rule{"purge", topic | writer | instance | domain | dry_run, topic},
+    Rule{"purge", topic | writer | instance | domain | dry_run | pinned, topic},
     Rule{"compact", topic | domain},
     Rule{"instances", topic | domain, topic},
     Rule{"explain", topic | domain, topic},
@@ -69,7 +70,7 @@ constexpr std::array command_rules{
     Rule{"commit"}};
 
 // In the order of PutMode.
-constexpr std::array<std::string_view, 3> mode_names{"replace", "restore", "exact"};
+constexpr std::array<std::string_view, 4> mode_names{"replace", "restore", "exact", "pin"};
 
 tl::unexpected<Error> refuse(std::string text) {
     return fail(Errc::invalid_argument, std::move(text));
@@ -115,7 +116,7 @@ Status read_fleet_member(const std::string& key,
     return {};
 }
 
-// The members that only the commands for moving state take.
+// The members that only the commands for moving state and for versions take.
 Status read_transfer_member(const std::string& key,
                             const Json& value,
                             Request& request,
@@ -131,7 +132,7 @@ Status read_transfer_member(const std::string& key,
     if (key == "mode") {
         seen |= mode;
         const auto* const found = std::ranges::find(mode_names, text);
-        if (found == mode_names.end()) return refuse("mode is not replace, restore or exact");
+        if (found == mode_names.end()) return refuse("mode is not replace, restore, exact or pin");
         request.mode = static_cast<PutMode>(found - mode_names.begin());
         return {};
     }
@@ -154,6 +155,12 @@ Status read_transfer_member(const std::string& key,
         seen |= version_number;
         if (!value.is_number_unsigned()) return refuse("number is not that of a version");
         request.number = value.get<std::uint64_t>();
+        return {};
+    }
+    if (key == "pinned") {
+        seen |= pinned;
+        if (!value.is_boolean()) return refuse("pinned is neither true nor false");
+        request.pinned = value.get<bool>();
         return {};
     }
     return read_fleet_member(key, value, request, seen);
@@ -255,6 +262,8 @@ std::string_view name_of(std::uint32_t member) {
             return "bytes";
         case version_number:
             return "number";
+        case pinned:
+            return "pinned";
         default:
             return "domain";
     }
@@ -262,7 +271,7 @@ std::string_view name_of(std::uint32_t member) {
 
 Status check_members(const Request& request, std::uint32_t seen) {
     const Rule& rule = command_rules[static_cast<std::size_t>(request.command)];
-    for (std::uint32_t member = goodbye; member <= version_number; member <<= 1U) {
+    for (std::uint32_t member = goodbye; member <= pinned; member <<= 1U) {
         if ((seen & member & ~rule.takes) != 0)
             return refuse(fmt::format("{} takes no member {}", rule.name, name_of(member)));
         if ((rule.needs & member & ~seen) != 0)
@@ -319,6 +328,7 @@ std::string encode(const Request& request) {
     if (request.writer) json["writer"] = to_string(*request.writer);
     if (request.instance) json["instance"] = to_hex(*request.instance);
     if (request.dry_run) json["dry_run"] = true;
+    if (request.pinned) json["pinned"] = true;
     if (request.domain) json["domain"] = *request.domain;
     if (request.after) json["after"] = *request.after;
     if (!request.run.empty()) json["run"] = request.run;

@@ -303,6 +303,7 @@ std::string encode_data(const PurgeOutcome& outcome) {
     data["keyed"] = outcome.keyed;
     data["versions"] = outcome.versions;
     data["pinned_versions"] = outcome.pinned_versions;
+    if (outcome.kept_pins > 0) data["kept_pins"] = outcome.kept_pins;
     return to_text(data);
 }
 

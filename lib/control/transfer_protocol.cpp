@@ -33,6 +33,24 @@ std::uint64_t whole_number(const Json& json, const char* key) {
     return value.is_number_unsigned() ? value.get<std::uint64_t>() : 0;
 }
 
+FeedPins read_feed_pins(const Json& data) {
+    FeedPins pins{{}, data.at("unpinned").get<std::vector<std::string>>()};
+    for (const Json& row : data.at("pins"))
+        pins.pinned.push_back({get_name(row, "topic"), whole_number(row, "number"), row.at("id")});
+    return pins;
+}
+
+void put_feed_pins(Json& data, const FeedPins& pins) {
+    data["pins"] = Json::array();
+    for (const FeedPin& pin : pins.pinned) {
+        Json& row = data["pins"].emplace_back();
+        put_name(row, "topic", pin.topic);
+        row["number"] = pin.number;
+        row["id"] = pin.id;
+    }
+    data["unpinned"] = pins.unpinned;
+}
+
 // A client takes a topic that is not listed for deleted, so nothing here has a default.
 Result<Feed> read_feed(const Json& data) {
     Feed feed{static_cast<std::uint32_t>(whole_number(data, "domain")),
@@ -52,6 +70,7 @@ Result<Feed> read_feed(const Json& data) {
                                row.at("protected"),
                                row.at("local_writer")});
     }
+    if (data.contains("pins")) feed.pins = read_feed_pins(data);
     return feed;
 }
 
@@ -142,6 +161,7 @@ std::string encode_data(const Feed& feed) {
     json["store"] = feed.store;
     json["state"] = feed.state;
     json["topics"] = std::move(topics);
+    if (feed.pins) put_feed_pins(json, *feed.pins);
     return to_text(json);
 }
 

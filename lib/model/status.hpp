@@ -283,10 +283,17 @@ struct PurgeOutcome {
     std::uint64_t damaged_files{0};    // of that topic, before
     std::uint64_t versions{0};         // deleted, or would be
     std::uint64_t pinned_versions{0};  // of these
-    void add_versions(const std::vector<TopicVersion>& deleted) {
-        versions += deleted.size();
-        for (const TopicVersion& version : deleted)
+    std::uint64_t kept_pins{0};        // pinned versions of the topic that stay
+    void add_versions(const TopicHistory& purged) {
+        versions += purged.changed.size();
+        for (const TopicVersion& version : purged.changed)
             pinned_versions += version.is_pinned ? 1U : 0U;
+        // After a dry run the deleted versions are still listed.
+        for (const TopicVersion& version : purged.versions) {
+            if (version.is_pinned &&
+                std::ranges::count(purged.changed, version.number, &TopicVersion::number) == 0)
+                ++kept_pins;
+        }
     }
     PurgeOutcome& operator+=(const PurgeOutcome& other) {
         groups += other.groups;
@@ -294,6 +301,7 @@ struct PurgeOutcome {
         latched += other.latched;
         versions += other.versions;
         pinned_versions += other.pinned_versions;
+        kept_pins += other.kept_pins;
         damaged_files += other.damaged_files;
         writer_known = writer_known || other.writer_known;
         keyed = keyed || other.keyed;

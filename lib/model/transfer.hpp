@@ -2,9 +2,11 @@
 #pragma once
 
 #include "durability/contract.hpp"
+#include "model/pins.hpp"
 #include "model/topic_content.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -38,9 +40,10 @@ struct FeedTopic {
 // Always the whole state: a topic that is not listed has no samples and no damage.
 struct Feed {
     std::uint32_t domain{0};
-    std::string store;              // a random id that is made with the domain's store
-    std::string state;              // opaque; differs whenever anything else here differs
-    std::vector<FeedTopic> topics;  // by name
+    std::string store;               // a random id that is made with the domain's store
+    std::string state;               // opaque; differs whenever anything else here differs
+    std::vector<FeedTopic> topics;   // by name
+    std::optional<FeedPins> pins{};  // empty: the daemon is older than 0.9.0
     friend bool operator==(const Feed&, const Feed&) = default;
 };
 
@@ -49,7 +52,9 @@ enum class PutMode : std::uint8_t {
     // Changes nothing if a sample is retained that no put has brought.
     restore,
     // Changes nothing if a live publisher's value would win over any of the samples.
-    exact
+    exact,
+    // Saves the content unchanged as a pinned version. The current state stays.
+    pin
 };
 
 struct PutOptions {

@@ -289,7 +289,7 @@ std::function<void(Result<Outcome>)> or_not_found(std::string_view what,
     return [what = std::string(what), topic, done = std::move(done)](Result<Outcome> outcome) {
         if (!outcome || outcome->groups > 0 || topic.empty()) return done(std::move(outcome));
         if constexpr (std::is_same_v<Outcome, PurgeOutcome>) {
-            if (outcome->versions > 0) return done(std::move(outcome));
+            if (outcome->versions + outcome->kept_pins > 0) return done(std::move(outcome));
         }
         done(fail(
             Errc::not_found,

@@ -161,11 +161,12 @@ void StoreRequests::purge_versions(const PurgeRequest& request,
                            0,
                            request.writer,
                            request.instance,
-                           request.dry_run},
+                           request.dry_run,
+                           request.purges_pins},
         [outcome, done = std::move(done)](const Result<TopicHistory>& history) {
             if (!history) return done(tl::unexpected(history.error()));
             PurgeOutcome sum = outcome;
-            sum.add_versions(history->changed);
+            sum.add_versions(*history);
             done(sum);
         });
 }

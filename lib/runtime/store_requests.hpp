@@ -25,6 +25,7 @@ struct PurgeRequest {
     std::optional<Guid> writer;
     std::optional<KeyHash> instance;
     bool dry_run{false};
+    bool purges_pins{false};
     // By source: what living publishers hold themselves, from that number on.
     std::map<Guid, SequenceNumber> latched{};
 };

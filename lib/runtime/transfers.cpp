@@ -25,6 +25,13 @@ std::string state_of_feed(const Feed& feed) {
         for (const bool flag : {topic.is_damaged, topic.is_protected, topic.has_local_writer})
             out.u8(flag ? 1 : 0);
     }
+    const FeedPins pins = feed.pins.value_or(FeedPins{});
+    for (const FeedPin& pin : pins.pinned) {
+        out.u64(pin.number);
+        all.insert(all.end(), pin.id.begin(), pin.id.end());
+    }
+    for (const std::string& id : pins.unpinned)
+        all.insert(all.end(), id.begin(), id.end());
     return to_hex(md5(all));
 }
 
@@ -70,7 +77,13 @@ Result<std::uint64_t> Transfers::begin_put(const TopicDescription& content,
                     fmt::format("{} other puts are in progress; try again", max_puts));
     std::random_device random;
     const std::uint64_t id = std::uniform_int_distribution<std::uint64_t>()(random);
-    auto plan = service_->puts().plan(content, options, id);
+    // A version is never served. The rules are checked when a rollback makes it current.
+    auto plan = options.mode == PutMode::pin
+                    ? Result<store::BeginPut>(store::BeginPut{.id = id,
+                                                              .description = content,
+                                                              .mode = options.mode,
+                                                              .dry_run = options.dry_run})
+                    : service_->puts().plan(content, options, id);
     if (!plan) return tl::unexpected(plan.error());
     plan->now = system_now().wall;
     auto put = std::make_shared<service::PendingPut>(

@@ -1,6 +1,7 @@
 #include "store/store.hpp"
 
 #include "store/maintenance/expiry.hpp"
+#include "store/operations/pin_imports.hpp"
 #include "store/operations/put_table.hpp"
 #include "store/operations/version_keeper.hpp"
 #include "store/operations/write_retry.hpp"
@@ -42,7 +43,9 @@ struct Store::Impl : LoadedStore {
     Expiry expiry{{context, clock, queue, evictor, buffer, writers}};
     Migration migration{{context, lock, quota, health, writer, compactor}};
     VersionSaver saver{{context, records, lock, clock, versions, takeovers, quota, buffer}};
-    VersionKeeper keeper{{context, records, lock, clock, versions, saver}};
+    UnpinLog unpins{records, versions, committer};
+    VersionKeeper keeper{{context, records, lock, clock, versions, saver, unpins}};
+    PinImports pin_imports{{context, clock, versions, saver, unpins}};
     GroupLifecycle lifecycle{{context,
                               records,
                               lock,
@@ -104,15 +107,29 @@ struct Store::Impl : LoadedStore {
     }
     void execute(const QueryInventory& /*command*/, Out& out) { out.push_back(inventory()); }
     void execute(const ListTopics& command, Out& out) {
-        out.push_back(list_topics(context, records, command));
+        TopicsListed listed = list_topics(context, records, command);
+        if (listed.result) listed.result->pins = unpins.feed();
+        out.push_back(std::move(listed));
     }
     void execute(ReadContent& command, Out& out) {
         out.push_back(read_content(context, records, versions, std::move(command)));
     }
-    void execute(BeginPut& command, Out& /*out*/) { puts.begin(std::move(command)); }
-    void execute(const PutSamples& command, Out& out) { puts.add(command, out); }
-    void execute(CommitPut& command, Out& out) { puts.commit(std::move(command), out); }
-    void execute(const AbortPut& command, Out& /*out*/) { puts.abort(command.id); }
+    void execute(BeginPut& command, Out& /*out*/) {
+        if (command.mode == PutMode::pin) return pin_imports.begin(std::move(command));
+        puts.begin(std::move(command));
+    }
+    void execute(const PutSamples& command, Out& out) {
+        if (pin_imports.has(command.id)) return pin_imports.add(command, out);
+        puts.add(command, out);
+    }
+    void execute(CommitPut& command, Out& out) {
+        if (pin_imports.has(command.id)) return pin_imports.commit(command, out);
+        puts.commit(std::move(command), out);
+    }
+    void execute(const AbortPut& command, Out& /*out*/) {
+        if (pin_imports.has(command.id)) return pin_imports.abort(command.id);
+        puts.abort(command.id);
+    }
     void execute(const SaveVersion& command, Out& out) { saver.save_succeeded(command, out); }
     void execute(AskVersions& command, Out& out) { keeper.ask(std::move(command), out); }
     void execute(const WithholdGroup& command, Out& /*out*/) {
@@ -234,6 +251,7 @@ struct Store::Impl : LoadedStore {
     }
 
     Status close(Out& out) {
+        pin_imports.abort_all();
         writer.flush(out);
         saver.save_takeovers(out);
         if (Group* const group = migration.stop()) retry.retry_group(*group, out);

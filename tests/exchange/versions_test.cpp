@@ -53,7 +53,13 @@ TEST_CASE("a rollback brings a version back, and can itself be undone") {
     CHECK(exported({"--version", "2"}) == Payloads{string_message("second")});
 
     CHECK_THAT(succeeded(run({"pin", "/map", "2"})), Contains("is pinned"));
-    CHECK_THAT(succeeded(run({"purge", "/map", "--yes"})), Contains("versions (1 pinned)"));
+    CHECK_THAT(succeeded(run({"purge", "/map", "--pinned", "--dry-run"})),
+               Contains("versions (1 pinned)"));
+    CHECK_THAT(succeeded(run({"purge", "/map", "--yes"})), Contains("1 pinned version stays"));
+    CHECK_THAT(succeeded(run({"purge", "/map", "--json"})), Contains(R"("kept_pins":1)"));
+    CHECK(exported({"--version", "2"}) == Payloads{string_message("second")});
+    CHECK_THAT(succeeded(run({"purge", "/map", "--pinned", "--yes"})),
+               Contains("1 version (1 pinned)"));
     failed(69, run({"echo", "/map", "--version", "2"}));
 }
 
@@ -76,6 +82,42 @@ TEST_CASE("a pinned state stays, and the rule says how many others do") {
     CHECK_THAT(succeeded(robot.tool({"history", "/map"})), Contains("pinned"));
     succeeded(robot.tool({"unpin", "/map"}));
     CHECK(numbers() == std::vector<std::uint64_t>{3});
+}
+
+TEST_CASE("a pin outlasts a disk limit that leaves no space for it") {
+    Robot robot;
+    robot.start();
+    const std::string good(100'000, 'g');
+    import_floors(robot, {good});
+    succeeded(robot.tool({"pin", "/map"}));
+    import_floors(robot, {"small"});
+    robot.stop();
+    robot.folder.write("durabilityd.yaml",
+                       "limits: {total_bytes_disk: 90000, sample_size: 65536}\n"
+                       "topics:\n  - {topic: /map, storage: disk}\n");
+    robot.start();
+    import_floors(robot, {"newer"});
+    const auto pin = control::get({robot.socket()}, "rt/map", 1);
+    REQUIRE(pin);
+    CHECK((Content(**pin).payloads() == Payloads{string_message(good)}));
+    CHECK_THAT(failed(70, robot.tool({"pin", "/map"})), Contains("limits.total_bytes_disk"));
+}
+
+TEST_CASE("the seventeenth pin of a topic is refused") {
+    Robot robot;
+    robot.start();
+    for (int floor = 1; floor <= 16; ++floor) {
+        const Content content = latched("rt/map", std::to_string(floor));
+        ContentReader reader(content);
+        REQUIRE(control::put({robot.socket()}, reader, {}));
+        REQUIRE(control::set_pinned({robot.socket()}, "rt/map", 0, true));
+    }
+    CHECK_THAT(succeeded(robot.tool({"pin", "/map"})), Contains("Version 16 "));
+    import_floors(robot, {"17", "18"});
+    CHECK_THAT(failed(70, robot.tool({"pin", "/map"})), Contains("at most 16 pins; unpin"));
+    failed(70, robot.tool({"pin", "/map", "17"}));
+    succeeded(robot.tool({"unpin", "/map", "3"}));
+    succeeded(robot.tool({"pin", "/map", "17"}));
 }
 
 TEST_CASE("wait ends when the topic has a value, also if it starts before the daemon") {

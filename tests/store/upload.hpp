@@ -23,11 +23,15 @@ struct Upload {
     Upload(StoreWorld& target,
            std::uint64_t put_id,
            std::vector<GroupMeta> groups,
-           PutMode mode = PutMode::replace)
+           PutMode mode = PutMode::replace,
+           Revision revision = {},
+           std::uint64_t payload_bytes = 0)
         : world(target), id(put_id), writers(static_cast<std::uint32_t>(groups.size())) {
         store::BeginPut begin{.id = id, .description = {"t", std::move(groups)}, .mode = mode};
         for (std::uint32_t i = 0; i < writers; ++i)
             begin.description.writers.push_back({i, put_writer_guid(id, i, false)});
+        begin.description.revision = revision;
+        begin.description.payload_bytes = payload_bytes;
         begin.now = wall_at(1'800'000'000);
         world.store->execute(std::move(begin), world.out);
     }

@@ -59,6 +59,14 @@ struct MapStore {
         world.work();
         return last_result<VersionsAnswered>(world);
     }
+    FeedPins pins() {
+        world.store->execute(ListTopics{1}, world.out);
+        return last_result<TopicsListed>(world).value().pins.value_or(FeedPins{});
+    }
+    // The description announces one sample.
+    Result<PutOutcome::Kind> put_pin(const std::vector<Buffer>& samples) {
+        return Upload(world, ++puts, {meta}, PutMode::pin, {1, 1}, size).add(samples).commit();
+    }
     // 0 if the topic is empty, and -1 if the content is not one value.
     int value_of(std::uint64_t version) {
         world.store->execute(ReadContent{1, "t", nullptr, version}, world.out);
@@ -194,20 +202,25 @@ TEST_CASE_METHOD(Plain, "going back and forth between two states flushes no othe
     CHECK(values() == Values{4, 3, 4, 2, 1});
 }
 
-TEST_CASE_METHOD(Plain, "a purge deletes the versions for good, pinned ones too") {
+TEST_CASE_METHOD(Plain, "a purge deletes the versions for good, and pins only if it says so") {
     for (const int value : {1, 2, 3})
         publish_anew(value);
     REQUIRE(ask(Action::pin, 1));
     AskVersions of_writer{1, "t", Action::purge, 0, writer_guid(2)};
     world.tell(of_writer);
     CHECK(values() == Values{3, 1});
-    CHECK(ask(Action::purge).value().changed.size() == 1);
+    CHECK(ask(Action::purge).value().changed.empty());
+    CHECK(values() == Values{3, 1});
+    world.tell(
+        AskVersions{.ticket = 1, .topic = "t", .action = Action::purge, .purges_pins = true});
+    world.work();
+    CHECK(last_result<VersionsAnswered>(world).value().changed.size() == 1);
     restart(PowerCut::drop_unsynced);
     CHECK(values() == Values{3});
     CHECK(version_files().empty());
 }
 
-TEST_CASE_METHOD(Plain, "versions give way before current data, and pinned ones last") {
+TEST_CASE_METHOD(Plain, "versions give way before current data, and pinned ones never") {
     size = 100'000;
     for (const int value : {1, 2, 3, 4})
         publish_anew(value);
@@ -220,9 +233,109 @@ TEST_CASE_METHOD(Plain, "versions give way before current data, and pinned ones 
     limits.total_bytes_disk = 150'000;
     world.reload(limits);
     update(6);
-    CHECK(values() == Values{6});
+    CHECK(values() == Values{6, 1});
     world.tell(Sweep{wall_at(1'800'000'001)});
     CHECK(world.count(EventKind::VersionLost) > 0);
+}
+
+TEST_CASE_METHOD(Plain, "a pin stays when others fill the disk to the reserve") {
+    size = 100'000;
+    for (const int value : {1, 2, 3})
+        publish_anew(value);
+    REQUIRE(ask(Action::pin, 1));
+    files.set_free_bytes(world.options.limits.reserve_disk - 50'000);
+    world.tell(Sweep{wall_at(1'800'000'001)});
+    update(4);
+    files.set_free_bytes(unlimited / 2);
+    restart(PowerCut::keep_everything);
+    CHECK(values() == Values{3, 2, 1});
+}
+
+TEST_CASE_METHOD(Plain, "pins take at most half of the disk's limit, and samples get the rest") {
+    size = 100'000;
+    Limits limits;
+    limits.total_bytes_disk = 450'000;
+    world.reload(limits);
+    for (const int value : {1, 2, 3, 4})
+        publish_anew(value);
+    REQUIRE(ask(Action::pin, 1));
+    REQUIRE(ask(Action::pin, 2));
+    CHECK(ask(Action::pin, 3).error().code == Errc::resource_limit);
+    CHECK(ask(Action::pin).error().code == Errc::resource_limit);
+    CHECK(put_pin({payload(9)}).error().code == Errc::resource_limit);
+    CHECK(values() == Values{4, 3, 2, 1});
+    const GroupHandle log = world.group(unkeyed_topic("log", keep_all(100)));
+    for (int sample = 1; sample <= 3; ++sample) {
+        world.append(log, writer_guid(9), sample, payload(sample));
+        world.work();
+    }
+    CHECK(world.committed(log, writer_guid(9)) == 1);
+    CHECK(values() == Values{4, 2, 1});
+}
+
+TEST_CASE_METHOD(Plain, "the feed tells an unpin from a loss, also after a power cut") {
+    for (const int value : {1, 2}) {
+        publish_anew(value);
+        REQUIRE(ask(Action::pin));
+    }
+    const std::string first = pins().pinned.at(0).id;
+    REQUIRE(ask(Action::unpin, 1));
+    restart(PowerCut::drop_unsynced);
+    REQUIRE(files.remove(version_files().at(1)));
+    restart(PowerCut::keep_everything);
+    CHECK((pins() == FeedPins{{}, {first}}));
+    REQUIRE(ask(Action::pin, 1));
+    CHECK((pins() == FeedPins{{{"t", 1, first}}, {}}));
+}
+
+TEST_CASE_METHOD(Plain, "a put in mode pin adds one pin, and leaves the current state") {
+    size = 700'000;
+    publish_anew(1);
+    CHECK(put_pin({}).error().code == Errc::invalid_argument);
+    CHECK(put_pin({payload(2), payload(2)}).error().code == Errc::invalid_argument);
+    CHECK(version_files().empty());
+    CHECK(put_pin({payload(2)}).value() == PutOutcome::Kind::stored);
+    CHECK(put_pin({payload(2)}).value() == PutOutcome::Kind::same);
+    CHECK(!ask().value().versions.at(0).is_current);
+    publish_anew(3);
+    CHECK(values() == Values{3, 1, 2});
+    CHECK(pins().pinned.size() == 1);
+}
+
+TEST_CASE("a crash during a put in mode pin leaves the whole pin or nothing") {
+    const PowerCut cut = GENERATE(PowerCut::drop_unsynced, PowerCut::mangle);
+    bool was_complete = false;
+    for (std::uint64_t call = 1; !was_complete; ++call) {
+        CAPTURE(cut, call);
+        MapStore map;
+        map.publish_anew(1);
+        const std::uint64_t end = map.files.calls() + call;
+        map.files.power_off_at(end);
+        const bool was_answered = map.put_pin({map.payload(2)}).has_value();
+        was_complete = map.files.calls() < end;
+        map.restart(cut, call);
+        const Values found = map.values();
+        REQUIRE((found == Values{1, 2} || (found == Values{1} && !was_answered && !was_complete)));
+        REQUIRE(map.version_files().size() == map.pins().pinned.size());
+    }
+}
+
+TEST_CASE("a new pin replaces no pin that an I/O error has hidden at the start") {
+    bool was_complete = false;
+    for (std::uint64_t call = 1; !was_complete; ++call) {
+        CAPTURE(call);
+        MapStore map;
+        REQUIRE(map.put_pin({map.payload(1)}));
+        map.world.drop();
+        map.files.restart(PowerCut::keep_everything);
+        const std::uint64_t failing = map.files.calls() + call;
+        map.files.fail_at(failing, EIO);
+        if (!map.world.open()) continue;
+        was_complete = map.files.calls() < failing;
+        if (!map.put_pin({map.payload(2)})) continue;
+        map.restart(PowerCut::keep_everything);
+        REQUIRE(map.values() == Values{0, 2, 1});
+    }
 }
 
 TEST_CASE("only a KEEP_LAST topic on disk has versions") {

@@ -366,6 +366,7 @@ struct AskVersions {
     std::optional<Guid> writer{};
     std::optional<KeyHash> instance{};
     bool dry_run{false};  // of a purge
+    bool purges_pins{false};
 };
 using Command = std::variant<OpenGroup,
                              RemoveGroup,

@@ -178,8 +178,37 @@ void VersionSaver::do_slice(Out& out) {
     finish(*save, done, out);
 }
 
-Status VersionSaver::begin_file(Save& save) {
+Result<std::shared_ptr<File>> VersionSaver::create_file(const StoredVersion& version,
+                                                        const VersionSummary& summary,
+                                                        std::size_t front_size) {
     if (lock_.is_lost()) return fail(Errc::unavailable, "the store has lost its folder");
+    const std::uint64_t samples =
+        version.payload_bytes + version.revision.samples * largest_sample_header;
+    const std::uint64_t size =
+        front_size + samples + frame_size(16) * (2 + samples / smallest_version_piece);
+    if (version.name.is_pinned) {
+        if (auto fits = versions_.check_new_pin(version.name.topic, size); !fits)
+            return tl::unexpected(fits.error());
+    }
+    if (const std::string_view limit = quota_.reserve_version(size); !limit.empty())
+        return fail(Errc::resource_limit, fmt::format("{} leaves no space for the version", limit));
+    versions_.begin(version, summary, size);
+    if (auto made = files_.make_directory(versions_.folder()); !made)
+        return tl::unexpected(made.error());
+    return files_.open(temporary_path(version), OpenMode::create);
+}
+
+void VersionSaver::save_written(const StoredVersion& version,
+                                VersionSummary summary,
+                                std::uint64_t size,
+                                Done done) {
+    written_.push_back(std::make_shared<Save>(Save{.summary = std::move(summary),
+                                                   .done = std::move(done),
+                                                   .version = &version,
+                                                   .size = size}));
+}
+
+Status VersionSaver::begin_file(Save& save) {
     if (save.values) {
         save.summary.written = save.values->last_received();
         save.summary.digest = save.values->digest();
@@ -187,17 +216,8 @@ Status VersionSaver::begin_file(Save& save) {
     if (save.successor) save.summary.put_digest = save.successor->digest();
     save.values.reset();
     save.successor.reset();
-    const TopicDescription& description = save.state->description();
-    const Buffer front = encode_version_front(save.summary, description);
-    // A piece of the samples has at least 256 KiB, unless it is the last.
-    const std::uint64_t samples =
-        description.payload_bytes + description.revision.samples * largest_sample_header;
-    const std::uint64_t size = front.size() + samples + frame_size(16) * (2 + (samples >> 18U));
-    if (const std::string_view limit = quota_.reserve_version(size); !limit.empty())
-        return fail(Errc::resource_limit, fmt::format("{} leaves no space for the version", limit));
-    versions_.begin(*save.version, save.summary, size);
-    if (auto made = files_.make_directory(versions_.folder()); !made) return made;
-    auto file = files_.open(temporary_path(save), OpenMode::create);
+    const Buffer front = encode_version_front(save.summary, save.state->description());
+    auto file = create_file(*save.version, save.summary, front.size());
     if (!file) return tl::unexpected(file.error());
     save.file = *std::move(file);
     return append(save, front);
@@ -221,14 +241,14 @@ Status VersionSaver::append(Save& save, ByteView bytes) {
     return save.file->write(std::exchange(save.size, save.size + bytes.size()), bytes);
 }
 
-std::string VersionSaver::temporary_path(const Save& save) const {
-    return versions_.path_of(save.version->name) + std::string(layout::temporary_suffix);
+std::string VersionSaver::temporary_path(const StoredVersion& version) const {
+    return versions_.path_of(version.name) + std::string(layout::temporary_suffix);
 }
 
 void VersionSaver::add_work(SyncWork& job) {
     for (const std::shared_ptr<Save>& save : std::exchange(written_, {})) {
         Chore& chore = job.chores.emplace_back();
-        chore.steps.emplace_back([from = temporary_path(*save),
+        chore.steps.emplace_back([from = temporary_path(*save->version),
                                   to = versions_.path_of(save->version->name)](FileSystem& files) {
             const Status synced = sync_file(files, from);
             return synced ? files.rename(from, to) : synced;
@@ -251,7 +271,7 @@ void VersionSaver::finish(Save& save, const Status& outcome, Out& out) {
         if (save.done) save.done(tl::unexpected(outcome.error()), out);
         return;
     }
-    versions_.set_saved(version, save.size);
+    versions_.set_saved(version, save.summary, save.size);
     reporter_.report(out,
                      EventKind::VersionSaved,
                      {{"topic", version.topic},

@@ -18,6 +18,9 @@
 
 namespace durability::store {
 
+// Each piece of a version's samples has at least this size, unless it is the last.
+inline constexpr std::uint64_t smallest_version_piece = 256U << 10U;
+
 struct VersionSaverParts : StoreContext {
     const RecordFile& records_;
     const DirectoryLock& lock_;
@@ -47,6 +50,16 @@ class VersionSaver : private VersionSaverParts {
     // Before the group gets `next`, if that merges the histories of its nodes beyond its depth.
     void save_before_merge(const Group& group, const Contract& next, Out& out);
     void save_pinned(const std::string& topic, Done done, Out& out);
+
+    // Reserves the space of a planned version, gives it its number, and creates its temporary file.
+    [[nodiscard]] Result<std::shared_ptr<File>> create_file(const StoredVersion& version,
+                                                            const VersionSummary& summary,
+                                                            std::size_t front_size);
+    // Makes such a file durable, once the caller has written all its `size` bytes.
+    void save_written(const StoredVersion& version,
+                      VersionSummary summary,
+                      std::uint64_t size,
+                      Done done);
 
     // Whether the group's files must stay as they are, because a version is not durable yet.
     [[nodiscard]] bool holds(const Group& group) const {
@@ -86,7 +99,7 @@ class VersionSaver : private VersionSaverParts {
     [[nodiscard]] Status begin_file(Save& save);
     [[nodiscard]] Status copy_piece(Save& save);
     [[nodiscard]] static Status append(Save& save, ByteView bytes);
-    [[nodiscard]] std::string temporary_path(const Save& save) const;
+    [[nodiscard]] std::string temporary_path(const StoredVersion& version) const;
     void finish(Save& save, const Status& outcome, Out& out);
 
     std::deque<std::shared_ptr<Save>> copying_;  // the first is at work

@@ -4,6 +4,15 @@
 #include <tuple>
 
 namespace durability::store {
+namespace {
+
+// Pinning a state again must not use up another place.
+const StoredVersion& pin_or_first(const std::vector<const StoredVersion*>& versions) {
+    const auto pin = std::ranges::find_if(versions, &StoredVersion::is_readable_pin);
+    return *(pin == versions.end() ? versions.front() : *pin);
+}
+
+}  // namespace
 
 bool VersionKeeper::must_wait(const std::string& topic) const {
     return std::ranges::any_of(groups_of_topic(groups_, topic), [this](const Group* group) {
@@ -38,51 +47,61 @@ void VersionKeeper::execute(const AskVersions& command, Out& out) {
     if (command.action == Action::list) return answer(command, {}, out);
     if (lock_.is_lost())
         return answer(command, fail(Errc::unavailable, "the store has lost its folder"), out);
-    if (command.action == Action::purge) return conclude(command, purge(command), out);
-    if (command.number != 0) return conclude(command, set_pinned(command, command.number), out);
-    if (command.action == Action::unpin) return conclude(command, unpin_all(command), out);
+    if (command.action == Action::purge) return conclude(command, purge(command, out), out);
+    if (command.number != 0)
+        return conclude(command, set_pinned(command, command.number, out), out);
+    if (command.action == Action::unpin) return conclude(command, unpin_all(command, out), out);
     pin_current(command, out);
 }
 
 void VersionKeeper::pin_current(const AskVersions& command, Out& out) {
     const VersionList list = list_versions(*this, versions_, command.topic);
     if (!list.current.empty())
-        return conclude(command, set_pinned(command, list.current.front()->name.number), out);
+        return conclude(
+            command, set_pinned(command, pin_or_first(list.current).name.number, out), out);
     const auto on_saved = [this, command](const Result<std::uint64_t>& number, Out& to) {
-        answer(command, number ? set_pinned(command, *number) : tl::unexpected(number.error()), to);
+        answer(command,
+               number ? set_pinned(command, *number, to) : tl::unexpected(number.error()),
+               to);
     };
     saver_.save_pinned(command.topic, on_saved, out);
 }
 
-VersionKeeper::Changed VersionKeeper::set_pinned(const AskVersions& command, std::uint64_t number) {
+VersionKeeper::Changed VersionKeeper::set_pinned(const AskVersions& command,
+                                                 std::uint64_t number,
+                                                 Out& out) {
     const StoredVersion* const version = versions_.find(command.topic, number);
     if (version == nullptr) return no_such_version(number);
     const bool is_pinned = command.action == AskVersions::Action::pin;
+    const bool was_pinned = version->name.is_pinned;
     if (auto done = versions_.set_pinned(*version, is_pinned); !done)
         return tl::unexpected(done.error());
+    if (is_pinned || was_pinned) unpins_.note_change(*version, out);
     review(command.topic);
     return std::vector{shown_version(*version)};
 }
 
-VersionKeeper::Changed VersionKeeper::unpin_all(const AskVersions& command) {
+VersionKeeper::Changed VersionKeeper::unpin_all(const AskVersions& command, Out& out) {
     std::vector<TopicVersion> changed;
     for (const StoredVersion& version : versions_.of(command.topic)) {
         if (!version.is_saved || !version.name.is_pinned) continue;
-        auto one = set_pinned(command, version.name.number);
+        auto one = set_pinned(command, version.name.number, out);
         if (!one) return one;
         changed.push_back(one->front());
     }
     return changed;
 }
 
-VersionKeeper::Changed VersionKeeper::purge(const AskVersions& command) {
+VersionKeeper::Changed VersionKeeper::purge(const AskVersions& command, Out& out) {
     const VersionList list = list_versions(*this, versions_, command.topic);
     std::vector<TopicVersion> changed;
     for (const StoredVersion* const version : list.kept) {
         if (!is_purged(*version, command)) continue;
         changed.push_back(shown_version(*version));
-        if (auto done = command.dry_run ? Status{} : versions_.remove(*version); !done)
-            return tl::unexpected(done.error());
+        if (command.dry_run) continue;
+        const StoredVersion gone = *version;
+        if (auto done = versions_.remove(*version); !done) return tl::unexpected(done.error());
+        if (gone.name.is_pinned) unpins_.note_change(gone, out);
     }
     // The purge must not free a place for a version that was no longer listed.
     for (const StoredVersion* const version : list.surplus) {
@@ -94,6 +113,7 @@ VersionKeeper::Changed VersionKeeper::purge(const AskVersions& command) {
 
 // A version that cannot be read may have such a sample.
 bool VersionKeeper::is_purged(const StoredVersion& version, const AskVersions& command) const {
+    if (version.name.is_pinned && !command.purges_pins) return false;
     if (version.is_damaged) return true;
     if (command.writer && !version.writers.contains(*command.writer)) return false;
     if (!command.instance) return true;

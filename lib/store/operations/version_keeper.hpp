@@ -2,6 +2,7 @@
 #pragma once
 
 #include "store/maintenance/version_saver.hpp"
+#include "store/operations/unpin_log.hpp"
 
 #include <set>
 #include <string>
@@ -15,6 +16,7 @@ struct VersionKeeperParts : StoreContext {
     const StoreClock& clock_;
     VersionTable& versions_;
     VersionSaver& saver_;
+    UnpinLog& unpins_;
 };
 
 class VersionKeeper : private VersionKeeperParts {
@@ -46,9 +48,9 @@ class VersionKeeper : private VersionKeeperParts {
     [[nodiscard]] bool must_wait(const std::string& topic) const;
     void execute(const AskVersions& command, Out& out);
     void pin_current(const AskVersions& command, Out& out);
-    [[nodiscard]] Changed set_pinned(const AskVersions& command, std::uint64_t number);
-    [[nodiscard]] Changed unpin_all(const AskVersions& command);
-    [[nodiscard]] Changed purge(const AskVersions& command);
+    [[nodiscard]] Changed set_pinned(const AskVersions& command, std::uint64_t number, Out& out);
+    [[nodiscard]] Changed unpin_all(const AskVersions& command, Out& out);
+    [[nodiscard]] Changed purge(const AskVersions& command, Out& out);
     [[nodiscard]] bool is_purged(const StoredVersion& version, const AskVersions& command) const;
     // Answers after the next sync job, if files were changed.
     void conclude(const AskVersions& command, Changed changed, Out& out);

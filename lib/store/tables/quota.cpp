@@ -28,7 +28,7 @@ bool fits_below(std::uint64_t limit, std::uint64_t used, const Cost& cost) {
 std::string_view Quota::exceeded_limit(const Group& group, const Cost& cost) {
     if (cost.samples > space_below(options_.limits.total_samples, groups_.total_samples()))
         return "limits.total_samples";
-    if (!fits_below(byte_limit(group.place()), segments_.usage()[group.place()].live, cost))
+    if (!fits_below(byte_limit(group.place()), held_bytes(group.place()), cost))
         return group.on_disk() ? "limits.total_bytes_disk" : "limits.total_bytes_memory";
     if (!group.on_disk() && cost.written > 0 && !fits_in_memory(cost))
         return "the size of store.runtime_directory";
@@ -38,7 +38,7 @@ std::string_view Quota::exceeded_limit(const Group& group, const Cost& cost) {
 std::string_view Quota::exceeded_limit_after_move(const Group& group) {
     const StorageKind to = group.on_disk() ? StorageKind::memory : StorageKind::disk;
     const Usage moving = segments_.usage_of(group);
-    const std::uint64_t live = segments_.usage()[to].live + moving.live;
+    const std::uint64_t live = held_bytes(to) + moving.live;
     if (to == StorageKind::disk) {
         if (live > byte_limit(to)) return "limits.total_bytes_disk";
         return moving.files > free_space(to) ? "limits.reserve_disk" : "";
@@ -53,7 +53,7 @@ bool Quota::reserve_space(const Group& group, std::uint64_t size) {
     std::uint64_t& room = budget_[group.place()];
     if (size > room) poll(group.place());
     if (size > room && group.on_disk() && versions_.bytes() > 0 &&
-        versions_.give_way(excess_over_reserve(size), true, "limits.reserve_disk"))
+        versions_.give_way(excess_over_reserve(size), "limits.reserve_disk"))
         poll(group.place());
     if (size > room) return false;
     room -= size;
@@ -65,7 +65,7 @@ std::string_view Quota::reserve_version(std::uint64_t size) {
     const std::uint64_t over_reserve = excess_over_reserve(size);
     const std::string_view limit =
         over_limit >= over_reserve ? "limits.total_bytes_disk" : "limits.reserve_disk";
-    if (!versions_.give_way(std::max(over_limit, over_reserve), false, limit)) return limit;
+    if (!versions_.give_way(std::max(over_limit, over_reserve), limit)) return limit;
     poll(StorageKind::disk);
     budget_.disk = std::min(budget_.disk, space_below(free_space(StorageKind::disk), size));
     return "";
@@ -75,8 +75,8 @@ void Quota::bound_versions() {
     if (versions_.bytes() == 0) return;
     const std::uint64_t excess = excess_over_limit(0);
     if (excess == 0) return;
-    std::ignore = versions_.give_way(
-        std::min(excess, versions_.saved_bytes()), true, "limits.total_bytes_disk");
+    std::ignore =
+        versions_.give_way(std::min(excess, versions_.spare_bytes()), "limits.total_bytes_disk");
 }
 
 std::uint64_t Quota::excess_over_limit(std::uint64_t size) const {
@@ -188,6 +188,12 @@ void Quota::check_invariants() const {
 std::uint64_t Quota::byte_limit(StorageKind storage) const {
     const Limits& limits = options_.limits;
     return storage == StorageKind::disk ? limits.total_bytes_disk : limits.total_bytes_memory;
+}
+
+// Pins beyond their bound, as after the limit was lowered, take nothing more from current data.
+std::uint64_t Quota::held_bytes(StorageKind storage) const {
+    const std::uint64_t pins = std::min(versions_.pinned_bytes(), versions_.most_pinned_bytes());
+    return segments_.usage()[storage].live + (storage == StorageKind::disk ? pins : 0);
 }
 
 bool Quota::fits_in_memory(const Cost& cost) {

@@ -41,14 +41,16 @@ class Quota {
     [[nodiscard]] std::string_view exceeded_limit(const Group& group, const Cost& cost);
     // The same for moving the whole group to the other storage.
     [[nodiscard]] std::string_view exceeded_limit_after_move(const Group& group);
-    // False if `size` more bytes would use up the file system's reserve. Versions give way first.
+    // False if `size` more bytes would use up the file system's reserve. Unpinned versions give way
+    // first.
     [[nodiscard]] bool reserve_space(const Group& group, std::uint64_t size);
     // The same for a write buffer, which also counts against the limit of the memory folder.
     [[nodiscard]] bool reserve_buffer(std::uint64_t size);
     // Makes space for a new version at the cost of older, unpinned ones. Returns the name of the
     // limit that prevents this; empty on success.
     [[nodiscard]] std::string_view reserve_version(std::uint64_t size);
-    // Removes versions until they fit into what the samples leave of limits.total_bytes_disk.
+    // Removes unpinned versions until all fit into what the samples leave of
+    // limits.total_bytes_disk.
     void bound_versions();
     [[nodiscard]] Error no_space_error(const Group& group) const;
     // Asks the file system how much is free.
@@ -96,6 +98,8 @@ class Quota {
         bool was_told{false};  // that its sample fits now
     };
     [[nodiscard]] std::uint64_t byte_limit(StorageKind storage) const;
+    // What counts against byte_limit() and cannot give way: retained samples, and pins.
+    [[nodiscard]] std::uint64_t held_bytes(StorageKind storage) const;
     [[nodiscard]] bool fits_in_memory(const Cost& cost);
     // Whether `cost` would not even fit into an empty store.
     [[nodiscard]] bool is_above_limit(const Group& group, const Cost& cost) const;

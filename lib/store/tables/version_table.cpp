@@ -1,7 +1,11 @@
 #include "store/tables/version_table.hpp"
 
 #include "base/invariant.hpp"
+#include "base/text.hpp"
+#include "model/pins.hpp"
 #include "store/log/folders.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <tuple>
@@ -25,6 +29,7 @@ void VersionTable::load(bool is_read_only, Out& out) {
     const auto entries = files_.list(folder());
     if (!entries) {
         if (entries.error().code == Errc::not_found) return;
+        is_unlisted_ = true;
         return reporter_.report(
             out, EventKind::CorruptLog, {{"file", folder()}, {"reason", entries.error().text()}});
     }
@@ -68,6 +73,7 @@ void VersionTable::load_file(const VersionName& name, Out& out) {
                           {"action", "the version cannot be used, and may be deleted"}});
     }
     bytes_ += version.file_size;
+    if (name.is_pinned) pinned_bytes_ += version.file_size;
     last_numbers_[name.topic] = std::max(last_numbers_[name.topic], name.number);
     topics_[name.topic].push_back(std::move(version));
 }
@@ -111,6 +117,35 @@ bool VersionTable::is_versioned(const Group& group, const SourceWriter& writer) 
            writer.policies.contract(group.meta).history == ContractHistory::keep_last;
 }
 
+bool VersionTable::has_pin(const std::string& topic, const Digest& values) const {
+    return std::ranges::any_of(of(topic), [&](const StoredVersion& version) {
+        return version.is_readable_pin() && version.summary.digest == values;
+    });
+}
+
+Status VersionTable::check_new_pin(const TopicHash& topic, std::uint64_t size) const {
+    std::size_t of_domain = 0;
+    std::size_t of_topic = 0;
+    for (const auto& [hash, versions] : topics_) {
+        const auto pins = static_cast<std::size_t>(std::ranges::count_if(
+            versions, [](const auto& one) { return one.name.is_pinned && one.name.number != 0; }));
+        of_domain += pins;
+        if (hash == topic) of_topic = pins;
+    }
+    const auto too_many = [](std::string_view owner, std::size_t most) {
+        return fail(Errc::resource_limit,
+                    fmt::format("a {} can have at most {} pins; unpin one first", owner, most));
+    };
+    if (of_topic >= most_pins_of_topic) return too_many("topic", most_pins_of_topic);
+    if (of_domain >= most_pins) return too_many("domain", most_pins);
+    if (pinned_bytes_ + size <= most_pinned_bytes()) return {};
+    return fail(
+        Errc::resource_limit,
+        fmt::format("pins would take {}, which is more than half of limits.total_bytes_disk; "
+                    "unpin one, or raise that limit",
+                    rounded_size(pinned_bytes_ + size)));
+}
+
 const StoredVersion& VersionTable::plan(const TopicDescription& description, bool is_pinned) {
     const TopicHash topic = hash_of_topic(description.topic);
     StoredVersion& version = topics_[topic].emplace_back();
@@ -126,23 +161,46 @@ VersionTable::Versions::iterator VersionTable::locate(const StoredVersion& versi
                                 [&](const StoredVersion& one) { return &one == &version; });
 }
 
+void VersionTable::set_size(StoredVersion& version, std::uint64_t size) {
+    if (version.name.is_pinned) pinned_bytes_ += size - version.file_size;
+    bytes_ += size - std::exchange(version.file_size, size);
+}
+
+// A new file must not replace one that load() could not list.
+std::uint64_t VersionTable::take_number(const TopicHash& topic) {
+    std::uint64_t& number = last_numbers_[topic];
+    const auto exists = [&](bool is_pinned) {
+        return files_.open(path_of({topic, number, is_pinned}), OpenMode::read_only).has_value();
+    };
+    ++number;
+    while (is_unlisted_ && (exists(true) || exists(false)))
+        ++number;
+    return number;
+}
+
 void VersionTable::begin(const StoredVersion& version, VersionSummary summary, std::uint64_t size) {
     invariant(version.name.number == 0, "a version gets one number");
     StoredVersion& row = *locate(version);
-    row.name.number = ++last_numbers_[row.name.topic];
+    // It overtakes the versions that were planned earlier and still wait for their numbers.
+    Versions& versions = topics_.at(row.name.topic);
+    const auto is_planned = [](const StoredVersion& one) { return one.name.number == 0; };
+    versions.splice(std::ranges::find_if(versions, is_planned), versions, locate(version));
+    row.name.number = take_number(row.name.topic);
     row.summary = std::move(summary);
-    row.file_size = size;
-    bytes_ += size;
+    set_size(row, size);
 }
 
 void VersionTable::end_saving(const std::string& topic) {
     unsaved_.erase(unsaved_.find(topic));
 }
 
-void VersionTable::set_saved(const StoredVersion& version, std::uint64_t size) {
+void VersionTable::set_saved(const StoredVersion& version,
+                             VersionSummary summary,
+                             std::uint64_t size) {
     invariant(version.name.number != 0 && !version.is_saved, "a begun version is saved once");
     StoredVersion& row = *locate(version);
-    bytes_ += size - std::exchange(row.file_size, size);
+    row.summary = std::move(summary);
+    set_size(row, size);
     row.is_saved = true;
     end_saving(row.topic);
 }
@@ -150,9 +208,13 @@ void VersionTable::set_saved(const StoredVersion& version, std::uint64_t size) {
 Status VersionTable::set_pinned(const StoredVersion& version, bool is_pinned) {
     const VersionName next{version.name.topic, version.name.number, is_pinned};
     if (version.name.is_pinned == is_pinned) return {};
-    Status renamed = files_.rename(path_of(version.name), path_of(next));
-    if (renamed) locate(version)->name = next;
-    return renamed;
+    Status done = is_pinned ? check_new_pin(next.topic, version.file_size) : Status{};
+    if (done) done = files_.rename(path_of(version.name), path_of(next));
+    if (!done) return done;
+    locate(version)->name = next;
+    pinned_bytes_ =
+        is_pinned ? pinned_bytes_ + version.file_size : pinned_bytes_ - version.file_size;
+    return {};
 }
 
 Status VersionTable::remove(const StoredVersion& version) {
@@ -167,7 +229,7 @@ Status VersionTable::remove(const StoredVersion& version) {
         std::ignore = files_.remove(path + std::string(layout::temporary_suffix));
         std::ignore = files_.remove(path);
     }
-    bytes_ -= version.file_size;
+    set_size(*locate(version), 0);
     const auto topic = topics_.find(version.name.topic);
     topic->second.erase(locate(version));
     if (topic->second.empty()) topics_.erase(topic);
@@ -180,30 +242,29 @@ void VersionTable::note_lost(const std::string& topic, Arrival newest, Fields fi
     reporter_.report(events_, EventKind::VersionLost, std::move(fields));
 }
 
-std::uint64_t VersionTable::saved_bytes() const {
+std::uint64_t VersionTable::spare_bytes() const {
     std::uint64_t sum = 0;
     for (const auto& [topic, versions] : topics_) {
         for (const StoredVersion& version : versions)
-            sum += version.is_saved ? version.file_size : 0;
+            sum += version.is_saved && !version.name.is_pinned ? version.file_size : 0;
     }
     return sum;
 }
 
-bool VersionTable::give_way(std::uint64_t bytes, bool takes_pinned, std::string_view limit) {
+bool VersionTable::give_way(std::uint64_t bytes, std::string_view limit) {
     if (bytes == 0) return true;
     std::vector<const StoredVersion*> candidates;
     std::uint64_t available = 0;
     for (const auto& [topic, versions] : topics_) {
         for (const StoredVersion& version : versions) {
-            if (!version.is_saved || (version.name.is_pinned && !takes_pinned)) continue;
+            if (!version.is_saved || version.name.is_pinned) continue;
             candidates.push_back(&version);
             available += version.file_size;
         }
     }
     if (available < bytes) return false;
-    std::ranges::sort(candidates, {}, [](const StoredVersion* version) {
-        return std::pair(version->name.is_pinned, version->summary.saved_in);
-    });
+    std::ranges::sort(
+        candidates, {}, [](const StoredVersion* version) { return version->summary.saved_in; });
     for (const StoredVersion* const version : candidates) {
         const StoredVersion gone = *version;
         if (!remove(*version)) continue;
@@ -225,14 +286,17 @@ void VersionTable::report(Out& out) {
 
 void VersionTable::check_invariants() const {
     std::uint64_t sum = 0;
+    std::uint64_t pinned = 0;
     std::size_t unsaved = 0;
     for (const auto& [topic, versions] : topics_) {
         for (const StoredVersion& version : versions) {
             sum += version.file_size;
+            pinned += version.name.is_pinned ? version.file_size : 0;
             unsaved += version.is_saved ? 0U : 1U;
         }
     }
-    invariant(sum == bytes_ && unsaved == unsaved_.size(), "the totals are those of the versions");
+    invariant(sum == bytes_ && pinned == pinned_bytes_ && unsaved == unsaved_.size(),
+              "the totals are those of the versions");
 }
 
 }  // namespace durability::store

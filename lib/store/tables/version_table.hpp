@@ -18,6 +18,7 @@ namespace durability::store {
 struct StoredVersion {
     // Takes over what the table needs of the version's content.
     void describe(const TopicDescription& description);
+    [[nodiscard]] bool is_readable_pin() const { return name.is_pinned && is_saved && !is_damaged; }
 
     VersionName name{};  // the number is 0 until the file is begun
     std::string topic{};
@@ -50,6 +51,14 @@ class VersionTable {
     // Null unless that version is saved.
     [[nodiscard]] const StoredVersion* find(const std::string& topic, std::uint64_t number) const;
     [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
+    [[nodiscard]] std::uint64_t pinned_bytes() const { return pinned_bytes_; }
+    // Pins never give way, so they leave half of the disk's limit to current data.
+    [[nodiscard]] std::uint64_t most_pinned_bytes() const {
+        return options_.limits.total_bytes_disk / 2;
+    }
+    [[nodiscard]] bool has_pin(const std::string& topic, const Digest& values) const;
+    // Whether the bounds allow one more pin with a file of that size. Errors: resource_limit.
+    [[nodiscard]] Status check_new_pin(const TopicHash& topic, std::uint64_t size) const;
     // Whether the samples of an unsaved version are still needed in the topic's segments.
     [[nodiscard]] bool is_saving(const std::string& topic) const {
         return unsaved_.contains(topic);
@@ -67,18 +76,18 @@ class VersionTable {
     // A version is planned, gets its number, and is saved. The reference is valid until remove().
     [[nodiscard]] const StoredVersion& plan(const TopicDescription& description, bool is_pinned);
     void begin(const StoredVersion& version, VersionSummary summary, std::uint64_t size);
-    void set_saved(const StoredVersion& version, std::uint64_t size);
+    void set_saved(const StoredVersion& version, VersionSummary summary, std::uint64_t size);
     // These two leave the folder to be synced.
     [[nodiscard]] Status set_pinned(const StoredVersion& version, bool is_pinned);
     [[nodiscard]] Status remove(const StoredVersion& version);
     // Reports that a state up to that arrival is no version, and does not try it again.
     void note_lost(const std::string& topic, Arrival newest, Fields fields);
 
-    // Removes the oldest versions until they have freed `bytes`, the pinned ones last and only with
-    // `takes_pinned`. False if they are too small for that; none is removed then.
-    [[nodiscard]] bool give_way(std::uint64_t bytes, bool takes_pinned, std::string_view limit);
-    // The bytes of the saved versions.
-    [[nodiscard]] std::uint64_t saved_bytes() const;
+    // Removes the oldest unpinned versions until they have freed `bytes`. False if they are too
+    // small for that; none is removed then.
+    [[nodiscard]] bool give_way(std::uint64_t bytes, std::string_view limit);
+    // The bytes of the versions that can give way.
+    [[nodiscard]] std::uint64_t spare_bytes() const;
     void report(Out& out);
     void check_invariants() const;
 
@@ -86,6 +95,8 @@ class VersionTable {
     void load_file(const VersionName& name, Out& out);
     [[nodiscard]] Versions::iterator locate(const StoredVersion& version);
     void end_saving(const std::string& topic);
+    void set_size(StoredVersion& version, std::uint64_t size);
+    [[nodiscard]] std::uint64_t take_number(const TopicHash& topic);
 
     FileSystem& files_;
     const StoreOptions& options_;
@@ -96,6 +107,8 @@ class VersionTable {
     std::map<std::string, Arrival> lost_through_;
     std::map<GroupHandle, std::uint64_t> limits_;
     std::uint64_t bytes_{0};
+    std::uint64_t pinned_bytes_{0};
+    bool is_unlisted_{false};  // the folder may have files that the table lacks
     Out events_;
 };
 

@@ -34,6 +34,7 @@ struct Arguments {
     bool progress{false};
     bool dry_run{false};
     bool yes{false};
+    bool pinned{false};
     bool restart{false};
     bool follow{false};
     std::optional<std::int64_t> since_ns;  // since 1970 UTC

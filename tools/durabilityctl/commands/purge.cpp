@@ -34,7 +34,8 @@ std::string why_nothing(const Arguments& arguments, const PurgeOutcome& outcome)
                            arguments.writer ? " by that writer" : "",
                            cited(shell_command("sudo durabilityctl instances", topic)));
     }
-    return arguments.writer ? "nothing is kept of that writer" : "nothing is kept";
+    if (arguments.writer) return "nothing is kept of that writer";
+    return outcome.kept_pins > 0 ? "only pinned versions are kept" : "nothing is kept";
 }
 
 Result<PurgeOutcome> purge_domain(store::FileSystem& files,
@@ -68,9 +69,10 @@ Result<PurgeOutcome> purge_domain(store::FileSystem& files,
                                        0,
                                        arguments.writer,
                                        arguments.instance,
-                                       arguments.dry_run});
+                                       arguments.dry_run,
+                                       arguments.pinned});
     if (!history) return tl::unexpected(history.error());
-    outcome.add_versions(history->changed);
+    outcome.add_versions(*history);
     std::vector<std::string> remarks;
     if (auto closed = (*hand)->close(remarks); !closed) return tl::unexpected(closed.error());
     for (const std::string& remark : remarks)
@@ -90,7 +92,7 @@ Result<PurgeOutcome> purge_at_rest(const Arguments& arguments) {
         if (!one) return one;
         sum += *one;
     }
-    if (sum.groups > 0 || sum.versions > 0) return sum;
+    if (sum.groups > 0 || sum.versions + sum.kept_pins > 0) return sum;
     return fail(
         Errc::not_found,
         fmt::format("purge {}: the store in {} has no such topic on disk; {} lists them",
@@ -105,6 +107,7 @@ Result<PurgeOutcome> purge_by_daemon(const Arguments& arguments) {
     request.writer = arguments.writer;
     request.instance = arguments.instance;
     request.dry_run = arguments.dry_run;
+    request.pinned = arguments.pinned;
     if (arguments.domain >= 0) request.domain = static_cast<std::uint32_t>(arguments.domain);
     const auto reply = ask_daemon(arguments, request);
     if (!reply) return tl::unexpected(reply.error());
@@ -133,6 +136,13 @@ std::string what_stays(const PurgeOutcome& outcome) {
                        outcome.latched == 1 ? "it" : "them");
 }
 
+std::string kept_pins_line(const Arguments& arguments, const PurgeOutcome& outcome) {
+    if (outcome.kept_pins == 0 || arguments.pinned) return "";
+    return fmt::format("{} stay{}; add --pinned to purge pinned versions too.\n",
+                       counted(outcome.kept_pins, "pinned version"),
+                       outcome.kept_pins == 1 ? "s" : "");
+}
+
 // Whether the person at the terminal wants it.
 Result<bool> is_wanted(const Arguments& arguments) {
     Arguments trial = arguments;
@@ -140,9 +150,10 @@ Result<bool> is_wanted(const Arguments& arguments) {
     const auto outcome = purge(trial);
     if (!outcome) return tl::unexpected(outcome.error());
     if (outcome->samples == 0 && outcome->versions == 0) return true;
-    print_text(fmt::format("This removes {}{}.\nContinue? [y/N] ",
+    print_text(fmt::format("This removes {}{}.\n{}Continue? [y/N] ",
                            what_goes(arguments, *outcome),
-                           what_stays(*outcome)));
+                           what_stays(*outcome),
+                           kept_pins_line(arguments, *outcome)));
     flush();
     std::string answer;
     std::getline(std::cin, answer);
@@ -172,7 +183,7 @@ Outcome run_purge(const Arguments& arguments) {
                                    what_stays(*outcome));
     if (outcome->samples == 0 && outcome->latched == 0 && outcome->versions == 0)
         text += ": " + why_nothing(arguments, *outcome);
-    print_text(text + "\n");
+    print_text(text + "\n" + kept_pins_line(arguments, *outcome));
     if (outcome->damaged_files > 0 && (arguments.writer || arguments.instance)) {
         print_text(
             "The purge also applies to what 'durabilityctl repair' finds in damaged files.\n");
