@@ -24,6 +24,19 @@ class MemoryDaemon final : public Daemon {
     std::map<std::string, Topic> topics;
     std::optional<Error> refusal;  // of every put
     unsigned puts{0};
+    FeedPins pins;
+    std::vector<std::string> versions{""};  // the values, by number
+
+    void pin(const std::string& name, const std::string& value) {
+        pins.pinned.push_back({name, versions.size(), pin_id(name, sha256_hex(bytes_of(value)))});
+        versions.push_back(value);
+        std::erase(pins.unpinned, pins.pinned.back().id);
+    }
+    void unpin(const std::string& name, const std::string& value) {
+        pins.unpinned.push_back(pin_id(name, sha256_hex(bytes_of(value))));
+        std::erase_if(pins.pinned,
+                      [this](const FeedPin& one) { return one.id == pins.unpinned.back(); });
+    }
 
     // Without `writer`, each store has one publisher that never restarts.
     Topic& publish(const std::string& name, std::string value, const std::string& writer = {}) {
@@ -42,7 +55,7 @@ class MemoryDaemon final : public Daemon {
     }
 
     Result<Feed> feed() override {
-        Feed feed{0, store, {}, {}};
+        Feed feed{0, store, {}, {}, pins};
         for (const auto& [name, topic] : topics)
             feed.topics.push_back(topic.facts);
         return feed;
@@ -60,11 +73,22 @@ class MemoryDaemon final : public Daemon {
                      {{topic.writer, digest}}};
     }
 
+    Result<State> get_version(const std::string& name, std::uint64_t number) override {
+        const std::string& value = versions.at(number);
+        return State{.file = {value.begin(), value.end()},
+                     .is_protected = topics.contains(name) && topics[name].facts.is_protected,
+                     .provenance = {sha256_hex(bytes_of(value))}};
+    }
+
     Result<PutOutcome> put(const std::string& name,
                            ByteView file,
                            const PutOptions& options) override {
         if (refusal) return tl::unexpected(*refusal);
         const std::string value(reinterpret_cast<const char*>(file.data()), file.size());
+        if (options.mode == PutMode::pin) {
+            pin(name, value);
+            return PutOutcome{};
+        }
         if (const auto found = topics.find(name); found != topics.end()) {
             const Topic& topic = found->second;
             if (topic.value == value)

@@ -23,6 +23,7 @@ void Member::start() {
 
 void Member::wipe() {
     daemon.topics.clear();
+    daemon.pins = {};
     daemon.store = to_id(random());
     ledger.reset();
     start();

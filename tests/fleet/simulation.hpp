@@ -99,10 +99,9 @@ class Simulation {
     // The same for the topic's versions, oldest first.
     [[nodiscard]] std::vector<std::string> versions(std::string_view member,
                                                     const std::string& topic) const;
-
-  private:
     [[nodiscard]] std::string assemble(std::string_view member, const Entry& entry) const;
 
+  private:
     MonoTime now_{std::chrono::hours{1}};
 };
 

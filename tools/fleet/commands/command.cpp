@@ -100,7 +100,7 @@ constexpr std::array commands{
             0,
             adopt_name},
     Command{"forget",
-            "NAME [--former] [--yes]",
+            "NAME [--former] [--pinned] [--yes]",
             "Removes a member, or only its versions, from the stream.",
             1,
             1,
@@ -127,8 +127,8 @@ constexpr std::array commands{
 constexpr std::array<std::string_view, 7> options_with_value{
     "config", "socket", "state-dir", "replicas", "max-bytes", "site-topics", "robot-topics"};
 // --version has a value after a command, and is a flag without one.
-constexpr std::array<std::string_view, 7> flags{
-    "json", "former", "force", "check", "yes", "help", "version"};
+constexpr std::array<std::string_view, 8> flags{
+    "json", "former", "pinned", "force", "check", "yes", "help", "version"};
 
 std::string usage_of(const Command& command) {
     return fmt::format("durability-fleet {}{}{}",

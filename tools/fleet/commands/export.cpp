@@ -130,7 +130,8 @@ Status export_member(const Arguments& arguments, const Settings& settings) {
     if (!file) return tl::unexpected(file.error());
     JetStream stream(settings);
     if (auto connected = stream.connect(random_number()); !connected) return connected;
-    const auto stored = read_member(stream, name);
+    const auto stored =
+        arguments.has("version") ? read_member_with_pins(stream, name) : read_member(stream, name);
     const auto entries =
         stored ? entries_to_export(arguments, stored->head) : tl::unexpected(stored.error());
     if (!entries) return tl::unexpected(entries.error());

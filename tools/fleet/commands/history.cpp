@@ -18,7 +18,7 @@
 namespace durability::fleet {
 namespace {
 
-// By topic: the current state, if any, and then the versions, newest first.
+// By topic: the current state, if any, and then the versions and the pins, each newest first.
 using StatesByTopic = std::map<std::string, std::vector<Entry>>;
 
 StatesByTopic states_of(const Head& head) {
@@ -76,11 +76,12 @@ std::string history_table(const std::string& name, const StatesByTopic& topics) 
                                        "SIZE");
         for (const Entry& state : states) {
             const std::string& source = state.provenance.source;
-            text += fmt::format("  {:7}  {:19}  {:>10}  {}{}\n",
+            text += fmt::format("  {:7}  {:19}  {:>10}  {}{}{}\n",
                                 state.number == 0 ? "current" : std::to_string(state.number),
                                 published_text(state.provenance),
                                 rounded_size(state.size),
                                 source.empty() ? "-" : printable(source),
+                                state.is_pinned ? "  (pinned)" : "",
                                 repeats_current(state, states) ? "  (same as current)" : "");
         }
         tables.push_back(std::move(text));
@@ -103,6 +104,7 @@ std::string history_json(const std::string& name, const StatesByTopic& topics) {
             if (state.number > 0) {
                 row["number"] = state.number;
                 row["is_current"] = repeats_current(state, states);
+                row["is_pinned"] = state.is_pinned;
             }
             row["published"] = state.provenance.published;
             row["source"] = state.provenance.source;
@@ -188,7 +190,7 @@ Status show_history(const Arguments& arguments, const Settings& settings) {
     JetStream stream(settings);
     if (auto connected = stream.connect(random_number()); !connected) return connected;
     std::string name = settings.policy.name;
-    auto stored = read_member(stream, name);
+    auto stored = read_member_with_pins(stream, name);
     // A single word is a member's name, unless it is none or this member has such a topic.
     const StatesByTopic own = stored ? states_of(stored->head) : StatesByTopic{};
     if (words.size() == 2 ||
@@ -196,7 +198,7 @@ Status show_history(const Arguments& arguments, const Settings& settings) {
         name = words.front();
         words.erase(words.begin());
         if (auto allowed = check_may_read(settings, name, "history"); !allowed) return allowed;
-        stored = read_member(stream, name);
+        stored = read_member_with_pins(stream, name);
     }
     if (!stored) return tl::unexpected(stored.error());
     StatesByTopic topics = states_of(stored->head);
@@ -216,7 +218,7 @@ Status roll_back(const Arguments& arguments, const Settings& settings) {
     if (!request) return tl::unexpected(request.error());
     JetStream stream(settings);
     if (auto connected = stream.connect(random_number()); !connected) return connected;
-    const auto stored = read_member(stream, name);
+    const auto stored = read_member_with_pins(stream, name);
     if (!stored) return tl::unexpected(stored.error());
     const StatesByTopic topics = states_of(stored->head);
     const auto found = find_topic(topics, request->topic);

@@ -57,6 +57,54 @@ Status forget_versions(const Arguments& arguments, JetStream& stream, const std:
     return {};
 }
 
+Status forget_topics(const Arguments& arguments,
+                     JetStream& stream,
+                     const std::string& name,
+                     bool has_pins) {
+    const auto stored = read_member(stream, name);
+    // This command is also the cure for a head that cannot be read.
+    if (!stored && !is_unreadable(stored.error())) return tl::unexpected(stored.error());
+    if (!stored || !stored->head.topics.empty() || !stored->head.versions.empty()) {
+        const std::string held = stored
+                                     ? fmt::format("{} and {}",
+                                                   counted(stored->head.topics.size(), "topic"),
+                                                   counted(stored->head.versions.size(), "version"))
+                                     : "all topics";
+        const std::string loss = fmt::format(
+            "This deletes the only backup of {0}: {1}.\n'sudo durability-fleet export {0} FILE' "
+            "saves its topics first.",
+            name,
+            held);
+        if (auto confirmed = confirm_loss(arguments, loss); !confirmed) return confirmed;
+    }
+    std::vector<std::string> subjects{fmt::format("dur.{}.>", name)};
+    if (has_pins) subjects = {fmt::format("dur.{}.part.>", name), fmt::format("dur.{}.*", name)};
+    for (const std::string& subject : subjects) {
+        if (auto purged = stream.purge(subject); !purged) return purged;
+    }
+    print(fmt::format(
+        "Removed {} from the stream. If its link still runs, it sends its topics again.\n", name));
+    return {};
+}
+
+// `pins` says how many there are.
+Status forget_pins(const Arguments& arguments,
+                   JetStream& stream,
+                   const std::string& name,
+                   const std::string& pins) {
+    if (!arguments.has("pinned")) {
+        print(fmt::format("Kept {} of {}; add --pinned to delete pins too.\n", pins, name));
+        return {};
+    }
+    const std::string loss =
+        fmt::format("This deletes {} of {}. The server may have the only copy.", pins, name);
+    if (!confirm_loss(arguments, loss)) return fail(Errc::unavailable, "no pin was deleted");
+    if (auto purged = stream.purge(fmt::format("dur.{}.pins.>", name)); !purged) return purged;
+    print(fmt::format(
+        "Removed {} of {}. Its link sends those again that are still pinned there.\n", pins, name));
+    return {};
+}
+
 }  // namespace
 
 Status adopt_name(const Arguments& arguments, const Settings& settings) {
@@ -95,28 +143,15 @@ Status forget_member(const Arguments& arguments, const Settings& settings) {
     if (auto allowed = need_site(settings, "forget"); !allowed) return allowed;
     JetStream stream(settings);
     if (auto connected = stream.connect(random_number()); !connected) return connected;
-    if (arguments.has("former")) return forget_versions(arguments, stream, name);
-    const auto stored = read_member(stream, name);
-    // This command is also the cure for a head that cannot be read.
-    if (!stored && stored.error().code != Errc::corrupt && stored.error().code != Errc::version)
-        return tl::unexpected(stored.error());
-    if (!stored || !stored->head.topics.empty() || !stored->head.versions.empty()) {
-        const std::string held = stored
-                                     ? fmt::format("{} and {}",
-                                                   counted(stored->head.topics.size(), "topic"),
-                                                   counted(stored->head.versions.size(), "version"))
-                                     : "all topics";
-        const std::string loss = fmt::format(
-            "This deletes the only backup of {0}: {1}.\n'sudo durability-fleet export {0} FILE' "
-            "saves its topics first.",
-            name,
-            held);
-        if (auto confirmed = confirm_loss(arguments, loss); !confirmed) return confirmed;
-    }
-    if (auto purged = stream.purge(fmt::format("dur.{}.>", name)); !purged) return purged;
-    print(fmt::format(
-        "Removed {} from the stream. If its link still runs, it sends its topics again.\n", name));
-    return {};
+    const auto list = read_pins(stream, name);
+    if (!list && !is_unreadable(list.error())) return tl::unexpected(list.error());
+    const bool has_pins = !list || !list->pins.empty();
+    Status done = arguments.has("former") ? forget_versions(arguments, stream, name)
+                                          : forget_topics(arguments, stream, name, has_pins);
+    // An earlier `forget` may have left only the pins.
+    if (!has_pins || (!done && done.error().code != Errc::not_found)) return done;
+    return forget_pins(
+        arguments, stream, name, list ? counted(list->pins.size(), "pin") : "the pins");
 }
 
 }  // namespace durability::fleet

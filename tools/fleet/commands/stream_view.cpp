@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <iterator>
 
 namespace durability::fleet {
 
@@ -31,6 +32,30 @@ Result<StoredHead> read_member(Stream& stream, const std::string& name) {
     auto head = parse_head(message->bytes);
     if (!head) return fail(head.error().code, fmt::format("{}: {}", name, head.error().text()));
     return StoredHead{*std::move(head), message->sequence, message->time};
+}
+
+bool is_unreadable(const Error& error) {
+    return error.code == Errc::corrupt || error.code == Errc::version;
+}
+
+Result<PinList> read_pins(Stream& stream, const std::string& name) {
+    const auto answer = stream.read(pin_list_subject(name));
+    if (!answer) return tl::unexpected(answer.error());
+    const auto& message = *answer;
+    return message ? parse_pin_list(message->bytes) : PinList{};
+}
+
+Result<StoredHead> read_member_with_pins(Stream& stream, const std::string& name) {
+    auto stored = read_member(stream, name);
+    if (!stored && stored.error().code != Errc::not_found) return stored;
+    const auto list = read_pins(stream, name);
+    if (!list && !is_unreadable(list.error())) return tl::unexpected(list.error());
+    if (!list) warn(fmt::format("{}: {}", name, list.error().text()));
+    if (!list || list->pins.empty()) return stored;
+    if (!stored) stored = StoredHead{{}, 0, system_now().wall};
+    std::vector<Entry>& versions = stored->head.versions;
+    std::ranges::transform(list->pins, std::inserter(versions, versions.begin()), &Pin::entry);
+    return stored;
 }
 
 Status check_may_read(const Settings& settings, const std::string& name, std::string_view what) {

@@ -3,6 +3,7 @@
 
 #include "fleet/nats/jetstream.hpp"
 #include "fleet/protocol/head.hpp"
+#include "fleet/protocol/pin_list.hpp"
 
 #include <string>
 
@@ -18,6 +19,13 @@ struct StoredHead {
 };
 // Errors beside those of the stream: not_found, and those of parse_head().
 [[nodiscard]] Result<StoredHead> read_member(Stream& stream, const std::string& name);
+// Empty if the member has none. Errors beside those of the stream: those of parse_pin_list().
+[[nodiscard]] Result<PinList> read_pins(Stream& stream, const std::string& name);
+// As read_member(), with the pins in front of the head's versions. Of a member that was forgotten,
+// only these are left. Such a head must not be written.
+[[nodiscard]] Result<StoredHead> read_member_with_pins(Stream& stream, const std::string& name);
+// Whether the server has answered, with a message that cannot be used.
+[[nodiscard]] bool is_unreadable(const Error& error);
 // Fails unless `name` is a member's, and these settings have the right to read that member.
 [[nodiscard]] Status check_may_read(const Settings& settings,
                                     const std::string& name,

@@ -18,7 +18,11 @@ Result<Feed> SocketDaemon::feed() {
 }
 
 Result<Daemon::State> SocketDaemon::get(const std::string& topic) {
-    const auto content = control::get(address_, topic, 0, Authors::own);
+    return get_version(topic, 0);
+}
+
+Result<Daemon::State> SocketDaemon::get_version(const std::string& topic, std::uint64_t number) {
+    const auto content = control::get(address_, topic, number, Authors::own);
     if (!content) return tl::unexpected(content.error());
     const TopicDescription& description = (*content)->description();
     if (description.revision.samples == 0) return State{};

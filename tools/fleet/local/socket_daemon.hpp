@@ -25,6 +25,7 @@ class SocketDaemon final : public Daemon {
 
     Result<Feed> feed() override;
     Result<State> get(const std::string& topic) override;
+    Result<State> get_version(const std::string& topic, std::uint64_t number) override;
     Result<PutOutcome> put(const std::string& topic,
                            ByteView file,
                            const PutOptions& options) override;

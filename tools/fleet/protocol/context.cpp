@@ -66,6 +66,14 @@ Result<Daemon::State> LocalStore::get(const std::string& topic) {
     return state;
 }
 
+Result<Daemon::State> LocalStore::get_pin(const FeedPin& pin) {
+    auto state = daemon_.get_version(pin.topic, pin.number);
+    if (auto same = refresh(); !same) return tl::unexpected(same.error());
+    if (pins() == nullptr || std::ranges::count(pins()->pinned, pin) == 0)
+        return fail(Errc::not_found, "it is no longer pinned");
+    return state;
+}
+
 Result<PutOutcome> LocalStore::put(const std::string& topic,
                                    ByteView file,
                                    const PutOptions& options) {

@@ -47,7 +47,12 @@ class LocalStore {
     // False while the topic is damaged or in memory: samples can then vanish without a delete.
     [[nodiscard]] bool is_reliable(const std::string& topic) const;
 
+    // Null if the daemon does not list its pins.
+    [[nodiscard]] const FeedPins* pins() const { return feed_.pins ? &*feed_.pins : nullptr; }
+
     Result<Daemon::State> get(const std::string& topic);
+    // Fails unless the version is still that pin afterwards. `pin` must not refer into pins().
+    Result<Daemon::State> get_pin(const FeedPin& pin);
     Result<PutOutcome> put(const std::string& topic, ByteView file, const PutOptions& options);
 
   private:

@@ -1,6 +1,6 @@
 #include "fleet/protocol/head.hpp"
 
-#include "fleet/protocol/json.hpp"
+#include "fleet/protocol/entry_json.hpp"
 
 #include "base/sha256.hpp"
 #include "base/text.hpp"
@@ -26,6 +26,8 @@ constexpr std::uint64_t largest_number = std::uint64_t{1} << 53U;
 bool is_hex(std::string_view text, std::size_t digits) {
     return text.size() == digits && text.find_first_not_of("0123456789abcdef") == text.npos;
 }
+
+}  // namespace
 
 Json entries_json(const std::vector<Entry>& entries) {
     Json list = Json::array();
@@ -71,6 +73,8 @@ bool read_entries(const Json& json, const char* key, std::vector<Entry>& entries
     }
     return true;
 }
+
+namespace {
 
 bool has_each_topic_once(const std::vector<Entry>& entries) {
     std::set<std::string_view> topics;
@@ -237,7 +241,12 @@ std::string rival_subject(std::string_view member) {
 // Topic names may contain blanks, dots and wildcards, which subjects may not.
 std::string place_subject(std::string_view member, const Entry& entry) {
     const std::string topic = sha256_hex(bytes_of(entry.topic)).substr(0, 32);
-    return fmt::format("dur.{}.part.{}.{}.{}", member, topic, entry.incarnation, entry.slot);
+    return fmt::format("dur.{}.{}.{}.{}.{}",
+                       member,
+                       entry.is_pinned ? "pins.part" : "part",
+                       topic,
+                       entry.incarnation,
+                       entry.slot);
 }
 
 std::string part_subject(std::string_view member, const Entry& entry, std::size_t part) {

@@ -49,6 +49,7 @@ struct Entry {
     std::uint64_t last_sequence{0};
     Provenance provenance{};
     std::uint64_t number{0};  // of a version: unique within the member; else 0
+    bool is_pinned{false};    // it is in the member's PinList, and not in its head
     friend bool operator==(const Entry&, const Entry&) = default;
 
     [[nodiscard]] std::size_t parts() const { return (size + part_size - 1) / part_size; }
@@ -111,7 +112,8 @@ struct Head {
 
 [[nodiscard]] std::string head_subject(std::string_view member);
 [[nodiscard]] std::string rival_subject(std::string_view member);
-// dur.MEMBER.part.TOPIC.INCARNATION.SLOT; a part's subject adds its number.
+// dur.MEMBER.part.TOPIC.INCARNATION.SLOT, or dur.MEMBER.pins.part... for a pin; a part's subject
+// adds its number.
 [[nodiscard]] std::string place_subject(std::string_view member, const Entry& entry);
 [[nodiscard]] std::string part_subject(std::string_view member,
                                        const Entry& entry,

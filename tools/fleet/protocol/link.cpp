@@ -1,5 +1,7 @@
 #include "fleet/protocol/link.hpp"
 
+#include "fleet/protocol/pin_restorer.hpp"
+#include "fleet/protocol/pin_sender.hpp"
 #include "fleet/protocol/receiver.hpp"
 #include "fleet/protocol/restorer.hpp"
 #include "fleet/protocol/sender.hpp"
@@ -34,6 +36,9 @@ struct Link::Incarnation {
     Upkeep upkeep{context, ownership};
     Restorer restorer{context, ownership};
     Sender sender{context, ownership, upkeep};
+    PinRecord pins{context, ownership};
+    PinSender pin_sender{context, pins, sender.pacer()};
+    PinRestorer pin_restorer{context, pins};
     SiteWatch site{context};
     Receiver receiver{context, site};
     bool has_new_feed{true};
@@ -43,11 +48,15 @@ Due Link::Incarnation::step(MonoTime now) {
     if (std::exchange(has_new_feed, false)) {
         if (auto watched = watch_store(); !watched) return tl::unexpected(watched.error());
     }
-    ownership.set_report(report(), sender.unsent_seconds(now), now);
+    ownership.set_report(
+        report(), std::max(sender.unsent_seconds(now), pin_sender.unsent_seconds(now)), now);
 
     const bool had_head = ownership.has_head();
     Due due = ownership.step(now);
-    if (!had_head && ownership.has_head()) upkeep.distrust_spent(now);
+    if (!had_head && ownership.has_head()) {
+        upkeep.distrust_spent(now);
+        pins.read_again();
+    }
     const auto then = [&due](auto next_step) {
         if (!due) return;
         const Due next = next_step();
@@ -57,6 +66,11 @@ Due Link::Incarnation::step(MonoTime now) {
     then([&] { return site.step(now); });
     then([&] { return receiver.step(now); });
     then([&] { return upkeep.step(sender.upload(), now); });
+    // Pins get the rate after current states on the way down. On the way up they get it first,
+    // because a topic that changes all the time would leave them none.
+    then([&] { return pins.step(pin_sender.upload(), now); });
+    then([&] { return pin_sender.step(now); });
+    then([&] { return pin_restorer.step(now); });
     then([&] { return sender.step(now); });
     return due;
 }

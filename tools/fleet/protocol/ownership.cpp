@@ -161,6 +161,12 @@ Result<bool> Ownership::commit(const std::string& topic,
     return written;
 }
 
+Result<bool> Ownership::reserve_numbers(std::uint64_t last, MonoTime now) {
+    Head next = head_;
+    next.last_number = std::max(next.last_number, last);
+    return write(std::move(next), false, now);
+}
+
 void Ownership::report_dropped(const std::vector<Entry>& versions, std::string_view reason) {
     for (const Entry& version : versions) {
         context_.host.report({"VersionDropped",

@@ -46,6 +46,8 @@ class Ownership {
                         bool keeps_version,
                         std::uint64_t unsent_seconds,
                         MonoTime now);
+    // Keeps the version numbers up to `last` for pins.
+    Result<bool> reserve_numbers(std::uint64_t last, MonoTime now);
 
     // These go out with the next write.
     void drop_spent(const Entry& place);

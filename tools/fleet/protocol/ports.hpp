@@ -61,6 +61,8 @@ class Daemon {
 
     virtual Result<Feed> feed() = 0;
     virtual Result<State> get(const std::string& topic) = 0;
+    // All samples of that version, whoever wrote them.
+    virtual Result<State> get_version(const std::string& topic, std::uint64_t number) = 0;
     // `file` is untrusted.
     virtual Result<PutOutcome> put(const std::string& topic,
                                    ByteView file,

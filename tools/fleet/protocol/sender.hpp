@@ -19,6 +19,8 @@ class Sender {
 
     Due step(MonoTime now);
 
+    // All uploads share the rate.
+    [[nodiscard]] Pacer& pacer() { return up_; }
     // The place that is being written, or null.
     [[nodiscard]] const Entry* upload() const { return upload_ ? &upload_->entry() : nullptr; }
     // The age of the oldest change that is not in the stream, of other topics than `except`.
