@@ -43,6 +43,20 @@ void settle(Simulation& fleet, Member& member, const Model& model) {
     REQUIRE(fleet.versions(name, "map") == model.versions);
 }
 
+TEST_CASE("a publisher that repeats the server's state on a new card makes no version later") {
+    Simulation fleet;
+    Member& robot = fleet.add("r1", {"map"});
+    for (int card = 0; card < 2; ++card) {
+        robot.wipe();
+        robot.daemon.publish("map", "first");
+        fleet.run_for(5s);
+    }
+    robot.daemon.publish("map", "second");
+    fleet.run_for(5s);
+    CHECK(fleet.stored("r1", "map") == "second");
+    CHECK(fleet.versions("r1", "map").empty());
+}
+
 TEST_CASE("a robot's topic keeps the last three states that another source replaced") {
     const int seed = GENERATE(range(1, 9));
     CAPTURE(seed);

@@ -134,6 +134,15 @@ Status Restorer::note_failure(const Entry& entry, const Error& error, MonoTime n
     return note(entry, OwnTopic::Phase::superseded, {});
 }
 
+// A publisher that had the stream's state already takes nothing over with its next update. Empty
+// without a local publisher, and in doubt.
+Writers Restorer::local_writers(const std::string& topic, Revision revision) {
+    const FeedTopic* local = context_.store.find(topic);
+    if (local == nullptr || !local->has_local_writer) return {};
+    const auto state = context_.store.get(topic);
+    return state && state->revision == revision ? state->writers : Writers{};
+}
+
 Status Restorer::note(const Entry& entry, OwnTopic::Phase phase, Revision revision) {
     backoff_.reset(entry.topic);
     context_.problems.clear("RestoreFailed", entry.topic);
@@ -142,6 +151,8 @@ Status Restorer::note(const Entry& entry, OwnTopic::Phase phase, Revision revisi
         restored_while_damaged_.insert(entry.topic);
     }
     context_.ledger.own[entry.topic] = {phase, revision, entry.sha256};
+    if (phase == OwnTopic::Phase::synced)
+        context_.ledger.own[entry.topic].writers = local_writers(entry.topic, revision);
     return context_.save();
 }
 

@@ -24,6 +24,7 @@ class Restorer {
   private:
     [[nodiscard]] bool is_wanted(const Entry& entry) const;
     Result<bool> is_outdated(const std::string& topic);
+    Writers local_writers(const std::string& topic, Revision revision);
     Due choose(MonoTime now);
     Status restore(const Entry& entry, ByteView file, MonoTime now);
     Status note_failure(const Entry& entry, const Error& error, MonoTime now);
