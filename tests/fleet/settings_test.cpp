@@ -45,6 +45,22 @@ domain: 0
 )");
 }
 
+TEST_CASE("the settings of release 0.8.3 mean what they meant") {
+    const auto settings =
+        parse_settings("/etc/d/fleet.yaml",
+                       test::content_of(test::source_path("tests/released/fe44bb8/fleet.yaml")));
+    REQUIRE(settings);
+    CHECK(to_text(*settings) == R"(name: "r17"
+servers: ["a.example:4222"]
+tls: { ca: "/etc/d/fleet-ca.pem", certificate: "/etc/d/fleet.pem", key: "/etc/d/fleet.key" }
+send: ["rt/map"]
+receive: ["rt/site_map"]
+every: 10s
+max_rate: 256KiB
+domain: 0
+)");
+}
+
 TEST_CASE("the example configuration is valid") {
     const auto settings = load_settings(test::source_path("config/fleet/fleet.yaml"));
     REQUIRE(settings);

@@ -4,7 +4,7 @@ durabilityd_add_test(released_test LABELS daemon PRIVATE_NETWORK
     LIBS durability::config)
 add_dependencies(released_test durabilityd durabilityctl)
 
-foreach(release b994c7c abe10f1 04dbdaa)
+foreach(release b994c7c abe10f1 04dbdaa fe44bb8)
     add_executable(program_${release} ${release}/program.cpp)
     target_link_libraries(program_${release} PRIVATE durability::runtime)
     add_dependencies(released_test program_${release})
@@ -13,3 +13,4 @@ target_compile_options(program_b994c7c PRIVATE -Wno-deprecated-declarations)
 # A program that names no deprecated member gets no warning.
 target_compile_options(program_abe10f1 PRIVATE -Werror=deprecated-declarations)
 target_compile_options(program_04dbdaa PRIVATE -Werror=deprecated-declarations)
+target_compile_options(program_fe44bb8 PRIVATE -Werror=deprecated-declarations)

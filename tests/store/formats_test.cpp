@@ -42,10 +42,10 @@ struct Unpacked {
         world.options.memory_directory = root + "/run/0";
         REQUIRE(world.open());
     }
-    Lines samples_on_disk() {
+    Lines samples() {
         Lines lines;
         for (const OpenedGroup& group : world.store->groups()) {
-            if (group.meta.storage != StorageKind::disk) continue;
+            if (group.meta.key.topic == "transient") continue;  // b994c7c does not list it
             for (const Kept& one : world.kept(group.handle)) {
                 lines.insert(fmt::format("{} writer={} number={} size={} sha256={:.16}",
                                          group.meta.key.topic,
@@ -89,13 +89,15 @@ TEST_CASE("stores of the releases open whole, and stay whole when their writers 
                                       "released/abe10f1/store-sigterm",
                                       "released/abe10f1/store-sigkill",
                                       "released/04dbdaa/store-sigterm",
-                                      "released/04dbdaa/store-sigkill");
+                                      "released/04dbdaa/store-sigkill",
+                                      "released/fe44bb8/store-sigterm",
+                                      "released/fe44bb8/store-sigkill");
     CAPTURE(name);
     Unpacked old(name);
-    CHECK(old.samples_on_disk() == listing(name));
+    CHECK(old.samples() == listing(name));
     old.give_each_writer_a_qos();
     REQUIRE(old.world.reopen());
-    CHECK(old.samples_on_disk() == listing(name));
+    CHECK(old.samples() == listing(name));
     CHECK(old.world.kept(old.world.opened("transient").handle).size() == 3);
     CHECK(old.world.count(EventKind::CorruptLog) + old.world.count(EventKind::ForeignFile) == 0);
 }

@@ -140,6 +140,7 @@ Lines names_of_releases() {
         REQUIRE(names.erase(line) == 1);
     names.merge(released_lines("abe10f1/names.txt"));
     names.merge(released_lines("04dbdaa/names.txt"));
+    names.merge(released_lines("fe44bb8/names.txt"));
     return names;
 }
 
@@ -180,7 +181,7 @@ Lines column(const World& world, const std::string& table, const char* member) {
 
 TEST_CASE("every output name of the releases is still there") {
     const Lines names = names_of_releases();
-    ReleasedWorld world("04dbdaa/store-sigterm");
+    ReleasedWorld world("fe44bb8/store-sigterm");
     world.start_daemon();
     const auto publisher =
         publish(world,

@@ -27,8 +27,13 @@ Words split_words(const std::string& text) {
     return {std::istream_iterator<std::string>(in), std::istream_iterator<std::string>()};
 }
 
-ReleasedWorld::ReleasedWorld(const std::string& store)
-    : World(0, "", test::content_of(test::source_path("tests/released/store.yaml"))) {
+std::string released_config(const std::string& release) {
+    const std::filesystem::path root = test::source_path("tests/released");
+    const auto own = root / release.substr(0, release.find('/')) / "store.yaml";
+    return test::content_of(exists(own) ? own : root / "store.yaml");
+}
+
+ReleasedWorld::ReleasedWorld(const std::string& store) : World(0, "", released_config(store)) {
     const std::string archive = test::source_path("tests/released/" + store + ".tar.gz");
     test::Process tar(
         {"tar", {"--no-same-owner", "-xzf", archive, "-C", directory().string()}, {}});

@@ -16,6 +16,9 @@ Lines released_lines(const std::string& file, std::string_view prefix = "");
 
 Words split_words(const std::string& text);
 
+// The store.yaml with which a release, or a store of it, was recorded.
+std::string released_config(const std::string& release);
+
 // A world with store.yaml and an unpacked store, such as "b994c7c/store-sigterm".
 struct ReleasedWorld : World {
     explicit ReleasedWorld(const std::string& store);

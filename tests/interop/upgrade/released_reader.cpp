@@ -16,7 +16,7 @@ namespace {
 
 const dds_topic_descriptor_t* type_of(const std::string& topic) {
     if (topic == "long_key") return &peers_BigKey_desc;
-    const bool is_plain = topic == "unkeyed" || topic == "fragmented" || topic == "rt/map";
+    const bool is_plain = topic == "unkeyed" || topic == "fragmented" || topic.starts_with("rt/");
     return is_plain ? &peers_Plain_desc : &peers_Keyed_desc;
 }
 

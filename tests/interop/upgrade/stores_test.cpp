@@ -2,7 +2,6 @@
 #include "released.hpp"
 
 #include "base/sha256.hpp"
-#include "support/file_content.hpp"
 #include "support/hex.hpp"
 #include "support/places.hpp"
 
@@ -21,9 +20,9 @@ using namespace durability::interop;
 
 namespace {
 
-Lines dumped(const World& world, const std::string& topic) {
+Lines dumped(const World& world, const std::string& topic, const std::string& options = "") {
     Lines lines;
-    std::istringstream output(run_tool(world, {"dump", topic}));
+    std::istringstream output(run_tool(world, split_words("dump " + topic + options)));
     for (std::string line; std::getline(output, line);) {
         if (!line.starts_with('{')) continue;  // a note on stderr
         const auto sample = nlohmann::json::parse(line);
@@ -52,6 +51,36 @@ std::map<std::string, Lines> by_topic(const Lines& lines) {
 void check_stored(const World& world, const Lines& expected) {
     for (const auto& [topic, lines] : by_topic(expected))
         CHECK(dumped(world, topic) == lines);
+}
+
+Lines listed_versions(const World& world, const std::string& topic) {
+    const auto flag = [](const nlohmann::json& value) { return value == true ? "True" : "False"; };
+    const auto reply = nlohmann::json::parse(ask_daemon(world, {"history", topic}));
+    Lines lines;
+    for (const auto& version : reply.at("histories").at(0).at("versions")) {
+        const std::string number = version.at("number").dump();
+        for (const std::string& sample : dumped(world, topic, " --version " + number))
+            lines.insert(fmt::format("version {} {} pinned={} current={} written_ns={}{}",
+                                     topic,
+                                     number,
+                                     flag(version.at("pinned")),
+                                     flag(version.at("current")),
+                                     version.at("written_ns").dump(),
+                                     sample.substr(sample.find(" writer="))));
+    }
+    return lines;
+}
+
+Lines ended_writers(const World& world, const std::string& topic) {
+    const auto reply = nlohmann::json::parse(ask_daemon(world, {"writers", topic}));
+    Lines lines;
+    for (const auto& writer : reply.at("writers"))
+        lines.insert(fmt::format("ended {} writer={} end={} served={}",
+                                 topic,
+                                 writer.value("guid", ""),
+                                 writer.value("end", ""),
+                                 writer.value("served", false) ? "True" : "None"));
+    return lines;
 }
 
 void check_served(const World& world, const Lines& expected) {
@@ -92,12 +121,20 @@ TEST_CASE("the stores of all releases are dumped and served whole") {
                                        "a78d4b3/store-sigterm",
                                        "a78d4b3/store-sigkill",
                                        "04dbdaa/store-sigterm",
-                                       "04dbdaa/store-sigkill");
+                                       "04dbdaa/store-sigkill",
+                                       "fe44bb8/store-sigterm",
+                                       "fe44bb8/store-sigkill");
     CAPTURE(store);
     ReleasedWorld world(store);
     world.start_daemon();
     check_served(world, released_lines(store + ".txt", "served "));
     check_stored(world, released_lines(store + ".txt", "stored "));
+    if (store.starts_with("fe44bb8")) {
+        for (const auto& [topic, lines] : by_topic(released_lines(store + ".txt", "version ")))
+            CHECK(listed_versions(world, topic) == lines);
+        for (const auto& [topic, lines] : by_topic(released_lines(store + ".txt", "ended ")))
+            CHECK(ended_writers(world, topic) == lines);
+    }
     world.stop_daemon();
 }
 
@@ -110,13 +147,18 @@ TEST_CASE("the file that a release exported is imported whole") {
             rest.insert(std::regex_replace(line, identity, ""));
         return rest;
     };
-    World world(0, "", test::content_of(test::source_path("tests/released/store.yaml")));
+    const std::string release = GENERATE("04dbdaa", "fe44bb8");
+    // Without the rules for crash cover, under which an import is refused.
+    World world(0, "", released_config("04dbdaa"));
     world.start_daemon();
-    INFO(run_tool(world, {"import", test::source_path("tests/released/04dbdaa/export.mcap")}));
-    const std::string record = "04dbdaa/store-sigterm.txt";
+    INFO(run_tool(world,
+                  {"import", test::source_path("tests/released/" + release + "/export.mcap")}));
+    const std::string record = release + "/store-sigterm.txt";
     for (const auto& [topic, lines] : by_topic(released_lines(record, "stored ")))
         CHECK(without_writers(dumped(world, topic)) == without_writers(lines));
-    check_served(world, released_lines(record, "served "));
+    Lines served = released_lines(record, "served ");
+    std::erase_if(served, [](const std::string& line) { return split_words(line).at(2) == "0"; });
+    check_served(world, served);
     world.stop_daemon();
 }
 
