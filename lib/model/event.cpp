@@ -73,6 +73,7 @@ constexpr Row rows[] = {
     {EventKind::ClockUnverified, "ClockUnverified", Severity::notice},
     {EventKind::VersionSaved, "VersionSaved", Severity::info},
     {EventKind::VersionLost, "VersionLost", Severity::warning},
+    {EventKind::NewerStoreFormat, "NewerStoreFormat", Severity::error},
 };
 static_assert(std::size(rows) == event_kind_count);
 

@@ -107,7 +107,7 @@ struct Store::Impl : LoadedStore {
     }
     void execute(const QueryInventory& /*command*/, Out& out) { out.push_back(inventory()); }
     void execute(const ListTopics& command, Out& out) {
-        TopicsListed listed = list_topics(context, records, command);
+        TopicsListed listed = formats.complete(list_topics(context, records, command));
         if (listed.result) listed.result->pins = unpins.feed();
         out.push_back(std::move(listed));
     }

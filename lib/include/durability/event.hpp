@@ -80,9 +80,10 @@ enum class EventKind : std::uint8_t {
     ClockUnverified,
     VersionSaved,
     VersionLost,
+    NewerStoreFormat,
 };
 inline constexpr std::size_t event_kind_count =
-    static_cast<std::size_t>(EventKind::VersionLost) + 1;
+    static_cast<std::size_t>(EventKind::NewerStoreFormat) + 1;
 
 struct Event {
     EventKind kind{};

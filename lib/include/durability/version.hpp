@@ -9,7 +9,7 @@ namespace durability {
 // Whether this build can set the scheduling of its threads (Config::threads): the CMake option
 // DURABILITYD_RT.
 [[nodiscard]] bool has_realtime();
-// The version of the log format this build writes (lib/store/LOG-FORMAT.md).
+// The newest store format that this build reads and writes (lib/store/LOG-FORMAT.md).
 inline constexpr unsigned store_format_version = 8;
 
 }  // namespace durability

@@ -54,6 +54,10 @@ TopicStatus topic_status(const GroupStatus& group) {
             "make the daemon's user the owner of all files of the store (sudo chown -R), then "
             "restart the daemon";
     }
+    if (!group.withholding.reason.empty()) {
+        topic.reason = "its earlier samples are intact, but withheld: " + group.withholding.reason;
+        topic.cure = group.withholding.cure;
+    }
     if (!group.stays.empty()) {
         const bool on_disk = group.meta.storage == StorageKind::disk;
         topic.state = TopicState::full;

@@ -27,6 +27,12 @@ struct WriterStatus {
     std::uint64_t rejected{0};          // samples, since the store was opened
 };
 
+// Why a group's earlier samples are withheld (recovery/newer_formats.hpp). Empty: they are not.
+struct Withholding {
+    std::string reason;
+    std::string cure;
+};
+
 struct GroupStatus {
     GroupHandle handle{0};
     GroupMeta meta;
@@ -50,6 +56,7 @@ struct GroupStatus {
     std::uint64_t disk_written{0};  // see TopicStatus, as for the next two
     std::uint64_t disk_written_per_day{0};
     Duration flush{};
+    Withholding withholding{};
 };
 
 // What the limits over all topics bound.

@@ -37,6 +37,7 @@ inline constexpr std::string_view incomplete = "incomplete";  // see folder_copy
 inline constexpr std::string_view temporary_suffix = ".tmp";
 inline constexpr std::string_view corrupt_suffix = ".corrupt";
 inline constexpr std::string_view repaired_suffix = ".repaired";
+inline constexpr std::string_view fallback_suffix = ".fallback";  // see fallback_view.hpp
 }  // namespace layout
 
 [[nodiscard]] std::string join(std::string_view directory, std::string_view name);

@@ -265,9 +265,20 @@ std::string_view name(TailVerdict verdict) {
     return "?";
 }
 
+std::string newer_format_reason(std::uint32_t format) {
+    return fmt::format("the file has store format {}{}, and this release reads up to format {}",
+                       format,
+                       format > store_format_version ? "" : " with additions of a newer release",
+                       store_format_version);
+}
+
+std::string newer_format_text(std::uint32_t format) {
+    return fmt::format("{}; {}", newer_format_reason(format), newer_format_cure);
+}
+
 tl::unexpected<Error> refuse_newer(const std::string& path, const ScanResult& scan) {
     return fail(Errc::version,
-                fmt::format("read {}: {} at offset {}", path, scan.reason, scan.good_end));
+                fmt::format("read {}: {}", path, newer_format_text(scan.header.version)));
 }
 
 Result<FoundHeader> read_header(File& file) {

@@ -39,7 +39,12 @@ struct ScanResult {
     bool header_read{false};
 };
 
-// Why a file with the verdict `newer` is not read: names the file and the place.
+// For a file with the verdict `newer`; `format` is that of its header. The text is both sentences.
+[[nodiscard]] std::string newer_format_reason(std::uint32_t format);
+inline constexpr std::string_view newer_format_cure =
+    "upgrade durabilityd to the release that wrote the file, or to a later one";
+[[nodiscard]] std::string newer_format_text(std::uint32_t format);
+// Why a file with the verdict `newer` is not read: names the file, both formats and the cure.
 [[nodiscard]] tl::unexpected<Error> refuse_newer(const std::string& path, const ScanResult& scan);
 
 class FrameSink {

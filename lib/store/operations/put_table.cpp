@@ -19,8 +19,10 @@ tl::unexpected<Error> unknown_put() {
 void PutTable::begin(BeginPut command) {
     reporter_.advance_to(command.now);
     const std::uint64_t id = command.id;
-    puts_.try_emplace(
+    Status admitted = lifecycle_.admit(command);
+    const auto put = puts_.try_emplace(
         id, std::make_unique<Put>(StagedPutParts{*this, counter_, quota_}, std::move(command)));
+    if (!admitted) put.first->second->outcome = std::move(admitted);
 }
 
 void PutTable::add(const PutSamples& command, Out& out) {
@@ -41,7 +43,7 @@ void PutTable::commit(CommitPut command, Out& out) {
     if (found == puts_.end()) return out.push_back(PutAnswered{command.ticket, unknown_put()});
     Put& put = *found->second;
     put.request = std::move(command);
-    if (auto done = put.staged.close(); !done)
+    if (auto done = put.outcome ? put.staged.close() : put.outcome; !done)
         return finish(put, tl::unexpected(done.error()), out);
     proceed(put, out);
 }

@@ -114,7 +114,7 @@ VersionKeeper::Changed VersionKeeper::purge(const AskVersions& command, Out& out
 // A version that cannot be read may have such a sample.
 bool VersionKeeper::is_purged(const StoredVersion& version, const AskVersions& command) const {
     if (version.name.is_pinned && !command.purges_pins) return false;
-    if (version.is_damaged) return true;
+    if (version.is_damaged) return !version.is_newer;
     if (command.writer && !version.writers.contains(*command.writer)) return false;
     if (!command.instance) return true;
     SnapshotContent content(VersionReader::open(files_, versions_.path_of(version.name)));

@@ -49,6 +49,7 @@ GroupStatus status_of(const StoreContext& store,
     one.degraded = !one.trouble.empty();
     one.damaged_files += group.damaged_files;
     one.forbidden = group.forbidden;
+    one.withholding = group.withholding;
     one.disk_written = group.wear.total();
     one.disk_written_per_day = group.on_disk() ? group.wear.per_day(store.reporter_.mono()) : 0;
     if (group.is_buffered()) one.flush = group.flush.interval;

@@ -9,12 +9,12 @@ namespace durability::store {
 
 struct LoadedStore {
     LoadedStore(FileSystem& file_system, StoreOptions store_options)
-        : files(file_system), options(std::move(store_options)) {}
+        : options(std::move(store_options)), files(file_system, options) {}
     LoadedStore(const LoadedStore&) = delete;
     LoadedStore& operator=(const LoadedStore&) = delete;
 
-    FileSystem& files;
     StoreOptions options;
+    FallbackView files;
     DirectoryLock lock{files, options};
     RecordFile records;
     RecentFile recent;
@@ -27,7 +27,9 @@ struct LoadedStore {
     Evictor evictor{groups, segments, queue};
     VersionTable versions{files, options, reporter};
     Takeovers takeovers{options, segments, versions};
-    Recovery recovery{{context, records, recent, arrivals, queue, evictor, versions, takeovers}};
+    NewerFormats formats{{files, options, reporter, records, arrivals}};
+    Recovery recovery{
+        {context, records, recent, arrivals, queue, evictor, versions, takeovers, formats}};
 };
 
 }  // namespace durability::store

@@ -85,7 +85,7 @@ bool is_domain_file(std::string_view name) {
 }  // namespace
 
 Status Recovery::recover(const Progress& progress, Out& out) {
-    if (auto done = recover_recent(out); !done) return done;
+    if (auto done = formats_.survey(out); !done) return done;
     if (!segments_.is_read_only()) {
         if (auto done = recover_records(out); !done) return done;
         const auto on_unreadable = [&](const Error& error) {
@@ -93,9 +93,12 @@ Status Recovery::recover(const Progress& progress, Out& out) {
         };
         if (auto done = recover_puts(files_, options_, on_unreadable); !done) return done;
     }
+    if (auto done = formats_.merge_fallbacks(segments_.is_read_only(), out); !done) return done;
+    if (auto done = recover_recent(out); !done) return done;
     versions_.load(segments_.is_read_only(), out);
     if (auto done = recover_folder(StorageKind::disk, progress, out); !done) return done;
-    return recover_folder(StorageKind::memory, progress, out);
+    if (auto done = recover_folder(StorageKind::memory, progress, out); !done) return done;
+    return add_withheld_groups(out);
 }
 
 Status Recovery::recover_group(Group& group, Out& out) {
@@ -167,13 +170,17 @@ Status Recovery::recover_recent(Out& out) {
         return refuse_newer(path, replay->scan);
     if (replay) patches_ = std::move(replay->patches);
     if (read_only) return {};
-    bool is_kept = false;
+    const auto is_withheld = [this](const auto& segment) {
+        return formats_.withholds(segment.first, segment.second);
+    };
+    bool is_kept = formats_.has_write_ahead_log();
     if (!replay && replay.error().code != Errc::not_found) {
         // Segments may grow from here on, so no later start may replay this file.
         if (!is_unreadable(replay.error()) ||
             set_aside(layout::recent, tl::unexpected(replay.error()), out) == path)
             return tl::unexpected(replay.error());
-    } else if (replay && !replay->is_complete) {
+    } else if (replay &&
+               (!replay->is_complete || std::ranges::any_of(replay->segments, is_withheld))) {
         is_kept = true;
         if (replay->is_damaged())
             report_damage(out, path, replay->scan, {{"action", "left as it is"}});
@@ -202,9 +209,10 @@ Status Recovery::recover_records(Out& out) {
     }
     if (scan || is_unreadable(scan.error())) {
         salvage_records(files_, set_aside(layout::records, scan, out), records_);
+        formats_.begin_records();
     } else if (scan.error().code != Errc::not_found) {
         return tl::unexpected(scan.error());
-    } else {
+    } else if (!formats_.begin_records()) {
         const auto entries = files_.list(options_.disk_directory);
         if (!entries) return tl::unexpected(entries.error());
         // An earlier start may have quarantined the file, and found no space for a new one.
@@ -283,8 +291,8 @@ Status Recovery::add_found_group(const GroupHash& hash, StorageKind storage, Out
     const auto found = find_meta(*group, out);
     if (!found) return tl::unexpected(found.error());
     if (!*found) return {};
-    if (auto checked = options_.load_later ? check_versions(folder) : Status{}; !checked)
-        return leave_folder(folder, checked.error(), out);
+    if (const auto listed = files_.list(folder); !listed && options_.load_later)
+        return leave_folder(folder, listed.error(), out);
     return load(std::move(group), out);
 }
 
@@ -323,8 +331,7 @@ Result<bool> Recovery::find_meta(Group& group, Out& out) {
     if (!own && own.error().code == Errc::not_found) return restore_meta(group, {}, out);
     if (!own && !is_unreadable(own.error())) return tl::unexpected(own.error());
     ScanResult scan = own ? own->scan : ScanResult{};
-    if (scan.verdict == TailVerdict::newer)
-        return fail(Errc::version, fmt::format("read {}: {}", path, scan.reason));
+    if (scan.verdict == TailVerdict::newer) return refuse_newer(path, scan);
     if (own && scan.verdict == TailVerdict::clean && is_meta_of(own->meta, group.hash)) {
         group.meta = std::move(*own->meta);
         group.meta.storage = group.place();
@@ -382,17 +389,17 @@ bool Recovery::remove_if_litter(const std::string& folder,
     return true;
 }
 
-Status Recovery::check_versions(const std::string& folder) {
-    auto entries = files_.list(folder);
-    if (!entries) return tl::unexpected(std::move(entries.error()));
-    for (const DirectoryEntry& entry : *entries) {
-        if (entry.kind != FileKind::regular || !parse_log_name(entry.name)) continue;
-        const std::string path = join(folder, entry.name);
-        // What cannot be read is reported when it is to be loaded.
-        auto file = files_.open(path, OpenMode::read_only);
-        const auto front = file ? read_header(**file) : FoundHeader{};
-        if (front && front->verdict == HeaderVerdict::newer)
-            return fail(Errc::version, fmt::format("read {}: written by a newer version", path));
+Status Recovery::add_withheld_groups(Out& out) {
+    for (const auto& [hash, withheld] : formats_.withheld()) {
+        const std::optional<GroupMeta>& meta = withheld.meta;
+        if (!meta || withheld.segments.empty() || groups_.find(meta->key) != nullptr) continue;
+        auto group =
+            std::make_unique<Group>(withheld.on_disk ? StorageKind::disk : StorageKind::memory);
+        group->hash = hash;
+        group->folder = folder_of(options_, hash, group->place());
+        group->meta = *meta;
+        group->meta.storage = group->place();
+        if (auto loaded = load(std::move(group), out); !loaded) return loaded;
     }
     return {};
 }

@@ -20,7 +20,11 @@ class Recovery : private RecoveryParts {
     [[nodiscard]] bool is_loading() const { return !loading_.empty(); }
     [[nodiscard]] bool has_failed() const { return load_failed_; }
     // The folder of a group may hold samples, and is not served.
-    [[nodiscard]] bool has_unread_folders() const { return has_unread_folders_; }
+    [[nodiscard]] bool has_unread_folders() const {
+        return has_unread_folders_ || !formats_.withheld().empty();
+    }
+    // See NewerFormats::admit().
+    [[nodiscard]] Status admit(const BeginPut& put) { return formats_.admit(put); }
     // Reads one segment. Returns the group if that completed it, else null.
     [[nodiscard]] Group* load_slice(Out& out);
     void load_first(GroupHandle handle);
@@ -46,8 +50,8 @@ class Recovery : private RecoveryParts {
     Result<bool> restore_meta(Group& group, const std::optional<ScanResult>& own, Out& out);
     [[nodiscard]] bool remove_if_litter(const std::string& folder,
                                         const std::vector<DirectoryEntry>& entries);
-    // Refuses files of a newer version by their headers, before anything is changed.
-    Status check_versions(const std::string& folder);
+    // For the withheld groups that have no fallback yet.
+    Status add_withheld_groups(Out& out);
 
     Patches patches_;
     bool has_unread_folders_{false};

@@ -189,7 +189,7 @@ Status Repairer::repair_record_file(const std::string& name, const RecordFile::T
     file.unreadable = result->unreadable;
     file.found = table.size();
     if (result->verdict == HeaderVerdict::newer) {
-        file.reason = "written by a newer version";
+        file.reason = newer_format_text(result->header.version);
         return {};
     }
     for (const auto& [found, value] : table) {
@@ -247,17 +247,25 @@ Result<RepairReport> repair(FileSystem& files,
     store.options.key_finders = options.key_finders;
     if (options.dry_run) store.segments.set_read_only();
     Status done = options.dry_run ? Status{} : store.lock.lock(options.directory);
+    // A merge needs the memory folder too.
+    store.formats.set_fallbacks(NewerFormats::Fallbacks::keep);
     Repairer repairer(store);
     if (done) done = repairer.repair_write_ahead_logs();
     if (done) done = store.recovery.recover({}, out);
     if (done && !options.dry_run) done = store.records.sync();
     if (!done) return tl::unexpected(done.error());
-    const auto entries = files.list(options.directory);
+    const auto entries = store.files.list(options.directory);
     if (!entries) return tl::unexpected(entries.error());
     done = repairer.put_away_write_ahead_logs(*entries);
     if (done) done = repairer.repair_records(*entries);
     if (done) done = repairer.repair_groups(*entries, on_work);
     if (!done) return tl::unexpected(done.error());
+    for (const NewerFile& newer : store.formats.files()) {
+        RepairedFile& file = repairer.report.files.emplace_back();
+        file.path = newer.path;
+        file.topic = newer.topic;
+        file.reason = newer_format_text(newer.format);
+    }
     return std::move(repairer.report);
 }
 

@@ -1,5 +1,6 @@
 #include "store/repair/verify.hpp"
 
+#include "store/log/fallback_view.hpp"
 #include "store/log/group_meta.hpp"
 #include "store/log/layout.hpp"
 #include "store/log/record_file.hpp"
@@ -77,14 +78,15 @@ class Verifier {
     Status walk(const std::string& folder, unsigned depth) {
         auto entries = files_.list(folder);
         if (!entries) return tl::unexpected(std::move(entries.error()));
-        const std::string own_name = folder.substr(folder.find_last_of('/') + 1);
+        const std::string own_name(without_fallback(folder.substr(folder.find_last_of('/') + 1)));
         auto group = parse_group_folder(own_name);
         if (!group) group = parse_buffer_folder(own_name);
         for (const DirectoryEntry& entry : *entries) {
             FileReport one;
             one.path = join(folder, entry.name);
             Status done;
-            if (entry.kind == FileKind::directory && depth > 0 && is_folder_of_ours(entry.name)) {
+            if (entry.kind == FileKind::directory && depth > 0 &&
+                is_folder_of_ours(without_fallback(entry.name))) {
                 one.role = FileRole::folder;
                 done = walk(one.path, depth - 1);
                 if (done) continue;
@@ -110,7 +112,7 @@ class Verifier {
         if (parse_log_name(name)) return FileRole::log;
         if (name == layout::meta) return FileRole::meta;
         if (name == layout::checkpoint) return FileRole::checkpoint;
-        if (name == layout::records) return FileRole::records;
+        if (without_fallback(name) == layout::records) return FileRole::records;
         if (name == layout::recent) return FileRole::recent;
         if (parse_version_name(name)) return FileRole::version;
         if (is_unfinished_version(name)) return FileRole::leftover;
@@ -182,6 +184,8 @@ class Verifier {
         one.samples = sink.samples;
         one.offset = scanned->good_end;
         one.reason = std::string(scanned->reason);
+        if (one.verdict == TailVerdict::newer)
+            one.reason = newer_format_text(scanned->header.version);
         // Behind its last frame is what was there before.
         if (one.role == FileRole::recent && one.verdict == TailVerdict::torn)
             one.verdict = TailVerdict::clean;

@@ -177,6 +177,7 @@ struct Group {
     // names.
     std::unordered_map<Guid, std::uint32_t> taken_segments;
     UnreadSamples unread;
+    Withholding withholding;  // written by GroupLoader
     FlushState flush;
     Replacements replacements;
     WearMeter wear;

@@ -62,6 +62,8 @@ void VersionTable::load_file(const VersionName& name, Out& out) {
         version.describe((*reader)->description());
         version.summary = (*reader)->summary();
         version.file_size = (*reader)->file_size();
+    } else if (reader.error().code == Errc::version) {
+        version.is_damaged = version.is_newer = true;  // NewerFormats has reported it
     } else {
         version.is_damaged = true;
         if (const auto file = files_.open(path_of(name), OpenMode::read_only))

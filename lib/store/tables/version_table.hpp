@@ -32,6 +32,7 @@ struct StoredVersion {
     std::uint64_t file_size{0};  // an upper bound until the file is saved
     bool is_saved{false};        // a power cut cannot take the file
     bool is_damaged{false};      // only `name` and `file_size` are known
+    bool is_newer{false};        // not damaged in fact, but of a newer format; never removed
 };
 
 class VersionTable {

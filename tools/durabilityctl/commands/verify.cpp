@@ -45,8 +45,11 @@ void judge(const store::FileReport& report, Checked& checked) {
                 fmt::format("ok; the last {} are incomplete, and are truncated at the next start",
                             counted(report.bytes - report.offset, "byte"));
             return;
-        case TailVerdict::damaged:
         case TailVerdict::newer:
+            checked.damage = true;
+            checked.text = "newer: " + report.reason;
+            return;
+        case TailVerdict::damaged:
         case TailVerdict::foreign:
             break;
     }
@@ -87,7 +90,7 @@ Checked to_checked(const store::FileReport& report, const std::string& root) {
             break;
         case FileRole::version:
             judge(report, checked);
-            if (checked.damage)
+            if (checked.damage && report.verdict != store::TailVerdict::newer)
                 checked.text = "damaged version, which repair cannot mend; delete it";
             break;
         case FileRole::log:

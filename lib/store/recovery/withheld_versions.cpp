@@ -1,0 +1,95 @@
+#include "store/recovery/withheld_versions.hpp"
+
+#include "store/log/folders.hpp"
+#include "store/read/fingerprint.hpp"
+#include "store/read/topics.hpp"
+#include "store/read/version_list.hpp"
+#include "store/recovery/loaded_store.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace durability::store {
+namespace {
+
+// Oldest first.
+std::vector<SampleIndex::Entry> versioned_entries(LoadedStore& store, const std::string& topic) {
+    std::vector<SampleIndex::Entry> entries;
+    for (const Group* const group : groups_of_topic(store.groups, topic)) {
+        visit_retained(*group, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
+            if (store.versions.is_versioned(*group,
+                                            group->writers[store.segments[entry.log].writer]))
+                entries.push_back(entry);
+        });
+    }
+    std::ranges::sort(entries, {}, &SampleIndex::Entry::arrival);
+    return entries;
+}
+
+Status write_whole_version(File& file, const VersionSummary& summary, Snapshot& state) {
+    std::uint64_t size = 0;
+    const auto append = [&](const Buffer& bytes) {
+        return file.write(std::exchange(size, size + bytes.size()), bytes);
+    };
+    Status done = append(encode_version_front(summary, state.description()));
+    while (done && !state.at_end()) {
+        Buffer piece;
+        Buffer frame;
+        done = state.read(piece);
+        encode_frame(FrameKind::content, 0, piece, frame);
+        if (done) done = append(frame);
+    }
+    if (done) done = append(encode_version_end(state.description().revision));
+    return done ? file.sync() : done;
+}
+
+Status save_withheld_version(LoadedStore& store,
+                             const RecordFile::Table& records,
+                             const std::string& topic,
+                             VersionSummary summary) {
+    const std::vector<SampleIndex::Entry> entries = versioned_entries(store, topic);
+    if (entries.empty()) return {};
+    const auto state = take_snapshot(store.context, records, topic, entries);
+    if (!state) return tl::unexpected(state.error());
+    Fingerprint values(store.options, **state);
+    while (!values.is_complete()) {
+        if (auto done = values.step(); !done) return done;
+    }
+    const StoredVersion& version = store.versions.plan((*state)->description(), false);
+    summary.written = values.last_received();
+    summary.digest = values.digest();
+    summary.sources = source_names(records, version.writers);
+    store.versions.begin(version, summary, 0);
+
+    const std::string path = store.versions.path_of(version.name);
+    const std::string temporary = path + std::string(layout::temporary_suffix);
+    if (auto made = store.files.make_directory(store.versions.folder()); !made) return made;
+    const auto file = store.files.open(temporary, OpenMode::create);
+    Status done =
+        file ? write_whole_version(**file, summary, **state) : tl::unexpected(file.error());
+    if (done) done = store.files.rename(temporary, path);
+    if (done) done = store.files.sync_directory(store.versions.folder());
+    return done ? store.files.sync_directory(store.options.disk_directory) : done;
+}
+
+}  // namespace
+
+Status save_withheld_versions(FileSystem& files,
+                              const StoreOptions& options,
+                              const RecordFile::Table& records,
+                              const std::set<std::string>& topics,
+                              const VersionSummary& date) {
+    if (topics.empty() || options.versions == 0) return {};
+    LoadedStore store(files, options);
+    store.options.load_later = false;
+    store.segments.set_read_only();
+    store.formats.set_fallbacks(NewerFormats::Fallbacks::ignore);
+    Out events;  // the store that is being opened reports the same
+    Status done = store.recovery.recover({}, events);
+    for (const std::string& topic : topics) {
+        if (done) done = save_withheld_version(store, records, topic, date);
+    }
+    return done;
+}
+
+}  // namespace durability::store
