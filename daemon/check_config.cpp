@@ -9,6 +9,7 @@
 #include "config/keystore_access.hpp"
 #include "config/schema.hpp"
 #include "model/ros_names.hpp"
+#include "runtime/host_facts.hpp"
 #include "runtime/keystore.hpp"
 
 #include <fmt/format.h>
@@ -17,9 +18,6 @@
 #include <filesystem>
 #include <set>
 #include <utility>
-
-#include <linux/magic.h>
-#include <sys/vfs.h>
 
 namespace durability::daemon {
 namespace {
@@ -152,16 +150,6 @@ class Printer {
     std::set<std::string_view> lists_done_;
 };
 
-// The file system that a path lies on or would be made on.
-bool on_tmpfs(std::filesystem::path path) {
-    struct statfs facts {};
-    while (::statfs(path.c_str(), &facts) != 0) {
-        if (!path.has_relative_path()) return false;
-        path = path.parent_path();
-    }
-    return facts.f_type == TMPFS_MAGIC || facts.f_type == RAMFS_MAGIC;
-}
-
 // Several domains usually share one problem.
 void add_once(std::vector<config::Problem>& problems, config::Problem problem) {
     if (std::ranges::count(problems, problem.message, &config::Problem::message) == 0)
@@ -251,7 +239,7 @@ std::vector<config::Problem> check_keystore(const config::Loaded& loaded, WallTi
 
 std::vector<config::Problem> check_surroundings(const config::Loaded& loaded) {
     const std::string& directory = loaded.config.store.directory;
-    if (!on_tmpfs(directory)) return {};
+    if (!runtime::is_in_memory(directory)) return {};
     return {config::as_warning(
         loaded.problem("store.directory",
                        fmt::format("'{}' lies in memory: a restart of the machine empties it",

@@ -64,6 +64,10 @@ Contract read_contract(const Json& json) {
     return contract;
 }
 
+StorageMedia read_media(const Json& json) {
+    return {json.value("store_in_memory", false), json.value("runtime_on_disk", false)};
+}
+
 }  // namespace
 
 DurabilityKind read_durability(const Json& json) {
@@ -129,6 +133,9 @@ TopicStatus read_topic(const Json& json) {
     topic.until_launch_ends = json.value("until_launch_ends", false);
     topic.local_readers = json.value("local_readers", false);
     topic.withheld = json.value("withheld", topic.withheld);
+    topic.availability = availability_named(get_name(json, "availability"));
+    topic.confined_availability = availability_named(get_name(json, "confined_availability"));
+    topic.media = read_media(json);
     const Json refused = json.value("refused", Json::object());
     for (const auto& [limit, samples] : refused.items())
         topic.refused.push_back({limit, samples.get<std::uint64_t>()});
@@ -246,6 +253,8 @@ ServiceStatus read_status(const Json& data) {
         domain.failed_syncs = row.value("failed_syncs", std::uint64_t{0});
         domain.compactions = row.value("compactions", std::uint64_t{0});
         domain.datagrams_dropped = row.value("datagrams_dropped", std::uint64_t{0});
+        domain.media = read_media(row);
+        domain.clock = get_name(row, "clock");
         for (const Json& server : row.value("discovery_servers", Json::array())) {
             domain.discovery_servers.push_back({get_name(server, "address"),
                                                 server.value("connected", false),

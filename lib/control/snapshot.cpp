@@ -33,6 +33,11 @@ Json contract_json(const Contract& contract) {
     return json;
 }
 
+void put_media(Json& json, const StorageMedia& media) {
+    if (media.is_store_in_memory) json["store_in_memory"] = true;
+    if (media.is_runtime_on_disk) json["runtime_on_disk"] = true;
+}
+
 }  // namespace
 
 void put_if_any(Json& json, const char* key, const std::string& text) {
@@ -96,6 +101,11 @@ Json topic_json(std::uint32_t domain, const TopicStatus& topic) {
     if (topic.is_protected) json["protected"] = true;
     if (topic.until_launch_ends) json["until_launch_ends"] = true;
     if (topic.local_readers) json["local_readers"] = true;
+    if (topic.availability != Availability::unknown) {
+        json["availability"] = name(topic.availability);
+        json["confined_availability"] = name(topic.confined_availability);
+    }
+    put_media(json, topic.media);
     Json refused = Json::object();
     for (const LimitCount& one : topic.refused)
         refused[one.limit] = one.samples;
@@ -191,6 +201,8 @@ Json domain_json(const DomainStatus& domain) {
     json["failed_syncs"] = domain.failed_syncs;
     json["compactions"] = domain.compactions;
     json["datagrams_dropped"] = domain.datagrams_dropped;
+    put_media(json, domain.media);
+    put_if_any(json, "clock", domain.clock);
     Json servers = Json::array();
     for (const DiscoveryServerStatus& server : domain.discovery_servers) {
         Json one;

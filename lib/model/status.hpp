@@ -4,8 +4,10 @@
 
 #include "durability/config.hpp"
 #include "durability/contract.hpp"
+#include "model/availability.hpp"
 #include "model/guid.hpp"
 #include "model/qos.hpp"
+#include "model/storage_media.hpp"
 #include "model/topic_history.hpp"
 
 #include <algorithm>
@@ -123,7 +125,7 @@ struct TopicStatus {
     std::vector<LimitCount> refused;
     std::uint64_t resent{0};  // of `replayed`, samples that their reader may have had already
     bool crash_cover{false};  // the topic is served only after a crash of its publisher
-    bool withheld{false};     // crash cover keeps samples of ended publishers, and serves none
+    bool withheld{false};     // the publishers have ended, and none of their values is served
     // The store cannot write the topic. Also true where `state` names another problem first.
     bool degraded{false};
     bool is_protected{false};       // recorded under DDS Security
@@ -133,6 +135,10 @@ struct TopicStatus {
     std::uint64_t disk_written{0};
     std::uint64_t disk_written_per_day{0};
     std::chrono::nanoseconds flush{0};  // the rule's `flush`, where it applies; else 0
+    // For a new reader on this machine, and for one that is confined to localhost.
+    Availability availability{Availability::unknown};
+    Availability confined_availability{Availability::unknown};
+    StorageMedia media{};
 };
 
 // One source writer of a served group.
@@ -154,8 +160,7 @@ struct WriterStatus {
     std::uint64_t retained_samples{0};
     std::uint64_t retained_bytes{0};
     std::uint64_t rejected{0};  // samples that the contract or a limit refused, since the start
-    // Of a writer that has ended: whether late readers get its samples, or why crash cover
-    // withholds them.
+    // Of a writer that has ended: whether late readers get its samples, or why not.
     bool is_served{false};
     std::string withheld{};
 };
@@ -239,6 +244,8 @@ struct DomainStatus {
     std::uint64_t failed_syncs{0};
     std::uint64_t compactions{0};
     DurationHistogram sync_times;
+    StorageMedia media{};
+    std::string clock{};  // "synchronized", "unsynchronized" or "unknown"; empty: not reported
     std::vector<TopicStatus> topics;
     std::vector<TopicStatus> not_kept;  // latched topics that others publish; not all, if many
     std::vector<WriterStatus> writers;

@@ -3,6 +3,7 @@
 
 #include "base/clock.hpp"
 #include "runtime/domain_runtime.hpp"
+#include "runtime/host_facts.hpp"
 #include "service/rules/key_finders.hpp"
 
 #include <utility>
@@ -45,6 +46,7 @@ void DomainRuntime::status(std::function<void(DomainStatus)> done) {
             status.datagrams_sent = transports_->sent();
             status.datagrams_dropped = transports_->dropped();
         }
+        status.clock = clock_state_name(clock_state());
         status.sync_times = store_->sync_times();
         status.queue_depth = store_->queue_depth();
         done(std::move(status));

@@ -4,6 +4,7 @@
 
 #include "base/clock.hpp"
 #include "runtime/boot_marker.hpp"
+#include "runtime/host_facts.hpp"
 #include "runtime/keystore.hpp"
 #include "runtime/process_group.hpp"
 #include "service/rules/key_finders.hpp"
@@ -16,7 +17,6 @@
 #include <ctime>
 #include <utility>
 
-#include <sys/timex.h>
 #include <unistd.h>
 
 namespace durability::runtime {
@@ -32,15 +32,6 @@ std::string host_name() {
     std::array<char, 256> name{};
     if (::gethostname(name.data(), name.size() - 1) != 0) return "unknown";
     return name.data();
-}
-
-// Time services tell the kernel. The unit's ProtectClock= forbids the question, which leaves the
-// file that systemd-timesyncd makes.
-bool is_clock_synchronized() {
-    timex status{};
-    const int state = ::adjtimex(&status);
-    if (state != -1) return state != TIME_ERROR;
-    return ::access("/run/systemd/timesync/synchronized", F_OK) == 0;
 }
 
 std::chrono::steady_clock::time_point to_steady(MonoTime time) {
@@ -81,6 +72,8 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     store::StoreOptions store_options;
     store_options.disk_directory = fmt::format("{}/{}", config.store.directory, domain);
     store_options.memory_directory = fmt::format("{}/{}", config.store.runtime_directory, domain);
+    store_options.media = {is_in_memory(store_options.disk_directory),
+                           !is_in_memory(store_options.memory_directory)};
     store_options.sync = config.store.sync.policy;
     store_options.limits = config.limits;
     store_options.load_later = true;
@@ -350,7 +343,8 @@ void DomainRuntime::sweep() {
     ::clock_gettime(CLOCK_BOOTTIME, &since_boot);
     const MonoTime mono{std::chrono::seconds{since_boot.tv_sec} +
                         std::chrono::nanoseconds{since_boot.tv_nsec}};
-    store::Command command = store::Sweep{system_now().wall, mono, is_clock_synchronized()};
+    store::Command command =
+        store::Sweep{system_now().wall, mono, clock_state() == ClockState::synchronized};
     // Refused only after stop(): then there is nothing left to sweep.
     std::ignore = store_->submit(command);
 }

@@ -265,7 +265,8 @@ DomainView DomainService::view() const {
             *stalls_,
             *deaf_,
             context_.access,
-            *cover_};
+            *cover_,
+            replay_->facts()};
 }
 
 }  // namespace durability::service

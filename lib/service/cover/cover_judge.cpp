@@ -68,12 +68,4 @@ bool CoverJudge::has_something_to_serve(const ServedGroup& group) const {
         group.authors, [&](const Guid& source) { return why_withheld_now(group, source).empty(); });
 }
 
-std::string_view CoverJudge::why_all_withheld(const ServedGroup& group) const {
-    if (has_something_to_serve(group)) return {};
-    const auto latest = std::ranges::max_element(group.authors, {}, [this](const Guid& one) {
-        return publishers_.life_of(one).first_write;
-    });
-    return why_withheld_now(group, latest == group.authors.end() ? Guid{} : *latest);
-}
-
 }  // namespace durability::service

@@ -30,8 +30,6 @@ class CoverJudge {
     [[nodiscard]] std::string_view why_withheld_now(const ServedGroup& group,
                                                     const Guid& source) const;
     [[nodiscard]] bool has_something_to_serve(const ServedGroup& group) const;
-    // Why nothing of a group without live publishers is served.
-    [[nodiscard]] std::string_view why_all_withheld(const ServedGroup& group) const;
 
   private:
     const PublisherTable& publishers_;

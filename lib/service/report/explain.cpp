@@ -178,7 +178,15 @@ void explain_unmatched(const DomainView& domain,
         match.policy = "the rule's readers";
         match.offered = "local";
         match.requested = "another host";
-        match.cure = "give the topic a rule with readers: all, or use 'sudo durabilityctl keep'";
+        match.cure =
+            "give the topic a rule with readers: all, or use 'sudo durabilityctl keep TOPIC'";
+    }
+    if (fits && group.meta.key.stays_on_host &&
+        !domain.replay_side.spdp().location_of(data.guid.prefix).is_local) {
+        match.policy = "the writer's reach";
+        match.offered = "localhost";
+        match.requested = "another host";
+        match.cure = "run the reader on this host, or do not confine the writer to localhost";
     }
     if (fits) return;
     match.policy = discovery::name(mismatch.reason);

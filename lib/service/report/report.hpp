@@ -18,6 +18,7 @@ namespace durability::service {
 class AccessGate;
 class CoverJudge;
 class DeafPeers;
+class DomainFacts;
 class Ingest;
 class PeerServices;
 class DiscoveryServers;
@@ -49,6 +50,7 @@ struct DomainView {
     const DeafPeers& deaf;
     const TopicAccess& access;
     const CoverJudge& cover;
+    const DomainFacts& facts;
 };
 
 // The domain at one time, with the figures that the store gave.
@@ -77,6 +79,9 @@ inline constexpr std::string_view cure_of_autodispose =
     "to keep them alive, turn that policy off, or give the topic a rule with autodispose: false";
 
 // --- status.cpp
+// Null if the store does not list the group.
+[[nodiscard]] const store::GroupStatus* find_stored(const store::StoreStatus& store,
+                                                    const GroupKey& key);
 [[nodiscard]] DomainStatus domain_status(const DomainSnapshot& domain);
 // The served groups come first, in the order of ServedGroups::of_topic().
 [[nodiscard]] std::vector<GroupReport> groups_of(const DomainSnapshot& domain,

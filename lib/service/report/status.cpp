@@ -3,6 +3,7 @@
 #include "service/ingest/ingest.hpp"
 #include "service/peers/discovery_servers.hpp"
 #include "service/replay/replay.hpp"
+#include "service/report/forecast.hpp"
 #include "service/report/report.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
@@ -96,12 +97,6 @@ std::string address_text(const Locator& locator) {
     return text.substr(0, text.find(':'));
 }
 
-const store::GroupStatus* find(const store::StoreStatus& store, const GroupKey& key) {
-    const auto found = std::ranges::find_if(
-        store.groups, [&](const store::GroupStatus& one) { return one.meta.key == key; });
-    return found == store.groups.end() ? nullptr : &*found;
-}
-
 // What the store found counts after what keeps samples out, and before what is as it should be.
 void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus& topic) {
     if (!group.problem.empty()) {
@@ -154,15 +149,31 @@ void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus
                          "(WRITER_DATA_LIFECYCLE), which has disposed its instances",
                          std::string(cure_of_autodispose));
     }
-    const std::string_view reason = topic.crash_cover ? domain.cover.why_all_withheld(group) : "";
-    topic.withheld = !reason.empty();
-    put_state(topic, TopicState::gone, std::string(reason));
+    put_state(topic, TopicState::gone, {});
+}
+
+void apply_forecast(const Forecast& forecast, TopicStatus& topic) {
+    topic.availability = forecast.group.availability;
+    topic.confined_availability = forecast.for_confined;
+    if (topic.state != TopicState::gone) return;
+    topic.withheld = withholds_values(topic.availability);
+    if (topic.withheld || topic.reason.empty())
+        put_state(topic, TopicState::gone, std::string(forecast.group.reason));
+}
+
+// `stored`: null where the store does not list the group.
+Forecast forecast_if_stored(const DomainSnapshot& domain,
+                            const ServedGroup& group,
+                            const store::GroupStatus* stored) {
+    static const store::GroupStatus nothing;
+    return forecast_for(domain, group, stored != nullptr ? *stored : nothing);
 }
 
 // `stored`: null where the store does not list the group.
 TopicStatus status_of(const DomainSnapshot& domain,
                       const ServedGroup& group,
-                      const store::GroupStatus* stored) {
+                      const store::GroupStatus* stored,
+                      const Forecast& forecast) {
     store::GroupStatus nothing;
     nothing.meta = group.meta;
     TopicStatus topic = store::topic_status(stored != nullptr ? *stored : nothing);
@@ -176,12 +187,16 @@ TopicStatus status_of(const DomainSnapshot& domain,
     if (topic.publishers == 0 && group.unpublished_since)
         topic.unpublished = domain.now.mono - *group.unpublished_since;
     judge_state(domain, group, topic);
+    apply_forecast(forecast, topic);
+    topic.media = domain.store.media;
     return topic;
 }
 
 // Of a group that is only stored.
-TopicStatus status_of(const DomainView& domain, const store::GroupStatus& stored) {
+TopicStatus status_of(const DomainSnapshot& domain, const store::GroupStatus& stored) {
     TopicStatus topic = store::topic_status(stored);
+    topic.availability = topic.confined_availability = Availability::inactive;
+    topic.media = domain.store.media;
     const GroupKey& key = stored.meta.key;
     const TopicRule* rule = find_rule(domain.options.config.topics, key);
     const ServeVerdict verdict = judge_qos(rule, key, stored.meta.qos);
@@ -209,32 +224,26 @@ void note_end(const DomainSnapshot& domain, const Publisher& publisher, Endpoint
 }
 
 // Whether late readers get the samples of a writer that has ended.
-void judge_ended(const DomainView& domain, const ServedGroup& group, WriterStatus& writer) {
-    if (writer.owner.end.empty() || writer.retained_samples == 0) return;
-    if (group.policy.is_cover()) {
-        writer.withheld = domain.cover.why_withheld_now(group, writer.guid);
-        writer.is_served = writer.withheld.empty();
-        return;
-    }
-    const auto outdates = [&](const Guid& other) {
-        return domain.publishers.life_of(other).first_write >
-               domain.publishers.life_of(writer.guid).first_write;
-    };
-    writer.is_served = !is_observed(group) &&
-                       !(keeps_one_value(group) && std::ranges::any_of(group.authors, outdates));
+void judge_ended(const Forecast& forecast, WriterStatus& writer) {
+    const auto found = forecast.sources.find(writer.guid);
+    if (writer.owner.end.empty() || found == forecast.sources.end()) return;
+    const auto& [availability, reason] = found->second;
+    writer.is_served = availability == Availability::served;
+    if (withholds_values(availability)) writer.withheld = reason;
 }
 
 WriterStatus status_of(const DomainSnapshot& domain,
                        const store::GroupStatus& stored,
                        const store::WriterStatus& known,
-                       const ServedGroup* group) {
+                       const ServedGroup* group,
+                       const Forecast& forecast) {
     WriterStatus writer = store::writer_status(stored, known);
     const Publisher& publisher = domain.publishers.of(known.source_writer);
     writer.owner.node = publisher.node;
     writer.owner.program = publisher.program;
     note_end(domain, publisher, writer.owner);
     if (group == nullptr) return writer;
-    judge_ended(domain, *group, writer);
+    judge_ended(forecast, writer);
     if (const auto found = group->oversized.find(known.source_writer);
         found != group->oversized.end())
         writer.rejected += found->second.samples;
@@ -298,6 +307,12 @@ std::vector<TopicStatus> not_kept(const DomainView& domain) {
 
 }  // namespace
 
+const store::GroupStatus* find_stored(const store::StoreStatus& store, const GroupKey& key) {
+    const auto found = std::ranges::find_if(
+        store.groups, [&](const store::GroupStatus& one) { return one.meta.key == key; });
+    return found == store.groups.end() ? nullptr : &*found;
+}
+
 ReaderStatus reader_status(const DomainSnapshot& domain,
                            const Delivery& delivery,
                            const LateReader& late) {
@@ -348,8 +363,9 @@ ReaderStatus reader_status(const DomainSnapshot& domain,
 std::vector<GroupReport> groups_of(const DomainSnapshot& domain, const std::string& topic) {
     std::vector<GroupReport> result;
     for (const ServedGroup* group : domain.groups.of_topic(topic)) {
-        const store::GroupStatus* stored = find(domain.store, group->meta.key);
-        result.push_back({group->meta, group, status_of(domain, *group, stored)});
+        const store::GroupStatus* stored = find_stored(domain.store, group->meta.key);
+        const Forecast forecast = forecast_if_stored(domain, *group, stored);
+        result.push_back({group->meta, group, status_of(domain, *group, stored, forecast)});
     }
     for (const store::GroupStatus& stored : domain.store.groups) {
         if (stored.meta.key.topic == topic && !domain.groups.all().contains(stored.meta.key))
@@ -377,10 +393,11 @@ EndpointOwner owner_of(const DomainSnapshot& domain, Side side, const Guid& endp
 std::vector<WriterStatus> ended_writers(const DomainSnapshot& domain, const ServedGroup& group) {
     constexpr std::size_t most = 10;
     std::vector<WriterStatus> writers;
-    const store::GroupStatus* stored = find(domain.store, group.meta.key);
+    const store::GroupStatus* stored = find_stored(domain.store, group.meta.key);
     if (stored == nullptr) return writers;
+    const Forecast forecast = forecast_for(domain, group, *stored);
     for (const store::WriterStatus& known : stored->writers) {
-        WriterStatus writer = status_of(domain, *stored, known, &group);
+        WriterStatus writer = status_of(domain, *stored, known, &group, forecast);
         if (!writer.owner.end.empty() && writer.retained_samples > 0)
             writers.push_back(std::move(writer));
     }
@@ -430,6 +447,7 @@ DomainStatus domain_status(const DomainSnapshot& domain) {
     result.hidden = hidden_processes(domain);
     result.addresses = addresses(domain);
     result.discovery_servers = domain.servers.status();
+    result.media = store.media;
     result.disk_bytes = store.disk_bytes;
     result.memory_bytes = store.memory_bytes;
     result.open_files = store.use.open_files;
@@ -449,19 +467,21 @@ DomainStatus domain_status(const DomainSnapshot& domain) {
         }
     }
     const auto add = [&](const ServedGroup& group, const store::GroupStatus* stored) {
-        TopicStatus& topic = result.topics.emplace_back(status_of(domain, group, stored));
+        Forecast forecast = forecast_if_stored(domain, group, stored);
+        TopicStatus& topic = result.topics.emplace_back(status_of(domain, group, stored, forecast));
         topic.readers = readers[&group];
+        return forecast;
     };
     for (const store::GroupStatus& stored : store.groups) {
         const ServedGroup* served = domain.groups.find(stored.meta.key);
-        if (served != nullptr) add(*served, &stored);
+        const Forecast forecast = served != nullptr ? add(*served, &stored) : Forecast{};
         if (served == nullptr) result.topics.push_back(status_of(domain, stored));
         for (const store::WriterStatus& known : stored.writers)
-            result.writers.push_back(status_of(domain, stored, known, served));
+            result.writers.push_back(status_of(domain, stored, known, served, forecast));
     }
     // The store says nothing of what it cannot open.
     for (const auto& [key, group] : domain.groups.all()) {
-        if (!group->problem.empty() && find(store, key) == nullptr) add(*group, nullptr);
+        if (!group->problem.empty() && find_stored(store, key) == nullptr) add(*group, nullptr);
     }
     result.not_kept = not_kept(domain);
     result.limits = limit_status(domain);

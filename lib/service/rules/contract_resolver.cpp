@@ -75,7 +75,7 @@ ServeReason explain_internal(std::string_view topic, const TopicRule* rule) {
 
 ServeReason left_alone(std::string_view publisher) {
     return {fmt::format("crash cover does not record {}", publisher),
-            "to keep the topic anyway, use 'sudo durabilityctl keep'"};
+            "to keep the topic anyway, use 'sudo durabilityctl keep TOPIC'"};
 }
 
 }  // namespace

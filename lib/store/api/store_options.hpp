@@ -3,6 +3,7 @@
 
 #include "base/md5.hpp"
 #include "durability/config.hpp"
+#include "model/storage_media.hpp"
 #include "store/api/key_finder.hpp"
 
 #include <functional>
@@ -40,6 +41,8 @@ struct StoreOptions {
         [](const GroupKey& /*key*/, Timestamp /*written*/, ByteView payload) {
             return md5(payload);
         }};
+    // Decides which writes count as disk wear.
+    StorageMedia media{};
 };
 
 // Called while open() makes progress: a sentence for a status line. May be empty.

@@ -4,6 +4,7 @@
 #include "model/group.hpp"
 #include "model/sample.hpp"
 #include "model/status.hpp"
+#include "store/api/newest_samples.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -25,6 +26,7 @@ struct WriterStatus {
     bool retired{false};
     WallTime expires{WallTime::max()};  // meaningful when retired; max(): never
     std::uint64_t rejected{0};          // samples, since the store was opened
+    NewestSamples newest{};
 };
 
 // Why a group's earlier samples are withheld (recovery/newer_formats.hpp). Empty: they are not.
@@ -81,6 +83,7 @@ struct StoreUse {
 
 struct StoreStatus {
     std::vector<GroupStatus> groups;
+    StorageMedia media{};
     StoreUse use;
     StoreUse highest_use;           // since start
     std::uint64_t disk_bytes{0};    // files in the disk folder

@@ -34,13 +34,20 @@ bool WriterPolicies::can_expire(const GroupMeta& group) const {
     return !earlier_.empty() || !(qos_ ? qos_->lifespan : group.qos.lifespan).infinite();
 }
 
+WallTime WriterPolicies::end_of_lifespan(const GroupMeta& group,
+                                         Arrival arrival,
+                                         Timestamp written) const {
+    const QosDuration lifespan = lifespan_at(arrival, qos_ ? qos_->lifespan : group.qos.lifespan);
+    if (lifespan.infinite() || !written.valid()) return WallTime::max();
+    return to_wall_time(written) + to_duration(lifespan);
+}
+
 bool WriterPolicies::is_expired(const GroupMeta& group,
                                 Arrival arrival,
                                 Timestamp written,
                                 WallTime now) const {
-    const QosDuration lifespan = lifespan_at(arrival, qos_ ? qos_->lifespan : group.qos.lifespan);
-    if (lifespan.infinite() || !written.valid()) return false;
-    return now - to_wall_time(written) >= to_duration(lifespan);
+    const WallTime end = end_of_lifespan(group, arrival, written);
+    return end != WallTime::max() && now >= end;
 }
 
 void WriterPolicies::encode(Buffer& out) const {

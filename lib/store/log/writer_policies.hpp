@@ -34,6 +34,10 @@ class WriterPolicies {
                                   Arrival arrival,
                                   Timestamp written,
                                   WallTime now) const;
+    // max(): never.
+    [[nodiscard]] WallTime end_of_lifespan(const GroupMeta& group,
+                                           Arrival arrival,
+                                           Timestamp written) const;
 
     // Appends a writer QoS frame, or nothing for a writer without stored QoS.
     void encode(Buffer& out) const;

@@ -1,5 +1,7 @@
 #include "store/read/describe.hpp"
 
+#include "store/read/find_newest.hpp"
+
 namespace durability::store {
 
 namespace {
@@ -19,7 +21,9 @@ GroupStatus status_of(const StoreContext& store,
         one.instances += history->index.instance_count();
         if (one.full_at.empty()) one.full_at = limit_reached(group, *history);
     }
-    for (const SourceWriter& writer : group.writers) {
+    const std::vector<NewestSamples> newest = find_newest(segments, group, store.reporter_.now());
+    for (WriterIndex place = 0; place < group.writers.size(); ++place) {
+        const SourceWriter& writer = group.writers[place];
         if (!writer.in_use) continue;
         for (const LogId id : writer.logs) {
             const Segment& segment = segments[id];
@@ -36,7 +40,8 @@ GroupStatus status_of(const StoreContext& store,
                                group.on_disk() ? writer.synced : writer.known.greatest(),
                                writer.retired,
                                writer.expires,
-                               writer.rejected});
+                               writer.rejected,
+                               newest[place]});
         one.payload_bytes += writer.payload_bytes;
     }
     one.appended = group.appended;
@@ -50,8 +55,10 @@ GroupStatus status_of(const StoreContext& store,
     one.damaged_files += group.damaged_files;
     one.forbidden = group.forbidden;
     one.withholding = group.withholding;
-    one.disk_written = group.wear.total();
-    one.disk_written_per_day = group.on_disk() ? group.wear.per_day(store.reporter_.mono()) : 0;
+    const StorageMedia& media = store.options_.media;
+    const bool wears = group.on_disk() ? !media.is_store_in_memory : media.is_runtime_on_disk;
+    if (wears || !media.is_store_in_memory) one.disk_written = group.wear.total();
+    if (wears) one.disk_written_per_day = group.wear.per_day(store.reporter_.mono());
     if (group.is_buffered()) one.flush = group.flush.interval;
     return one;
 }
@@ -89,6 +96,7 @@ StoreStatus status_of(const StoreContext& store,
                       bool disk_stuck,
                       bool totals_only) {
     StoreStatus result;
+    result.media = store.options_.media;
     for (const auto& group : store.groups_) {
         if (totals_only) break;
         if (group->is_loaded())

@@ -45,19 +45,6 @@ bool ends_lasting_value(const SegmentTable& segments,
     });
 }
 
-bool is_over(const SegmentTable& segments,
-             const Group& group,
-             const SampleIndex& index,
-             const SampleIndex::Entry& entry,
-             WallTime now) {
-    const SourceWriter& writer = group.writers[segments[entry.log].writer];
-    if (entry.arrival < group.histories[writer.history]->overdue_before) return true;
-    // A dispose keeps the values of other writers from returning.
-    if (writer.is_overdue && !disposes(entry.flags)) return true;
-    return is_expired(segments, group, entry, now) &&
-           !ends_lasting_value(segments, group, index, entry, now);
-}
-
 // The length of the run that begins with the entry at `first`, whose description is `listed`.
 std::uint32_t run_from(const SegmentTable& segments,
                        const Group& group,
@@ -121,6 +108,19 @@ std::vector<Wanted> find_wanted(const Group& group, const ReadSamples& command) 
 }
 
 }  // namespace
+
+bool is_over(const SegmentTable& segments,
+             const Group& group,
+             const SampleIndex& index,
+             const SampleIndex::Entry& entry,
+             WallTime now) {
+    const SourceWriter& writer = group.writers[segments[entry.log].writer];
+    if (entry.arrival < group.histories[writer.history]->overdue_before) return true;
+    // A dispose keeps the values of other writers from returning.
+    if (writer.is_overdue && !disposes(entry.flags)) return true;
+    return is_expired(segments, group, entry, now) &&
+           !ends_lasting_value(segments, group, index, entry, now);
+}
 
 SamplesListed SampleReader::list(const ListSamples& command) {
     SamplesListed answer{command.ticket, command.group, {}, false, arrivals_.next() - 1};

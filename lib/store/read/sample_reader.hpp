@@ -13,6 +13,13 @@ namespace durability::store {
 
 struct Wanted;
 
+// Whether the sample is no longer replayed; see ListedSample::is_expired.
+[[nodiscard]] bool is_over(const SegmentTable& segments,
+                           const Group& group,
+                           const SampleIndex& index,
+                           const SampleIndex::Entry& entry,
+                           WallTime now);
+
 class SampleReader : private StoreContext {
   public:
     SampleReader(const StoreContext& context, const ArrivalCounter& arrivals)

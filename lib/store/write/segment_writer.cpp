@@ -120,7 +120,8 @@ Result<Placements> SegmentWriter::create_segment(Group& group,
 
     // Nothing below can fail. Older segments are only given up by work that first syncs this one,
     // because it says what they knew.
-    if (group.on_disk()) group.wear.add(front.size() + frames.size(), reporter_.mono());
+    if (group.on_disk() || options_.media.is_runtime_on_disk)
+        group.wear.add(front.size() + frames.size(), reporter_.mono());
     file.adopt_written(salt, front.size(), std::move(frames));
     file.file = std::move(*handle);
     const LogId id = segments_.add(group, index, std::move(file));
@@ -165,8 +166,9 @@ void SegmentWriter::flush(Out& out) {
         Status done{};
         const std::uint64_t bytes = segment.file.end() - segment.file.size();
         segments_.change_file(segment, [&] { done = segment.file.write_batch(); });
-        if (segment.storage == StorageKind::disk && !segment.file.failed())
-            group.wear.add(bytes, reporter_.mono());
+        const bool wears =
+            segment.storage == StorageKind::disk || options_.media.is_runtime_on_disk;
+        if (wears && !segment.file.failed()) group.wear.add(bytes, reporter_.mono());
         if (!ready) done = ready;
         if (!done) health_.degrade(group, done.error(), out);
         mark_dirty(id);

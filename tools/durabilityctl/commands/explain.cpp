@@ -92,7 +92,12 @@ std::string group_text(std::size_t number, const GroupExplanation& group) {
         text += line(ended_text(writer));
     if (topic.resent > 0)
         text += line(counted(topic.resent, "sample") + " resent, possibly as duplicates");
-    text += reason_line(is_withheld(topic) ? "Withheld: " + topic.reason : topic.reason);
+    if (topic.availability == Availability::served &&
+        topic.confined_availability != Availability::served)
+        text += line("Nodes that are confined to localhost get no value");
+    if (const std::string why = withholding_reason(topic); !why.empty())
+        text += line("Withheld: " + why);
+    if (!is_withheld(topic)) text += reason_line(topic.reason);
     return text + to_do(advice_for(topic));
 }
 

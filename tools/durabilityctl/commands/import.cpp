@@ -77,7 +77,7 @@ Outcome import_at_rest(const Arguments& arguments) {
     if (outcome && !arguments.dry_run) {
         print_text(fmt::format(
             "The topics are in the store of domain {}. A daemon serves a latched topic only if a "
-            "rule keeps it: see 'sudo durabilityctl keep'.\n",
+            "rule keeps it: see 'sudo durabilityctl keep TOPIC'.\n",
             *domain));
     }
     return outcome;

@@ -365,8 +365,13 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
         return decided_by(general, rule.topic);
     if (arguments.each_node && !general.each_node)
         return lacks_option(general, rule.topic, "each_node: true");
-    std::string by = parts_text(general) + flush_text(general);
+    const bool lacks_disk = wanted == StorageKind::disk && has_store_in_memory(*status);
+    std::string by = parts_text(general) + (lacks_disk ? "" : flush_text(general));
     if (!rule.is_at(general.where)) by += fmt::format("; the rule at {} says so", general.where);
+    if (lacks_disk) {
+        const Concern concern = store_in_memory_concern(*status);
+        by += fmt::format("\nWarning: {}\nTo do: {}", concern.text, concern.cure);
+    }
     const auto is_ruled = [&](const TopicStatus& row) {
         return row.rule == general.where || rule.is_at(row.rule);
     };
@@ -400,12 +405,13 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
             by,
             hints_for_absent_topic(arguments, *status, rule.topic));
     }
-    return fmt::format(
-        "{} {}; {} kept now{}",
-        rule.topic.label(),
-        wanted == StorageKind::memory ? survival_text(general) : "survives its node and a reboot",
-        counted(samples, "message"),
-        by);
+    const std::string_view in_store =
+        lacks_disk ? "survives its node, but no reboot" : "survives its node and a reboot";
+    return fmt::format("{} {}; {} kept now{}",
+                       rule.topic.label(),
+                       wanted == StorageKind::memory ? survival_text(general) : in_store,
+                       counted(samples, "message"),
+                       by);
 }
 
 }  // namespace

@@ -27,7 +27,7 @@ Status check_domain_is_free(const Arguments& arguments, std::uint32_t domain) {
     if (std::ranges::count(served, domain) == 0) return {};
     return fail(Errc::in_use,
                 fmt::format("the daemon serves domain {}; play in a domain that no robot uses, or "
-                            "give the daemon the state with 'sudo durabilityctl import'",
+                            "give the daemon the state with 'sudo durabilityctl import FILE'",
                             domain));
 }
 

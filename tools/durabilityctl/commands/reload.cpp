@@ -1,10 +1,13 @@
 // durabilityctl reload
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/source.hpp"
+#include "durabilityctl/views/overview.hpp"
 
 #include "base/text.hpp"
 
 #include <fmt/format.h>
+
+#include <algorithm>
 
 namespace durability::ctl {
 namespace {
@@ -13,7 +16,7 @@ std::string value_text(const std::string& value) {
     return value.empty() ? "not set" : printable(value, 4'096);
 }
 
-std::string text_of(const ReloadVerdict& verdict) {
+std::string text_of(const ReloadVerdict& verdict, bool is_store_in_memory) {
     std::string text;
     for (const OptionChange& change : verdict.applied) {
         text += fmt::format(
@@ -42,7 +45,11 @@ std::string text_of(const ReloadVerdict& verdict) {
                 text += fmt::format("{}: its retention settings have changed\n", topic);
                 break;
             case TopicEffect::Kind::to_disk:
-                text += fmt::format("{}: moves to disk, and then survives a reboot\n", topic);
+                text += fmt::format("{}: moves to {}\n",
+                                    topic,
+                                    is_store_in_memory
+                                        ? "the store, which is in memory and survives no reboot"
+                                        : "disk, and then survives a reboot");
                 break;
             case TopicEffect::Kind::to_memory:
                 text +=
@@ -57,6 +64,13 @@ std::string text_of(const ReloadVerdict& verdict) {
                             value_text(change.before));
     }
     return text;
+}
+
+bool moves_to_store_in_memory(const Arguments& arguments, const ReloadVerdict& verdict) {
+    if (std::ranges::count(verdict.topics, TopicEffect::Kind::to_disk, &TopicEffect::kind) == 0)
+        return false;
+    const auto reply = ask_daemon(arguments, control::Request{control::Command::topics});
+    return reply && has_store_in_memory(reply->status);
 }
 
 }  // namespace
@@ -80,7 +94,7 @@ Outcome run_reload(const Arguments& arguments) {
         print_error("the configuration was not reloaded; the previous one stays in effect");
         return status;
     }
-    const std::string lines = text_of(verdict);
+    const std::string lines = text_of(verdict, moves_to_store_in_memory(arguments, verdict));
     print_text(lines.empty() ? std::string("nothing has changed\n") : lines);
     return status;
 }

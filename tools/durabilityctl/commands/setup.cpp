@@ -6,6 +6,8 @@
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/child_program.hpp"
 #include "durabilityctl/sources/config_file.hpp"
+#include "durabilityctl/sources/source.hpp"
+#include "durabilityctl/views/other_domains.hpp"
 #include "durabilityctl/views/terminal.hpp"
 
 #include "base/quoting.hpp"
@@ -64,15 +66,19 @@ std::string copy_text(const EnclaveCopy& copy) {
         printable(config::enclave_folder(copy.to), 4'096));
 }
 
-// A daemon that was started with --domain does not take its domains from the file.
-void warn_of_command_line(const std::string& socket) {
+// A running daemon's command line may name other domains, or another store, than the file.
+void remark_on_domains(const std::string& socket, const Config& config) {
     const auto reply = control::ask(socket, control::Request{control::Command::status});
-    if (!reply || reply->status.domains_origin != config::command_line) return;
+    if (!reply || reply->status.domains_origin != config::command_line) {
+        return print(other_domain_advice(
+            reply ? reply->status.store_directory : config.store.directory, config.domains));
+    }
     print(
         wrapped(
             "Note: The running daemon has --domain on its command line, which overrides the file. "
             "'systemctl cat durabilityd' shows it.") +
         "\n");
+    print(other_domain_advice(reply->status.store_directory, domains_in(reply->status.domains)));
 }
 
 // An empty line gives the default; the end of the input means no.
@@ -233,7 +239,8 @@ Outcome run_setup(const Arguments& arguments) {
     if (!change) return tl::unexpected(change.error());
     const std::string socket =
         arguments.socket.empty() ? config::control_socket(loaded->config) : arguments.socket;
-    warn_of_command_line(socket);
+    if (const auto planned = config::load_text(file, change->after))
+        remark_on_domains(socket, planned->config);
     if (change->is_empty()) {
         print(fmt::format("Nothing to change in {}.\n", printable(file, 4'096)));
     } else {

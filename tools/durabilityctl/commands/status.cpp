@@ -2,6 +2,7 @@
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/ros_environment.hpp"
 #include "durabilityctl/sources/source.hpp"
+#include "durabilityctl/views/other_domains.hpp"
 #include "durabilityctl/views/refresh.hpp"
 #include "durabilityctl/views/status_view.hpp"
 #include "durabilityctl/views/surroundings.hpp"
@@ -25,6 +26,8 @@ std::string screen_text(const Arguments& arguments,
     Overview overview = overview_of(now);
     std::ranges::move(concerns_of(look_around(callers_variable("ROS_DOMAIN_ID")), now),
                       std::back_inserter(overview.concerns));
+    if (arguments.domain < 0)
+        std::ranges::move(other_domain_notes(now), std::back_inserter(overview.notes));
     std::string text = overview_text(overview);
     if (arguments.wide) text += "\n" + details_text(before, now, events);
     return text;

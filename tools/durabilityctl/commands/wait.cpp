@@ -1,12 +1,13 @@
 // durabilityctl wait TOPIC
 #include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/sources/ros_discovery.hpp"
 #include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/views/overview.hpp"
-#include "state/store_sources.hpp"
-#include "state/topic_samples.hpp"
 
 #include "base/clock.hpp"
 #include "base/text.hpp"
+#include "control/client.hpp"
+#include "control/transfer_client.hpp"
 
 #include <fmt/format.h>
 
@@ -18,48 +19,50 @@ namespace {
 
 constexpr Duration wait_interval = std::chrono::milliseconds{200};
 
-// Whether the daemon would give a late reader the stored samples, rather than withhold them.
-Result<bool> is_served(const control::DaemonAddress& daemon, const TopicHistory& history) {
-    const auto reply = control::ask(
+// Whether the nodes that the caller starts next are confined to localhost.
+bool is_caller_confined() {
+    const auto nodes = discovery_of(read_ros_environment());
+    return nodes && nodes->localhost_only && nodes->peers.empty() && nodes->servers.empty();
+}
+
+Availability availability_of(const TopicStatus& group, bool is_confined) {
+    if (group.availability != Availability::unknown)
+        return is_confined ? group.confined_availability : group.availability;
+    // Until its restart after an upgrade, the daemon may be an older one.
+    const bool has_samples =
+        group.retained_samples > 0 && !group.withheld && group.state != TopicState::stored;
+    return has_samples ? Availability::served : Availability::empty;
+}
+
+// `served` if any group of the topic is.
+Result<Availability> ask_availability(const control::DaemonAddress& daemon,
+                                      const std::string& typed,
+                                      bool is_confined) {
+    auto reply = control::ask(
         daemon.socket_path, control::Request{control::Command::topics}, daemon.timeout);
     if (!reply) return tl::unexpected(reply.error());
-    const auto serves_it = [&](const TopicStatus& group) {
-        return group.topic == history.topic && group.retained_samples > 0 && !is_withheld(group) &&
-               group.state != TopicState::stored;
-    };
-    return std::ranges::any_of(reply->status.domains, [&](const DomainStatus& domain) {
-        return domain.domain == history.domain && std::ranges::any_of(domain.topics, serves_it);
-    });
-}
-
-// Whether a sample is a value, of an instance that is not disposed, and has not expired.
-Result<bool> has_message(control::DaemonAddress daemon, const TopicHistory& history) {
-    daemon.domain = history.domain;
-    bool is_found = false;
-    const auto source = state::daemon_state(daemon);
-    const auto walked = state::for_each_message({*source, history.topic},
-                                                system_now().wall,
-                                                SIZE_MAX,
-                                                [&](const state::VisitedSample& /*one*/) {
-                                                    is_found = true;
-                                                    return false;
-                                                });
-    if (!walked) return tl::unexpected(walked.error());
-    return is_found;
-}
-
-Result<bool> has_value(const control::DaemonAddress& daemon, const std::string& typed) {
-    for (const std::string& topic : possible_topics(typed)) {
-        const auto histories = control::history(daemon, topic);
-        if (!histories) return tl::unexpected(histories.error());
-        for (const TopicHistory& history : histories->domains) {
-            if (history.current.samples == 0) continue;
-            auto found = is_served(daemon, history);
-            if (found && *found) found = has_message(daemon, history);
-            if (!found || *found) return found;
+    std::vector<DomainStatus>& domains = reply->status.domains;
+    if (const auto wanted = daemon.domain) {
+        std::erase_if(domains, [&](const DomainStatus& one) { return one.domain != wanted; });
+        if (domains.empty())
+            return fail(Errc::not_found,
+                        fmt::format("the daemon does not serve domain {}", *wanted));
+    }
+    const std::vector<std::string> names = possible_topics(typed);
+    Availability result = Availability::empty;
+    for (const DomainStatus& domain : domains) {
+        for (const TopicStatus& group : domain.topics) {
+            if (std::ranges::count(names, group.topic) == 0) continue;
+            const Availability found = availability_of(group, is_confined);
+            if (found == Availability::served || result == Availability::empty) result = found;
         }
     }
-    return false;
+    return result;
+}
+
+std::string timeout_cause(const Result<Availability>& found) {
+    if (!found) return ": " + found.error().text();
+    return *found == Availability::empty ? "" : fmt::format(": {}", why_unavailable(*found));
 }
 
 }  // namespace
@@ -71,9 +74,10 @@ Outcome run_wait(const Arguments& arguments) {
     control::DaemonAddress daemon{socket_path(arguments)};
     if (arguments.domain >= 0) daemon.domain = static_cast<std::uint32_t>(arguments.domain);
     daemon.timeout = std::clamp<Duration>(timeout, std::chrono::seconds{2}, daemon.timeout);
+    const bool is_confined = is_caller_confined();
     for (bool is_first = true;; is_first = false) {
-        const auto found = has_value(daemon, typed);
-        if (found && *found) return 0;
+        const auto found = ask_availability(daemon, typed, is_confined);
+        if (found && *found == Availability::served) return 0;
         // A launch file may start before the daemon does.
         const bool is_away =
             !found && (found.error().code == Errc::unavailable || found.error().code == Errc::io);
@@ -85,7 +89,7 @@ Outcome run_wait(const Arguments& arguments) {
                         fmt::format("{} has no value after {}{}",
                                     quote_if_needed(typed),
                                     format_duration(timeout),
-                                    is_away ? ": " + found.error().text() : ""));
+                                    timeout_cause(found)));
         }
         std::this_thread::sleep_for(std::min(wait_interval, deadline - now));
     }

@@ -29,6 +29,19 @@ std::string line_name(const TopicStatus& topic, std::uint32_t domain, bool sever
     return text;
 }
 
+// Before 0.9.0 a daemon reported no availability, and only crash cover as withheld.
+bool is_released_by_keep(const TopicStatus& topic) {
+    return is_withheld(topic) && (topic.availability == Availability::crash_cover ||
+                                  topic.availability == Availability::unknown);
+}
+
+// Whether the stored values would stay unserved however their publishers had ended.
+bool is_unusable(Availability availability) {
+    return availability == Availability::expired ||
+           availability == Availability::clock_unverified ||
+           availability == Availability::observed || availability == Availability::out_of_reach;
+}
+
 TopicLine line_of(const TopicStatus& topic, std::uint32_t domain, std::string name) {
     TopicLine line;
     line.domain = domain;
@@ -46,6 +59,8 @@ TopicLine line_of(const TopicStatus& topic, std::uint32_t domain, std::string na
     if (topic.state == TopicState::gone && topic.unpublished.count() >= 0)
         line.unpublished = brief_duration(topic.unpublished);
     line.reason = printable(topic.reason, 400);
+    line.why_withheld = withholding_reason(topic);
+    line.is_released_by_keep = is_released_by_keep(topic);
     return line;
 }
 
@@ -155,8 +170,10 @@ void add_topics(const DomainStatus& domain, bool several, Overview& overview) {
 Survival survival_of(const TopicStatus& topic) {
     const bool is_served = topic.state != TopicState::not_kept &&
                            topic.state != TopicState::stored && topic.state != TopicState::failed;
-    if (!is_served || topic.retained_samples == 0) return Survival::nothing;
+    if (!is_served || topic.retained_samples == 0 || is_unusable(topic.availability))
+        return Survival::nothing;
     if (topic.crash_cover) return topic.until_launch_ends ? Survival::launch : Survival::crash;
+    if (topic.media.is_store_in_memory) return Survival::node;
     // What the disk refused waits in memory, and is served from there.
     const bool is_on_disk = topic.state != TopicState::degraded || topic.synced;
     return topic.storage == StorageKind::disk && is_on_disk ? Survival::reboot : Survival::node;
@@ -178,6 +195,12 @@ std::string_view name(Survival survival) {
     return "?";
 }
 
+std::string withholding_reason(const TopicStatus& topic) {
+    if (is_withheld(topic)) return printable(topic.reason, 400);
+    return std::string(withholds_values(topic.availability) ? why_unavailable(topic.availability)
+                                                            : "");
+}
+
 bool is_withheld(const TopicStatus& topic) {
     return topic.withheld && topic.state == TopicState::gone;
 }
@@ -193,7 +216,10 @@ std::string keep_suggestion(const std::string& topic) {
 }
 
 std::string advice_for(const TopicStatus& topic) {
-    if (!is_withheld(topic)) return topic.cure;
+    if (topic.cure.empty() && topic.availability == Availability::clock_unverified)
+        return "if the clock is wrong, set it; 'sudo durabilityctl status --wide' shows whether it "
+               "is synchronized";
+    if (!is_released_by_keep(topic)) return topic.cure;
     const std::string command = keep_suggestion(topic.topic);
     return command.empty() ? "" : fmt::format("run {} to serve it anyway", cited(command));
 }
@@ -224,8 +250,24 @@ Concern restart_concern(const std::vector<std::string>& options) {
             "sudo systemctl restart durabilityd"};
 }
 
+bool has_store_in_memory(const ServiceStatus& status) {
+    return std::ranges::any_of(
+        status.domains, [](const DomainStatus& domain) { return domain.media.is_store_in_memory; });
+}
+
+Concern store_in_memory_concern(const ServiceStatus& status) {
+    return {"",
+            fmt::format("The store {} is in memory (a tmpfs, or an overlay on one), so a reboot "
+                        "loses all that is written to it.",
+                        printable(status.store_directory, 4'096)),
+            "mount a disk there, or set store.directory to a directory on a disk, and restart the "
+            "daemon"};
+}
+
 Overview overview_of(const ServiceStatus& status) {
     Overview overview;
+    overview.is_store_in_memory = has_store_in_memory(status);
+    if (overview.is_store_in_memory) overview.concerns.push_back(store_in_memory_concern(status));
     if (!status.restart_pending.empty())
         overview.concerns.push_back(restart_concern(status.restart_pending));
     if (!status.config_in_force) {

@@ -22,10 +22,10 @@ struct Concern {
 // What a late reader would still get of a topic.
 enum class Survival : std::uint8_t {
     nothing,
-    crash,  // something after a crash of the node that published it, but not after a clean exit
+    crash,   // something after a crash of the node that published it, but not after a clean exit
     launch,  // something after any end of that node, while its launch runs
-    node,   // something after the end of the node that published it
-    reboot  // and after the machine was switched off
+    node,    // something after the end of the node that published it
+    reboot   // and after the machine was switched off
 };
 [[nodiscard]] Survival survival_of(const TopicStatus& topic);
 // "-", "crash", "launch", "node", "reboot"
@@ -45,6 +45,8 @@ struct TopicLine {
     std::string unpublished;  // "5 min" without a publisher; empty: unknown, or there is one
     bool withheld{false};
     std::string reason;
+    std::string why_withheld{};  // see withholding_reason()
+    bool is_released_by_keep{false};
 };
 
 struct Overview {
@@ -52,13 +54,19 @@ struct Overview {
     std::vector<Concern> concerns;
     std::vector<TopicLine> topics;
     std::vector<std::string> notes;  // sentences that need no action
+    bool is_store_in_memory{false};
 };
 
 [[nodiscard]] Overview overview_of(const ServiceStatus& status);
 // Names the options that take effect at the next start, which must be at least one.
 [[nodiscard]] Concern restart_concern(const std::vector<std::string>& options);
+// Whether a reboot empties the store of any domain, and what to say then.
+[[nodiscard]] bool has_store_in_memory(const ServiceStatus& status);
+[[nodiscard]] Concern store_in_memory_concern(const ServiceStatus& status);
 
-// The topic has no publisher, and crash cover does not serve its samples.
+// Why late readers get none of the stored values, in any state of the topic; else empty.
+[[nodiscard]] std::string withholding_reason(const TopicStatus& topic);
+// The topic has no publisher, and the daemon serves none of its values.
 [[nodiscard]] bool is_withheld(const TopicStatus& topic);
 // The state for people: "kept, no publisher" or "withheld" where programs read "gone".
 [[nodiscard]] std::string_view state_label(TopicState state, bool withheld);

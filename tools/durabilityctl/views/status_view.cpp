@@ -89,6 +89,16 @@ std::string domain_text(const DomainStatus& domain,
     return text + fmt::format("          reached at {}\n", fmt::join(domain.addresses, ", "));
 }
 
+std::string clock_line(const ServiceStatus& status) {
+    const std::string clock = status.domains.empty() ? "" : status.domains.front().clock;
+    if (clock == "unsynchronized")
+        return "clock not synchronized: run a time service; chrony needs rtcsync in chrony.conf\n";
+    if (clock == "unknown")
+        return "clock not confirmed by systemd-timesyncd or chrony; another time service must\n"
+               "          create /run/durabilityd-clock/synchronized\n";
+    return clock == "synchronized" ? "clock synchronized\n" : "";
+}
+
 std::string sync_text(const ServiceStatus& status) {
     switch (status.sync) {
         case SyncPolicy::commit:
@@ -113,8 +123,11 @@ const DomainStatus* find(const ServiceStatus* status, std::uint32_t domain) {
 // One paragraph for each reason, because a robot that was shut down has all its topics withheld.
 std::string withheld_text(const std::vector<TopicLine>& topics) {
     std::map<std::string, std::set<std::string>> topics_by_reason;
+    std::set<std::string> ended_by_keep;
     for (const TopicLine& line : topics) {
-        if (line.withheld) topics_by_reason[line.reason].insert(line.topic);
+        if (line.withheld || !line.why_withheld.empty())
+            topics_by_reason[line.why_withheld].insert(line.topic);
+        if (line.is_released_by_keep) ended_by_keep.insert(line.why_withheld);
     }
     std::string text;
     for (const auto& [reason, names] : topics_by_reason) {
@@ -122,7 +135,7 @@ std::string withheld_text(const std::vector<TopicLine>& topics) {
         std::string command;
         for (const std::string& topic : names) {
             shown.push_back(people_name(topic));
-            if (command.empty()) command = keep_suggestion(topic);
+            if (command.empty() && ended_by_keep.contains(reason)) command = keep_suggestion(topic);
         }
         text += "\n" + wrapped(fmt::format("Withheld ({}): {}", fmt::join(shown, ", "), reason), 0);
         if (!command.empty()) text += wrapped("To serve a topic anyway: " + command);
@@ -188,7 +201,7 @@ std::string overview_text(const Overview& overview) {
                (line.survives == Survival::node || line.survives == Survival::crash) &&
                !line.withheld && !is_trouble(line.state) && !keep_suggestion(line.topic).empty();
     });
-    if (at_risk == overview.topics.end()) return text;
+    if (at_risk == overview.topics.end() || overview.is_store_in_memory) return text;
     return text + "\n" +
            wrapped("To keep a topic across reboots: " + keep_suggestion(at_risk->topic));
 }
@@ -206,6 +219,7 @@ std::string details_text(const ServiceStatus* before,
         printable(now.runtime_directory),
         sync_text(now),
         format_duration(now.network_lease));
+    text += clock_line(now);
     const auto between = before == nullptr ? std::nullopt : seconds_between(*before, now);
     for (const DomainStatus& domain : now.domains) {
         const DomainStatus* const was = between ? find(before, domain.domain) : nullptr;

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <filesystem>
 
 namespace durability::ctl {
 namespace {
@@ -28,32 +29,58 @@ std::optional<std::chrono::minutes> sufficient_flush(const TopicStatus& topic) {
     return std::nullopt;
 }
 
+bool wears_by_runtime_directory(const TopicStatus& topic) {
+    return topic.media.is_runtime_on_disk &&
+           (topic.storage == StorageKind::memory || topic.flush.count() > 0);
+}
+
+// `keep` does not override a rule that the operator wrote.
+std::string rule_change(const TopicStatus& topic,
+                        const std::string& flags,
+                        const std::string& option) {
+    const std::string file = std::filesystem::path(topic.rule).filename();
+    if (file.empty() || file.starts_with("keep-") || file.starts_with("zz-ros2.yaml:"))
+        return "run " + cited(TopicSelector::exactly(topic.topic).command("keep " + flags));
+    return fmt::format(
+        "give it '{}' in or before the rule at {}, then run 'sudo durabilityctl reload'",
+        option,
+        printable(topic.rule, 4'096));
+}
+
 std::string wear_cure(const TopicStatus& topic) {
-    const TopicSelector selector = TopicSelector::exactly(topic.topic);
+    const std::string to_tmpfs = "store.runtime_directory is on a disk: put it on a tmpfs";
+    if (wears_by_runtime_directory(topic))
+        return to_tmpfs + "; for a container, mount a directory of the host's /run there";
+    const std::string first = topic.media.is_runtime_on_disk ? to_tmpfs + "; then, " : "";
     const auto flush = sufficient_flush(topic);
-    if (topic.contract.history == ContractHistory::keep_all || !flush) {
-        return fmt::format("if it need not survive a reboot, run {}",
-                           cited("sudo " + selector.command("keep --until-reboot")));
-    }
+    if (topic.contract.history == ContractHistory::keep_all || !flush)
+        return first + "if it need not survive a reboot, " +
+               rule_change(topic, "--until-reboot", "storage: memory");
     const std::string interval = format_duration(*flush);
-    return fmt::format("if a power cut may lose its last {}, run {}",
+    return fmt::format("{}if a power cut may lose its last {}, {}",
+                       first,
                        interval,
-                       cited("sudo " + selector.command("keep --flush " + interval)));
+                       rule_change(topic, "--flush " + interval, "flush: " + interval));
 }
 
 }  // namespace
 
 std::string disk_writes_text(const TopicStatus& topic) {
-    if (topic.storage != StorageKind::disk || topic.state == TopicState::not_kept) return {};
+    const bool is_on_disk = topic.storage == StorageKind::disk ? !topic.media.is_store_in_memory
+                                                               : topic.media.is_runtime_on_disk;
+    if (!is_on_disk || topic.state == TopicState::not_kept) return {};
     std::string amount = rounded_size(topic.disk_written_per_day) + " a day";
-    if (topic.flush.count() == 0) return amount;
-    return fmt::format("{}, at most every {}", amount, format_duration(topic.flush));
+    if (topic.flush.count() > 0) amount += ", at most every " + format_duration(topic.flush);
+    if (!wears_by_runtime_directory(topic)) return amount;
+    return amount + (topic.flush.count() > 0 ? " to the store, the rest" : "") +
+           " to the runtime directory";
 }
 
 std::optional<Concern> wear_concern(const TopicStatus& topic, std::string name) {
     if (topic.disk_written_per_day <= tolerated_per_day) return std::nullopt;
     return Concern{std::move(name),
-                   fmt::format("writes {} a day to the disk, which wears out flash memory",
+                   fmt::format("writes {}{} a day to the disk, which wears out flash memory",
+                               wears_by_runtime_directory(topic) ? "up to " : "",
                                rounded_size(topic.disk_written_per_day)),
                    wear_cure(topic)};
 }

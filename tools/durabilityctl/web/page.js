@@ -237,6 +237,7 @@ function facts(group) {
     group.partitions.length ? fact('Partition', group.partitions.join(', ')) : [],
     fact('Survives', group.survives),
     fact('Kept', group.kept),
+    group.withheld ? fact('Withheld', group.withheld) : [],
     group.disk_writes ? fact('Disk writes', group.disk_writes) : [],
     fact('State', state, group.reason && ': ' + group.reason, cure(group.cure)));
 }

@@ -24,9 +24,11 @@ std::string what_survives(const TopicStatus& topic, const ServiceStatus& status)
     const Survival survival = survival_of(topic);
     if (survival == Survival::nothing)
         return "Nothing: without its publisher a late reader gets no message.";
+    if (survival == Survival::node && topic.media.is_store_in_memory)
+        return "The end of its node. Not a reboot: the store is in memory.";
     if (survival == Survival::node && topic.storage == StorageKind::disk)
         return "The end of its node. Not a reboot: writing it to the disk has failed.";
-    const std::string command = keep_suggestion(topic.topic);
+    const std::string command = topic.media.is_store_in_memory ? "" : keep_suggestion(topic.topic);
     const std::string hint = command.empty() ? "" : " To keep it across reboots: " + command;
     if (survival == Survival::crash)
         return "A crash of its node. Not a clean exit, nor the end of its launch." + hint;
@@ -66,6 +68,7 @@ Json group_json(const TopicStatus& topic, const ServiceStatus& status) {
     json["is_trouble"] = is_trouble(topic.state);
     const bool is_unpublished = topic.state == TopicState::gone && topic.reason.empty();
     json["reason"] = is_unpublished ? "no node publishes it now" : printable(topic.reason, 400);
+    json["withheld"] = is_withheld(topic) ? "" : withholding_reason(topic);
     // Names in the advice are quoted already; escaping or cutting it would change the command.
     json["cure"] = valid_utf8(advice_for(topic));
     json["changes"] = topic.stored + topic.retained_samples;

@@ -1,0 +1,188 @@
+#include "service/report/forecast.hpp"
+
+#include "base/invariant.hpp"
+#include "discovery/matching.hpp"
+#include "service/replay/domain_facts.hpp"
+#include "service/replay/history_search.hpp"
+
+#include <algorithm>
+#include <vector>
+
+namespace durability::service {
+namespace {
+
+// Comparing the groups of a topic takes quadratic time on the event loop. A topic with more groups
+// has them for its partitions, which do not compete.
+constexpr std::size_t most_compared_groups = 32;
+
+Forecast::Outcome outcome_with(Availability availability) {
+    return {availability, why_unavailable(availability)};
+}
+
+class ImaginaryReader {
+  public:
+    ImaginaryReader(const DomainSnapshot& domain, const ServedGroup& group, bool is_confined)
+        : domain_(domain), group_(group), is_confined_(is_confined) {
+        reader_.data = group.replay;
+        // The weakest requests match the most writers.
+        EndpointQos& qos = reader_.data.qos;
+        qos.durability = DurabilityKind::transient_local;
+        qos.deadline = qos.latency_budget = infinite_qos_duration;
+        qos.liveliness = {};
+        qos.history.kind = HistoryKind::keep_all;
+        qos.type_information.clear();
+        reader_.appeared = reader_.created = reader_.present_since = domain.now.mono;
+        claim_.rule = reader_.rule = ordering_rule(group, reader_);
+        claim_.policy = group.policy;
+        claim_.missing = {{0, store::max_arrival}};
+    }
+
+    // Call once.
+    Forecast read(const store::GroupStatus& stored) {
+        add_rivals();
+        add_group(group_, stored);
+        std::vector<const store::WriterStatus*> writers;
+        for (const store::WriterStatus& writer : stored.writers) {
+            if (writer.retained > 0) writers.push_back(&writer);
+        }
+        std::ranges::sort(writers, {}, [](const store::WriterStatus* writer) {
+            return writer->newest.value.value_or(store::NewestSamples::Sample{}).arrival;
+        });
+        Forecast result;
+        for (const store::WriterStatus* writer : writers) {
+            const Forecast::Outcome outcome = result.sources[writer->source_writer] = take(*writer);
+            if (result.group.availability != Availability::served &&
+                outcome.availability != Availability::empty)
+                result.group = outcome;
+        }
+        return result;
+    }
+
+  private:
+    // Crash cover is for the publisher's own launch, which may run in a container.
+    void move_beside(const Guid& source) {
+        const Location& writer = domain_.publishers.of(source).location;
+        const bool joins = !is_confined_ && group_.policy.is_cover() && writer.is_on_this_machine();
+        reader_.location =
+            joins ? writer : Location{.is_confined = is_confined_, .scope = writer.scope};
+    }
+
+    [[nodiscard]] store::ListedSample listed(const Guid& source,
+                                             const store::NewestSamples::Sample& sample) const {
+        return {.arrival = sample.arrival,
+                .id = {source, sample.number},
+                .source_timestamp = sample.source_timestamp,
+                .lifecycle = sample.lifecycle,
+                .is_expired = domain_.now.wall >= sample.expires,
+                .instance = sample.instance};
+    }
+
+    void add_rivals() {
+        const auto& groups = domain_.groups.of_topic(group_.meta.key.topic);
+        if (groups.size() > most_compared_groups) return;
+        for (const ServedGroup* other : groups) {
+            if (other == &group_ ||
+                discovery::match(other->replay, reader_.data) != discovery::MismatchReason::none)
+                continue;
+            if (const auto* stored = find_stored(domain_.store, other->meta.key))
+                add_group(*other, *stored);
+        }
+    }
+
+    void add_group(const ServedGroup& group, const store::GroupStatus& stored) {
+        std::vector<store::ListedSample> samples;
+        for (const store::WriterStatus& writer : stored.writers) {
+            if (writer.retained == 0) continue;
+            const Guid& source = writer.source_writer;
+            move_beside(source);
+            const SourceStanding& standing = claim_.sources[source] =
+                domain_.facts.standing(group, source, reader_);
+            if (standing.is_live && group.has_writer_of(source))
+                claim_.living[source].history = {SequenceNumber{1}, max_sequence_number};
+            for (const auto& sample : {writer.newest.value, writer.newest.dispose}) {
+                if (sample) samples.push_back(listed(source, *sample));
+            }
+        }
+        note_newer(samples, claim_, &group == &group_);
+    }
+
+    // In the order of arrival, as in a replay.
+    Forecast::Outcome take(const store::WriterStatus& writer) {
+        if (!writer.newest.value) return outcome_with(writer.newest.why_no_value);
+        const Guid& source = writer.source_writer;
+        store::ListedSample sample = listed(source, *writer.newest.value);
+        // The writer may have other instances, so this one's successor does not outdate them all.
+        if (group_.meta.key.keyed && writer.retained > 1 && !claim_.standing(source).is_observed)
+            sample.instance = 0;
+        move_beside(source);
+        claim_.has_unrecorded_writer = !claim_.living.contains(source) &&
+                                       newest_value_wins(group_) &&
+                                       domain_.facts.has_unseen_writer(reader_, false);
+        const Verdict verdict = judge(sample, claim_);
+        decide({&sample, 1}, claim_, reader_.decision);
+        return outcome_of(verdict, source);
+    }
+
+    [[nodiscard]] bool has_only_outdated_frames(const Guid& source) const {
+        if (!goes_by_frames(group_)) return false;
+        const auto frames = domain_.facts.frames_of(source);
+        return !frames.empty() &&
+               domain_.facts.newer_frames(group_, source, frames, reader_).size() == frames.size();
+    }
+
+    [[nodiscard]] Forecast::Outcome outcome_of(Verdict verdict, const Guid& source) const {
+        switch (verdict) {
+            case Verdict::owed:
+                return outcome_with(has_only_outdated_frames(source) ? Availability::outdated
+                                                                     : Availability::served);
+            case Verdict::living_writer:
+            case Verdict::deferred:
+                return outcome_with(Availability::served);
+            case Verdict::expired:
+                return outcome_with(Availability::expired);
+            case Verdict::superseded:
+                return outcome_with(Availability::outdated);
+            case Verdict::foreign:
+                return outcome_with(Availability::out_of_reach);
+            case Verdict::withheld:
+                if (const auto why = domain_.cover.why_withheld_now(group_, source); !why.empty())
+                    return {Availability::crash_cover, why};
+                [[fallthrough]];
+            case Verdict::unrecorded:
+                return outcome_with(Availability::unrecorded_writer);
+            case Verdict::observed:
+                return outcome_with(Availability::observed);
+            case Verdict::covered:
+            case Verdict::held:
+            case Verdict::missed:
+                break;
+        }
+        invariant(false, "a new reader has had no sample, and is offered only values");
+        return {};
+    }
+
+    const DomainSnapshot& domain_;
+    const ServedGroup& group_;
+    bool is_confined_;
+    LateReader reader_;
+    Claim claim_;
+};
+
+}  // namespace
+
+Forecast forecast_for(const DomainSnapshot& domain,
+                      const ServedGroup& group,
+                      const store::GroupStatus& stored) {
+    const auto for_all = [](Availability availability) {
+        return Forecast{{}, outcome_with(availability), availability};
+    };
+    if (group.state != ServedGroup::State::open) return for_all(Availability::inactive);
+    if (stored.retained == 0) return for_all(Availability::empty);
+    if (domain.options.credentials && domain.options.credentials->invalid_at(domain.now.wall))
+        return for_all(Availability::invalid_credentials);
+    Forecast result = ImaginaryReader(domain, group, false).read(stored);
+    result.for_confined = ImaginaryReader(domain, group, true).read(stored).group.availability;
+    return result;
+}
+
+}  // namespace durability::service

@@ -1,0 +1,16 @@
+// Finds each writer's newest value in the index, without reading a file.
+#pragma once
+
+#include "store/api/newest_samples.hpp"
+#include "store/tables/segment_table.hpp"
+
+#include <vector>
+
+namespace durability::store {
+
+// By WriterIndex. Searches backwards, until each writer has a value or no more samples.
+[[nodiscard]] std::vector<NewestSamples> find_newest(const SegmentTable& segments,
+                                                     const Group& group,
+                                                     WallTime now);
+
+}  // namespace durability::store
