@@ -48,6 +48,8 @@ prepare alone
 check "$scratch/alone" "durabilityd.service"
 cp systemd/durability-fleet.service "$scratch/alone/"
 check "$scratch/alone" durability-fleet.service durability-fleet.service
+cp systemd/durabilityd-chrony.service "$scratch/alone/"
+check "$scratch/alone" durabilityd-chrony.service durabilityd-chrony.service
 examples=0
 for example in systemd/examples/*.conf; do
     name=$(basename "$example" .conf)

@@ -122,6 +122,7 @@ drwxr-xr-x root/root /etc/durabilityd/conf.d/
 -rw-r--r-- root/root /etc/durabilityd/conf.d/zz-ros2.yaml
 -rwxr-xr-x root/root /usr/bin/durabilityctl
 -rw-r--r-- root/root /usr/lib/systemd/catalog/durabilityd.catalog
+-rw-r--r-- root/root /usr/lib/systemd/system/durabilityd-chrony.service
 -rw-r--r-- root/root /usr/lib/systemd/system/durabilityd.service
 -rw-r--r-- root/root /usr/lib/sysusers.d/durabilityd.conf
 -rwxr-xr-x root/root /usr/sbin/durabilityd

@@ -16,7 +16,7 @@ if [ "${1:-}" != --unshared ]; then
     [ -x "$build/bin/peer_fastdds" ] || skip "the stock peers are not built"
     grep -qx VERSION_CODENAME=bookworm /etc/os-release || skip "the peers of this build do not run on Debian 12"
     base=$("$here/../support/debian_root.sh" bookworm systemd systemd-sysv dbus sudo iproute2 procps openssl \
-        nats-server libprotobuf-c1 libddsc0debian libfastrtps2.9 libfmt9 libpng16-16 libsqlite3-0)
+        chrony nats-server libprotobuf-c1 libddsc0debian libfastrtps2.9 libfmt9 libpng16-16 libsqlite3-0)
     scratch=$(mktemp -d)
     trap 'rm -rf "$scratch"' EXIT
     cp -a "$base" "$scratch/root"
@@ -128,6 +128,7 @@ prepare_machine() {
     printf 'listen: 127.0.0.1:4222\njetstream { store_dir: /var/lib/nats }\n' >"$root/etc/nats-server.conf"
     chroot "$root" install -d -o nats /var/lib/nats
     chroot "$root" systemctl --quiet enable nats-server
+    chroot "$root" systemctl --quiet mask chrony
 }
 
 # repack FILE VERSION COMMAND: the daemon's package with another version, after COMMAND has changed its tree.
@@ -171,6 +172,17 @@ follow_the_readme() {
     expect '/map survives its node and a reboot; 1 message kept now'
 }
 
+is_clock_verified() { [[ $(as_root durabilityctl status --wide) == *'clock synchronized'* ]]; }
+
+# A server and its client on loopback. With -x, chronyd leaves the machine's clock alone.
+synchronize_with_chrony() {
+    as_root systemd-run -q chronyd -dx 'server 127.0.0.1 port 1230 minpoll -2 maxpoll -2'
+    ! is_clock_verified || fail "the clock counts as verified without a time source"
+    as_root systemd-run -q chronyd -dx 'local stratum 1' 'allow 127.0.0.1' 'port 1230' 'cmdport 0' \
+        'bindcmdaddress /' 'pidfile /run/time-server.pid'
+    await is_clock_verified
+}
+
 use_the_workspace_through_sudo() {
     type_in 'sudo durabilityctl echo /map'
     expect 'robot_id:'
@@ -180,6 +192,7 @@ use_the_workspace_through_sudo() {
 put_off_a_restart() {
     type_in 'sudo ROS_DOMAIN_ID=8 durabilityctl setup --yes'
     expect 'sudo systemctl restart durabilityd'
+    expect 'is not served in domain 8: /map'
     for command in '' 'keep /map' topics 'explain /map'; do
         type_in "sudo durabilityctl $command"
         expect 'needs a restart to apply a change of domains'
@@ -279,6 +292,7 @@ upgrade_from_a_conffile() {
 prepare_machine
 boot
 follow_the_readme
+synchronize_with_chrony
 use_the_workspace_through_sudo
 put_off_a_restart
 check_an_unreadable_rule
