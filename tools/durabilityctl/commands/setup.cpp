@@ -1,13 +1,13 @@
 // durabilityctl setup [--config FILE] [--yes] [--restart] [--dry-run]
 #include "durabilityctl/cli/command.hpp"
 #include "durabilityctl/commands/enclave_plan.hpp"
+#include "durabilityctl/commands/other_domains.hpp"
 #include "durabilityctl/commands/restart.hpp"
 #include "durabilityctl/commands/setup_plan.hpp"
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/child_program.hpp"
 #include "durabilityctl/sources/config_file.hpp"
 #include "durabilityctl/sources/source.hpp"
-#include "durabilityctl/views/other_domains.hpp"
 #include "durabilityctl/views/terminal.hpp"
 
 #include "base/quoting.hpp"

@@ -1,8 +1,8 @@
 // durabilityctl [status] [--wide] [--watch]
+#include "durabilityctl/commands/other_domains.hpp"
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/ros_environment.hpp"
 #include "durabilityctl/sources/source.hpp"
-#include "durabilityctl/views/other_domains.hpp"
 #include "durabilityctl/views/refresh.hpp"
 #include "durabilityctl/views/status_view.hpp"
 #include "durabilityctl/views/surroundings.hpp"

@@ -1,4 +1,4 @@
-#include "durabilityctl/views/other_domains.hpp"
+#include "durabilityctl/commands/other_domains.hpp"
 
 #include "durabilityctl/formats/wrapping.hpp"
 #include "durabilityctl/sources/source.hpp"
