@@ -67,7 +67,8 @@ void Pair::add_dropped(SequenceRange held, Doubts& doubts) {
 
 void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
     has_ended_ = true;
-    if (answer_ == Answer::pending) answer_ = Answer::none;
+    const bool needs_window = ended.group != nullptr && ended.group->policy.resends_in_doubt;
+    if (answer_ == Answer::pending || (needs_window && !has_window_)) answer_ = Answer::none;
     if (window_.competes && is_active()) doubts.order.competing.insert(traits.source);
     due_ = MonoTime::max();
     const Phase phase = std::exchange(phase_, Phase::settled);
