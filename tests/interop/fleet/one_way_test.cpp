@@ -21,6 +21,17 @@ control::DaemonAddress socket_of(Computer& computer) {
     return {computer.world().directory() / "run/control.sock"};
 }
 
+// A change is refused until the daemon has noticed the end of the topic's publisher.
+void change_state(Computer& computer, Words words) {
+    words.insert(words.end(), {"--socket", socket_of(computer).socket_path});
+    test::Ran ran;
+    const auto is_done = [&] {
+        ran = test::run_program("durabilityctl", words, patience);
+        return ran.status == 0;
+    };
+    if (!test::wait_until(is_done, patience)) FAIL(ran.output);
+}
+
 // Makes the files of maps, on a computer without a network. A later file has a later timestamp.
 class MapFiles {
   public:
@@ -37,9 +48,7 @@ class MapFiles {
                                      patience));
             run_tool(desk_.world(), {"export", file, "--topic", topic});
         }
-        need_success({test::program_path("durabilityctl"),
-                      {"import", file, "--socket", socket_of(computer).socket_path},
-                      {}});
+        change_state(computer, {"import", file});
     }
 
   private:
@@ -184,11 +193,6 @@ class Fleet {
     }
     void end_site_publisher() {
         if (const auto publisher = std::move(publisher_)) meet(*publisher, Fate::ended);
-        const auto has_ended = [this] {
-            return ask_daemon(site_.world(), {"writers", site_map}).find("\"alive\":true") ==
-                   std::string::npos;
-        };
-        REQUIRE(test::wait_until(has_ended, patience));
     }
     void import_at_site() {
         end_site_publisher();
@@ -199,7 +203,7 @@ class Fleet {
     }
     void roll_back_at_site() {
         end_site_publisher();
-        run_tool(site_.world(), {"rollback", site_map});
+        change_state(site_, {"rollback", site_map});
         site_maps_.pop_back();
     }
 
