@@ -36,19 +36,28 @@ const EndpointChoice persistent{.durability = DurabilityKind::persistent};
 TEST_CASE("an order check that is pending across two restarts sends no duplicate") {
     const VendorId vendor = GENERATE(from_range(both_vendors));
     const Ending ending = GENERATE(Ending::stopped, Ending::killed);
-    for (Duration pause = 1ms; pause < 600ms; pause += pause / 4) {
-        CAPTURE(vendor.value, ending, pause / 1us);
+    const bool writers_end = GENERATE(true, false);
+    const std::size_t received = GENERATE(20U, 30U);  // at the second restart
+    for (Duration pause = 100us; pause < 300ms; pause *= 2) {
+        CAPTURE(vendor.value, ending, writers_end, received, pause / 1us);
         OneHost world(0);
-        Application& talker = world.start(vendor::eclipse);
-        const Guid writer = world.write_history(talker, 30, persistent).guid();
+        world.config.replay.max_rate = 1'000;
+        world.restart(Ending::stopped);
+        for (int writers = 0; writers < 2; ++writers) {
+            Application& talker = world.start(vendor::eclipse);
+            world.write_history(talker, 15, persistent);
+            if (writers_end) world.end_application(talker, Ending::farewell);
+        }
         world.run(5s);
         const AppReader& reader = world.create_reader(world.start(vendor), {.depth = 100});
         REQUIRE(world.run_until([&] { return reader.count() > 0; }, 10s));
+        REQUIRE(reader.count() < 20);
         world.restart(ending);
+        REQUIRE(world.run_until([&] { return reader.count() >= received; }, 20s));
         world.run(pause);
         world.restart(ending);
         world.run(20s);
-        CHECK(reader.numbers_of(writer) == numbers(1, 30));
+        CHECK(reader.count() == 30);
     }
 }
 

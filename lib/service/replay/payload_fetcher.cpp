@@ -118,10 +118,11 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     samples.reserve(read.samples.size());
     std::size_t superseded = 0;
     const ServedGroup& group = delivery->group();
+    const bool is_due = reader.state == LateReader::State::sending;  // else acknowledged by now
     std::vector<Settling*> told;
     for (const DeliveryTable::Match& match : deliveries_.of_reader(request.reader)) {
         Delivery& one = *deliveries_.find(match.key);
-        if (reader.needs_repeats() && one.readers().at(match.reader).wants_history())
+        if (is_due && reader.needs_repeats() && one.readers().at(match.reader).wants_history())
             told.push_back(&one.settling(match.reader));
     }
     for (store::ReadSample& sample : read.samples) {
@@ -160,8 +161,7 @@ bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& re
     if (is_outdated && drops) return false;
     if (goes_by_frames(group) && !screen_frames(to, sample, replay)) return false;
     replay.instance = drops ? claim.rule.series_of(listed.instance, source) : 0;
-    if (told.empty() || listed.instance == 0 || listed.lifecycle == Lifecycle::unregister)
-        return true;
+    if (listed.instance == 0 || listed.lifecycle == Lifecycle::unregister) return true;
     for (Settling* settling : told) {
         settling->on_sent(reader, listed);
         if (is_outdated) settling->doubts().order.samples_taken.reset();
