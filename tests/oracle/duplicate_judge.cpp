@@ -75,16 +75,15 @@ class DuplicateJudge {
     // the daemon has had the values out of order.
     [[nodiscard]] bool may_be_repeat(const Sample& copy) const {
         const std::size_t value = copy.operation;
-        bool is_replaced = false;
         bool has_other_sender = model_.is_followed_by_older(value);
         for (std::size_t other = 0; other < model_.scenario.operations.size(); ++other) {
             if (!matches(model_.writer_of(other), reader_) || model_.written(other) > copy.at)
                 continue;
-            is_replaced = is_replaced || (other > value && is_known_replacement(other, copy));
+            if (other > value && is_known_replacement(other, copy)) return false;
             has_other_sender = has_other_sender || model_.may_seem_alive(other, record_.started) ||
                                model_.is_autodisposed(other) != Answer::no;
         }
-        return has_other_sender && !is_replaced;
+        return has_other_sender;
     }
 
     [[nodiscard]] bool is_known_replacement(std::size_t later, const Sample& copy) const {

@@ -154,6 +154,28 @@ Answer Model::is_autodisposed(std::size_t value) const {
     return is_seen ? Answer::yes : Answer::open;
 }
 
+bool Model::may_dispose_at_end(std::size_t reader, std::size_t value, Time time) const {
+    const Writer& writer = writer_of(value);
+    const Time end = record_of_writer(value).life.to;
+    const Time started = outcome.readers[reader].started;
+    // A lost link ends a writer's lease too.
+    const bool seems_ended =
+        end <= time ||
+        (writer.is_remote && any_overlaps(outcome.link_down, {time - time_to_rediscover, time}));
+    return writer.vendor == Vendor::cyclone && writer.autodispose &&
+           scenario.readers[reader].vendor == Vendor::cyclone && seems_ended &&
+           started < end + time_in_flight;
+}
+
+bool Model::may_have_moved(std::size_t operation) const {
+    const Writer& writer = writer_of(operation);
+    return writer.vendor == Vendor::fast_dds && !writer.is_remote &&
+           std::ranges::any_of(holders_of(operation), [this](std::size_t holder) {
+               const Time start = outcome.writers[holder].life.from;
+               return any_overlaps(outcome.daemon_down, {start, start + time_in_flight});
+           });
+}
+
 // The runs of a writer with a persistence GUID count as one writer.
 bool Model::may_seem_confined(std::size_t operation) const {
     constexpr Time announcement_period = 3'300ms;

@@ -66,6 +66,9 @@ class Model {
     [[nodiscard]] Answer is_of_owner(std::size_t operation) const;
     // Whether the deletion of its writer disposes the value.
     [[nodiscard]] Answer is_autodisposed(std::size_t value) const;
+    // Whether the reader may by then have seen the value's writer end, and has disposed that
+    // writer's instances.
+    [[nodiscard]] bool may_dispose_at_end(std::size_t reader, std::size_t value, Time time) const;
     // Whether the daemon received an operation of the instance first that was written later.
     [[nodiscard]] bool is_overtaken(std::size_t operation) const;
     // Whether the daemon received another writer's older operation of the instance later, as a
@@ -84,6 +87,9 @@ class Model {
     // Whether the writer ended before a daemon that had just started heard its multicast
     // announcement. Without one, a Fast DDS writer looks confined to the daemon's host.
     [[nodiscard]] bool may_seem_confined(std::size_t operation) const;
+
+    // Whether a daemon that started may have taken the writer for confined at first.
+    [[nodiscard]] bool may_have_moved(std::size_t operation) const;
 
   private:
     [[nodiscard]] Answer is_claimed(std::size_t operation, std::size_t stronger) const;

@@ -13,6 +13,8 @@ using namespace std::chrono_literals;
 constexpr Time delivery_time = 100ms;
 // A reader still takes a crashed writer for the owner for at most this time.
 constexpr Time owner_lease = 20s;
+// A Cyclone DDS lease of 10 s may have begun some seconds before the crash.
+constexpr Time shortest_lease = 6s;
 
 // An autodispose lies between its value and the next operation.
 std::size_t rank(const Sample& sample) {
@@ -82,6 +84,10 @@ class ReaderJudge {
     void take(const Sample& sample) {
         const std::size_t operation = sample.operation;
         if (is_forbidden(sample)) add(Flaw::forbidden, Cause::none, operation);
+        if (revives(sample))
+            add(Flaw::harm,
+                is_new_to_daemon(operation) ? Cause::ended_unheard : Cause::none,
+                operation);
         had_.insert(rank(sample));
         // A writer's own sample of another type version says nothing about the daemon.
         if (!is_readable(operation)) return;
@@ -95,7 +101,8 @@ class ReaderJudge {
         // A duplicate of the reader's current value changes nothing. Nor does a value that comes
         // again in one sample with its autodispose.
         const bool is_current = state.last && rank(*state.last) == rank(sample);
-        const bool is_write_dispose = topic_.keys == 0 && state.newest->operation == operation;
+        const bool is_write_dispose =
+            (topic_.keys == 0 || sample.is_write_dispose) && state.newest->operation == operation;
         if (is_older && !is_current && !is_write_dispose &&
             !model_.expires(state.newest->operation))
             add(Flaw::inversion, why_inverted(sample, *state.newest), operation);
@@ -114,7 +121,37 @@ class ReaderJudge {
         return reader_.durability == Durability::volatile_kind || !is_readable(operation) ||
                has_expired ||
                (model_.is_value(operation) && model_.is_of_owner(operation) == Answer::no) ||
-               (sample.is_autodispose && model_.is_autodisposed(operation) == Answer::no);
+               (sample.is_autodispose && model_.is_autodisposed(operation) == Answer::no &&
+                !model_.may_dispose_at_end(index_, operation, sample.at));
+    }
+
+    // The reader had the value from its writer, and the instance from no other. So it has disposed
+    // the instance at a crash, or at an exit that the daemon missed.
+    [[nodiscard]] bool revives(const Sample& sample) const {
+        const std::size_t value = sample.operation;
+        const WriterRecord& writer = model_.record_of_writer(value);
+        const Time noticed = writer.life.to + (writer.has_crashed ? shortest_lease : Time{});
+        const auto is_missed = [&](const Period& down) {
+            return down.overlaps({noticed, noticed});
+        };
+        const auto is_of_other = [&](const Sample& other) {
+            return model_.instance_of(other.operation).first == model_.instance_of(value).first &&
+                   (&model_.writer_of(other.operation) != &model_.writer_of(value) ||
+                    (other.sender == Sender::daemon && other.at < noticed));
+        };
+        return !record_.disposed && sample.sender == Sender::daemon && model_.is_value(value) &&
+               !sample.is_autodispose && !sample.is_write_dispose && sample.at > noticed &&
+               model_.may_dispose_at_end(index_, value, sample.at) && is_sent_directly(value) &&
+               (writer.has_crashed || std::ranges::any_of(model_.outcome.daemon_down, is_missed)) &&
+               std::ranges::none_of(record_.samples, is_of_other);
+    }
+
+    // Whether the daemon cannot have seen the reader together with the operation's writer.
+    [[nodiscard]] bool is_new_to_daemon(std::size_t operation) const {
+        const Time met = std::max(record_.started, model_.record_of_writer(operation).life.from);
+        return !model_.is_in_view(reader_, {met, met + 1s}) ||
+               !model_.is_in_view(model_.writer_of(operation), {met, met + 1s}) ||
+               model_.record_of_writer(operation).life.to < met + 1s;
     }
 
     // The daemon's writer is weaker than every other.
@@ -215,7 +252,8 @@ class ReaderJudge {
             if (state.last->at < noticed && may_be_delayed(*state.last)) cause = Cause::in_flight;
             if (is_unregistered_later(newer)) cause = Cause::unregistered_unseen;
             if (announces_log()) cause = Cause::log_behind_live;
-            if (noticed == never) cause = Cause::ended_unheard;
+            if (noticed == never && (is_new_to_daemon(newer) || topic_.depth == keep_all))
+                cause = Cause::ended_unheard;
         } else if (model_.is_followed_by_older(newer)) {
             cause = Cause::received_in_that_order;
         } else if (reader_.is_remote && model_.may_seem_confined(newer)) {
@@ -265,7 +303,11 @@ class ReaderJudge {
         // The order of a log is judged by its inversions.
         if (last.operation != due && !(is_log() && has(due))) return false;
         const Answer autodisposed = model_.is_autodisposed(due);
-        if (is_disposed) return autodisposed != Answer::no || may_derive_dispose(instance);
+        if (is_disposed)
+            return autodisposed != Answer::no ||
+                   (model_.record_of_writer(due).life.to != never &&
+                    model_.may_dispose_at_end(index_, due, never)) ||
+                   may_derive_dispose(instance);
         const bool is_late = record_.started > model_.record_of_writer(due).life.to + delivery_time;
         const bool has_states = topic_.keys > 0 || reader_.vendor == Vendor::cyclone;
         return autodisposed != Answer::yes || !is_late || !has_states;

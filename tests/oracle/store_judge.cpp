@@ -70,16 +70,12 @@ void judge_store(const Model& model, Findings& findings) {
     for (const std::vector<Sample>& group : *model.outcome.store) {
         judge_surplus(model, group, findings);
         for (const Sample& sample : group) {
-            // A Fast DDS writer that is older than the daemon seems confined at first, and then
-            // moves to another group.
-            const Writer& writer = model.writer_of(sample.operation);
-            const bool may_have_moved = writer.vendor == Vendor::fast_dds && !writer.is_remote &&
-                                        !model.outcome.daemon_down.empty();
             if (!sample.is_autodispose && !stored.insert(sample.operation).second)
-                findings.push_back({Flaw::surplus,
-                                    may_have_moved ? Cause::seemed_confined : Cause::none,
-                                    {},
-                                    sample.operation});
+                findings.push_back(
+                    {Flaw::surplus,
+                     model.may_have_moved(sample.operation) ? Cause::seemed_confined : Cause::none,
+                     {},
+                     sample.operation});
         }
     }
     for (const auto& [instance, history] : model.histories([](const Writer&) { return true; }))

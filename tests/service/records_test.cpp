@@ -152,6 +152,12 @@ TEST_CASE("what was sent counts as acknowledged once it is not missing, also aft
           reader.acknowledged);
     for (std::size_t size = 1; size < value.size(); ++size)
         CHECK_FALSE(decode_acknowledged(key, ByteView(value).first(size)));
+
+    reader.autodisposing = {{Guid{{}, EntityId{0x102}}, 0}, {Guid{{}, EntityId{0x203}}, 17}};
+    const auto both = decode_acknowledged(key, encode_acknowledged({{Guid{}, reader}})).value();
+    REQUIRE(both.readers.size() == 1);
+    CHECK(both.readers.at({}).acknowledged == reader.acknowledged);
+    CHECK(both.readers.at({}).autodisposing == reader.autodisposing);
     CHECK_FALSE(decode_covered(key, value));
 }
 

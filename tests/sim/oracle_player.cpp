@@ -300,10 +300,11 @@ class ScenarioPlayer {
         const InstanceChange change = change_of(sample->operation);
         const bool is_value = change.lifecycle == Lifecycle::data && !sample->is_autodispose;
         if (is_value && delivered.words != payload_of(change)) ++record.unknown_samples;
+        sample->is_write_dispose =
+            is_value && delivered.lifecycle != Lifecycle::data && !tampering_.revives;
         record.samples.push_back(*sample);
         if (tampering_.sends_twice && delivered.replayed) record.samples.push_back(*sample);
-        // Without a key, the last value and its autodispose are one sample.
-        if (!is_value || delivered.lifecycle == Lifecycle::data) return;
+        if (!sample->is_write_dispose) return;
         sample->is_autodispose = true;
         record.samples.push_back(*sample);
     }

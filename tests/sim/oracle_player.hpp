@@ -17,6 +17,7 @@ struct Tampering {
     // Whether the daemon hears nothing of the writer with that index.
     std::function<bool(const oracle::Scenario&, std::size_t)> is_deaf_to{};
     bool sends_twice{false};
+    bool revives{false};  // write-disposes arrive as plain values
 };
 
 [[nodiscard]] oracle::Outcome play_scenario(const oracle::Scenario& scenario,

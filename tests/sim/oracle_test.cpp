@@ -185,6 +185,17 @@ TEST_CASE("oracle: catches a daemon that ignores autodispose", "[oracle][injecte
                     }));
 }
 
+TEST_CASE("oracle: catches a daemon that revives the instances of a crashed writer",
+          "[oracle][injected]") {
+    CHECK(is_caught(Flaw::harm, {.revives = true}, [](const oracle::Scenario& scenario) {
+        return std::ranges::any_of(scenario.steps, [&](const oracle::Step& step) {
+            return step.action == oracle::Action::crash_writer &&
+                   scenario.writers[step.subject].autodispose &&
+                   scenario.writers[step.subject].vendor == oracle::Vendor::cyclone;
+        });
+    }));
+}
+
 TEST_CASE("oracle: catches a daemon that loses its store at a restart", "[oracle][injected]") {
     CHECK(is_caught(Flaw::absent, {.before_start = [](World& world) {
                         for (const std::string& path : world.files().files())

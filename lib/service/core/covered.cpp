@@ -1,7 +1,5 @@
 #include "service/core/covered.hpp"
 
-#include "base/invariant.hpp"
-
 #include <algorithm>
 #include <utility>
 
@@ -16,10 +14,15 @@ std::optional<Arrival> Covered::unconfirmed_after(const Guid& source) const {
 }
 
 void Covered::come(Arrival last) {
-    invariant(!is_there(), "a reader comes once");
+    if (is_there()) return;
     if (last > until) missing.push_back({until + 1, last});
     miss_only(std::exchange(missing, {}));
     until = store::max_arrival;
+}
+
+void Covered::begin() {
+    is_begun = true;
+    in_flight.clear();
 }
 
 void Covered::go(Arrival last) {
@@ -45,6 +48,12 @@ void Covered::miss_only(std::vector<ArrivalRange> ranges) {
     acknowledged = merge(std::move(acknowledged));
     if (acknowledged.size() > most_acknowledged)
         acknowledged.erase(acknowledged.begin(), acknowledged.end() - most_acknowledged);
+}
+
+void Covered::add_missing(ArrivalRange range) {
+    if (!is_there() || range.first > range.last) return;
+    missing.push_back(range);
+    miss_only(std::exchange(missing, {}));
 }
 
 void Covered::send(const std::vector<ArrivalRange>& ranges) {
@@ -83,6 +92,17 @@ void Covered::add_unconfirmed(const Unconfirmed& more) {
     for (const auto& [source, after] : unconfirmed)
         first = std::min(first, after);
     if (unconfirmed.size() > most_unconfirmed) unconfirmed = {{Guid{}, first}};
+}
+
+bool Covered::note_doubts(const Unconfirmed& sources, Arrival unordered, bool replaces) {
+    const std::pair before{unconfirmed, unordered_after};
+    if (replaces) {
+        unconfirmed.clear();
+        unordered_after.reset();
+    }
+    add_unconfirmed(sources);
+    if (unordered < unordered_after.value_or(store::max_arrival)) unordered_after = unordered;
+    return before != std::pair{unconfirmed, unordered_after};
 }
 
 }  // namespace durability::service

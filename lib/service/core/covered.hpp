@@ -35,22 +35,32 @@ struct Covered {
     static constexpr std::size_t most_acknowledged = 16'384;
     // What the daemon is sending. It is acknowledged once it leaves `missing`. Not stored.
     std::vector<ArrivalRange> in_flight{};
+    // The writers whose end makes the reader dispose their instances. The reader may have their
+    // samples after that arrival from the writers themselves.
+    std::map<Guid, Arrival> autodisposing{};
 
     [[nodiscard]] bool is_there() const { return until == store::max_arrival; }
     [[nodiscard]] bool is_everything() const { return is_there() && missing.empty(); }
     // Nothing: `unconfirmed` does not concern the source.
     [[nodiscard]] std::optional<Arrival> unconfirmed_after(const Guid& source) const;
-    // The reader is there from now on: it misses what arrived since it was last there.
+    // The reader is there from now on. Unless it was already, it misses what arrived meanwhile.
     void come(Arrival last);
+    // This daemon decides on the reader's history, whichever other daemon appears.
+    void begin();
     // When it was last heard, that had arrived.
     void go(Arrival last);
     // With more ranges than most_missing the last one holds more than is missing: what lies there
     // is decided on anew.
     void miss_only(std::vector<ArrivalRange> ranges);
+    // Does nothing for an empty range, or for a reader that is not there.
+    void add_missing(ArrivalRange range);
     // The ranges, which are ascending, are sent now. Their samples must be in `missing`.
     void send(const std::vector<ArrivalRange>& ranges);
     // More than most_unconfirmed sources become one entry for all.
     void add_unconfirmed(const Unconfirmed& more);
+    // Adds to `unconfirmed` and `unordered_after`, or with `replaces` sets them. Returns whether
+    // they have changed.
+    bool note_doubts(const Unconfirmed& sources, Arrival unordered, bool replaces);
 
     friend bool operator==(const Covered&, const Covered&) = default;
 };

@@ -290,10 +290,14 @@ Buffer encode_acknowledged(const std::map<Guid, Covered>& readers) {
     Buffer bytes;
     ByteWriter out(bytes);
     for (const auto& [reader, covered] : readers) {
-        if (covered.acknowledged.empty()) continue;
+        if (covered.acknowledged.empty() && covered.autodisposing.empty()) continue;
         const std::size_t start = bytes.size();
         out.bytes(to_octets(reader));
         write_arrivals(out, covered.acknowledged);
+        for (const auto& [writer, after] : covered.autodisposing) {
+            out.bytes(to_octets(writer));
+            write_arrivals(out, {{after + 1, after + 1}});
+        }
         if (bytes.size() > store::max_record_value) bytes.resize(start);
     }
     return bytes;
@@ -304,11 +308,19 @@ std::optional<ProcessCovered> decode_acknowledged(ByteView key, ByteView bytes) 
     if (!read_process_key(key, key_acknowledged, result.replay_writer, result.process))
         return std::nullopt;
     ByteReader in(bytes);
+    Covered* reader = nullptr;
     while (in.ok() && in.remaining() > 0) {
-        Covered& covered = result.readers[guid_from_octets(in.octets<16>())];
-        if (!read_arrivals(
-                in, Covered::most_acknowledged, store::max_arrival - 1, covered.acknowledged))
+        const Guid guid = guid_from_octets(in.octets<16>());
+        std::vector<ArrivalRange> ranges;
+        if (!read_arrivals(in, Covered::most_acknowledged, store::max_arrival - 1, ranges))
             return std::nullopt;
+        if (guid.entity.is_writer()) {
+            if (reader == nullptr || ranges.size() != 1) return std::nullopt;
+            reader->autodisposing[guid] = ranges.front().first - 1;
+        } else {
+            reader = &result.readers[guid];
+            reader->acknowledged = std::move(ranges);
+        }
     }
     return finished(in, std::move(result));
 }

@@ -130,7 +130,7 @@ struct PeerRoute {
 // From both parts of the record: the key names writer and process.
 [[nodiscard]] std::optional<ProcessNumbers> decode_numbers(ByteView key, ByteView bytes);
 [[nodiscard]] std::optional<ProcessCovered> decode_covered(ByteView key, ByteView bytes);
-// Both concern only Covered::acknowledged.
+// Both concern only Covered::acknowledged and Covered::autodisposing.
 [[nodiscard]] Buffer encode_acknowledged(const std::map<Guid, Covered>& readers);
 [[nodiscard]] std::optional<ProcessCovered> decode_acknowledged(ByteView key, ByteView bytes);
 

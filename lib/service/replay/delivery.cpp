@@ -135,7 +135,7 @@ void Delivery::add_reader(LateReader added, Now now) {
          !reader.location.is_on_this_machine()))
         reader.link_settles = after(now.mono, Timing::periodic_repair);
     begin_waiting(reader, now.mono);
-    if (known != nullptr && known->is_there()) return;
+    if (is_present(reader)) return;
     reader.ticket = context_.next_ticket();
     actions_.emplace_back(store::ListSamples{
         reader.ticket, group_.handle, store::max_arrival, store::max_arrival, 0});
@@ -162,12 +162,15 @@ void Delivery::recognize(LateReader& reader, MonoTime now) {
 }
 
 bool Delivery::record_doubts(const LateReader& reader, MonoTime now) {
+    if (!is_present(reader)) return false;
+    Covered& record = progress_.of(key_, reader.data.guid);
+    const auto& autodisposing = reader.settling.autodisposing();
+    const bool has_changed = std::exchange(record.autodisposing, autodisposing) != autodisposing;
     const Reordering& order = reader.settling.doubts().order;
-    return progress_.on_doubts(key_,
-                               reader.data.guid,
-                               reader.settling.unconfirmed(scope(reader, now)),
-                               std::min(order.summary, order.unknown_after),
-                               reader.state == State::done);
+    return record.note_doubts(reader.settling.unconfirmed(scope(reader, now)),
+                              std::min(order.summary, order.unknown_after),
+                              reader.state == State::done) ||
+           has_changed;
 }
 
 void Delivery::remove_reader(const Guid& reader) {
@@ -211,7 +214,7 @@ bool Delivery::on_known_by(const Guid& reader, bool has_matched) {
 void Delivery::on_delivered(const Guid& reader, MonoTime now) {
     LateReader& late = readers_.at(reader);
     if (late.state != State::sending) return;
-    progress_.set_missing(key_, reader, late.tail());
+    progress_.of(key_, reader).miss_only(late.tail());
     if (!late.is_open()) enter(late, State::done, "the reader has acknowledged everything");
     record_doubts(late, now);
     progress_.save(key_);
@@ -231,7 +234,7 @@ void Delivery::note_progress(const LateReader& reader) {
     if (reader.state == State::sending)
         std::ranges::copy(facts_.replay_writer(group_).unacknowledged(reader.data.guid),
                           std::back_inserter(left));
-    progress_.set_missing(key_, reader.data.guid, std::move(left));
+    progress_.of(key_, reader.data.guid).miss_only(std::move(left));
 }
 
 void Delivery::save_progress() {
@@ -242,14 +245,15 @@ void Delivery::save_progress() {
 
 void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
     const LateReader& late = readers_.at(reader);
+    if (!is_present(late)) return;
     note_progress(late);
     // Writers had no time to repair the last samples. The record has the open windows.
     const Arrival last = progress_.arrival_at(last_heard);
     if (group_.policy.resends_in_doubt)
-        progress_.add_missing(
-            key_, reader, {progress_.arrival_at(last_heard - Timing::unreachable) + 1, last});
+        progress_.of(key_, reader)
+            .add_missing({progress_.arrival_at(last_heard - Timing::unreachable) + 1, last});
     for (const auto& [source, lack] : late.settling.doubts().lacks)
-        progress_.add_missing(key_, reader, {lack.after + 1, last});
+        progress_.of(key_, reader).add_missing({lack.after + 1, last});
     progress_.save(key_);
 }
 
@@ -289,7 +293,8 @@ void Delivery::on_writer_ended(const EndedWriter& ended, MonoTime now) {
             ended.group == &group_ && known != reader.claim.sources.end()) {
             known->second.autodisposed_at =
                 facts_.standing(group_, ended.source, reader).autodisposed_at;
-            if (known->second.autodisposed_at.value != 0) reader.may_get_dispose = true;
+            known->second.has_ended = true;
+            if (known->second.may_dispose()) reader.may_get_dispose = true;
         }
     }
 }
@@ -321,7 +326,7 @@ void Delivery::on_listed(const store::SamplesListed& page, Now now) {
         return continue_search(now);
     }
     for (const auto& [guid, reader] : readers_) {
-        if (reader.ticket == page.ticket) progress_.on_present(key_, guid, page.last_arrival);
+        if (reader.ticket == page.ticket) progress_.of(key_, guid).come(page.last_arrival);
     }
 }
 

@@ -79,6 +79,11 @@ class Delivery {
     [[nodiscard]] Settling::Scope scope(const LateReader& reader, MonoTime now) const {
         return {reader, group_, facts_, progress_, context_.timing(), now};
     }
+    // Whether the reader's progress says where its history ends.
+    [[nodiscard]] bool is_present(const LateReader& reader) const {
+        const Covered* const known = progress_.find(key_, reader.data.guid);
+        return known != nullptr && known->is_there();
+    }
     // Applies the records of a reader that was served before, and opens its windows.
     void recognize(LateReader& reader, MonoTime now);
     // Keeps in the reader's record what the next run has to resolve. True: the record has changed.

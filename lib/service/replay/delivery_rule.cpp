@@ -161,12 +161,10 @@ bool may_be_reordered(const store::ListedSample& sample, const Claim& claim) {
         last != order.sent.end() && claim.rule.needs_repeat(value, claim.value_of(last->second)))
         return true;
     if (may_overwrite_missed(sample, claim)) return false;
-    const auto disposes = [&](const OrderedValue& one) {
-        return value.is_dispose || one.is_dispose;
-    };
+    const auto disposes = [](const OrderedValue& one) { return one.is_dispose; };
     if ((sample.arrival > order.unknown_after || order.overtaken.contains(sample.id.writer)) &&
-        (claim.rule.kind != OrderingRule::Kind::log ||
-         claim.last_word.has(sample.instance, disposes)))
+        (claim.rule.kind != OrderingRule::Kind::log || value.is_dispose ||
+         order.has_false_disposes || claim.last_word.has(sample.instance, disposes)))
         return true;
     // Where timestamps and arrivals disagree, the order among writers is left to the reader.
     const auto is_later = [&](const OrderedValue& other) {
@@ -277,8 +275,7 @@ OrderedValue Claim::value_of(const store::ListedSample& sample) const {
         .id = sample.id,
         .order = {reception_of(sample, source, *this), sample.source_timestamp, source.clock},
         .is_live = source.is_live,
-        .is_dispose =
-            sample.lifecycle != Lifecycle::data || sample.id.number == source.autodisposed_at,
+        .is_dispose = sample.lifecycle != Lifecycle::data || is_write_dispose(sample),
         .is_observed = source.is_observed};
     if (sample.arrival > source.restarted_after) return value;
     // Values from before a restart rank below number 1, in the order of their arrival.
@@ -288,6 +285,17 @@ OrderedValue Claim::value_of(const store::ListedSample& sample) const {
     return value;
 }
 
+// Another writer keeps the instance alive if it lives, or if it has written later.
+bool Claim::is_write_dispose(const store::ListedSample& sample) const {
+    const SourceStanding source = standing(sample.id.writer);
+    if (sample.id.number == source.autodisposed_at) return true;
+    return source.has_ended && sample.arrival > source.disposed_after &&
+           !last_word.has(sample.instance, [&](const OrderedValue& other) {
+               return other.id.writer != sample.id.writer && !other.is_dispose &&
+                      (other.is_live || other.order.received > sample.arrival);
+           });
+}
+
 bool Claim::is_outdated(const store::ListedSample& sample, bool comes_last) const {
     const Arrival place = comes_last ? store::max_arrival : sample.arrival;
     return rule.drops_older() && last_word.outdates(rule, sample.instance, value_of(sample), place);
@@ -295,7 +303,7 @@ bool Claim::is_outdated(const store::ListedSample& sample, bool comes_last) cons
 
 bool Claim::depends_on_later() const {
     if (!doubts.order.empty() || !held.empty() || !missed.empty() || !moved.empty() ||
-        unheard_after != 0)
+        unheard_after != 0 || needs_holders)
         return true;
     return rule.drops_older() && (sources.size() > 1 || has_other_input);
 }
@@ -315,7 +323,8 @@ bool Decision::is_repeat(Arrival arrival) const {
 
 void note_newer(std::span<const store::ListedSample> retained, Claim& claim, bool is_own) {
     const bool notes_all = !claim.rule.drops_older();
-    const bool compares = !notes_all || !claim.doubts.empty() || !claim.missed.empty();
+    const bool compares =
+        !notes_all || !claim.doubts.empty() || !claim.missed.empty() || claim.needs_holders;
     for (const store::ListedSample& sample : retained) {
         const auto held = claim.held.find(sample.id.writer);
         if (is_own && held != claim.held.end() && !precedes_restart(sample, claim))

@@ -84,6 +84,12 @@ struct SourceStanding {
     SequenceNumber autodisposed_at{0};
     // With a key: later numbers are the disposes that the store added at the writer's deletion.
     SequenceNumber autodisposes_after{0};
+    Arrival disposed_after{store::max_arrival};  // see Covered::autodisposing
+    bool has_ended{false};                       // false for a writer that is only silent
+
+    [[nodiscard]] bool may_dispose() const {
+        return autodisposed_at.value != 0 || (has_ended && disposed_after != store::max_arrival);
+    }
 };
 
 // What the verdicts on one reader's history rest on.
@@ -114,6 +120,7 @@ struct Claim {
     std::set<Guid> postponed;  // sources that this search leaves to the next one
     bool evicts{false};        // a contract of the topic is KEEP_LAST
     bool has_unrecorded_writer{false};
+    bool needs_holders{false};  // is_write_dispose() depends on the values of other writers
     // The reader may have samples from their writers, another group or an earlier decision.
     bool has_other_input{false};
     // Only `doubts` add to an earlier decision, whose counts stay.
@@ -122,6 +129,8 @@ struct Claim {
 
     [[nodiscard]] SourceStanding standing(const Guid& source) const;
     [[nodiscard]] OrderedValue value_of(const store::ListedSample& sample) const;
+    // Whether the end of its writer has disposed the value's instance, which must stay so.
+    [[nodiscard]] bool is_write_dispose(const store::ListedSample& sample) const;
     // By `last_word`. `comes_last`: the sample is sent behind those that arrived later.
     [[nodiscard]] bool is_outdated(const store::ListedSample& sample,
                                    bool comes_last = false) const;

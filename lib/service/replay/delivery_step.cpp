@@ -103,7 +103,7 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
     decision.deferred.clear();
     reader.orphaned.clear();
     if (reader.state == State::sending) {
-        progress_.on_sending(key_, reader.data.guid, send);
+        progress_.of(key_, reader.data.guid).send(send);
         actions_.emplace_back(action::Close{reader.data.guid, std::move(send)});
     } else if (decides_again) {
         reader.waiting_since = now;
@@ -133,7 +133,7 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
     const bool checks_order =
         !doubts.order.empty() && std::ranges::none_of(facts_.rivals(group_, reader), is_sending);
     if (!is_released && doubts.lacks.empty() && !checks_order) return;
-    progress_.on_present(key_, guid, 0);
+    progress_.of(key_, guid).come(0);
     const std::string_view reason = doubts.lacks.empty() ? resend_after_reordering : doubts.reason;
     enter(reader, State::waiting, is_released ? "withheld samples are served now" : reason);
     begin_waiting(reader, now);
@@ -163,8 +163,8 @@ bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
     if (precedence.owner != unknown_prefix)
         reader.reason = "served by " + facts_.describe_daemon(precedence.owner);
     if (precedence.standing == Precedence::Standing::waiting) return false;
-    if (known == nullptr || !known->is_there()) return true;
-    progress_.set_missing(key_, reader.data.guid, {});
+    if (!is_present(reader)) return true;
+    progress_.of(key_, reader.data.guid).miss_only({});
     progress_.save(key_);
     reader.left_until = MonoTime::min();
     reader.settling.doubts() = {};
@@ -173,7 +173,6 @@ bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
 }
 
 Circumstances Delivery::circumstances(const LateReader& reader, MonoTime now) const {
-    const Covered* known = progress_.find(key_, reader.data.guid);
     // What no live writer sends may be outdated by a sample that the daemon has not seen yet.
     // Another daemon orders the samples itself.
     const auto is_ours = [&](const Guid& source) {
@@ -196,7 +195,7 @@ Circumstances Delivery::circumstances(const LateReader& reader, MonoTime now) co
     // has matched, but not again after a restart of the daemon.
     if (!reader.location.scope.servers.empty())
         result.announcement_until = after(reader.appeared, Timing::server_relay);
-    result.history_ends = known != nullptr && known->is_there();
+    result.history_ends = is_present(reader);
     result.other_service_until = reader.left_until;
     const Reordering& order = reader.claim.doubts.order;
     result.answers_until =
@@ -207,6 +206,9 @@ Circumstances Delivery::circumstances(const LateReader& reader, MonoTime now) co
     const Duration search = is_latched ? Timing::endpoint_discovery : Timing::unreachable;
     if (reader.precedes_daemon && reader.rule.kind != OrderingRule::Kind::log)
         writers_until = std::max(writers_until, after(reader.present_since, search));
+    // A writer that is only behind the reader's link must not be taken for ended.
+    if (!reader.settling.autodisposing().empty())
+        writers_until = std::max(writers_until, reader.link_settles);
     const bool is_resend = reader.claim.is_resend_only;
     const bool has_lacks = !reader.settling.doubts().lacks.empty();
     if (is_resend && !has_lacks &&
@@ -292,12 +294,13 @@ MonoTime Delivery::start_ready(Now now) {
 }
 
 void Delivery::start_deciding(LateReader& reader, MonoTime now) {
-    progress_.on_begun(key_, reader.data.guid);
+    Covered& progress = progress_.of(key_, reader.data.guid);
+    progress.begin();
     Claim& claim = reader.claim;
     claim.rule = reader.rule = ordering_rule(group_, reader);
     claim.policy = group_.policy;
-    claim.missing = progress_.find(key_, reader.data.guid)->missing;
-    claim.acknowledged = progress_.find(key_, reader.data.guid)->acknowledged;
+    claim.missing = progress.missing;
+    claim.acknowledged = progress.acknowledged;
     claim.samples_taken = context_.groups.samples_taken(group_.meta.key.topic);
     if (!claim.is_resend_only) claim.released.merge(std::exchange(reader.withheld, {}));
     search_->add(reader, scope(reader, now));
@@ -364,9 +367,10 @@ void Delivery::give_numbers() {
         missing.insert(missing.end(), share.open.begin(), share.open.end());
         reader->has_replay = reader->has_replay || !missing.empty();
         if (!missing.empty() && reader->needs_repeats())
-            progress_.on_doubts(key_, share.reader, {}, reader->decision.unordered_after, false);
-        progress_.set_missing(key_, share.reader, std::move(missing));
-        progress_.on_sending(key_, share.reader, reader->decision.spans);
+            progress_.of(key_, share.reader)
+                .note_doubts({}, reader->decision.unordered_after, false);
+        progress_.of(key_, share.reader).miss_only(std::move(missing));
+        progress_.of(key_, share.reader).send(reader->decision.spans);
         enter(*reader, State::recording, "no other reader of the process is expected");
     }
     if (prepare.shares.empty()) return;

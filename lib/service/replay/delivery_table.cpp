@@ -81,10 +81,11 @@ std::vector<Delivery*> DeliveryTable::of_group(const ServedGroup& group) {
     return found;
 }
 
-std::vector<Delivery*> DeliveryTable::of_topic(const std::string& topic) {
+std::vector<Delivery*> DeliveryTable::wake_topic(const std::string& topic) {
     std::vector<Delivery*> found;
     for (const ServedGroup* group : context_.groups.of_topic(topic))
         std::ranges::copy(of_group(*group), std::back_inserter(found));
+    std::ranges::for_each(found, [this](const Delivery* delivery) { wake(*delivery); });
     return found;
 }
 

@@ -35,7 +35,6 @@ class DeliveryTable {
     [[nodiscard]] std::vector<Match> of_participant(const GuidPrefix& participant) const;
     [[nodiscard]] std::vector<Match> of_reader(const Guid& reader) const;
     [[nodiscard]] std::vector<Delivery*> of_group(const ServedGroup& group);
-    [[nodiscard]] std::vector<Delivery*> of_topic(const std::string& topic);
     // Only the deliveries with a reader that is not done.
     [[nodiscard]] std::vector<Delivery*> active_of(const std::string& topic);
     [[nodiscard]] const std::map<DeliveryKey, Delivery>& all() const { return deliveries_; }
@@ -43,6 +42,7 @@ class DeliveryTable {
     // A fact of the delivery has changed, so its step() is due.
     void wake(const Delivery& delivery) { due_.set(delivery.key(), MonoTime::min()); }
     void wake_active();
+    std::vector<Delivery*> wake_topic(const std::string& topic);  // returns them
     void wake_reader(const Guid& reader);
     [[nodiscard]] std::vector<DeliveryKey> take_due(MonoTime now) { return due_.take(now); }
     void schedule(const Delivery& delivery, MonoTime due);

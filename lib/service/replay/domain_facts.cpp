@@ -3,6 +3,7 @@
 #include "discovery/matching.hpp"
 #include "discovery/peer_facts.hpp"
 #include "service/replay/history_search.hpp"
+#include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
 
 #include <algorithm>
@@ -145,7 +146,10 @@ std::optional<Pair::Traits> DomainFacts::traits(const SourceWriter& writer,
         reader.data.qos.reliability == ReliabilityKind::reliable &&
         from_.replay.spdp().can_meet(writer.data.guid.prefix, reader.data.guid.prefix) &&
         (reader.asks_for_history() || vendor == reader.data.vendor || !reader.shares_position());
-    return Pair::Traits{writer.source, vendor, serves_history, is_reliable};
+    const bool autodisposes =
+        reader.data.vendor == vendor && !reader.is_daemon() &&
+        applies_autodispose(*context_.groups.of_writer(writer.data.guid), writer.data);
+    return Pair::Traits{writer.source, vendor, serves_history, is_reliable, autodisposes};
 }
 
 Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader) const {
@@ -332,6 +336,7 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
     SourceStanding result{group.handle, group.last_written};
     result.is_live =
         publisher.is_live() && (group.has_writer_of(source) || group.policy.defers_to_live_writers);
+    result.has_ended = !result.is_live;
     result.is_copy = publisher.origin == Publisher::Origin::copied;
     result.clock = publisher.clock();
     result.restarted_after = publisher.restarted_after;

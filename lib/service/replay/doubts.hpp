@@ -32,6 +32,7 @@ struct Reordering {
     std::set<Guid> competing{};
     // Sources of which any value may have been followed by an older one. So may any later arrival.
     std::set<Guid> overtaken{};
+    bool has_false_disposes{false};  // one of `overtaken` was taken for ended, and is back
     Arrival unknown_after{store::max_arrival};
     // The `unknown_after` that stands for `sent` and `overtaken` after a restart of the daemon.
     Arrival summary{store::max_arrival};

@@ -72,11 +72,7 @@ Format1Progress convert_format1_progress(std::span<const store::Record> records)
             covered.come(covered.until);
             covered.is_begun = true;
         }
-        auto& list = result.participants;
-        if (list.empty() || list.back().replay_writer != writer ||
-            list.back().process != guid.prefix)
-            list.push_back({writer, guid.prefix, {}});
-        list.back().readers.emplace(guid, std::move(covered));
+        result.participants.push_back({writer, guid.prefix, {{guid, std::move(covered)}}});
     }
     return result;
 }

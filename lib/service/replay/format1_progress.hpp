@@ -11,7 +11,7 @@
 namespace durability::service {
 
 struct Format1Progress {
-    // Format 1 knows no processes, so `process` is the GUID prefix of the readers' participant.
+    // One for each reader. Format 1 knows no processes, so `process` is the reader's GUID prefix.
     std::vector<ProcessCovered> participants;
     std::vector<Buffer> obsolete_keys;  // of all old records, malformed ones included
 };

@@ -38,7 +38,6 @@ void add_sources(const ServedGroup& group, LateReader& reader, const Settling::S
             claim.moved.try_emplace(source);
         SourceStanding& standing = claim.sources[source] =
             scope.facts.standing(group, source, reader);
-        if (standing.autodisposed_at.value != 0) reader.may_get_dispose = true;
         if (standing.ended_unseen && reader.was_served_before() &&
             (newest_value_wins(scope.group) || claim.rule.drops_older()) &&
             !claim.rule.is_per_writer)
@@ -94,10 +93,12 @@ OrderingRule ordering_rule(const ServedGroup& group, const LateReader& reader) {
         reader.data.qos.destination_order == DestinationOrderKind::by_source_timestamp;
     rule.is_for_daemon = reader.is_daemon();
     // A reader that announces no history, as those of Fast DDS, has the default of KEEP_LAST.
-    if (is_keep_last || reader.data.qos.history.kind == HistoryKind::keep_last)
-        rule.kind = Kind::log_to_newest;
-    if (!is_history(group) ||
-        (reader.keeps_latest_arrival() && (is_keep_last || !rule.is_per_writer)))
+    const History& history = reader.data.qos.history;
+    if (is_keep_last || history.kind == HistoryKind::keep_last) rule.kind = Kind::log_to_newest;
+    const bool keeps_latest_arrival =
+        history == History{HistoryKind::keep_last, 1} && !rule.by_source_timestamp &&
+        !discovery::peer_facts(reader.data.vendor).orders_by_source_timestamp;
+    if (!is_history(group) || (keeps_latest_arrival && (is_keep_last || !rule.is_per_writer)))
         rule.kind = Kind::newest_only;
     return rule;
 }
@@ -135,6 +136,11 @@ void HistorySearch::add(LateReader& reader, const Settling::Scope& scope) {
     }
     add_sources(*group_, reader, scope);
     reader.settling.complete(scope, claim);
+    for (const auto& [source, one] : claim.sources) {
+        if (one.may_dispose()) reader.may_get_dispose = true;
+        if (one.disposed_after == 0 || (one.has_ended && one.disposed_after != store::max_arrival))
+            claim.needs_holders = claim.sources.size() > 1;
+    }
     if (claim.doubts.order.is_ruled_out(claim.samples_taken)) claim.doubts.order = {};
     const ArrivalRange range = range_of(claim);
     undecided_ = span_of(undecided_, range);
@@ -147,7 +153,7 @@ void HistorySearch::add(LateReader& reader, const Settling::Scope& scope) {
             rivals_[group->handle].push_back(reader.data.guid);
     }
     // Only another writer's sample can be newer although it arrived earlier.
-    const bool needs_all = !claim.is_resend_only || !claim.moved.empty() ||
+    const bool needs_all = !claim.is_resend_only || !claim.moved.empty() || claim.needs_holders ||
                            (claim.rule.drops_older() && claim.sources.size() > 1);
     next_of_rival_ = first_of_rivals_ = std::min(first_of_rivals_, needs_all ? 0 : range.first);
 }

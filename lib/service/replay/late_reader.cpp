@@ -16,12 +16,6 @@ bool LateReader::asks_for_history() const {
     return discovery::reader_pulls_history(data.vendor, data.qos.durability);
 }
 
-bool LateReader::keeps_latest_arrival() const {
-    return data.qos.history.kind == HistoryKind::keep_last && data.qos.history.depth == 1 &&
-           data.qos.destination_order == DestinationOrderKind::by_reception_timestamp &&
-           !discovery::peer_facts(data.vendor).orders_by_source_timestamp;
-}
-
 bool LateReader::needs_repeats() const {
     return !is_daemon() &&
            (rule.kind != OrderingRule::Kind::log || data.guid.entity.is_keyed() || may_get_dispose);

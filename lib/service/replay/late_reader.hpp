@@ -67,7 +67,7 @@ struct LateReader {
     std::vector<ArrivalRange> orphaned;  // of decision.promised, what ended writers left
     std::map<Guid, Arrival> withheld;    // see Decision::withheld; over all decisions
     bool has_decided{false};
-    bool may_get_dispose{false};  // see SourceStanding::autodisposed_at
+    bool may_get_dispose{false};  // see Claim::is_write_dispose()
     bool has_replay{false};       // the daemon may have sent it samples
     std::uint64_t resent{0};      // samples
     std::string_view resend_reason;
@@ -84,8 +84,6 @@ struct LateReader {
     [[nodiscard]] bool shares_position() const;
     // Whether the reader requests the samples from before its match.
     [[nodiscard]] bool asks_for_history() const;
-    // Whether a sample that arrives later replaces an earlier one, whatever their timestamps.
-    [[nodiscard]] bool keeps_latest_arrival() const;
     // Whether the order in which it gets the values of an instance can leave it in a wrong state.
     [[nodiscard]] bool needs_repeats() const;
     [[nodiscard]] bool is_open() const {

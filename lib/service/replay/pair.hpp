@@ -60,6 +60,7 @@ class Pair {
         VendorId vendor{};
         bool serves_history{true};  // it sends this reader what it holds
         bool answers_probes{true};
+        bool autodisposes{false};  // the reader disposes its instances at any end of the writer
     };
 
     Traits traits;  // discovery may change them

@@ -30,6 +30,13 @@ bool comes_last(const store::ListedSample& sample, const Claim& claim) {
                                            share->second.history.contains(sample.id.number));
 }
 
+store::ListedSample listed_of(const store::ReadSample& sample, std::uint64_t instance) {
+    const SampleMeta& meta = sample.meta;
+    store::ListedSample listed{sample.arrival, meta.id, meta.source_timestamp, 0, meta.lifecycle};
+    listed.instance = instance;
+    return listed;
+}
+
 // Whether the reader will soon have numbers for its share, which may hold any arrival.
 bool is_about_to_send(const LateReader& reader) {
     using State = LateReader::State;
@@ -127,7 +134,8 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     }
     for (store::ReadSample& sample : read.samples) {
         if (reader.may_get_dispose && sample.meta.lifecycle == Lifecycle::data &&
-            sample.meta.id.number == reader.claim.standing(sample.meta.id.writer).autodisposed_at)
+            reader.claim.is_write_dispose(
+                listed_of(sample, store::instance_number(group.meta.key.keyed, sample.meta.key))))
             sample.meta.lifecycle = Lifecycle::dispose;
         const HashForm form{sample.meta.key && facts_.sends_key_hashes(sample.meta.id.writer),
                             to_fastdds_3};
@@ -150,12 +158,7 @@ bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& re
         facts_.standing(group, source, reader).is_withheld)
         return false;
     // A member of a coherent set has instance 0, which nothing outdates: a set is sent whole.
-    store::ListedSample listed;
-    listed.arrival = sample.arrival;
-    listed.id = sample.meta.id;
-    listed.source_timestamp = sample.meta.source_timestamp;
-    listed.lifecycle = sample.meta.lifecycle;
-    listed.instance = replay.instance;
+    const store::ListedSample listed = listed_of(sample, replay.instance);
     const bool is_outdated = claim.is_outdated(listed, comes_last(listed, claim));
     const bool drops = may_drop(delivery, reader);
     if (is_outdated && drops) return false;

@@ -23,8 +23,10 @@ void ReaderProgress::restore(const store::Record& record, bool is_new_participan
         const auto process = processes_.find({had->replay_writer, had->process});
         if (process == processes_.end()) return context_.erase(record.kind, record.key);
         process->second.acknowledged = record.value;
-        for (auto& [reader, covered] : process->second.readers)
+        for (auto& [reader, covered] : process->second.readers) {
             covered.acknowledged = std::move(had->readers[reader].acknowledged);
+            covered.autodisposing = std::move(had->readers[reader].autodisposing);
+        }
     }
 }
 
@@ -78,50 +80,6 @@ const Covered* ReaderProgress::find(const DeliveryKey& key, const Guid& reader) 
     if (process == processes_.end()) return nullptr;
     const auto found = process->second.readers.find(reader);
     return found == process->second.readers.end() ? nullptr : &found->second;
-}
-
-void ReaderProgress::on_present(const DeliveryKey& key, const Guid& reader, Arrival last) {
-    Covered& covered = processes_[key].readers[reader];
-    if (!covered.is_there()) covered.come(last);
-}
-
-void ReaderProgress::on_begun(const DeliveryKey& key, const Guid& reader) {
-    Covered& covered = processes_[key].readers[reader];
-    covered.is_begun = true;
-    covered.in_flight.clear();
-}
-
-bool ReaderProgress::on_doubts(const DeliveryKey& key,
-                               const Guid& reader,
-                               const Covered::Unconfirmed& sources,
-                               Arrival unordered_after,
-                               bool replaces) {
-    const Covered* known = find(key, reader);
-    if (known == nullptr || !known->is_there()) return false;
-    Covered& covered = processes_.at(key).readers.at(reader);
-    const std::pair before{covered.unconfirmed, covered.unordered_after};
-    if (replaces) {
-        covered.unconfirmed.clear();
-        covered.unordered_after.reset();
-    }
-    covered.add_unconfirmed(sources);
-    if (unordered_after < covered.unordered_after.value_or(store::max_arrival))
-        covered.unordered_after = unordered_after;
-    return before != std::pair{covered.unconfirmed, covered.unordered_after};
-}
-
-void ReaderProgress::set_missing(const DeliveryKey& key,
-                                 const Guid& reader,
-                                 std::vector<ArrivalRange> ranges) {
-    processes_[key].readers[reader].miss_only(std::move(ranges));
-}
-
-void ReaderProgress::add_missing(const DeliveryKey& key, const Guid& reader, ArrivalRange range) {
-    const Covered* covered = find(key, reader);
-    if (covered == nullptr || !covered->is_there() || range.first > range.last) return;
-    std::vector<ArrivalRange> missing = covered->missing;
-    missing.push_back(range);
-    set_missing(key, reader, std::move(missing));
 }
 
 void ReaderProgress::add_missing_for_all(EntityId writer, std::span<const ArrivalRange> ranges) {

@@ -50,24 +50,10 @@ class ReaderProgress {
 
     // Null: nothing is known of the reader.
     [[nodiscard]] const Covered* find(const DeliveryKey& key, const Guid& reader) const;
-    // The reader is present from now on, and misses what arrived up to `last` while it was not.
-    void on_present(const DeliveryKey& key, const Guid& reader, Arrival last);
-    // This daemon decides on the reader's history, whichever other daemon appears.
-    void on_begun(const DeliveryKey& key, const Guid& reader);
-    // Adds to the doubts in a present reader's record, or with `replaces` sets them. Returns
-    // whether the record has changed.
-    bool on_doubts(const DeliveryKey& key,
-                   const Guid& reader,
-                   const Covered::Unconfirmed& sources,
-                   Arrival unordered_after,
-                   bool replaces);
-    void on_sending(const DeliveryKey& key,
-                    const Guid& reader,
-                    const std::vector<ArrivalRange>& ranges) {
-        processes_.at(key).readers.at(reader).send(ranges);
+    // The reader's progress, which is created if need be. save() stores a change.
+    [[nodiscard]] Covered& of(const DeliveryKey& key, const Guid& reader) {
+        return processes_[key].readers[reader];
     }
-    void set_missing(const DeliveryKey& key, const Guid& reader, std::vector<ArrivalRange> ranges);
-    void add_missing(const DeliveryKey& key, const Guid& reader, ArrivalRange range);
     // No reader of the replay writer has these samples, whenever it was present.
     void add_missing_for_all(EntityId writer, std::span<const ArrivalRange> ranges);
     void forget_reader(const DeliveryKey& key, const Guid& reader);

@@ -86,7 +86,7 @@ void Replay::on_writer_found(const Guid& writer, Now now) {
     // Fast DDS matches its own endpoints more leniently than the standard does.
     if (source.data.vendor == vendor::eprosima && source.ingest_reader == EntityId{})
         match_all(source.data.topic, nullptr, now);
-    for (Delivery* delivery : deliveries_.of_topic(group->meta.key.topic)) {
+    for (Delivery* delivery : deliveries_.wake_topic(group->meta.key.topic)) {
         delivery->on_writer_found(source, now.mono);
         settle(*delivery, now);
     }
@@ -96,18 +96,14 @@ void Replay::on_writer_answered(const Guid& writer, SequenceRange held, Now now)
     const ServedGroup* const group = context_.groups.of_writer(writer);
     if (group == nullptr) return;
     const SourceWriter& source = group->writers.at(writer);
-    for (Delivery* delivery : deliveries_.of_topic(group->meta.key.topic)) {
+    for (Delivery* delivery : deliveries_.wake_topic(group->meta.key.topic))
         delivery->on_writer_answered(source, held, now.mono);
-        deliveries_.wake(*delivery);
-    }
 }
 
 void Replay::on_writer_ended(const EndedWriter& ended, Now now) {
     probe_readers(*ended.group, now);
-    for (Delivery* delivery : deliveries_.of_topic(ended.group->meta.key.topic)) {
+    for (Delivery* delivery : deliveries_.wake_topic(ended.group->meta.key.topic))
         delivery->on_writer_ended(ended, now.mono);
-        deliveries_.wake(*delivery);
-    }
 }
 
 void Replay::on_put(const ServedGroup& group, std::span<const Guid> sources, bool is_new) {
@@ -120,8 +116,7 @@ void Replay::on_put(const ServedGroup& group, std::span<const Guid> sources, boo
 void Replay::on_publishers_changed(const std::string& topic, Now now) {
     for (ServedGroup* group : context_.groups.of_topic(topic))
         review_visibility(*group, now);
-    for (const Delivery* delivery : deliveries_.of_topic(topic))
-        deliveries_.wake(*delivery);
+    deliveries_.wake_topic(topic);
 }
 
 // Which daemon serves a reader is known only when the two replay participants have met.

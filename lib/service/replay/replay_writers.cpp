@@ -105,7 +105,7 @@ void ReplayWriters::retract(const std::string& name, EntityId id, MonoTime now) 
             if (progress_.find(one.delivery, one.reader) == nullptr) continue;
             std::vector<ArrivalRange> missing = writer->unacknowledged(one.reader);
             missing.insert(missing.end(), one.open.begin(), one.open.end());
-            progress_.set_missing(one.delivery, one.reader, std::move(missing));
+            progress_.of(one.delivery, one.reader).miss_only(std::move(missing));
             progress_.save(one.delivery);
         }
     }

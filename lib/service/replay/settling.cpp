@@ -33,6 +33,7 @@ void Settling::start(const Scope& scope, const GuidPrefix& process) {
         const Covered* const record =
             scope.progress.find({group->replay.guid.entity, process}, reader.data.guid);
         const Covered known = record != nullptr && reader.was_served_before() ? *record : Covered{};
+        autodisposing_.insert(known.autodisposing.begin(), known.autodisposing.end());
         order.unknown_after =
             std::min(order.unknown_after, known.unordered_after.value_or(store::max_arrival));
         for (const Guid& source : group->authors) {
@@ -76,6 +77,9 @@ Pair* Settling::pair_with(const Scope& scope, const SourceWriter& writer) {
     const auto traits = scope.facts.traits(writer, scope.reader);
     if (traits) pairs_[writer.data.guid].traits = *traits;
     if (!traits) pairs_.erase(writer.data.guid);
+    if (traits && traits->autodisposes)
+        autodisposing_.emplace(writer.source,
+                               scope.progress.arrival_at(scope.reader.present_since));
     return traits ? &pairs_.at(writer.data.guid) : nullptr;
 }
 
@@ -85,6 +89,10 @@ void Settling::on_matched(const Scope& scope, const SourceWriter& writer) {
     Pair* const pair = pair_with(scope, writer);
     // Another daemon discovers a writer as soon as this one does.
     if (pair == nullptr || scope.reader.is_daemon()) return;
+    if (disposed_.erase(guid) != 0) {
+        doubts_.order.overtaken.insert(guid);
+        doubts_.order.has_false_disposes = true;
+    }
     if (served_ != MonoTime::min() && writer.samples == 0) {
         unchecked_.insert(guid);
         ask(scope, writer);
@@ -109,6 +117,7 @@ void Settling::on_answer(const Guid& writer, SequenceRange held, MonoTime now) {
 
 void Settling::on_end(const Scope& scope, const EndedWriter& ended) {
     if (pairs_.contains(ended.writer)) pairs_.at(ended.writer).on_end(ended, doubts_);
+    if (ended.disposes_after) autodisposing_.erase(ended.source);  // the store has the disposes
     if (ended.group != &scope.group) return;
     ended_.insert(ended.source);
     // A reader disposes only the instances that it has from the deleted writer itself.
@@ -146,6 +155,7 @@ bool Settling::on_reader_answered(const Scope& scope, std::optional<MonoTime> ou
 void Settling::on_sent(const LateReader& sender, const store::ListedSample& value) {
     const Claim& claim = sender.claim;
     Reordering& order = doubts_.order;
+    if (sender.may_get_dispose && claim.is_write_dispose(value)) disposed_.insert(value.id.writer);
     if (order.sent.empty()) order.samples_taken = claim.samples_taken;
     if (!claim.rule.drops_older() && claim.has_other_input) order.samples_taken.reset();
     // Another writer's value can be newer although it arrived earlier, as before an autodispose.
@@ -219,12 +229,17 @@ void Settling::complete(const Scope& scope, Claim& claim) {
         // The writer may have sent what it held, although the daemon does not count on that.
         if (!pair.held().empty() && (is_silent || !may_keep_history(scope.group, source)))
             claim.sources[source].heard_after = 0;
+        if (pair.traits.serves_history && !pair.held().empty() && autodisposing_.contains(source))
+            autodisposing_[source] = 0;
+    }
+    for (const auto& [source, after] : autodisposing_) {
+        if (claim.sources.contains(source)) claim.sources.at(source).disposed_after = after;
     }
 }
 
 void Settling::add_share(const Scope& scope, const Guid& writer, Claim& claim) const {
     const Pair& pair = pairs_.at(writer);
-    const auto& [source, vendor, serves_history, answers_probes] = pair.traits;
+    const auto& [source, vendor, serves_history, answers_probes, autodisposes] = pair.traits;
     const WriterEvidence known = evidence_of(scope, writer, pair);
     const auto found = scope.group.writers.find(writer);
     const SourceWriter* const own = found == scope.group.writers.end() ? nullptr : &found->second;
@@ -309,6 +324,10 @@ void Settling::step(const Scope& scope) {
     std::erase_if(doubts_.lacks, [&](const auto& one) { return !authors.contains(one.first); });
     if (scope.reader.state != LateReader::State::done) return;
     std::erase_if(pairs_, [](const auto& one) { return one.second.has_ended(); });
+    std::erase_if(autodisposing_, [&](const auto& one) {
+        return !authors.contains(one.first) && !pairs_.contains(one.first);
+    });
+    std::erase_if(disposed_, [this](const Guid& one) { return !autodisposing_.contains(one); });
     // Crash cover leaves the order among live writers to them.
     std::erase_if(doubts_.order.competing, [&](const Guid& source) {
         return authors.size() == authors.count(source) || !scope.reader.needs_repeats() ||

@@ -62,6 +62,7 @@ class Settling {
     [[nodiscard]] const Pair* sender_of(const Guid& source) const;
     // The frames of tf_static that this run of the daemon has sent, and their sources.
     [[nodiscard]] const std::map<std::string, Guid>& frames() const { return frames_; }
+    [[nodiscard]] const std::map<Guid, Arrival>& autodisposing() const { return autodisposing_; }
 
   private:
     // Null: the writer does not match the reader.
@@ -75,6 +76,8 @@ class Settling {
     Doubts doubts_;
     std::vector<DeliveryAction> probes_;
     std::map<std::string, Guid> frames_;
+    std::map<Guid, Arrival> autodisposing_;  // see Covered
+    std::set<Guid> disposed_;  // of these, the ones whose values were sent as write-disposes
     // The writers that the last order check did not know, or of which it lacked samples.
     std::set<Guid> unchecked_;
     MonoTime served_{MonoTime::min()};  // when the reader last acknowledged values of the daemon

@@ -1,7 +1,11 @@
 // What the end of a writer does to its instances: autodispose, and cleanup_delay.
+#include "interop/sample_line.hpp"
 #include "steps.hpp"
 
 #include <catch2/catch.hpp>
+
+#include <csignal>
+#include <thread>
 
 namespace durability::interop::state::writer_end_test {
 namespace {
@@ -55,6 +59,50 @@ TEST_CASE("the expired lease of a writer with autodispose disposes nothing") {
     world.start_daemon();
     end_last_writer(world, *write_table(world, "table"), "table", Fate::killed);
     check_late_readers(world, "table", keyed(), "1=1 2=2");
+    world.stop_daemon();
+}
+
+TEST_CASE("the daemon revives no instance that a reader has disposed at its writer's end") {
+    const bool is_history = GENERATE(false, true);
+    const bool restarts = GENERATE(false, true);
+    CAPTURE(is_history, restarts);
+    World world(is_history ? "  - {topic: table, contract: {history: keep_all}}\n" : "");
+    world.start_daemon();
+    const Peer other = write_table(world, "table", "w9");
+    const Peer present = join(world, Vendor::cyclone, "table", keyed());
+    await_value(*present, 9, 1);
+    const Peer writer =
+        world.publisher(Vendor::cyclone,
+                        keyed() + Words{"--topic", "table", "--durability", "persistent"} +
+                            Words{"--ops", "w1 w2", "--start-seq", "2", "--wait-matched", "2"});
+    await_value(*present, 2, 3);
+    REQUIRE(not_acknowledged(*writer).empty());
+    REQUIRE(test::wait_until([&] { return has_settled(world, "table"); }, patience));
+    // The reader is unreachable while the next values are written, and takes them afterwards.
+    present->kill(SIGSTOP);
+    writer->write_line("ops w3 w4");
+    REQUIRE(test::wait_until([&] { return kept_samples(world, "table") == 5; }, patience));
+    std::this_thread::sleep_for(2s);
+    if (restarts) {
+        world.stop_daemon();
+        present->kill(SIGCONT);
+        await_value(*present, 4, 5);
+        meet(*writer, Fate::ended);
+    } else {
+        meet(*writer, Fate::killed);
+        present->kill(SIGCONT);
+    }
+    const std::string disposed = "3=4,disposed 4=5,disposed 9=1";
+    CHECK(test::wait_until([&] { return taken_by(*present).table.ends_with(disposed); }, patience));
+    if (restarts) world.start_daemon();
+    const auto is_resent = [&] { return taken_by(*present).values[4].size() > 1; };
+    CHECK(test::wait_until(is_resent, patience));
+    CHECK_THAT(leave_when_served(world, *present, "table").table, Catch::EndsWith(disposed));
+    for (const SampleLine& sample : sample_lines(*present)) {
+        if (sample.is_from_daemon() && (sample.key == 3 || sample.key == 4))
+            CHECK(sample.state == "disposed");
+    }
+    check_late_readers(world, "table", keyed(), "1=2 2=3 3=4 4=5 9=1");
     world.stop_daemon();
 }
 
