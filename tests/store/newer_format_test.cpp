@@ -359,6 +359,42 @@ TEST_CASE("the merge of a fallback survives a power cut at each call") {
     }
 }
 
+TEST_CASE("an interrupted merge uncovers no old value, on a full disk or after another rollback") {
+    const bool rolls_back = GENERATE(false, true);
+    bool was_cut = true;
+    for (std::uint64_t call = 1; was_cut; ++call) {
+        CAPTURE(rolls_back, call);
+        Robot robot;
+        GroupMeta sibling = robot.topic;
+        sibling.key.offer = {1};
+        robot.roll_back(second_segment());
+        robot.write(sibling, 5, 7, 1);
+        robot.write(robot.topic, 4, 5, 0);
+        robot.compact();
+        robot.world.options.versions = 0;
+        robot.restart();
+        // The segment of the newer value moves first.
+        robot.write(robot.topic, 3, 6, 0);
+        robot.make_readable();
+        const std::uint64_t last = robot.files.calls() + call;
+        robot.files.power_off_at(last);
+        robot.world.open();
+        was_cut = robot.files.calls() >= last;
+        robot.world.drop();
+        robot.files.restart(PowerCut::keep_everything);
+        if (rolls_back) robot.make_newer(log_name({writer_guid(1), 1}));
+        if (!rolls_back) robot.files.fail_all(Call::write, ENOSPC);
+        robot.start();
+        const Numbers served = robot.kept(robot.topic);
+        CAPTURE(served);
+        REQUIRE((served == Numbers{6} || served == (rolls_back ? Numbers{} : Numbers{2, 6})));
+        REQUIRE(robot.kept(sibling).empty() == served.empty());
+        robot.files.fail_all(Call::write, std::nullopt);
+        robot.upgrade();
+        REQUIRE(robot.kept(robot.topic) == Numbers{2, 6});
+    }
+}
+
 TEST_CASE("on a full disk the fallback stays in use") {
     Robot robot;
     robot.roll_back("/");

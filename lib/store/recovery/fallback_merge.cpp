@@ -1,11 +1,13 @@
 #include "store/recovery/fallback_merge.hpp"
 
+#include "base/byte_strings.hpp"
 #include "store/log/fallback_view.hpp"
 #include "store/log/folder_copy.hpp"
 #include "store/log/folders.hpp"
 
 #include <algorithm>
 #include <iterator>
+#include <sstream>
 #include <tuple>
 
 namespace durability::store {
@@ -35,6 +37,52 @@ Result<std::optional<Checkpoint>> usable_checkpoint(FileSystem& files,
     return tl::unexpected(file.error());
 }
 
+std::string staged_checkpoint(const std::string& folder) {
+    return join(folder, layout::checkpoint).append(layout::temporary_suffix);
+}
+
+Status empty_fallback_of(FileSystem& files, const std::string& folder) {
+    const std::string fallback = fallback_of(folder);
+    const auto entries = files.list(fallback);
+    const auto present = entries ? files.list(folder) : entries;
+    if (!present && present.error().code == Errc::not_found) return {};
+    if (!present) return tl::unexpected(present.error());
+    Status done = files.rename(staged_checkpoint(folder), join(folder, layout::checkpoint));
+    if (!done && done.error().code == Errc::not_found) done = {};
+    for (const auto& [name, kind] : *entries) {
+        const bool is_taken = std::ranges::count(*present, name, &DirectoryEntry::name) > 0;
+        if (!done || name == layout::checkpoint || is_leftover(name) ||
+            (is_taken && !parse_log_name(name)))
+            continue;
+        // Both folders have a segment only after a power cut in this rename.
+        done = files.rename(join(fallback, name), join(folder, name));
+    }
+    if (done) done = files.sync_directory(folder);
+    for (const auto& [name, kind] : *entries) {
+        if (done && is_own_name(name)) done = remove_if_present(files, join(fallback, name));
+    }
+    if (done) done = files.sync_directory(fallback);
+    if (done) std::ignore = files.remove_directory(fallback);
+    return done;
+}
+
+Status empty_fallbacks(FileSystem& files,
+                       const StoreOptions& options,
+                       const std::vector<GroupHash>& groups) {
+    // A killed process leaves the list's name in the page cache only.
+    Status done = files.sync_directory(options.disk_directory);
+    for (const GroupHash& group : groups) {
+        if (done) done = empty_fallback_of(files, folder_of(options, group, StorageKind::disk));
+        if (options.memory_directory.empty()) continue;
+        if (done) done = empty_fallback_of(files, folder_of(options, group, StorageKind::memory));
+        if (done) done = empty_fallback_of(files, buffer_folder_of(options, group));
+    }
+    const std::string list = join(options.disk_directory, layout::merging);
+    if (done) done = remove_if_present(files, list + std::string(layout::temporary_suffix));
+    if (done) done = files.remove(list);
+    return done ? files.sync_directory(options.disk_directory) : done;
+}
+
 }  // namespace
 
 bool FallbackMerge::exists(const std::string& folder) const {
@@ -56,7 +104,8 @@ Status FallbackMerge::prepare() {
         was_used_ = was_used_ || entry.name != layout::meta;
     if (auto made = files_.make_directory(folder_); !made) return made;
     if (auto done = files_.sync_directory(options_.disk_directory); !done) return done;
-    return stage_checkpoint();
+    if (auto done = stage_checkpoint(); !done) return done;
+    return files_.sync_directory(folder_);
 }
 
 // The two releases may have had different rules for the topic. The disk then takes both parts.
@@ -95,48 +144,48 @@ Status FallbackMerge::move_to_disk(const std::string& from, const std::string& t
     return done ? remove_folder(files_, from) : done;
 }
 
-std::string FallbackMerge::staged_checkpoint() const {
-    return join(folder_, layout::checkpoint).append(layout::temporary_suffix);
-}
-
 Status FallbackMerge::stage_checkpoint() {
     const auto read = usable_checkpoint(files_, fallback_of(folder_), group_);
     if (!read) return tl::unexpected(read.error());
     const std::optional<Checkpoint>& fallback = *read;
-    if (!fallback) return {};
+    if (!fallback) return remove_if_present(files_, staged_checkpoint(folder_));
     const auto older = usable_checkpoint(files_, folder_, group_);
     if (!older) return tl::unexpected(older.error());
-    has_checkpoint_ = true;
     lists_samples_ = !fallback->retained.empty();
     const Checkpoint merged = merge_checkpoints(older->value_or(Checkpoint{}), *fallback);
-    return write_file(files_, staged_checkpoint(), encode_checkpoint(merged, group_), true);
+    return write_file(files_, staged_checkpoint(folder_), encode_checkpoint(merged, group_), true);
 }
 
-Status FallbackMerge::commit() {
-    Status done;
-    if (has_checkpoint_)
-        done = files_.rename(staged_checkpoint(), join(folder_, layout::checkpoint));
-    if (done) done = empty_fallback_of(folder_);
-    if (done && !options_.memory_directory.empty())
-        done = empty_fallback_of(buffer_folder_of(options_, group_));
-    return done;
+Status commit_merges(FileSystem& files,
+                     const StoreOptions& options,
+                     const std::vector<GroupHash>& groups) {
+    std::string names;
+    for (const GroupHash& group : groups)
+        names += group_folder_name(group) + '\n';
+    return write_and_rename(
+        files, join(options.disk_directory, layout::merging), bytes_of(names), true);
 }
 
-Status FallbackMerge::empty_fallback_of(const std::string& folder) {
-    const std::string fallback = fallback_of(folder);
-    if (!exists(fallback)) return {};
-    const auto entries = files_.list(fallback);
-    const auto present = entries ? files_.list(folder) : entries;
-    if (!present) return tl::unexpected(present.error());
-    Status done;
-    for (const auto& [name, kind] : *entries) {
-        const bool is_taken = std::ranges::count(*present, name, &DirectoryEntry::name) > 0;
-        if (!done || name == layout::checkpoint || (is_taken && !parse_log_name(name))) continue;
-        // Both folders have a segment only after a power cut in this rename.
-        done = files_.rename(join(fallback, name), join(folder, name));
+Status finish_merges(FileSystem& files, const StoreOptions& options, bool is_read_only) {
+    if (options.disk_directory.empty()) return {};
+    const auto file =
+        files.open(join(options.disk_directory, layout::merging), OpenMode::read_only);
+    if (!file && file.error().code == Errc::not_found) return {};
+    const auto size = file ? (*file)->size() : tl::unexpected(file.error());
+    if (!size) return tl::unexpected(size.error());
+    if (is_read_only)
+        return fail(
+            Errc::unavailable,
+            "an upgrade of the store was interrupted; start the daemon once to complete it");
+    constexpr std::uint64_t largest_list = 16U << 20U;
+    Buffer bytes(std::min(*size, largest_list));
+    if (const auto got = (*file)->read(0, bytes); !got) return tl::unexpected(got.error());
+    std::istringstream names(std::string(bytes.begin(), bytes.end()));
+    std::vector<GroupHash> groups;
+    for (std::string name; names >> name;) {
+        if (const auto group = parse_group_folder(name)) groups.push_back(*group);
     }
-    if (done) done = files_.sync_directory(folder);
-    return done ? remove_folder(files_, fallback) : done;
+    return empty_fallbacks(files, options, groups);
 }
 
 }  // namespace durability::store

@@ -2,6 +2,7 @@
 
 #include "base/byte_strings.hpp"
 #include "store/log/fallback_view.hpp"
+#include "store/log/file_window.hpp"
 #include "store/log/group_meta.hpp"
 #include "store/log/put_folder.hpp"
 #include "store/log/salvage.hpp"
@@ -11,6 +12,21 @@
 
 namespace durability::store {
 namespace {
+
+// Skips the frames' bodies, which loading reads. False also for damage, which needs a full scan.
+bool has_only_known_frames(File& file, std::uint32_t salt) {
+    FileWindow window(file, file.size().value_or(0));
+    std::uint64_t offset = file_header_size;
+    while (offset + frame_header_size <= window.size()) {
+        const std::uint8_t* const bytes = window.bytes(offset, frame_header_size);
+        FrameHeader header;
+        if (bytes == nullptr || !decode_frame_header(bytes, salt, header) ||
+            is_from_newer_version(header))
+            return false;
+        offset += frame_size(header.payload_length);
+    }
+    return offset == window.size();
+}
 
 class Surveyor {
   public:
@@ -155,7 +171,8 @@ class Surveyor {
         const auto front = file ? read_header(**file) : tl::unexpected(file.error());
         if (!succeeded(front)) return false;
         bool is_newer = front->verdict == HeaderVerdict::newer;
-        if (front->verdict == HeaderVerdict::good && reads_frames) {
+        if (front->verdict == HeaderVerdict::good && reads_frames &&
+            !has_only_known_frames(**file, front->header.salt)) {
             const auto scan = scan_file(**file, [](auto, const auto&, auto) { return true; });
             is_newer = succeeded(scan) && scan->verdict == TailVerdict::newer;
         }

@@ -4,6 +4,7 @@
 #include "base/invariant.hpp"
 #include "base/md5.hpp"
 #include "store/log/put_folder.hpp"
+#include "store/recovery/fallback_merge.hpp"
 #include "store/recovery/fallback_records.hpp"
 #include "store/recovery/withheld_versions.hpp"
 
@@ -35,7 +36,8 @@ const char* effect_of(const NewerFile& file) {
 
 }  // namespace
 
-Status NewerFormats::survey(Out& out) {
+Status NewerFormats::survey(bool is_read_only, Out& out) {
+    if (auto done = finish_merges(view_.real(), options_, is_read_only); !done) return done;
     auto found = survey_formats(view_.real(), options_);
     if (!found) return tl::unexpected(found.error());
     for (const NewerFile& file : found->newer)
@@ -122,15 +124,14 @@ Status NewerFormats::merge_fallbacks(bool is_read_only, Out& out) {
     };
     if (is_read_only || fallbacks_ != Fallbacks::merge)
         return groups.empty() ? Status{} : report_unmerged();
-    const Status merged = merge_records();
-    auto merges = merged ? prepare(groups) : tl::unexpected(merged.error());
-    if (!merges) {
-        merge_error_ = merges.error().text();
+    Status merged = merge_records();
+    if (merged && !groups.empty()) merged = commit(groups);
+    if (!merged) {
+        merge_error_ = merged.error().text();
         return report_unmerged();
     }
-    for (FallbackMerge& merge : *merges) {
-        if (auto done = merge.commit(); !done) return done;
-    }
+    if (groups.empty()) return {};
+    if (auto done = finish_merges(view_.real(), options_, false); !done) return done;
     for (const GroupHash& hash : groups)
         release(hash);
     return {};
@@ -147,10 +148,8 @@ Status NewerFormats::merge_records() {
     return view_.sync_directory(options_.disk_directory);
 }
 
-Result<std::vector<FallbackMerge>> NewerFormats::prepare(const std::vector<GroupHash>& groups) {
+Status NewerFormats::commit(const std::vector<GroupHash>& groups) {
     FileSystem& files = view_.real();
-    std::vector<FallbackMerge> merges;
-    if (groups.empty()) return merges;
     std::set<std::string> used;
     std::set<std::string> replaced;
     for (const GroupHash& hash : groups) {
@@ -158,7 +157,7 @@ Result<std::vector<FallbackMerge>> NewerFormats::prepare(const std::vector<Group
         Status done;
         for (const std::uint64_t id : group.puts)
             done = done ? PutFolders(options_, id).resume(files) : done;
-        FallbackMerge& merge = merges.emplace_back(files, options_, hash);
+        FallbackMerge merge(files, options_, hash);
         if (done) done = merge.prepare();
         if (!done) return tl::unexpected(done.error());
         if (merge.was_used()) used.insert(group.topic);
@@ -172,8 +171,7 @@ Result<std::vector<FallbackMerge>> NewerFormats::prepare(const std::vector<Group
     const VersionSummary date{.saved_in = arrivals_.next(), .saved = reporter_.now()};
     Status done = records_.sync();
     if (done) done = save_withheld_versions(files, options_, records_.table(), replaced, date);
-    if (!done) return tl::unexpected(done.error());
-    return merges;
+    return done ? commit_merges(files, options_, groups) : done;
 }
 
 bool NewerFormats::withhold_late(const GroupHash& hash, Out& out) {

@@ -4,7 +4,6 @@
 
 #include "store/api/reporter.hpp"
 #include "store/log/fallback_view.hpp"
-#include "store/recovery/fallback_merge.hpp"
 #include "store/recovery/format_survey.hpp"
 #include "store/tables/arrival_counter.hpp"
 
@@ -35,7 +34,7 @@ class NewerFormats : private NewerFormatsParts {
     void set_fallbacks(Fallbacks fallbacks) { fallbacks_ = fallbacks; }
 
     // Precedes all other reading. Protects the newer files, and whatever has a fallback.
-    [[nodiscard]] Status survey(Out& out);
+    [[nodiscard]] Status survey(bool is_read_only, Out& out);
     // For records that are missing or lost. False if records.log is not protected.
     bool begin_records();
     // Follows the recovery of the records and of the puts.
@@ -63,7 +62,7 @@ class NewerFormats : private NewerFormatsParts {
     void protect(const GroupHash& hash, SurveyedGroup group);
     void release(const GroupHash& hash);
     [[nodiscard]] Status merge_records();
-    [[nodiscard]] Result<std::vector<FallbackMerge>> prepare(const std::vector<GroupHash>& groups);
+    [[nodiscard]] Status commit(const std::vector<GroupHash>& groups);
 
     Fallbacks fallbacks_{Fallbacks::merge};
     std::vector<NewerFile> newer_;

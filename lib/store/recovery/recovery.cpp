@@ -85,7 +85,7 @@ bool is_domain_file(std::string_view name) {
 }  // namespace
 
 Status Recovery::recover(const Progress& progress, Out& out) {
-    if (auto done = formats_.survey(out); !done) return done;
+    if (auto done = formats_.survey(segments_.is_read_only(), out); !done) return done;
     if (!segments_.is_read_only()) {
         if (auto done = recover_records(out); !done) return done;
         const auto on_unreadable = [&](const Error& error) {
