@@ -273,6 +273,29 @@ TEST_CASE_METHOD(Plain, "pins take at most half of the disk's limit, and samples
     CHECK(values() == Values{4, 2, 1});
 }
 
+TEST_CASE_METHOD(Plain, "a domain takes 256 pins, and another one after an unpin") {
+    for (int i = 0; i < 256; ++i) {
+        const std::string topic = "other" + std::to_string(i / 8);
+        world.append(world.group(unkeyed_topic(topic, keep_last(1))),
+                     writer_guid(200),
+                     i % 8 + 1,
+                     payload_of(i));
+        world.tell(AskVersions{1, topic, Action::pin});
+        world.work();
+        REQUIRE(last_result<VersionsAnswered>(world));
+    }
+    restart(PowerCut::drop_unsynced);
+    publish_anew(1);
+    const auto refused = ask(Action::pin);
+    REQUIRE(!refused);
+    CHECK_THAT(refused.error().text(), Catch::Contains("at most 256 pins"));
+    CHECK(!put_pin({payload(2)}));
+    world.tell(AskVersions{1, "other0", Action::unpin, 1});
+    world.work();
+    CHECK(ask(Action::pin));
+    CHECK(pins().pinned.size() == 256);
+}
+
 TEST_CASE_METHOD(Plain, "the feed tells an unpin from a loss, also after a power cut") {
     for (const int value : {1, 2}) {
         publish_anew(value);

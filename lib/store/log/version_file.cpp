@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include <charconv>
+#include <utility>
 
 namespace durability::store {
 namespace {
@@ -67,14 +68,47 @@ Buffer encode_version_front(const VersionSummary& summary, const TopicDescriptio
     return front;
 }
 
-Buffer encode_version_end(const Revision& revision) {
+Result<VersionWriter> VersionWriter::create(FileSystem& files,
+                                            const std::string& path,
+                                            ByteView front) {
+    auto file = files.open(path, OpenMode::create);
+    if (!file) return tl::unexpected(file.error());
+    VersionWriter writer;
+    writer.file_ = *std::move(file);
+    writer.size_ = front.size();
+    if (auto done = writer.replace_front(front); !done) return tl::unexpected(done.error());
+    return writer;
+}
+
+Status VersionWriter::add(ByteView piece) {
+    return add_frame(FrameKind::content, piece);
+}
+
+Status VersionWriter::replace_front(ByteView front) {
+    return file_->write(0, front);
+}
+
+Status VersionWriter::end(const Revision& revision) {
     Buffer body;
     ByteWriter out(body);
     out.u64(revision.newest);
     out.u64(revision.samples);
-    Buffer end;
-    encode_frame(FrameKind::checkpoint_end, 0, body, end);
-    return end;
+    Status done = add_frame(FrameKind::checkpoint_end, body);
+    file_.reset();
+    return done;
+}
+
+Status VersionWriter::copy_piece(ContentStream& content) {
+    if (content.at_end()) return end(content.description().revision);
+    Buffer piece;
+    const Status done = content.read(piece);
+    return done ? add(piece) : done;
+}
+
+Status VersionWriter::add_frame(FrameKind kind, ByteView body) {
+    Buffer frame;
+    encode_frame(kind, 0, body, frame);
+    return file_->write(std::exchange(size_, size_ + frame.size()), frame);
 }
 
 Result<std::shared_ptr<VersionReader>> VersionReader::open(FileSystem& files,

@@ -40,10 +40,33 @@ struct VersionSummary {
     std::vector<std::string> sources{};
 };
 
-// A file is its front, a content frame for each piece of the samples, and its end.
 [[nodiscard]] Buffer encode_version_front(const VersionSummary& summary,
                                           const TopicDescription& description);
-[[nodiscard]] Buffer encode_version_end(const Revision& revision);
+
+// A file is its front, a content frame for each piece of the samples, and its end.
+class VersionWriter {
+  public:
+    // `front` is from encode_version_front().
+    [[nodiscard]] static Result<VersionWriter> create(FileSystem& files,
+                                                      const std::string& path,
+                                                      ByteView front);
+
+    [[nodiscard]] bool is_open() const { return file_ != nullptr; }
+    [[nodiscard]] std::uint64_t size() const { return size_; }
+    [[nodiscard]] Status add(ByteView piece);
+    // For a summary that is known only after the samples. The size must stay the same.
+    [[nodiscard]] Status replace_front(ByteView front);
+    // Closes the file, without a sync.
+    [[nodiscard]] Status end(const Revision& revision);
+    // Adds the next piece of `content`, or ends the file behind the last one.
+    [[nodiscard]] Status copy_piece(ContentStream& content);
+
+  private:
+    [[nodiscard]] Status add_frame(FrameKind kind, ByteView body);
+
+    std::shared_ptr<File> file_;
+    std::uint64_t size_{0};
+};
 
 class VersionReader final : public ContentStream {
   public:

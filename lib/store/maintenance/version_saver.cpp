@@ -169,8 +169,11 @@ void VersionSaver::do_slice(Out& out) {
         copying_.pop_front();
         changed_.insert(save->version->topic);
         std::ignore = versions_.remove(*save->version);
+    } else if (save->file.is_open()) {
+        done = save->file.copy_piece(*save->state);
+        if (!save->file.is_open()) save->state.reset();
     } else {
-        done = save->file ? copy_piece(*save) : begin_file(*save);
+        done = begin_file(*save);
     }
     if (done && save->state) return;
     copying_.pop_front();
@@ -178,14 +181,15 @@ void VersionSaver::do_slice(Out& out) {
     finish(*save, done, out);
 }
 
-Result<std::shared_ptr<File>> VersionSaver::create_file(const StoredVersion& version,
-                                                        const VersionSummary& summary,
-                                                        std::size_t front_size) {
+Result<VersionWriter> VersionSaver::create_file(const StoredVersion& version,
+                                                const VersionSummary& summary,
+                                                const TopicDescription& description) {
     if (lock_.is_lost()) return fail(Errc::unavailable, "the store has lost its folder");
+    const Buffer front = encode_version_front(summary, description);
     const std::uint64_t samples =
         version.payload_bytes + version.revision.samples * largest_sample_header;
     const std::uint64_t size =
-        front_size + samples + frame_size(16) * (2 + samples / smallest_version_piece);
+        front.size() + samples + frame_size(16) * (2 + samples / smallest_version_piece);
     if (version.name.is_pinned) {
         if (auto fits = versions_.check_new_pin(version.name.topic, size); !fits)
             return tl::unexpected(fits.error());
@@ -195,17 +199,17 @@ Result<std::shared_ptr<File>> VersionSaver::create_file(const StoredVersion& ver
     versions_.begin(version, summary, size);
     if (auto made = files_.make_directory(versions_.folder()); !made)
         return tl::unexpected(made.error());
-    return files_.open(temporary_path(version), OpenMode::create);
+    return VersionWriter::create(files_, temporary_path(version), front);
 }
 
 void VersionSaver::save_written(const StoredVersion& version,
                                 VersionSummary summary,
-                                std::uint64_t size,
+                                VersionWriter file,
                                 Done done) {
     written_.push_back(std::make_shared<Save>(Save{.summary = std::move(summary),
                                                    .done = std::move(done),
                                                    .version = &version,
-                                                   .size = size}));
+                                                   .file = std::move(file)}));
 }
 
 Status VersionSaver::begin_file(Save& save) {
@@ -216,29 +220,10 @@ Status VersionSaver::begin_file(Save& save) {
     if (save.successor) save.summary.put_digest = save.successor->digest();
     save.values.reset();
     save.successor.reset();
-    const Buffer front = encode_version_front(save.summary, save.state->description());
-    auto file = create_file(*save.version, save.summary, front.size());
+    auto file = create_file(*save.version, save.summary, save.state->description());
     if (!file) return tl::unexpected(file.error());
     save.file = *std::move(file);
-    return append(save, front);
-}
-
-Status VersionSaver::copy_piece(Save& save) {
-    if (save.state->at_end()) {
-        Status done = append(save, encode_version_end(save.version->revision));
-        save.state.reset();
-        save.file.reset();
-        return done;
-    }
-    Buffer piece;
-    if (auto done = save.state->read(piece); !done) return done;
-    Buffer frame;
-    encode_frame(FrameKind::content, 0, piece, frame);
-    return append(save, frame);
-}
-
-Status VersionSaver::append(Save& save, ByteView bytes) {
-    return save.file->write(std::exchange(save.size, save.size + bytes.size()), bytes);
+    return {};
 }
 
 std::string VersionSaver::temporary_path(const StoredVersion& version) const {
@@ -266,12 +251,12 @@ void VersionSaver::finish(Save& save, const Status& outcome, Out& out) {
         if (!save.done)
             versions_.note_lost(
                 version.topic, version.revision.newest, {{"reason", outcome.error().text()}});
-        save.file.reset();
+        save.file = {};
         std::ignore = versions_.remove(version);
         if (save.done) save.done(tl::unexpected(outcome.error()), out);
         return;
     }
-    versions_.set_saved(version, save.summary, save.size);
+    versions_.set_saved(version, save.summary, save.file.size());
     reporter_.report(out,
                      EventKind::VersionSaved,
                      {{"topic", version.topic},

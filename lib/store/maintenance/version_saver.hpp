@@ -52,13 +52,13 @@ class VersionSaver : private VersionSaverParts {
     void save_pinned(const std::string& topic, Done done, Out& out);
 
     // Reserves the space of a planned version, gives it its number, and creates its temporary file.
-    [[nodiscard]] Result<std::shared_ptr<File>> create_file(const StoredVersion& version,
-                                                            const VersionSummary& summary,
-                                                            std::size_t front_size);
-    // Makes such a file durable, once the caller has written all its `size` bytes.
+    [[nodiscard]] Result<VersionWriter> create_file(const StoredVersion& version,
+                                                    const VersionSummary& summary,
+                                                    const TopicDescription& description);
+    // Makes such a file durable, once the caller has ended it.
     void save_written(const StoredVersion& version,
                       VersionSummary summary,
-                      std::uint64_t size,
+                      VersionWriter file,
                       Done done);
 
     // Whether the group's files must stay as they are, because a version is not durable yet.
@@ -83,8 +83,7 @@ class VersionSaver : private VersionSaverParts {
         const StoredVersion* version{nullptr};
         std::shared_ptr<Snapshot> state{};
         std::optional<Fingerprint> values{};  // of `state`
-        std::shared_ptr<File> file{};         // while it is written
-        std::uint64_t size{0};
+        VersionWriter file{};
     };
     using Wanted = std::function<bool(const SourceWriter&, const SampleIndex::Entry&)>;
 
@@ -97,8 +96,6 @@ class VersionSaver : private VersionSaverParts {
     void enqueue(const std::string& topic, Entries state, std::shared_ptr<Save> save, Out& out);
     [[nodiscard]] static bool is_repeated(const Save& save);
     [[nodiscard]] Status begin_file(Save& save);
-    [[nodiscard]] Status copy_piece(Save& save);
-    [[nodiscard]] static Status append(Save& save, ByteView bytes);
     [[nodiscard]] std::string temporary_path(const StoredVersion& version) const;
     void finish(Save& save, const Status& outcome, Out& out);
 

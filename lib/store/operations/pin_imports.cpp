@@ -2,6 +2,7 @@
 
 #include <set>
 #include <tuple>
+#include <utility>
 
 namespace durability::store {
 namespace {
@@ -45,13 +46,11 @@ Status PinImports::create_file(Import& pin) {
     const Date now = clock_.date_of(reporter_.now());
     pin.summary = {
         .saved_in = now.arrival, .saved = now.wall, .sources = imported_sources(description)};
-    const Buffer front = encode_version_front(pin.summary, description);
     pin.version = &versions_.plan(description, true);
-    auto file = saver_.create_file(*pin.version, pin.summary, front.size());
+    auto file = saver_.create_file(*pin.version, pin.summary, description);
     if (!file) return tl::unexpected(file.error());
     pin.file = *std::move(file);
-    pin.size = front.size();
-    return pin.file->write(0, front);
+    return {};
 }
 
 void PinImports::add(const PutSamples& command, Out& out) {
@@ -72,16 +71,12 @@ Status PinImports::take_piece(Import& pin, ByteView piece) {
         pin.values.add(pin.description, **sample);
     }
     pin.unwritten.insert(pin.unwritten.end(), piece.begin(), piece.end());
-    if (pin.size + pin.unwritten.size() > pin.version->file_size) return not_as_described();
+    if (pin.file.size() + pin.unwritten.size() > pin.version->file_size) return not_as_described();
     return pin.unwritten.size() < smallest_version_piece ? Status{} : write_piece(pin);
 }
 
 Status PinImports::write_piece(Import& pin) {
-    if (pin.unwritten.empty()) return {};
-    Buffer frame;
-    encode_frame(FrameKind::content, 0, pin.unwritten, frame);
-    pin.unwritten.clear();
-    return pin.file->write(std::exchange(pin.size, pin.size + frame.size()), frame);
+    return pin.unwritten.empty() ? Status{} : pin.file.add(std::exchange(pin.unwritten, {}));
 }
 
 // The front is written again, at its old size, because only now is the summary known.
@@ -91,10 +86,9 @@ Status PinImports::end_file(Import& pin) {
         return not_as_described();
     pin.summary.written = pin.values.last_received();
     pin.summary.digest = pin.values.digest();
-    const Buffer end = encode_version_end(pin.description.revision);
     Status done = write_piece(pin);
-    if (done) done = pin.file->write(std::exchange(pin.size, pin.size + end.size()), end);
-    return done ? pin.file->write(0, encode_version_front(pin.summary, pin.description)) : done;
+    if (done) done = pin.file.replace_front(encode_version_front(pin.summary, pin.description));
+    return done ? pin.file.end(pin.description.revision) : done;
 }
 
 void PinImports::commit(const CommitPut& command, Out& out) {
@@ -112,7 +106,7 @@ void PinImports::commit(const CommitPut& command, Out& out) {
         unpins_.note_change(*version, to);
         to.push_back(PutAnswered{ticket, PutResult{PutOutcome::Kind::stored, revision}});
     };
-    saver_.save_written(*pin.version, pin.summary, pin.size, on_saved);
+    saver_.save_written(*pin.version, pin.summary, pin.file, on_saved);
     imports_.erase(command.id);
 }
 

@@ -44,9 +44,8 @@ class PinImports : private PinImportsParts {
         Status outcome{};  // BeginPut has no answer, so the next command reports its error
         VersionSummary summary{};
         const StoredVersion* version{nullptr};
-        std::shared_ptr<File> file{};
-        std::uint64_t size{0};  // of the file so far
-        Buffer unwritten{};     // encoded samples
+        VersionWriter file{};
+        Buffer unwritten{};  // encoded samples
         std::uint64_t samples{0};
         std::uint64_t payload_bytes{0};
     };

@@ -7,7 +7,6 @@
 #include "store/recovery/loaded_store.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace durability::store {
 namespace {
@@ -24,23 +23,6 @@ std::vector<SampleIndex::Entry> versioned_entries(LoadedStore& store, const std:
     }
     std::ranges::sort(entries, {}, &SampleIndex::Entry::arrival);
     return entries;
-}
-
-Status write_whole_version(File& file, const VersionSummary& summary, Snapshot& state) {
-    std::uint64_t size = 0;
-    const auto append = [&](const Buffer& bytes) {
-        return file.write(std::exchange(size, size + bytes.size()), bytes);
-    };
-    Status done = append(encode_version_front(summary, state.description()));
-    while (done && !state.at_end()) {
-        Buffer piece;
-        Buffer frame;
-        done = state.read(piece);
-        encode_frame(FrameKind::content, 0, piece, frame);
-        if (done) done = append(frame);
-    }
-    if (done) done = append(encode_version_end(state.description().revision));
-    return done ? file.sync() : done;
 }
 
 Status save_withheld_version(LoadedStore& store,
@@ -64,9 +46,13 @@ Status save_withheld_version(LoadedStore& store,
     const std::string path = store.versions.path_of(version.name);
     const std::string temporary = path + std::string(layout::temporary_suffix);
     if (auto made = store.files.make_directory(store.versions.folder()); !made) return made;
-    const auto file = store.files.open(temporary, OpenMode::create);
-    Status done =
-        file ? write_whole_version(**file, summary, **state) : tl::unexpected(file.error());
+    auto file = VersionWriter::create(
+        store.files, temporary, encode_version_front(summary, (*state)->description()));
+    if (!file) return tl::unexpected(file.error());
+    Status done;
+    while (done && file->is_open())
+        done = file->copy_piece(**state);
+    if (done) done = sync_file(store.files, temporary);
     if (done) done = store.files.rename(temporary, path);
     if (done) done = store.files.sync_directory(store.versions.folder());
     return done ? store.files.sync_directory(store.options.disk_directory) : done;
