@@ -6,6 +6,8 @@
 #include "service/replay/history_search.hpp"
 
 #include <algorithm>
+#include <optional>
+#include <utility>
 #include <vector>
 
 namespace durability::service {
@@ -17,6 +19,14 @@ constexpr std::size_t most_compared_groups = 32;
 
 Forecast::Outcome outcome_with(Availability availability) {
     return {availability, why_unavailable(availability)};
+}
+
+void add_outcome(Forecast& forecast, const Guid& source, const Forecast::Outcome& outcome) {
+    Forecast::Outcome& own = forecast.sources[source];
+    if (own.availability != Availability::served) own = outcome;
+    if (forecast.group.availability != Availability::served &&
+        outcome.availability != Availability::empty)
+        forecast.group = outcome;
 }
 
 class ImaginaryReader {
@@ -41,20 +51,17 @@ class ImaginaryReader {
     Forecast read(const store::GroupStatus& stored) {
         add_rivals();
         add_group(group_, stored);
-        std::vector<const store::WriterStatus*> writers;
-        for (const store::WriterStatus& writer : stored.writers) {
-            if (writer.retained > 0) writers.push_back(&writer);
-        }
-        std::ranges::sort(writers, {}, [](const store::WriterStatus* writer) {
-            return writer->newest.value.value_or(store::NewestSamples::Sample{}).arrival;
-        });
         Forecast result;
-        for (const store::WriterStatus* writer : writers) {
-            const Forecast::Outcome outcome = result.sources[writer->source_writer] = take(*writer);
-            if (result.group.availability != Availability::served &&
-                outcome.availability != Availability::empty)
-                result.group = outcome;
+        std::vector<store::ListedSample> values;
+        for (const store::WriterStatus& writer : stored.writers) {
+            if (writer.retained == 0) continue;
+            add_values(writer, values);
+            if (!writer.newest.value)
+                add_outcome(result, writer.source_writer, outcome_with(writer.newest.why_no_value));
         }
+        std::ranges::sort(values, {}, &store::ListedSample::arrival);
+        for (const store::ListedSample& value : values)
+            add_outcome(result, value.id.writer, take(value));
         return result;
     }
 
@@ -99,6 +106,9 @@ class ImaginaryReader {
                 domain_.facts.standing(group, source, reader_);
             if (standing.is_live && group.has_writer_of(source))
                 claim_.living[source].history = {SequenceNumber{1}, max_sequence_number};
+            for (const auto& sample : writer.newest.compared)
+                samples.push_back(listed(source, sample));
+            if (!writer.newest.compared.empty()) continue;
             for (const auto& sample : {writer.newest.value, writer.newest.dispose}) {
                 if (sample) samples.push_back(listed(source, *sample));
             }
@@ -106,18 +116,28 @@ class ImaginaryReader {
         note_newer(samples, claim_, &group == &group_);
     }
 
-    // In the order of arrival, as in a replay.
-    Forecast::Outcome take(const store::WriterStatus& writer) {
-        if (!writer.newest.value) return outcome_with(writer.newest.why_no_value);
+    void add_values(const store::WriterStatus& writer,
+                    std::vector<store::ListedSample>& values) const {
         const Guid& source = writer.source_writer;
-        store::ListedSample sample = listed(source, *writer.newest.value);
+        for (const auto& sample : writer.newest.compared) {
+            if (!sample.is_dispose()) values.push_back(listed(source, sample));
+        }
+        if (!writer.newest.value || !writer.newest.compared.empty()) return;
+        values.push_back(listed(source, *writer.newest.value));
         // The writer may have other instances, so this one's successor does not outdate them all.
         if (group_.meta.key.keyed && writer.retained > 1 && !claim_.standing(source).is_observed)
-            sample.instance = 0;
-        move_beside(source);
-        claim_.has_unrecorded_writer = !claim_.living.contains(source) &&
-                                       newest_value_wins(group_) &&
-                                       domain_.facts.has_unseen_writer(reader_, false);
+            values.back().instance = 0;
+    }
+
+    // In the order of arrival, as in a replay.
+    Forecast::Outcome take(const store::ListedSample& sample) {
+        const Guid& source = sample.id.writer;
+        if (std::exchange(last_source_, source) != source) {
+            move_beside(source);
+            claim_.has_unrecorded_writer = !claim_.living.contains(source) &&
+                                           newest_value_wins(group_) &&
+                                           domain_.facts.has_unseen_writer(reader_, false);
+        }
         const Verdict verdict = judge(sample, claim_);
         decide({&sample, 1}, claim_, reader_.decision);
         return outcome_of(verdict, source);
@@ -166,6 +186,7 @@ class ImaginaryReader {
     bool is_confined_;
     LateReader reader_;
     Claim claim_;
+    std::optional<Guid> last_source_;  // of take()
 };
 
 }  // namespace

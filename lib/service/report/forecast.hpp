@@ -1,5 +1,5 @@
 // What a reader that started now would get of a group. The verdicts are those of replay: an
-// imaginary reader is put through DomainFacts and judge(), with each writer's newest value.
+// imaginary reader is put through DomainFacts and judge(), with the store's NewestSamples.
 #pragma once
 
 #include "service/report/report.hpp"

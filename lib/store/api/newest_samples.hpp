@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 namespace durability::store {
 
@@ -18,12 +19,19 @@ struct NewestSamples {
         Lifecycle lifecycle{Lifecycle::data};
         std::uint64_t instance{0};
         WallTime expires{WallTime::max()};  // by its LIFESPAN; the store's own time may lag
+
+        [[nodiscard]] bool is_dispose() const {
+            return lifecycle == Lifecycle::dispose || lifecycle == Lifecycle::dispose_unregister;
+        }
     };
     // The newest value that has neither expired nor been disposed.
     std::optional<Sample> value{};
     // The newest dispose, if it follows `value`.
     std::optional<Sample> dispose{};
     Availability why_no_value{Availability::empty};
+    // Its values and disposes of the instances that other writers of the topic have too, and its
+    // newest other value. Empty: `value` and `dispose` stand for all.
+    std::vector<Sample> compared{};
 };
 
 }  // namespace durability::store

@@ -102,6 +102,7 @@ StoreStatus status_of(const StoreContext& store,
         if (group->is_loaded())
             result.groups.push_back(status_of(store, *group, queue, disk_stuck));
     }
+    find_overlaps(store, result.groups);
     result.highest_use = result.use = store.segments_.use();
     result.disk_bytes = store.segments_.usage().disk.files;
     result.memory_bytes = store.segments_.usage().memory.files;

@@ -3,6 +3,9 @@
 #include "store/read/sample_reader.hpp"
 
 #include <algorithm>
+#include <map>
+#include <string_view>
+#include <unordered_map>
 
 namespace durability::store {
 namespace {
@@ -59,7 +62,77 @@ Availability availability_in_store(const SegmentTable& segments,
     return has_ended ? Availability::disposed : Availability::served;
 }
 
+bool is_worth_comparing(const std::vector<GroupStatus*>& topic) {
+    constexpr std::uint64_t most_samples = 50'000;
+    const Contract& contract = topic.front()->meta.contract;
+    // Such a group has one value of each instance.
+    if (topic.size() == 1 && contract.scope == ContractScope::topic &&
+        topic.front()->retained == topic.front()->instances)
+        return false;
+    std::uint64_t samples = 0;
+    std::size_t writers = 0;
+    for (const GroupStatus* group : topic) {
+        samples += group->retained;
+        for (const WriterStatus& writer : group->writers)
+            writers += writer.retained > 0 ? 1U : 0U;
+    }
+    return writers > 1 && samples <= most_samples;
+}
+
+// Oldest first.
+void list_values_and_disposes(const StoreContext& store, GroupStatus& status) {
+    const Group& group = *store.groups_[status.handle];
+    std::map<Guid, std::vector<NewestSamples::Sample>> samples;
+    visit_retained(group, [&](const SampleIndex::Entry& entry, const SampleIndex& index) {
+        const Availability found =
+            availability_in_store(store.segments_, group, index, entry, store.reporter_.now());
+        const SourceWriter& writer = group.writers[store.segments_[entry.log].writer];
+        if (found == Availability::served ||
+            (found == Availability::disposed && disposes(entry.flags)))
+            samples[writer.guid].push_back(summarize_entry(group, writer, index, entry));
+    });
+    for (WriterStatus& writer : status.writers)
+        writer.newest.compared = std::move(samples[writer.source_writer]);
+}
+
+void compare_writers(const StoreContext& store, const std::vector<GroupStatus*>& topic) {
+    std::vector<NewestSamples*> writers;
+    for (GroupStatus* group : topic) {
+        list_values_and_disposes(store, *group);
+        for (WriterStatus& writer : group->writers)
+            writers.push_back(&writer.newest);
+    }
+    std::unordered_map<std::uint64_t, const NewestSamples*> only_writer;  // null: several
+    for (const NewestSamples* writer : writers) {
+        for (const NewestSamples::Sample& sample : writer->compared) {
+            auto& known = only_writer.try_emplace(sample.instance, writer).first->second;
+            if (known != writer) known = nullptr;
+        }
+    }
+    for (NewestSamples* writer : writers) {
+        Arrival unshared = 0;
+        for (const NewestSamples::Sample& sample : writer->compared) {
+            if (only_writer.at(sample.instance) != nullptr && !sample.is_dispose())
+                unshared = sample.arrival;
+        }
+        std::erase_if(writer->compared, [&](const NewestSamples::Sample& sample) {
+            return only_writer.at(sample.instance) != nullptr && sample.arrival != unshared;
+        });
+    }
+}
+
 }  // namespace
+
+void find_overlaps(const StoreContext& store, std::vector<GroupStatus>& groups) {
+    std::map<std::string_view, std::vector<GroupStatus*>> topics;
+    for (GroupStatus& group : groups) {
+        if (group.meta.key.keyed && group.meta.contract.history == ContractHistory::keep_last)
+            topics[group.meta.key.topic].push_back(&group);
+    }
+    for (const auto& [name, topic] : topics) {
+        if (is_worth_comparing(topic)) compare_writers(store, topic);
+    }
+}
 
 std::vector<NewestSamples> find_newest(const SegmentTable& segments,
                                        const Group& group,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "store/api/newest_samples.hpp"
+#include "store/api/store_status.hpp"
 #include "store/tables/segment_table.hpp"
 
 #include <vector>
@@ -12,5 +13,9 @@ namespace durability::store {
 [[nodiscard]] std::vector<NewestSamples> find_newest(const SegmentTable& segments,
                                                      const Group& group,
                                                      WallTime now);
+
+// Sets NewestSamples::compared on keyed KEEP_LAST topics with several writers. Each status pays for
+// it, so topics with more than 50,000 samples are left out.
+void find_overlaps(const StoreContext& store, std::vector<GroupStatus>& groups);
 
 }  // namespace durability::store

@@ -174,5 +174,36 @@ TEST_CASE("wait counts a table while one of its instances is not disposed") {
     });
 }
 
+TEST_CASE("wait compares each instance of writers that overlap") {
+    run_once([](Site& site) {
+        const Console console(site.robot);
+        const Words table{"--topic", "table", "--type", "keyed", "--durability", "persistent"};
+        // Another DEADLINE makes another group.
+        const auto write = [&](const std::string& deadline, const std::string& operations) {
+            Words options = table;
+            options.insert(options.end(),
+                           {"--autodispose", "no", "--deadline", deadline, "--ops", operations});
+            const auto writer = site.robot.publisher(cyclone, options);
+            expect(not_acknowledged(*writer).empty(), "the daemon stores " + operations);
+            meet(*writer, Fate::ended);
+            site.robot.await_live_writers("table", 0);
+        };
+        const auto expect_states = [&](const std::string& states) {
+            Words options = table;
+            options.insert(options.end(), {"--expect-states", states});
+            const auto reader = site.robot.subscriber(cyclone, options);
+            const auto ended = reader->wait(patience);
+            expect(ended && ended->status == 0, states + ": " + reader->output());
+        };
+        write("600000", "w1 w2 w3");
+        write("700000", "w2 w3 d3 d2");
+        expect_states("1=ALIVE 2=DISPOSED 3=DISPOSED");
+        console.type("durabilityctl wait table --timeout 10");
+        write("700000", "w1 d1");
+        expect_states("1=DISPOSED 2=DISPOSED 3=DISPOSED");
+        expect_wait_to_time_out(console, "table");
+    });
+}
+
 }  // namespace
 }  // namespace durability::interop::no_harm::served_test
