@@ -3,6 +3,7 @@
 #include "base/byte_reader.hpp"
 #include "base/byte_strings.hpp"
 #include "base/byte_writer.hpp"
+#include "model/fleet_names.hpp"
 #include "model/put_writer.hpp"
 
 #include <algorithm>
@@ -45,12 +46,17 @@ std::string_view name_of_end(const Publisher& publisher) {
 
 bool is_daemon_copy(const Guid& source, const Publisher& publisher) {
     return publisher.origin == Publisher::Origin::copied && !publisher.is_imported &&
-           (is_put_writer(source) || publisher.program == another_daemon);
+           (is_put_writer(source) || publisher.program != a_router);
+}
+
+bool put_reaches(const Publisher& publisher, const Location& reader) {
+    if (!reader.is_confined) return !publisher.is_displaced;
+    return reader.is_local && (publisher.location.is_local || publisher.is_imported);
 }
 
 bool is_passed_to_daemons(const Guid& source, const Publisher& publisher) {
     return !is_put_writer(source) ||
-           (publisher.origin == Publisher::Origin::put && !publisher.program.starts_with("fleet "));
+           (publisher.origin == Publisher::Origin::put && !is_fleet_origin(publisher.program));
 }
 
 Buffer source_key(SourceRecord kind, const Guid& source) {

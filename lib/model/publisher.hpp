@@ -100,6 +100,9 @@ struct Publisher {
     // A put on this host had the same samples, so they count as its own. See
     // SourceRecord::imported.
     bool is_imported{false};
+    // A publisher on another host has replaced these samples, which the fleet had delivered. They
+    // stay for confined readers until its next delivery. See SourceRecord::displaced.
+    bool is_displaced{false};
 
     [[nodiscard]] bool is_live() const { return end == End::none; }
     [[nodiscard]] WriterClock clock() const {
@@ -119,8 +122,12 @@ struct Publisher {
 
 // Publisher::program of a source whose samples another daemon has replayed.
 inline constexpr std::string_view another_daemon = "another daemon";
+// The same for a router. Before 0.9.0 the program of both was empty.
+inline constexpr std::string_view a_router = "a router";
 // Whether this host has the source's samples only from another daemon.
 [[nodiscard]] bool is_daemon_copy(const Guid& source, const Publisher& publisher);
+// For the publisher of a put, or an imported one: whether a reader there gets its samples.
+[[nodiscard]] bool put_reaches(const Publisher& publisher, const Location& reader);
 // Whether other daemons may get the source's samples. Of puts they get only an operator's on this
 // host, because each further way would bring the same state under another GUID.
 [[nodiscard]] bool is_passed_to_daemons(const Guid& source, const Publisher& publisher);
@@ -134,6 +141,7 @@ enum class SourceRecord : std::uint8_t {
     scope = 'S',      // the publisher's Scope, unless it is the default
     launch = 'G',     // the GUID is a participant's: see LaunchMember
     imported = 'I',   // present while Publisher::is_imported
+    displaced = 'D',  // present while Publisher::is_displaced
 };
 [[nodiscard]] Buffer source_key(SourceRecord kind, const Guid& source);
 // Nothing for a key of another kind.

@@ -21,13 +21,16 @@ constexpr unsigned content_has_key = 1U << 4U;
 constexpr unsigned content_has_related = 1U << 5U;
 constexpr unsigned content_has_set = 1U << 6U;
 
+// Releases before 0.9.0 take any value but 0 for "has QoS".
+constexpr std::uint8_t remote_with_qos = 2;
+
 void write_content_writer(ByteWriter& out, const ContentWriter& writer) {
     out.u32(writer.group);
     out.bytes(to_octets(writer.guid));
     out.u16(writer.vendor.value);
     write_sized_text(out, writer.node);
-    out.u8(writer.qos ? 1 : 0);
-    if (!writer.qos) return;
+    if (!writer.qos) return out.u8(0);
+    out.u8(writer.is_remote ? remote_with_qos : 1);
     out.i32(writer.qos->lifespan.seconds);
     out.u32(writer.qos->lifespan.fraction);
     out.i32(writer.qos->ownership_strength);
@@ -43,7 +46,9 @@ ContentWriter read_content_writer(ByteReader& in) {
     writer.guid = guid_from_octets(in.octets<16>());
     writer.vendor.value = in.u16();
     writer.node = read_sized_text(in);
-    if (in.u8() == 0) return writer;
+    const std::uint8_t form = in.u8();
+    if (form == 0) return writer;
+    writer.is_remote = form == remote_with_qos;
     WriterQos& qos = writer.qos.emplace();
     qos.lifespan.seconds = in.i32();
     qos.lifespan.fraction = in.u32();

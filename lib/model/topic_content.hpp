@@ -42,6 +42,9 @@ struct ContentWriter {
     std::string node{};              // of ROS 2; empty: not known
     std::optional<WriterQos> qos{};  // empty: the group's QoS holds
     VendorId vendor{vendor::unknown};
+    // It ran on another host than the daemon, so confined readers did not get its samples. Only a
+    // restore keeps that. Encoded only with `qos`.
+    bool is_remote{false};
     friend bool operator==(const ContentWriter&, const ContentWriter&) = default;
 };
 

@@ -22,7 +22,7 @@ struct FleetTopics {
 // Whose samples count as a topic's state.
 enum class Authors : std::uint8_t {
     all,
-    own  // without the copies from other daemons
+    own  // without the copies from other daemons, and without displaced samples
 };
 
 struct FeedTopic {

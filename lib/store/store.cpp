@@ -5,6 +5,7 @@
 #include "store/operations/put_table.hpp"
 #include "store/operations/version_keeper.hpp"
 #include "store/operations/write_retry.hpp"
+#include "store/operations/writer_clone.hpp"
 #include "store/read/describe.hpp"
 #include "store/read/topics.hpp"
 #include "store/recovery/loaded_store.hpp"
@@ -131,6 +132,9 @@ struct Store::Impl : LoadedStore {
         puts.abort(command.id);
     }
     void execute(const SaveVersion& command, Out& out) { saver.save_succeeded(command, out); }
+    void execute(const CloneWriter& command, Out& out) {
+        clone_writer({context, quota, reader, writers}, command, out);
+    }
     void execute(AskVersions& command, Out& out) { keeper.ask(std::move(command), out); }
     void execute(const WithholdGroup& command, Out& /*out*/) {
         if (Group* const group = groups.find(command.key)) group->is_withheld = command.is_withheld;

@@ -4,23 +4,16 @@
 #include "base/byte_strings.hpp"
 #include "base/byte_writer.hpp"
 #include "base/invariant.hpp"
+#include "model/fleet_names.hpp"
 #include "model/put_writer.hpp"
 #include "service/ros/publisher_table.hpp"
 
 #include <algorithm>
 
-#include <fnmatch.h>
-
 namespace durability::service {
 namespace {
 
 constexpr std::uint8_t fleet_topics_key = 'F';
-
-bool is_among(const std::vector<std::string>& patterns, const std::string& topic) {
-    return std::ranges::any_of(patterns, [&](const std::string& pattern) {
-        return ::fnmatch(pattern.c_str(), topic.c_str(), FNM_NOESCAPE) == 0;
-    });
-}
 
 Buffer encode_fleet_topics(const FleetTopics& topics) {
     Buffer value;
@@ -34,6 +27,12 @@ Buffer encode_fleet_topics(const FleetTopics& topics) {
 }
 
 }  // namespace
+
+DaemonCopies::DaemonCopies(Context& context, PublisherTable& publishers)
+    : context_(context), publishers_(publishers) {
+    publishers_.set_delivered(
+        [this](const std::string& topic) { return matches_any_pattern(fleet_.receive, topic); });
+}
 
 void DaemonCopies::restore(const store::Record& record) {
     if (record.kind != store::RecordKind::identity || record.key != Buffer{fleet_topics_key})
@@ -52,15 +51,16 @@ void DaemonCopies::set_fleet_topics(const FleetTopics& topics) {
     }
     for (const auto& entry : context_.groups.all()) {
         const std::string& topic = entry.first.topic;
-        if (has_own_state(topic))
-            drop_copied_puts(*entry.second, [&](const Guid& copy) { return !admits(topic, copy); });
+        drop_copied_puts(*entry.second, [&](const Guid& copy) {
+            return !admits(topic, copy) && has_own_state(topic);
+        });
     }
 }
 
 // The samples of a publisher that this daemon has missed still fill the gap in a topic it sends.
 bool DaemonCopies::admits(const std::string& topic, const Guid& source) const {
-    return !is_among(fleet_.receive, topic) &&
-           !(is_put_writer(source) && is_among(fleet_.send, topic));
+    return !matches_any_pattern(fleet_.receive, topic) &&
+           !(is_put_writer(source) && matches_any_pattern(fleet_.send, topic));
 }
 
 void DaemonCopies::drop_replaced(const std::string& topic,
@@ -87,17 +87,14 @@ bool DaemonCopies::has_own_state(const std::string& topic) const {
     });
 }
 
-void DaemonCopies::drop_copied_puts(ServedGroup& group,
+void DaemonCopies::drop_copied_puts(const ServedGroup& group,
                                     const std::function<bool(const Guid&)>& is_chosen) {
     if (group.state != ServedGroup::State::open) return;
-    std::erase_if(group.authors, [&](const Guid& source) {
-        const Publisher& publisher = publishers_.of(source);
-        if (!is_put_writer(source) || !is_daemon_copy(source, publisher) || !is_chosen(source))
-            return false;
-        context_.commands.emplace_back(store::PurgeSamples{0, group.handle, source, {}});
-        publishers_.forget(source);
-        return true;
-    });
+    for (const Guid& source : group.authors) {
+        if (is_put_writer(source) && is_daemon_copy(source, publishers_.of(source)) &&
+            is_chosen(source))
+            publishers_.purge(group, source);
+    }
 }
 
 }  // namespace durability::service

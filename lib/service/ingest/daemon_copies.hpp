@@ -12,8 +12,9 @@ class PublisherTable;
 
 class DaemonCopies {
   public:
-    DaemonCopies(Context& context, PublisherTable& publishers)
-        : context_(context), publishers_(publishers) {}
+    DaemonCopies(Context& context, PublisherTable& publishers);
+    DaemonCopies(const DaemonCopies&) = delete;
+    DaemonCopies& operator=(const DaemonCopies&) = delete;
 
     // Ignores records of other kinds.
     void restore(const store::Record& record);
@@ -29,7 +30,8 @@ class DaemonCopies {
 
   private:
     [[nodiscard]] bool has_own_state(const std::string& topic) const;
-    void drop_copied_puts(ServedGroup& group, const std::function<bool(const Guid&)>& is_chosen);
+    void drop_copied_puts(const ServedGroup& group,
+                          const std::function<bool(const Guid&)>& is_chosen);
 
     Context& context_;
     PublisherTable& publishers_;

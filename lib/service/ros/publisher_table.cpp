@@ -1,5 +1,8 @@
 #include "service/ros/publisher_table.hpp"
 
+#include "base/byte_reader.hpp"
+#include "base/byte_writer.hpp"
+#include "discovery/peer_facts.hpp"
 #include "model/put_writer.hpp"
 #include "service/core/identity.hpp"
 #include "service/rules/contract_resolver.hpp"
@@ -9,6 +12,17 @@
 #include <utility>
 
 namespace durability::service {
+namespace {
+
+// Adds the members of `known` that have records of their own.
+Publisher with_other_records(Publisher decoded, const Publisher& known) {
+    decoded.location.scope = known.location.scope;
+    decoded.is_imported = known.is_imported;
+    decoded.is_displaced = known.is_displaced;
+    return decoded;
+}
+
+}  // namespace
 
 template <class Change>
 void PublisherTable::update(const Guid& source, const Change& change) {
@@ -24,6 +38,11 @@ void PublisherTable::update(const Guid& source, const Change& change) {
                       source_key(SourceRecord::scope, source),
                       encode(publisher.location.scope));
     }
+    if (publisher.is_displaced && !before.is_displaced)
+        context_.save(
+            store::RecordKind::identity, source_key(SourceRecord::displaced, source), {1});
+    if (!publisher.is_displaced && before.is_displaced)
+        context_.erase(store::RecordKind::identity, source_key(SourceRecord::displaced, source));
     context_.save(store::RecordKind::identity,
                   source_key(SourceRecord::publisher, source),
                   encode(publisher));
@@ -37,15 +56,17 @@ void PublisherTable::restore(const store::Record& record) {
             decode_scope(record.value).value_or(discovery::Scope{.has_udp = false});
         return;
     }
-    if (const auto source = source_of_key(SourceRecord::imported, record.key))
+    if (const auto source = source_of_key(SourceRecord::imported, record.key)) {
         lives_[*source].publisher.is_imported = true;
+        lives_[*source].imported_through = ByteReader(record.value).u64();
+    }
+    if (const auto source = source_of_key(SourceRecord::displaced, record.key))
+        lives_[*source].publisher.is_displaced = true;
     has_lost_records_ = has_lost_records_ || record.key == Buffer{store::records_lost_key};
     if (const auto source = source_of_key(SourceRecord::publisher, record.key)) {
-        auto stored = decode_publisher(record.value);
+        const auto stored = decode_publisher(record.value);
         if (!stored) return;
-        stored->location.scope = of(*source).location.scope;
-        stored->is_imported = of(*source).is_imported;
-        lives_[*source].publisher = *stored;
+        lives_[*source].publisher = with_other_records(*stored, of(*source));
         restore(*source, *stored, is_first_of_boot_);
     } else if (const auto author = source_of_key(SourceRecord::author, record.key)) {
         const auto stored = decode_author(record.value);
@@ -55,15 +76,15 @@ void PublisherTable::restore(const store::Record& record) {
     } else if (const auto repaired = source_of_key(SourceRecord::repaired, record.key)) {
         // Its key sorts behind that of the publisher's present record. Its age is unknown.
         const auto stored = decode_publisher(record.value);
-        if (stored &&
-            (!lives_.contains(*repaired) || of(*repaired).origin == Publisher::Origin::lost))
+        if (stored && (of(*repaired).origin == Publisher::Origin::old_store ||
+                       of(*repaired).origin == Publisher::Origin::lost))
             restore(*repaired, *stored, true);
         context_.erase(record.kind, record.key);
     }
 }
 
 void PublisherTable::restore(const Guid& source, Publisher stored, bool is_of_earlier_boot) {
-    stored.location.scope = of(source).location.scope;
+    stored = with_other_records(std::move(stored), of(source));
     update(source, [&](Publisher& publisher) {
         publisher = stored;
         if (!is_of_earlier_boot) return;
@@ -75,6 +96,13 @@ void PublisherTable::restore(const Guid& source, Publisher stored, bool is_of_ea
     lives_.at(source).was_live_before_start = of(source).is_live();
     for (const auto& [frame, order] : stored.frames)
         last_received_ = std::max(last_received_, order.received);
+}
+
+void PublisherTable::check_imports(const store::OpenedGroup& stored) {
+    for (const store::KnownWriter& writer : stored.writers) {
+        if (writer.newest_value > life_of(writer.source_writer).imported_through)
+            end_import(writer.source_writer);
+    }
 }
 
 void PublisherTable::on_group_opened(const ServedGroup& group) {
@@ -106,6 +134,7 @@ void PublisherTable::on_alive(const ServedGroup& group,
         if (!publisher.is_live()) publisher.cover_end = Publisher::CoverEnd::none;
         publisher.ended_at = MonoTime::min();
         publisher.origin = Publisher::Origin::discovered;
+        publisher.is_displaced = false;
         publisher.end = Publisher::End::none;
         publisher.location = seen.location;
         publisher.program = seen.program;
@@ -168,11 +197,14 @@ void PublisherTable::on_copy(ServedGroup& group,
                              bool is_daemon,
                              MonoTime now) {
     group.authors.insert(source);
+    purging_.erase(source);
+    if (!is_daemon && of(source).origin == Publisher::Origin::copied)
+        update(source, [](Publisher& publisher) { publisher.program = a_router; });
     if (lives_.contains(source)) return;
     update(source, [&](Publisher& publisher) {
         publisher.origin = Publisher::Origin::copied;
         publisher.location = sender;
-        if (is_daemon) publisher.program = another_daemon;
+        publisher.program = is_daemon ? another_daemon : a_router;
     });
     lives_.at(source).first_write = now;
 }
@@ -181,28 +213,58 @@ void PublisherTable::on_put(const Guid& source, const Publisher& publisher, Mono
     lives_[source] = {.publisher = publisher, .first_write = now};
 }
 
-bool PublisherTable::on_imported(const Guid& source) {
+bool PublisherTable::on_imported(const Guid& source, Arrival through) {
     const Publisher& known = of(source);
-    const bool is_remote =
-        known.origin == Publisher::Origin::copied ||
-        (known.origin == Publisher::Origin::discovered && !known.location.is_local);
+    const bool is_remote = known.origin == Publisher::Origin::copied || !known.location.is_local;
     if (!is_remote || known.is_imported) return false;
     lives_.at(source).publisher.is_imported = true;
-    context_.save(store::RecordKind::identity, source_key(SourceRecord::imported, source), {1});
+    lives_.at(source).imported_through = through;
+    Buffer value;
+    ByteWriter(value).u64(through);
+    context_.save(
+        store::RecordKind::identity, source_key(SourceRecord::imported, source), std::move(value));
     return true;
+}
+
+// The import did not have a writer's further samples. A put has none.
+void PublisherTable::end_import(const Guid& source) {
+    if (!of(source).is_imported || is_put_writer(source)) return;
+    update(source,
+           [](Publisher& publisher) { publisher.is_imported = publisher.is_displaced = false; });
+    context_.erase(store::RecordKind::identity, source_key(SourceRecord::imported, source));
+}
+
+// As a copy, the clone is ordered by its timestamps, and not by its late arrival.
+void PublisherTable::clone_for_confined(ServedGroup& group, const Guid& source) {
+    if (is_put_writer(source) || !is_delivered(group.meta.key.topic)) return;
+    const PublisherLife& life = life_of(source);
+    const Guid clone =
+        put_writer_guid(std::hash<Guid>{}(source) ^ life.imported_through, 0, group.meta.key.keyed);
+    update(clone, [&](Publisher& publisher) {
+        publisher = {.origin = Publisher::Origin::copied,
+                     .end = Publisher::End::exit,
+                     .location = life.publisher.location,
+                     .node = life.publisher.node,
+                     .frames = life.publisher.frames,
+                     .vendor = discovery::is_fastdds(source.prefix) ? vendor::eprosima
+                                                                    : life.publisher.vendor,
+                     .is_displaced = true};
+    });
+    on_imported(clone, store::max_arrival);
+    group.authors.insert(clone);
+    context_.commands.emplace_back(store::CloneWriter{group.handle, source, clone});
 }
 
 std::uint64_t PublisherTable::reserve_frame_order(std::uint64_t count) {
     return std::exchange(last_received_, last_received_ + count);
 }
 
-void PublisherTable::on_sample(const ServedGroup& group, const SampleMeta& meta, ByteView payload) {
+void PublisherTable::on_sample(ServedGroup& group, const SampleMeta& meta, ByteView payload) {
     const Guid& source = meta.id.writer;
     const Publisher& known = of(source);
-    // The import did not have a writer's further samples. A put has none.
-    if (known.is_imported && !is_put_writer(source)) {
-        lives_.at(source).publisher.is_imported = false;
-        context_.erase(store::RecordKind::identity, source_key(SourceRecord::imported, source));
+    if (known.is_imported) {
+        clone_for_confined(group, source);
+        end_import(source);
     }
     if (known.outdated_for != Publisher::Readers::none)
         update(source,
@@ -371,9 +433,34 @@ void PublisherTable::give_up(ServedGroup& group, const Guid& source) {
     forget(source);
 }
 
-void PublisherTable::forget(const Guid& source) {
-    const auto life = lives_.extract(source);
+void PublisherTable::purge(const ServedGroup& group, const Guid& source) {
+    if (purging_.insert(source).second)
+        context_.commands.emplace_back(store::PurgeSamples{0, group.handle, source, {}});
+}
+
+void PublisherTable::on_purged(const store::SamplesPurged& answer) {
+    if (!answer.source_writer) return;
+    const Guid& source = *answer.source_writer;
+    ServedGroup* const group = context_.groups.find(answer.group);
+    if (purging_.erase(source) != 0 && answer.samples && !of(source).is_live()) {
+        if (group != nullptr) group->authors.erase(source);
+        forget(source);
+    }
+    auto life = succeeded_.extract(source);
     if (life.empty()) return;
+    if (answer.samples || lives_.contains(source))
+        return erase_records(source, life.mapped().publisher);
+    lives_.insert(std::move(life));
+    if (group != nullptr) group->authors.insert(source);
+}
+
+void PublisherTable::forget(const Guid& source) {
+    if (const auto life = remove(source)) erase_records(source, life->publisher);
+}
+
+std::optional<PublisherLife> PublisherTable::remove(const Guid& source) {
+    auto life = lives_.extract(source);
+    if (life.empty()) return std::nullopt;
     changed_topics_.insert(life.mapped().topic);
     if (const Publisher& gone = life.mapped().publisher;
         gone.seen_clock == WriterClock::synchronized && gone.end != Publisher::End::exit &&
@@ -381,11 +468,20 @@ void PublisherTable::forget(const Guid& source) {
         if (synchronized_.size() == most_synchronized) synchronized_.pop_front();
         synchronized_.push_back(source);
     }
-    context_.erase(store::RecordKind::identity, source_key(SourceRecord::publisher, source));
-    if (life.mapped().publisher.is_imported)
-        context_.erase(store::RecordKind::identity, source_key(SourceRecord::imported, source));
-    if (life.mapped().publisher.location.scope != discovery::Scope{})
-        context_.erase(store::RecordKind::identity, source_key(SourceRecord::scope, source));
+    return std::move(life.mapped());
+}
+
+// A source that has returned meanwhile keeps the records that it has written since.
+void PublisherTable::erase_records(const Guid& source, const Publisher& removed) {
+    const Publisher& present = of(source);
+    const auto erase = [&](SourceRecord kind) {
+        context_.erase(store::RecordKind::identity, source_key(kind, source));
+    };
+    if (!lives_.contains(source)) erase(SourceRecord::publisher);
+    if (removed.is_imported && !present.is_imported) erase(SourceRecord::imported);
+    if (removed.is_displaced && !present.is_displaced) erase(SourceRecord::displaced);
+    if (removed.location.scope != Scope{} && present.location.scope == Scope{})
+        erase(SourceRecord::scope);
 }
 
 void PublisherTable::forget_all_but(const std::set<Guid>& sources) {
@@ -441,14 +537,33 @@ void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
         if (is_replaced || (has_one_value && std::ranges::any_of(others, is_newer)))
             outdated.push_back(source);
     }
+    std::erase_if(outdated, [this](const Guid& source) { return of(source).is_displaced; });
     save_versions(group, outdated);
-    for (const Guid& source : succeeded) {
-        context_.commands.emplace_back(store::PurgeSamples{0, group.handle, source, {}});
-        group.authors.erase(source);
-        pass_frames_on(group, life_of(source));
-        forget(source);
-    }
+    for (const Guid& source : succeeded)
+        purge_succeeded(group, source);
     if (!succeeded.empty()) record_frames(group);
+}
+
+void PublisherTable::purge_succeeded(ServedGroup& group, const Guid& source) {
+    if (stays_for_confined(group, life_of(source))) {
+        if (!of(source).is_displaced) pass_frames_on(group, life_of(source));
+        return update(source, [](Publisher& publisher) { publisher.is_displaced = true; });
+    }
+    context_.commands.emplace_back(store::PurgeSamples{0, group.handle, source, {}});
+    group.authors.erase(source);
+    pass_frames_on(group, life_of(source));
+    if (auto life = remove(source)) succeeded_.insert_or_assign(source, *std::move(life));
+}
+
+bool PublisherTable::stays_for_confined(const ServedGroup& group, const PublisherLife& life) const {
+    const bool is_put =
+        life.publisher.origin == Publisher::Origin::put || life.publisher.is_imported;
+    if (!is_put || !is_delivered(group.meta.key.topic)) return false;
+    std::vector<const PublisherLife*> local = lives_on(group.meta.key);
+    std::erase_if(local,
+                  [](const PublisherLife* other) { return !other->publisher.location.is_local; });
+    return !(has_parts(group) ? is_part_replaced(life, local)
+                              : is_succeeded(life, local, has_one_series(group)));
 }
 
 void PublisherTable::save_versions(const ServedGroup& group, const std::vector<Guid>& outdated) {

@@ -7,7 +7,9 @@
 #include "service/rules/topic_kind.hpp"
 
 #include <deque>
+#include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -23,6 +25,16 @@ class PublisherTable {
     // Ignores records of other kinds.
     void restore(const store::Record& record);
     void on_group_opened(const ServedGroup& group);
+    // A run that could not see Publisher::is_imported, as after a rollback, may have recorded
+    // further samples. Those end it.
+    void check_imports(const store::OpenedGroup& stored);
+    // Names the topics that the fleet delivers; see Publisher::is_displaced.
+    void set_delivered(std::function<bool(const std::string&)> is_delivered) {
+        is_delivered_ = std::move(is_delivered);
+    }
+    [[nodiscard]] bool is_delivered(const std::string& topic) const {
+        return is_delivered_ && is_delivered_(topic);
+    }
 
     // A writer was discovered, or has answered. `seen` has its location and names. Only a writer
     // with stored samples is remembered.
@@ -41,10 +53,10 @@ class PublisherTable {
     // The put has stored the publisher's record itself.
     void on_put(const Guid& source, const Publisher& publisher, MonoTime now);
     // See Publisher::is_imported. False: the source's samples reach all local readers anyway.
-    bool on_imported(const Guid& source);
+    bool on_imported(const Guid& source, Arrival through);
     // Takes `count` values of WriteOrder::received, and returns the one before them.
     [[nodiscard]] std::uint64_t reserve_frame_order(std::uint64_t count);
-    void on_sample(const ServedGroup& group, const SampleMeta& meta, ByteView payload);
+    void on_sample(ServedGroup& group, const SampleMeta& meta, ByteView payload);
     // Sets ServedGroup::lacks_frames for the groups of the key's topic.
     void check_frames(const GroupKey& key);
     void on_end(const ServedGroup& group,
@@ -71,6 +83,10 @@ class PublisherTable {
 
     // The caller purges the source's samples, which must not uncover older ones of other sources.
     void give_up(ServedGroup& group, const Guid& source);
+    // Purges the samples of an ended source. It stays known until the store has done so, because
+    // samples without a publisher would pass for local ones.
+    void purge(const ServedGroup& group, const Guid& source);
+    void on_purged(const store::SamplesPurged& answer);
     // The store has no sample of these writers any more.
     void forget(const Guid& source);
     void forget_all_but(const std::set<Guid>& sources);
@@ -102,6 +118,15 @@ class PublisherTable {
     void update(const Guid& source, const Change& change);
     void restore(const Guid& source, Publisher stored, bool is_of_earlier_boot);
     void settle(ServedGroup& group, std::vector<Guid>& probes);
+    void purge_succeeded(ServedGroup& group, const Guid& source);
+    // Whether confined readers would be left without a state that the fleet has delivered.
+    [[nodiscard]] bool stays_for_confined(const ServedGroup& group,
+                                          const PublisherLife& life) const;
+    void clone_for_confined(ServedGroup& group, const Guid& source);
+    void end_import(const Guid& source);
+    // Leaves the records. Nothing: the source is unknown.
+    std::optional<PublisherLife> remove(const Guid& source);
+    void erase_records(const Guid& source, const Publisher& removed);
     void pass_frames_on(const ServedGroup& group, const PublisherLife& purged);
     void record_frames(const ServedGroup& group);
     void note_namesake(const ServedGroup& group, const SourceWriter& writer, const Publisher& seen);
@@ -117,6 +142,10 @@ class PublisherTable {
     std::set<std::string> changed_topics_;  // both since the last settle()
     std::set<Guid> changed_sources_;
     std::vector<Guid> probes_;
+    std::set<Guid> purging_;  // see purge()
+    // Removed publishers whose purge is not answered yet. They keep their records until then.
+    std::map<Guid, PublisherLife> succeeded_;
+    std::function<bool(const std::string&)> is_delivered_;
     MonoTime deaf_until_{MonoTime::min()};
     std::uint64_t last_received_{0};  // the greatest WriteOrder::received of any frame
     // Forgotten sources on other hosts whose clocks were synchronized, oldest first. After an

@@ -24,6 +24,7 @@ struct PublisherLife {
     std::optional<WriteOrder> last_write{};  // of its last sample in this run
     // When a writer of the same node last appeared on the topic.
     MonoTime namesake_appeared{MonoTime::min()};
+    std::uint64_t imported_through{0};  // the last arrival that Publisher::is_imported covers
 };
 
 // Whether both are the same node, or else the same program, on the same host.

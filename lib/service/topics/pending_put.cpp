@@ -16,6 +16,7 @@ PendingPut::PendingPut(const store::BeginPut& put,
     for (const ContentWriter& writer : description.writers) {
         publishers.push_back({.origin = Publisher::Origin::put,
                               .end = Publisher::End::exit,
+                              .location = {.is_local = !writer.is_remote},
                               .node = writer.node,
                               .program = origin,
                               .vendor = writer.vendor});

@@ -3,6 +3,7 @@
 #include "base/byte_reader.hpp"
 #include "base/byte_strings.hpp"
 #include "base/byte_writer.hpp"
+#include "model/fleet_names.hpp"
 #include "model/put_writer.hpp"
 #include "service/core/endpoint_names.hpp"
 #include "service/replay/replay.hpp"
@@ -60,7 +61,13 @@ std::set<Guid> parts_replaced_by(const Publisher& live, const PendingPut& put) {
 Result<store::BeginPut> PutHandler::plan(const TopicDescription& content,
                                          const PutOptions& options,
                                          std::uint64_t id) const {
-    return plan_put(context_, content, options, id);
+    auto put = plan_put(context_, content, options, id);
+    // A restore reaches the readers that the state had. An operator and the site vouch for theirs.
+    if (!put || (is_fleet_origin(options.origin) && !publishers_.is_delivered(content.topic)))
+        return put;
+    for (ContentWriter& writer : put->description.writers)
+        writer.is_remote = false;
+    return put;
 }
 
 // A writer that has yet to return after a restart of the daemon counts as live, but not after a
@@ -108,7 +115,7 @@ store::CommitPut PutHandler::commit_command(PendingPut& put) {
 PutOutcome PutHandler::on_answer(const PendingPut& put, const store::PutResult& result, Now now) {
     PutOutcome outcome{result.kind, result.revision};
     if (result.has_changed && phase_ != Phase::ended) on_stored(put, result, now);
-    if (phase_ != Phase::ended) on_equal(put, result.equal_writers);
+    if (phase_ != Phase::ended) on_equal(put, result);
     for (const Guid& source : live_sources(put.description.topic)) {
         const std::string& node = publishers_.of(source).node;
         // Of the broadcasters on tf_static, an exact put concerns only those with its frames.
@@ -149,13 +156,20 @@ void PutHandler::on_stored(const PendingPut& put, const store::PutResult& result
 }
 
 // Samples from other hosts that a put would bring again are served like that put, and stored once.
-void PutHandler::on_equal(const PendingPut& put, const std::set<Guid>& writers) {
+void PutHandler::on_equal(const PendingPut& put, const store::PutResult& result) {
     const std::string& topic = put.description.topic;
-    if (context_.groups.samples_taken(topic) != put.samples_taken) return;
-    for (const Guid& source : writers) {
-        if (!publishers_.on_imported(source)) continue;
+    if (result.equal_writers.empty() || context_.groups.samples_taken(topic) != put.samples_taken ||
+        std::ranges::any_of(put.description.writers, &ContentWriter::is_remote))
+        return;
+    for (const Guid& source : result.equal_writers) {
+        if (!publishers_.on_imported(source, result.revision.newest)) continue;
         for (const ServedGroup* const group : context_.groups.of_topic(topic)) {
             if (group->authors.contains(source)) replay_.on_put(*group, {&source, 1}, false);
+        }
+    }
+    for (const ServedGroup* const group : context_.groups.of_topic(topic)) {
+        for (const Guid& source : group->authors) {
+            if (publishers_.of(source).is_displaced) publishers_.purge(*group, source);
         }
     }
 }

@@ -42,7 +42,7 @@ class PutHandler : private PutHandlerParts {
   private:
     [[nodiscard]] std::set<Guid> live_sources(const std::string& topic) const;
     void on_stored(const PendingPut& put, const store::PutResult& result, Now now);
-    void on_equal(const PendingPut& put, const std::set<Guid>& writers);
+    void on_equal(const PendingPut& put, const store::PutResult& result);
     void serve_group(const store::OpenedGroup& stored, Now now);
 };
 

@@ -350,6 +350,13 @@ struct SaveVersion {
     std::set<Guid> successors;
     bool has_one_value{false};  // any newer sample outdates the older ones
 };
+// Stores the retained samples of `source` again, as those of the ended writer `clone`, so that the
+// next ones of `source` do not evict them. If that cannot be done, the answer is WriterForgotten.
+struct CloneWriter {
+    GroupHandle group{0};
+    Guid source;
+    Guid clone;
+};
 // An operator's request about a topic's versions. It waits for versions that are being saved, and
 // a change is answered when a power cut cannot undo it.
 struct AskVersions {
@@ -395,6 +402,7 @@ using Command = std::variant<OpenGroup,
                              CommitPut,
                              AbortPut,
                              SaveVersion,
+                             CloneWriter,
                              AskVersions>;
 
 struct KnownWriter {
@@ -406,6 +414,7 @@ struct KnownWriter {
     bool retired{false};
     // The greatest number that was an unregister: some writers drop it with its instance.
     SequenceNumber last_unregister{};
+    Arrival newest_value{0};  // set in an OpenedGroup; 0: it has none
 };
 struct OpenedGroup {
     GroupHandle handle{0};
@@ -539,8 +548,9 @@ struct RecordSaved {
 struct SamplesPurged {
     std::uint64_t ticket{0};
     GroupHandle group{0};
-    Result<std::uint64_t> samples;  // so many were taken out, or would be
-    std::uint64_t latched{0};       // so many stay because they are latched
+    Result<std::uint64_t> samples;        // so many were taken out, or would be
+    std::uint64_t latched{0};             // so many stay because they are latched
+    std::optional<Guid> source_writer{};  // as in the command
 };
 // How an instance stands for a reader that was always there.
 enum class InstanceState : std::uint8_t {

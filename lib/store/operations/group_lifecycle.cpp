@@ -118,7 +118,8 @@ void GroupLifecycle::update_keys(const Reconfigure& command, Out& out) {
 void GroupLifecycle::purge(const PurgeSamples& command, Out& out) {
     std::uint64_t latched = 0;
     const auto answer = [&](Result<std::uint64_t> samples) {
-        out.push_back(SamplesPurged{command.ticket, command.group, std::move(samples), latched});
+        out.push_back(SamplesPurged{
+            command.ticket, command.group, std::move(samples), latched, command.source_writer});
     };
     if (!groups_.contains(command.group)) return answer(no_such_group(command.group));
     Group& group = *groups_[command.group];
@@ -160,7 +161,10 @@ void GroupLifecycle::purge(const PurgeSamples& command, Out& out) {
     // Else a repair would bring back what they hold.
     const bool put_away = !command.source_writer && !command.instance && group.set_aside > 0;
     if (!account_purge(group, command) && count == 0 && !put_away) return answer(count);
-    save_purge(group, {command.ticket, command.group, count, latched}, put_away, out);
+    save_purge(group,
+               {command.ticket, command.group, count, latched, command.source_writer},
+               put_away,
+               out);
 }
 
 bool GroupLifecycle::takes_purge(const Group& group, const PurgeSamples& command) const {

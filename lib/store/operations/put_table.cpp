@@ -14,6 +14,13 @@ tl::unexpected<Error> unknown_put() {
     return fail(Errc::unavailable, "the put has ended");
 }
 
+// Displaced samples do not count, because the service purges them after an equal put.
+Revision current_revision(const StoreContext& store,
+                          const RecordFile& records,
+                          const std::string& topic) {
+    return state_without(store, topic, displaced_writers(store, records.table(), topic)).revision;
+}
+
 }  // namespace
 
 void PutTable::begin(BeginPut command) {
@@ -86,7 +93,9 @@ Result<std::shared_ptr<Snapshot>> PutTable::snapshot_of(StagedPut& staged) const
 bool PutTable::begin_comparing(Put& put) {
     StagedPut& staged = put.staged;
     const std::string& topic = staged.request().description.topic;
-    const FeedTopic state = state_of_topic(*this, topic);
+    const std::set<Guid> displaced = displaced_writers(*this, records_.table(), topic);
+    const FeedTopic state = state_without(*this, topic, displaced);
+    if (state.revision.samples == 0 && !displaced.empty()) return false;
     std::uint64_t payload_bytes = 0;
     for (const Group& group : staged.groups()) {
         for (const auto& history : group.histories)
@@ -98,7 +107,7 @@ bool PutTable::begin_comparing(Put& put) {
     if (state.is_damaged || state.revision.samples != staged.samples() ||
         state.payload_bytes != payload_bytes)
         return false;
-    auto stored = take_snapshot(*this, records_.table(), topic);
+    auto stored = snapshot_without(*this, records_.table(), topic, displaced);
     auto given = snapshot_of(staged);
     if (!stored || !given) return false;
     put.comparison = std::make_unique<SnapshotComparison>(*std::move(stored), *std::move(given));
@@ -119,7 +128,7 @@ void PutTable::do_slice(Out& out) {
     const std::optional<bool> is_equal = put.comparison->step();
     if (!is_equal) return;
     const TopicDescription& compared = put.comparison->first();
-    if (*is_equal && compared.revision == state_of_topic(*this, compared.topic).revision)
+    if (*is_equal && compared.revision == current_revision(*this, records_, compared.topic))
         return finish(put, PutOutcome::Kind::same, out);
     put.comparison.reset();
     prepare(put, out);
@@ -325,7 +334,7 @@ void PutTable::finish(Put& put, const Result<PutOutcome::Kind>& kind, Out& out) 
     }
     const BeginPut& request = put.staged.request();
     if (kind) {
-        PutResult result{*kind, state_of_topic(*this, request.description.topic).revision};
+        PutResult result{*kind, current_revision(*this, records_, request.description.topic)};
         if (put.comparison && *kind == PutOutcome::Kind::same && !request.dry_run) {
             for (const ContentWriter& writer : put.comparison->first().writers)
                 result.equal_writers.insert(writer.guid);

@@ -72,9 +72,14 @@ KnownWriter describe(const SegmentTable& segments, const SourceWriter& writer) {
 OpenedGroup describe(const SegmentTable& segments, const Group& group) {
     const bool has_unread = group.unread.has_segments() || group.unread.missing() > 0;
     OpenedGroup opened{group.handle, group.meta, {}, has_unread};
-    for (const SourceWriter& writer : group.writers) {
+    std::vector<NewestSamples> newest(group.writers.size());
+    if (group.is_loaded()) newest = find_newest(segments, group, WallTime{});
+    for (WriterIndex place = 0; place < group.writers.size(); ++place) {
+        const SourceWriter& writer = group.writers[place];
         if (!writer.in_use || segments.is_leaving(writer)) continue;
         opened.writers.push_back(describe(segments, writer));
+        if (const auto& value = newest[place].value)
+            opened.writers.back().newest_value = value->arrival;
     }
     return opened;
 }

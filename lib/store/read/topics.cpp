@@ -16,66 +16,68 @@ RecordFile::Key store_id_key() {
     return {RecordKind::store, Buffer{'i'}};
 }
 
-Arrival newest_arrival(const SampleIndex& index) {
+// Of the samples of writers that are not `excluded`.
+Arrival newest_arrival(const SegmentTable& segments,
+                       const Group& group,
+                       const SampleIndex& index,
+                       const std::set<Guid>& excluded) {
     for (auto at = index.end_position(); at != index.begin_position();) {
-        if (!index.at(--at).dead) return index.at(at).arrival;
+        const SampleIndex::Entry& entry = index.at(--at);
+        if (!entry.dead && !excluded.contains(group.writers[segments[entry.log].writer].guid))
+            return entry.arrival;
     }
     return 0;
 }
 
-void add_to_state(const SegmentTable& segments, const Group& group, FeedTopic& topic) {
-    std::uint64_t samples = 0;
-    for (const auto& history : group.histories) {
-        samples += history->index.size();
-        topic.revision.newest = std::max(topic.revision.newest, newest_arrival(history->index));
-        topic.payload_bytes += history->index.payload_bytes();
-    }
+// False: the group has neither samples, also of `excluded` writers, nor damage.
+bool add_to_state(const SegmentTable& segments,
+                  const Group& group,
+                  const std::set<Guid>& excluded,
+                  FeedTopic& topic) {
+    bool has_samples = false;
     bool is_damaged = group.damaged_files > 0;
+    std::set<std::uint32_t> histories;
     for (const SourceWriter& writer : group.writers) {
-        if (writer.retained > 0 && !is_put_writer(writer.guid)) topic.has_local_writer = true;
         for (const LogId id : writer.logs)
             is_damaged = is_damaged || segments[id].unreadable;
+        has_samples = has_samples || writer.retained > 0;
+        if (writer.retained == 0 || excluded.contains(writer.guid)) continue;
+        if (!is_put_writer(writer.guid)) topic.has_local_writer = true;
+        topic.revision.samples += writer.retained;
+        topic.payload_bytes += writer.payload_bytes;
+        histories.insert(writer.history);
     }
-    if (samples == 0 && !is_damaged) return;
-    topic.revision.samples += samples;
+    for (const std::uint32_t history : histories) {
+        const SampleIndex& index = group.histories[history]->index;
+        topic.revision.newest =
+            std::max(topic.revision.newest, newest_arrival(segments, group, index, excluded));
+    }
+    if (!has_samples && !is_damaged) return false;
     topic.is_damaged = topic.is_damaged || is_damaged;
     topic.is_protected = topic.is_protected || !group.meta.key.protection.is_off();
     if (!group.on_disk()) topic.storage = StorageKind::memory;
-}
-
-// The writers with retained samples that are copies from other daemons.
-std::set<Guid> copies_in(const Group& group, const RecordFile::Table& records) {
-    std::set<Guid> copies;
-    for (const SourceWriter& writer : group.writers) {
-        if (writer.retained == 0) continue;
-        const auto publisher = find_publisher(records, writer.guid);
-        if (publisher && is_daemon_copy(writer.guid, *publisher) &&
-            !records.contains(
-                {RecordKind::identity, source_key(SourceRecord::imported, writer.guid)}))
-            copies.insert(writer.guid);
-    }
-    return copies;
-}
-
-// Calls `visit` with each retained sample that is no copy, and its writer. Returns false instead if
-// the topic has no copies.
-template <class Visit>
-bool visit_own(const StoreContext& store,
-               const RecordFile::Table& records,
-               const std::string& topic,
-               const Visit& visit) {
-    const std::vector<Group*> groups = groups_of_topic(store.groups_, topic);
-    std::set<Guid> copies;
-    for (const Group* group : groups)
-        copies.merge(copies_in(*group, records));
-    if (copies.empty()) return false;
-    for (const Group* group : groups) {
-        visit_retained(*group, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
-            const Guid& writer = group->writers[store.segments_[entry.log].writer].guid;
-            if (!copies.contains(writer)) visit(entry, writer);
-        });
-    }
     return true;
+}
+
+bool has_source_record(const RecordFile::Table& records, SourceRecord kind, const Guid& writer) {
+    return records.contains({RecordKind::identity, source_key(kind, writer)});
+}
+
+// The writers with retained samples that are not Authors::own.
+std::set<Guid> not_own_writers(const std::vector<Group*>& groups,
+                               const RecordFile::Table& records) {
+    std::set<Guid> found;
+    for (const Group* group : groups) {
+        for (const SourceWriter& writer : group->writers) {
+            if (writer.retained == 0) continue;
+            const auto publisher = find_publisher(records, writer.guid);
+            const bool is_copy = publisher && is_daemon_copy(writer.guid, *publisher) &&
+                                 !has_source_record(records, SourceRecord::imported, writer.guid);
+            if (is_copy || has_source_record(records, SourceRecord::displaced, writer.guid))
+                found.insert(writer.guid);
+        }
+    }
+    return found;
 }
 
 Status check_readable(const StoreContext& store, const std::string& topic) {
@@ -92,14 +94,8 @@ Status check_readable(const StoreContext& store, const std::string& topic) {
 Result<std::shared_ptr<ContentStream>> open_own_content(const StoreContext& store,
                                                         const RecordFile::Table& records,
                                                         const std::string& topic) {
-    std::vector<SampleIndex::Entry> own;
-    const auto add = [&](const SampleIndex::Entry& entry, const Guid& /*writer*/) {
-        own.push_back(entry);
-    };
-    if (!check_readable(store, topic) || !visit_own(store, records, topic, add))
-        return take_snapshot(store, records, topic);
-    std::ranges::sort(own, {}, [](const SampleIndex::Entry& entry) { return entry.arrival; });
-    return take_snapshot(store, records, topic, own);
+    return snapshot_without(
+        store, records, topic, not_own_writers(groups_of_topic(store.groups_, topic), records));
 }
 
 void identify_writer(const RecordFile::Table& records, ContentWriter& writer) {
@@ -110,6 +106,8 @@ void identify_writer(const RecordFile::Table& records, ContentWriter& writer) {
     const auto publisher = find_publisher(records, writer.guid);
     if (!publisher) return;
     writer.node = publisher->node;
+    writer.is_remote = !publisher->location.is_local &&
+                       !has_source_record(records, SourceRecord::imported, writer.guid);
     if (publisher->vendor != vendor::unknown) writer.vendor = publisher->vendor;
 }
 
@@ -173,26 +171,33 @@ std::vector<Group*> groups_of_topic(const GroupTable& groups, const std::string&
 }
 
 FeedTopic state_of_topic(const StoreContext& store, const std::string& topic) {
+    return state_without(store, topic, {});
+}
+
+FeedTopic state_without(const StoreContext& store,
+                        const std::string& topic,
+                        const std::set<Guid>& writers) {
     FeedTopic state{topic};
     for (const Group* group : groups_of_topic(store.groups_, topic))
-        add_to_state(store.segments_, *group, state);
+        add_to_state(store.segments_, *group, writers, state);
     return state;
+}
+
+std::set<Guid> displaced_writers(const StoreContext& store,
+                                 const RecordFile::Table& records,
+                                 const std::string& topic) {
+    std::set<Guid> writers = not_own_writers(groups_of_topic(store.groups_, topic), records);
+    std::erase_if(writers, [&](const Guid& writer) {
+        return !has_source_record(records, SourceRecord::displaced, writer);
+    });
+    return writers;
 }
 
 FeedTopic own_state_of_topic(const StoreContext& store,
                              const RecordFile::Table& records,
                              const std::string& topic) {
-    const FeedTopic all = state_of_topic(store, topic);
-    FeedTopic own = all;
-    own.revision = {};
-    own.payload_bytes = 0;
-    own.has_local_writer = false;
-    const auto add = [&](const SampleIndex::Entry& entry, const Guid& writer) {
-        own.revision = {std::max(own.revision.newest, entry.arrival), own.revision.samples + 1};
-        own.payload_bytes += entry.payload_size;
-        own.has_local_writer = own.has_local_writer || !is_put_writer(writer);
-    };
-    return visit_own(store, records, topic, add) ? own : all;
+    return state_without(
+        store, topic, not_own_writers(groups_of_topic(store.groups_, topic), records));
 }
 
 void ensure_store_id(RecordFile& records) {
@@ -209,26 +214,23 @@ TopicsListed list_topics(const StoreContext& store,
                          const RecordFile& records,
                          const ListTopics& command) {
     const std::uint64_t ticket = command.ticket;
-    std::set<std::string_view> with_copies;
+    std::set<std::string_view> listed;
     std::map<std::string_view, FeedTopic> topics;
     for (const auto& group : store.groups_) {
         if (!group->is_loaded())
             return {ticket, fail(Errc::unavailable, "the store is still being loaded")};
         const std::string& name = group->meta.key.topic;
-        if (command.authors == Authors::own && !copies_in(*group, records.table()).empty())
-            with_copies.insert(name);
-        add_to_state(
-            store.segments_, *group, topics.try_emplace(name, FeedTopic{name}).first->second);
+        std::set<Guid> excluded;
+        if (command.authors == Authors::own)
+            excluded = not_own_writers({group.get()}, records.table());
+        FeedTopic& topic = topics.try_emplace(name, FeedTopic{name}).first->second;
+        if (add_to_state(store.segments_, *group, excluded, topic)) listed.insert(name);
     }
     Feed feed;
     if (const auto id = records.table().find(store_id_key()); id != records.table().end())
         feed.store = to_hex(id->second);
-    for (auto& [name, topic] : topics) {
-        if (topic.revision.samples == 0 && !topic.is_damaged) continue;
-        if (with_copies.contains(name))
-            topic = own_state_of_topic(store, records.table(), topic.topic);
-        feed.topics.push_back(std::move(topic));
-    }
+    for (const std::string_view name : listed)
+        feed.topics.push_back(std::move(topics.at(name)));
     return {ticket, std::move(feed)};
 }
 
@@ -260,6 +262,23 @@ Result<std::shared_ptr<Snapshot>> take_snapshot(const StoreContext& store,
     for (const auto& [group, index] : authors)
         writers.add(*store.groups_[group], index);
     return writers.snapshot_of(entries);
+}
+
+Result<std::shared_ptr<Snapshot>> snapshot_without(const StoreContext& store,
+                                                   const RecordFile::Table& records,
+                                                   const std::string& topic,
+                                                   const std::set<Guid>& writers) {
+    if (writers.empty() || !check_readable(store, topic))
+        return take_snapshot(store, records, topic);
+    std::vector<SampleIndex::Entry> entries;
+    for (const Group* group : groups_of_topic(store.groups_, topic)) {
+        visit_retained(*group, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
+            if (!writers.contains(group->writers[store.segments_[entry.log].writer].guid))
+                entries.push_back(entry);
+        });
+    }
+    std::ranges::sort(entries, {}, &SampleIndex::Entry::arrival);
+    return take_snapshot(store, records, topic, entries);
 }
 
 Result<std::shared_ptr<ContentStream>> open_content(const StoreContext& store,

@@ -7,13 +7,23 @@
 #include "store/tables/segment_table.hpp"
 #include "store/tables/version_table.hpp"
 
+#include <set>
+
 namespace durability::store {
 
 // Without those that are being removed.
 [[nodiscard]] std::vector<Group*> groups_of_topic(const GroupTable& groups,
                                                   const std::string& topic);
 [[nodiscard]] FeedTopic state_of_topic(const StoreContext& store, const std::string& topic);
-// The same without the copies from other daemons.
+// The same without the samples of some writers.
+[[nodiscard]] FeedTopic state_without(const StoreContext& store,
+                                      const std::string& topic,
+                                      const std::set<Guid>& writers);
+// The topic's writers that have samples and are displaced; see Publisher::is_displaced.
+[[nodiscard]] std::set<Guid> displaced_writers(const StoreContext& store,
+                                               const RecordFile::Table& records,
+                                               const std::string& topic);
+// The state without displaced samples, and without the copies from other daemons.
 [[nodiscard]] FeedTopic own_state_of_topic(const StoreContext& store,
                                            const RecordFile::Table& records,
                                            const std::string& topic);
@@ -28,6 +38,11 @@ void ensure_store_id(RecordFile& records);
 [[nodiscard]] Result<std::shared_ptr<Snapshot>> take_snapshot(const StoreContext& store,
                                                               const RecordFile::Table& records,
                                                               const std::string& topic);
+// The same without the samples of some writers.
+[[nodiscard]] Result<std::shared_ptr<Snapshot>> snapshot_without(const StoreContext& store,
+                                                                 const RecordFile::Table& records,
+                                                                 const std::string& topic,
+                                                                 const std::set<Guid>& writers);
 // The same of chosen samples, which ascend by arrival and need not be retained any more.
 [[nodiscard]] Result<std::shared_ptr<Snapshot>> take_snapshot(
     const StoreContext& store,

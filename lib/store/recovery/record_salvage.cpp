@@ -7,8 +7,8 @@ namespace durability::store {
 bool stands_alone(const RecordFile::Key& key) {
     if (key.second.empty()) return false;
     if (key.first == RecordKind::store) return key.second == Buffer{'i'};
-    // Publishers in their three forms, their scopes, and losses.
-    constexpr std::string_view about_samples = "PQnSL";
+    // Publishers in their three forms, their scopes and marks, losses, and the fleet's topics.
+    constexpr std::string_view about_samples = "PQnSIDLF";
     return key.first == RecordKind::identity &&
            about_samples.find(static_cast<char>(key.second.front())) != std::string_view::npos;
 }

@@ -28,7 +28,7 @@ foreach(part cluster servers)
 endforeach()
 
 set(provisioning ${CMAKE_CURRENT_SOURCE_DIR}/provisioning.sh $<TARGET_FILE_DIR:durability-fleet>)
-foreach(case lost_robot revocation_lasts revoke_fails cluster never_connected expired restart)
+foreach(case lost_robot revocation_lasts revoke_fails cluster never_connected expired restart suggestions)
     add_test(NAME "fleet_provisioning: ${case}" COMMAND ${provisioning} ${case})
     set_tests_properties("fleet_provisioning: ${case}" PROPERTIES LABELS interop SKIP_RETURN_CODE 77)
 endforeach()

@@ -8,6 +8,7 @@
 
 #include <csignal>
 #include <fstream>
+#include <sstream>
 #include <stdexcept>
 
 namespace durability::interop {
@@ -81,6 +82,19 @@ void Computer::await(const std::string& text) {
     while (lines[lines_seen_].find(text) == std::string::npos)
         ++lines_seen_;
     ++lines_seen_;
+}
+
+void Computer::follow_advice() {
+    const std::string line = link_->lines().at(lines_seen_ - 1);
+    const std::string opening = "'sudo durabilityctl ";
+    const std::string rest = line.substr(line.find(opening)).substr(opening.size());
+    std::istringstream command(rest.substr(0, rest.find('\'')));
+    Words words;
+    for (std::string word; command >> word;)
+        words.push_back(word);
+    words.insert(words.end(), {"--yes", "--socket", world_->directory() / "run/control.sock"});
+    const test::Ran ran = test::run_program("durabilityctl", words, patience);
+    if (ran.status != 0) throw std::runtime_error(line + '\n' + ran.output);
 }
 
 bool Computer::has_said(const std::string& text) const {

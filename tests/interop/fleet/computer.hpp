@@ -39,6 +39,8 @@ class Computer {
     void kill_link();
     // Waits for a line of the link that comes after the one that was awaited last.
     void await(const std::string& text);
+    // Runs the durabilityctl command that the line which was awaited last suggests, with --yes.
+    void follow_advice();
     [[nodiscard]] bool has_said(const std::string& text) const;
     [[nodiscard]] std::size_t link_lines() const { return link_ ? link_->line_count() : 0; }
     // Runs durability-fleet with this computer's settings.

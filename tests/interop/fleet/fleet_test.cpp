@@ -135,6 +135,12 @@ TEST_CASE(
                Contains("outdated") && Contains("problems with r1") && !Contains("up to date"));
     run_tool(robot.world(), {"import", files[1]});
     CHECK(test::wait_until(passes_check, patience));
+
+    run_tool(robot.world(), {"import", files[0]});
+    robot.await("event=LocalChange topic=/site_map");
+    robot.follow_advice();
+    robot.await("event=TopicReceived");
+    CHECK(robot.flaws_of({2}, "rt/site_map") == "");
 }
 
 TEST_CASE("a map that a new card has published stays, and the former one can be exported") {

@@ -3,11 +3,17 @@
 #include "sim/schedules.hpp"
 
 #include "control/transfer_client.hpp"
+#include "model/publisher.hpp"
+#include "store/fs/posix_file_system.hpp"
+#include "store/log/record_file.hpp"
 #include "support/file_content.hpp"
+#include "support/newer_format.hpp"
 
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
+#include <csignal>
+#include <fstream>
 #include <random>
 #include <thread>
 
@@ -118,6 +124,74 @@ bool comes_to_rest(const std::vector<Computer*>& computers) {
         return after.first == before.first && after.second - before.second < Map{}.size;
     };
     return test::wait_until(is_quiet, patience);
+}
+
+std::unique_ptr<test::Process> subscribe(Computer& computer, const std::string& topic, Words more) {
+    more.insert(more.end(), {"--topic", topic, "--durability", "transient_local"});
+    return computer.world().subscriber(Vendor::cyclone, more);
+}
+
+// The number of the only sample that a late reader of the site's map gets.
+std::uint64_t late_number(Computer& computer, const Map& map, bool is_confined = true) {
+    const auto reader = subscribe(computer,
+                                  site_map,
+                                  {"--expect",
+                                   "1",
+                                   "--settle",
+                                   "0.3",
+                                   "--seed",
+                                   std::to_string(map.seed),
+                                   "--loopback",
+                                   is_confined ? "yes" : "no"});
+    REQUIRE(reader->wait(patience));
+    REQUIRE(flaws(*reader, 1) == "");
+    return summaries(*reader).at(0).highest;
+}
+
+// A reader on the network gets the map, and a confined one that was there before gets nothing.
+void check_only_unconfined_get(Computer& computer, const Map& map, const std::string& topic) {
+    const auto confined = subscribe(computer, topic, {"--stay"});
+    REQUIRE(confined->wait_line("MATCHED", patience));
+    CHECK(flaws(*subscribe(computer,
+                           topic,
+                           {"--expect",
+                            "1",
+                            "--settle",
+                            "0.5",
+                            "--seed",
+                            std::to_string(map.seed),
+                            "--loopback",
+                            "no"}),
+                1) == "");
+    confined->write_line("exit");
+    CHECK(summaries(*confined).at(0).valid == 0);
+}
+
+// Returns when the listener has stored the publisher's next sample.
+void publish_again(test::Process& publisher, Computer& listener) {
+    const auto before = stored(listener, site_map);
+    publisher.write_line("write 1");
+    const auto has_it = [&] {
+        const auto now = stored(listener, site_map);
+        return !now.empty() && now.back() != before.back();
+    };
+    REQUIRE(test::wait_until(has_it, patience));
+}
+
+// Rewrites the records of a stopped daemon as 0.8.3 had them, which named no sender of copies.
+void unname_senders(const World& world) {
+    store::PosixFileSystem files;
+    store::RecordFile records;
+    REQUIRE(records.open(files, world.state_directory() / "0"));
+    for (const auto& [key, value] : store::RecordFile::Table(records.table())) {
+        auto publisher = decode_publisher(value);
+        if (!source_of_key(SourceRecord::publisher, key.second) || !publisher ||
+            publisher->origin != Publisher::Origin::copied)
+            continue;
+        publisher->program.clear();
+        REQUIRE(records.set(key.first, key.second, encode(*publisher)));
+    }
+    REQUIRE(records.sync());
 }
 
 // A site and two robots, and the maps that their operators expect on them.
@@ -258,6 +332,11 @@ TEST_CASE("samples that another daemon has replayed are served, but not uploaded
         site.publish({2}, own_map);
         robot.world().start_daemon();
         REQUIRE(gets_count(robot, own_map, 2));
+        if (GENERATE(false, true)) {
+            robot.world().stop_daemon();
+            unname_senders(robot.world());
+            robot.world().start_daemon();
+        }
         robot.start_link();
         robot.await("event=TopicSent");
         CHECK(stored(robot, own_map).size() == 2);
@@ -289,6 +368,179 @@ TEST_CASE("a site map that a robot has also heard is stored once, and reaches it
             return servers.run({"status", "--check"}).status == 0;
         },
         patience));
+}
+
+TEST_CASE(
+    "confined nodes keep the delivered map until the fleet delivers what the site publishes") {
+    const NatsServers servers;
+    servers.set_up();
+    MapFiles files(servers);
+    Computer site(servers, "site");
+    Computer robot(servers, "r1");
+    robot.start_link();
+    const auto deliver = [&] {
+        site.start_link();
+        robot.await("event=TopicReceived");
+        site.await("event=TopicSent");
+        site.kill_link();
+        REQUIRE(agree(site, robot, site_map));
+    };
+    const auto await_heard = [&] {
+        const auto is_heard = [&] {
+            const auto hashes = stored(robot, site_map);
+            return !hashes.empty() && std::vector{hashes.back()} == stored(site, site_map);
+        };
+        REQUIRE(test::wait_until(is_heard, patience));
+    };
+    robot.await("event=NewIncarnation");
+    SECTION("new publishers, after an import and after a publisher") {
+        files.import(site, {1}, site_map);
+        deliver();
+        for (unsigned seed = 2; seed <= 3; ++seed) {
+            const auto publisher = site.start_publisher({seed}, site_map);
+            await_heard();
+            late_number(robot, {seed - 1});
+            meet(*publisher, Fate::ended);
+            site.world().stop_daemon();
+            late_number(robot, {seed}, false);
+            site.world().start_daemon();
+            deliver();
+            late_number(robot, {seed});
+        }
+    }
+    SECTION("updates of one publisher, and a restart") {
+        const auto publisher = site.start_publisher({1}, site_map);
+        await_heard();
+        deliver();
+        const std::uint64_t first = late_number(robot, {1});
+        const auto present = subscribe(robot, site_map, {"--expect", "2", "--seed", "1"});
+        REQUIRE(present->wait_line("SAMPLE", patience));
+        publish_again(*publisher, robot);
+        publish_again(*publisher, robot);
+        await_heard();
+        CHECK(late_number(robot, {1}) == first);
+        deliver();
+        CHECK(flaws(*present, 2) == "");
+        publish_again(*publisher, robot);
+        robot.world().stop_daemon();
+        robot.world().start_daemon();
+        CHECK(late_number(robot, {1}) == first + 2);
+        CHECK(late_number(robot, {1}, false) == first + 3);
+        await_heard();
+        deliver();
+        CHECK(late_number(robot, {1}) == first + 3);
+    }
+}
+
+TEST_CASE("a site map that a robot hears only after its delivery is stored once, for all nodes") {
+    const NatsServers servers;
+    servers.set_up();
+    Computer site(servers, "site");
+    const auto publisher = site.start_publisher({1}, site_map);
+    site.start_link();
+    site.await("event=TopicSent");
+    site.world().stop_daemon();
+    publisher->kill(SIGSTOP);
+    Computer robot(servers, "r1");
+    robot.start_link();
+    robot.await("event=TopicReceived");
+    const auto revision = [&] {
+        return control::feed(socket_of(robot)).value().topics.at(0).revision;
+    };
+    const Revision delivered = revision();
+    publisher->kill(SIGCONT);
+    REQUIRE(test::wait_until([&] { return revision() != delivered; }, patience));
+    REQUIRE(gets_count(robot, site_map, 1));
+    late_number(robot, {1});
+    CHECK(test::wait_until([&] { return status_of(servers, "r1").at("problems").empty(); },
+                           patience));
+}
+
+TEST_CASE("a delivery that stored nothing outlasts the loss of the records, for its own samples") {
+    const NatsServers servers;
+    servers.set_up();
+    Computer site(servers, "site");
+    Computer robot(servers, "r1");
+    const auto publisher = site.start_publisher({1}, site_map);
+    REQUIRE(agree(site, robot, site_map));
+    site.start_link();
+    robot.start_link();
+    robot.await("event=TopicReceived");
+    robot.kill_link();
+    World& world = robot.world();
+    world.stop_daemon();
+    const std::string path = world.state_directory() / "0/records.log";
+    const auto while_rolled_back = [&](const std::function<void()>& action) {
+        const std::string records = test::content_of(path);
+        const Buffer newer = test::as_newer({records.begin(), records.end()}, true);
+        std::ofstream(path) << std::string(newer.begin(), newer.end());
+        world.start_daemon();
+        action();
+        world.stop_daemon();
+        std::ofstream(path) << records;
+        world.start_daemon();
+    };
+    SECTION("a rollback") {
+        while_rolled_back([] {});
+        late_number(robot, {1});
+        world.stop_daemon();
+        while_rolled_back([&] { publish_again(*publisher, robot); });
+        check_only_unconfined_get(robot, {1}, site_map);
+    }
+    SECTION("a quarantined file") {
+        std::filesystem::rename(path, path + ".corrupt");
+        world.start_daemon();
+        late_number(robot, {1});
+    }
+}
+
+TEST_CASE("a copy that a failing disk could not drop is not uploaded") {
+    const NatsServers servers;
+    servers.set_up();
+    MapFiles files(servers);
+    Computer r2(servers, "r2");
+    {
+        Computer r1(servers, "r1");
+        const auto limit_files = [&](const std::string& size) {
+            need_success(
+                {"prlimit",
+                 {"--pid", std::to_string(r1.world().daemon().pid()), "--fsize=" + size + ':'},
+                 {}});
+        };
+        files.import(r1, {1}, own_map);
+        limit_files("50000");
+        files.import(r2, {2}, own_map);
+        REQUIRE(r1.world().daemon().wait_line("event=StoreDegraded", patience));
+        r1.start_link();
+        r1.await("event=SendFailed");
+        limit_files("unlimited");
+        r1.await("event=TopicSent");
+        REQUIRE(gets_count(r1, own_map, 1));
+        CHECK(r1.flaws_of({1}) == "");
+    }
+    CHECK(flaws_after_new_card(servers, {1}) == "");
+}
+
+TEST_CASE("a restore gives confined nodes nothing of a publisher on another host") {
+    const NatsServers servers;
+    servers.set_up();
+    {
+        Computer neighbour(servers, "site");
+        Computer robot(servers, "r1");
+        const auto publisher = neighbour.start_publisher({2}, own_map);
+        robot.start_link();
+        robot.await("event=TopicSent");
+    }
+    Computer robot(servers, "r1");
+    robot.start_link();
+    robot.await("event=TopicRestored");
+    check_only_unconfined_get(robot, {2}, own_map);
+
+    // An operator can still give it to them.
+    const std::string file = servers.path("r1.mcap");
+    REQUIRE(servers.run({"export", "r1", file}).status == 0);
+    change_state(robot, {"import", file});
+    CHECK(robot.flaws_of({2}) == "");
 }
 
 TEST_CASE("two daemons without links share an import, and keep one copy of it") {

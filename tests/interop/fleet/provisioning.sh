@@ -340,6 +340,49 @@ case_restart() {
     [ ! -s $drop_in ] || fail "an operator's change is undone"
 }
 
+# The commands with sudo in the messages of the sources, with r1 for each operand.
+suggested_commands() {
+    cat "$here"/../../../tools/fleet/*/*.cpp | tr '\n' ' ' |
+        sed -E 's/" +"//g; s/(shell_command\("sudo [^"]*)/\1 r1/g' |
+        grep -oE "sudo durability-fleet [a-z][^'\"\\]*" |
+        sed -E 's/^sudo durability-fleet //; s/\{0?\}|NAME/r1/g; s/SERVER/127.0.0.1/' | sort -u
+}
+# follow STATUS: runs the first command that the last output suggests.
+follow() {
+    local words
+    read -ra words < <(grep -oE "sudo durability-fleet [^']*" output) || fail "no command is suggested"
+    fleet "$1" "${words[@]:2}" "${@:2}"
+}
+case_suggestions() {
+    fleet 0 init 127.0.0.1
+    mkdir site r1
+    join site
+    as_site 69 status
+    follow 0 --config site/fleet.yaml
+    fleet 0 enroll r1
+    follow 0 --config r1/fleet.yaml
+    systemctl stop nats-server
+    fleet 69 revoke r1
+    systemctl restart nats-server
+    follow 0
+    stays_out r1
+    follow 0
+    follow 0 --config r1/fleet.yaml
+    gets_in r1
+
+    # Without its cause a command may have nothing to do, but 64 is a usage error.
+    local words status count=0
+    while read -ra words; do
+        [ "${words[0]}" != rollback ] || words+=(--socket run/control.sock)
+        status=0
+        durability-fleet "${words[@]}" --config site/fleet.yaml </dev/null >output 2>&1 || status=$?
+        echo "${words[*]}: $status"
+        ((status == 0 || (status > 64 && status <= 78))) || fail "not accepted: ${words[*]}"
+        count=$((count + 1))
+    done < <(suggested_commands)
+    [ $count -ge 12 ] || fail "only $count commands were found"
+}
+
 prepare
 "case_$test_case"
 echo "[$SECONDS s] passed"

@@ -60,11 +60,37 @@ TEST_CASE("a wrong TLS set-up is refused with its fix") {
 TEST_CASE("a secured topic leaves the robot only by its name, and keeps its protection") {
     const NatsServers servers;
     servers.set_up();
-    const auto world = std::make_shared<SecuredWorld>();
+    const SecuredWorld keys;
     const Node node;
-    world->start_daemon();
-    world->record({node}, 3);
-    Computer robot(servers, "r1", world);
+    const auto secure = [&](World& host) {
+        host.stop_daemon();
+        host.configure(serve_latched, keys.security_section("/durabilityd"));
+        host.start_daemon();
+    };
+    const auto as_node = [&](Words more) {
+        more.insert(more.end(),
+                    {"--topic",
+                     node.topic(),
+                     "--durability",
+                     "transient_local",
+                     "--enclave",
+                     keys.keystore.folder(node.enclave)});
+        return more;
+    };
+    Computer neighbour(servers, "r2");
+    secure(neighbour.world());
+    neighbour.send(node.topic());
+    neighbour.start_link();
+    Computer robot(servers, "r1");
+    World& world = robot.world();
+    secure(world);
+    const auto writer = world.publisher(
+        node.vendor,
+        as_node(
+            {"--count", "3", "--durability-service", "keep_all", "--cleanup-delay", "infinite"}));
+    REQUIRE(not_acknowledged(*writer) == "");
+    meet(*writer, Fate::ended);
+    REQUIRE(kept_samples(world, node.topic()) == 3);
     robot.send("latched_*");
     robot.start_link();
     robot.await("event=TopicNotSent");
@@ -79,15 +105,16 @@ TEST_CASE("a secured topic leaves the robot only by its name, and keeps its prot
     CHECK(std::filesystem::status(file).permissions() == std::filesystem::perms{0600});
 
     // The store is replaced under the running link, first without DDS Security.
-    world->stop_daemon();
-    std::filesystem::remove_all(world->state_directory());
-    world->configure(serve_latched, "");
-    world->start_daemon();
+    world.stop_daemon();
+    std::filesystem::remove_all(world.state_directory());
+    world.configure(serve_latched, "");
+    world.start_daemon();
     robot.await("event=TopicWithheld");
-    world->stop_daemon();
-    world->secure();
-    world->start_daemon();
-    CHECK(world->late_flaws({node}, {node}, 3) == "");
+    secure(world);
+    REQUIRE(world.daemon().wait_line("event=PeerServiceFound", patience));
+    CHECK(flaws(*world.subscriber(node.vendor, as_node({"--expect", "3"})), 3) == "");
+    CHECK(kept_samples(neighbour.world(), node.topic()) == 0);
+    CHECK(!neighbour.has_said("event=TopicSent"));
 }
 
 TEST_CASE("check and run refuse a TLS file that is unusable, and name it") {

@@ -153,7 +153,7 @@ void collect_suggestions(const std::string& source, std::set<std::string>& found
 
 TEST_CASE("each command in a message of the sources is accepted") {
     std::set<std::string> suggestions;
-    for (const char* folder : {"lib", "daemon", "tools/durabilityctl"}) {
+    for (const char* folder : {"lib", "daemon", "tools/durabilityctl", "tools/fleet/protocol"}) {
         for (const auto& file :
              std::filesystem::recursive_directory_iterator(test::source_path(folder))) {
             if (!file.path().string().ends_with("pp")) continue;

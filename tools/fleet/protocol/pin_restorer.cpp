@@ -1,5 +1,7 @@
 #include "fleet/protocol/pin_restorer.hpp"
 
+#include "model/fleet_names.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -56,7 +58,7 @@ MonoTime PinRestorer::choose(MonoTime now) {
 void PinRestorer::restore(const Pin& pin, ByteView file, MonoTime now) {
     const std::string& topic = pin.entry.topic;
     const auto outcome =
-        context_.store.put(topic, file, {PutMode::pin, "fleet " + context_.policy.name});
+        context_.store.put(topic, file, {PutMode::pin, fleet_origin(context_.policy.name)});
     if (!outcome) {
         if (outcome.error().code == Errc::resource_limit) refusals_.fail(topic, now);
         return note_failure(pin, outcome.error().text(), now);

@@ -3,18 +3,15 @@
 #include "fleet/protocol/head.hpp"
 
 #include "base/exact_pattern.hpp"
+#include "model/fleet_names.hpp"
 #include "model/ros_names.hpp"
 
 #include <algorithm>
 
-#include <fnmatch.h>
-
 namespace durability::fleet {
 
 bool Selection::matches(const std::string& topic) const {
-    return std::ranges::any_of(patterns, [&](const std::string& pattern) {
-        return ::fnmatch(pattern.c_str(), topic.c_str(), FNM_NOESCAPE) == 0;
-    });
+    return matches_any_pattern(patterns, topic);
 }
 
 bool Selection::names(const std::string& topic) const {

@@ -1,5 +1,8 @@
 #include "fleet/protocol/receiver.hpp"
 
+#include "base/quoting.hpp"
+#include "model/fleet_names.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -13,11 +16,15 @@ constexpr std::uint64_t spread_nanoseconds_per_byte = 100;
 
 // While a live local publisher holds the value, the put is one to repeat.
 Result<PutOutcome> put_from_site(LocalStore& store, const std::string& topic, ByteView file) {
-    auto outcome = store.put(topic, file, {PutMode::replace, "fleet site"});
+    auto outcome = store.put(topic, file, {PutMode::replace, fleet_origin(site_name)});
     if (!outcome || outcome->kind != PutOutcome::Kind::kept_local) return outcome;
     return fail(Errc::in_use,
                 fmt::format("it waits until the local publisher has ended: {}",
                             fmt::join(outcome->publishers, ", ")));
+}
+
+std::string cited_purge(const std::string& topic) {
+    return cited(shell_command("sudo durabilityctl purge", shown_name(topic)));
 }
 
 }  // namespace
@@ -36,8 +43,9 @@ void Receiver::watch_store() {
         context_.problems.raise("LocalPublisher",
                                 local.topic,
                                 "readers here get a publisher's value that the site has not sent; "
-                                "unless it is the site's publisher, stop it and run "
-                                "'sudo durabilityctl purge', or take the topic out of 'receive'");
+                                "unless it is the site's publisher, stop it and run " +
+                                    cited_purge(local.topic) +
+                                    ", or take the topic out of 'receive'");
     }
     context_.problems.keep_only("LocalPublisher", published);
 }
@@ -57,6 +65,7 @@ Due Receiver::step(MonoTime now) {
     if (head == nullptr) return never;
     if (auto saved = follow_lineage(*head); !saved) return tl::unexpected(saved.error());
     if (auto saved = check_local_changes(*head); !saved) return tl::unexpected(saved.error());
+    if (auto saved = merge_heard_state(*head); !saved) return tl::unexpected(saved.error());
     if (Download* download = downloads_.current()) {
         const Entry* entry = find_entry(head->topics, download->entry().topic);
         if (entry != nullptr && *entry == download->entry()) return advance(*download, *head, now);
@@ -101,10 +110,36 @@ Status Receiver::check_local_changes(const Head& head) {
         changed.push_back(topic);
         context_.problems.raise("LocalChange",
                                 topic,
-                                "it was changed on this computer; 'sudo durabilityctl purge' of "
-                                "the topic brings the site's state back");
+                                "it was changed on this computer; " + cited_purge(topic) +
+                                    " brings the site's state back");
     }
     context_.problems.keep_only("LocalChange", changed);
+    return {};
+}
+
+// The daemon may discover the site's publisher only after the delivery of its state. A put of what
+// it has heard leaves one copy, for all readers. One comparison for each delivery bounds the cost.
+Status Receiver::merge_heard_state(const Head& head) {
+    for (auto& [topic, received] : context_.ledger.received) {
+        const Revision revision = context_.store.revision(topic);
+        if (revision == received.revision || revision.samples != received.revision.samples ||
+            compared_after_[topic] == received.revision)
+            continue;
+        const FeedTopic* local = context_.store.find(topic);
+        const Entry* entry = find_entry(head.topics, topic);
+        if (local == nullptr || !local->has_local_writer || entry == nullptr ||
+            entry->sha256 != received.sha256 || !context_.policy.receives(topic))
+            continue;
+        const auto state = context_.store.get(topic);
+        if (!state) continue;
+        compared_after_[topic] = received.revision;
+        if (!state->provenance.has_content_of(entry->provenance)) continue;
+        const auto outcome = put_from_site(context_.store, topic, state->file);
+        if (!outcome) continue;
+        received.revision = outcome->revision;
+        context_.problems.clear("LocalPublisher", topic);
+        return context_.save();
+    }
     return {};
 }
 

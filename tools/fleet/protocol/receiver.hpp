@@ -21,6 +21,7 @@ class Receiver {
     [[nodiscard]] bool is_wanted(const Entry& entry) const;
     Status follow_lineage(const Head& head);
     Status check_local_changes(const Head& head);
+    Status merge_heard_state(const Head& head);
     Due delete_absent(const Head& head, MonoTime now);
     MonoTime choose(const Head& head, MonoTime now);
     Due advance(Download& download, const Head& head, MonoTime now);
@@ -33,6 +34,8 @@ class Receiver {
     Backoff backoff_{std::chrono::minutes{1}};
     // By topic: a revision of the store that was found to differ from the site's state.
     std::map<std::string, Revision> differing_;
+    // By topic: the delivered revision after which a publisher's state was last compared.
+    std::map<std::string, Revision> compared_after_;
 };
 
 }  // namespace durability::fleet

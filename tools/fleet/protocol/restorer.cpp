@@ -1,6 +1,7 @@
 #include "fleet/protocol/restorer.hpp"
 
 #include "base/quoting.hpp"
+#include "model/fleet_names.hpp"
 
 #include <algorithm>
 
@@ -108,7 +109,7 @@ Status Restorer::restore(const Entry& entry, ByteView file, MonoTime now) {
     const auto outcome = context_.store.put(
         entry.topic,
         file,
-        {*outdated ? PutMode::replace : PutMode::restore, "fleet " + context_.policy.name});
+        {*outdated ? PutMode::replace : PutMode::restore, fleet_origin(context_.policy.name)});
     if (!outcome) return note_failure(entry, outcome.error(), now);
     downloads_.end();
     const bool is_kept = outcome->kind == PutOutcome::Kind::kept_local;
