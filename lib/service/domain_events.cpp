@@ -95,6 +95,7 @@ void DomainService::complete(store::Completion completion, Now now) {
         ingest_->on_room(*room, now);
         reclaimer_->on_room(*room);
     } else if (const auto* answer = std::get_if<store::SamplesPurged>(&completion)) {
+        publishers_->on_purged(*answer);
         reclaimer_->on_purged();
         topics_->on_purged(answer->group, now);
     } else if (const auto* report = std::get_if<store::StatusReport>(&completion)) {

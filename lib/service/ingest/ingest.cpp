@@ -189,6 +189,7 @@ ServedGroup* Ingest::on_group_opened(const store::GroupOpened& opened, Now now) 
     ++changes_;
     ServedGroup* const group = opener_.on_group_opened(opened, now);
     if (group == nullptr) return nullptr;
+    publishers_.check_imports(*opened.result);
     publishers_.on_group_opened(*group);
     if (!group->authors.empty()) group->last_written = now.wall;
     for (auto& [guid, writer] : group->writers) {

@@ -32,7 +32,7 @@ bool matches_only_fastdds(const ServedGroup& group, const discovery::EndpointDat
 bool is_foreign(const ServedGroup& group, const Publisher& publisher, const LateReader& reader) {
     // A put counts as a publisher on this host, with every transport and discovery server.
     if (publisher.origin == Publisher::Origin::put || publisher.is_imported)
-        return reader.location.is_confined && !reader.location.is_local;
+        return !put_reaches(publisher, reader.location);
     if (publisher.origin == Publisher::Origin::copied && reader.location.is_confined &&
         !group.meta.key.stays_on_host)
         return true;

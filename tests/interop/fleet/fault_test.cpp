@@ -3,6 +3,8 @@
 
 #include <catch2/catch.hpp>
 
+#include <csignal>
+
 namespace durability::interop::fault_test {
 
 using Catch::Contains;
@@ -127,11 +129,14 @@ TEST_CASE("a map survives a copied card, which the site sees, and which restores
 
     CHECK_THAT(servers.run({"status"}).output, Contains("r1: NameInUse"));
 
+    // During a slow restore, the first computer's next report would dispute the name again.
+    ::kill(robot.link_pid(), SIGSTOP);
     CHECK(copy.run({"adopt", "--state-dir", copy.link_directory()}).status == 0);
     copy.await("event=TopicRestored");
     CHECK(whole_map(servers) == new_hash);
     CHECK_THAT(run_tool(copy.world(), {"history", "/map"}), Contains("28.6 MiB"));
     CHECK_THAT(servers.run({"status"}).output, !Contains("NameInUse"));
+    ::kill(robot.link_pid(), SIGCONT);
     robot.publish({3});
     robot.await("event=NameInUse");
 }
