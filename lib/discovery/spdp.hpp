@@ -233,7 +233,11 @@ class Spdp {
     // The participant is reported as lost, but stays known, and waits for admission again.
     void suspend(const GuidPrefix& prefix);
     // The next tick() sends the participant a goodbye and an announcement, so that it begins anew.
-    void reintroduce(const GuidPrefix& prefix) { reintroductions_.push_back(prefix); }
+    void reintroduce(const GuidPrefix& prefix) { reintroductions_[prefix] = true; }
+    // The same without the goodbye.
+    void announce_again_to(const GuidPrefix& prefix) {
+        reintroductions_.try_emplace(prefix, false);
+    }
     // A number that is above all of earlier runs, for another best-effort writer.
     [[nodiscard]] SequenceNumber take_number() {
         return std::exchange(next_number_, next(next_number_));
@@ -420,7 +424,7 @@ class Spdp {
     rtps::DestinationPtr everybody_;
     SequenceNumber next_number_;
     std::vector<GuidPrefix> ignored_;
-    std::vector<GuidPrefix> reintroductions_;
+    std::map<GuidPrefix, bool> reintroductions_;  // true: with a goodbye
 
     std::unordered_map<GuidPrefix, RemoteParticipant> participants_;
     std::map<GuidPrefix, Unreported> unreported_;

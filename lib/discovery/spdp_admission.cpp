@@ -42,14 +42,16 @@ void Spdp::admit_unauthenticated(const GuidPrefix& prefix) {
 }
 
 void Spdp::send_reintroductions(rtps::Outbox& outbox) {
-    for (const GuidPrefix& prefix : std::exchange(reintroductions_, {})) {
+    for (const auto& [prefix, says_goodbye] : std::exchange(reintroductions_, {})) {
         const RemoteParticipant* remote = find(prefix);
         if (remote == nullptr) continue;
-        send(remote->metatraffic,
-             encode_departure(own_.guid),
-             encode_participant_key(own_.guid),
-             PayloadKind::key,
-             outbox);
+        if (says_goodbye) {
+            send(remote->metatraffic,
+                 encode_departure(own_.guid),
+                 encode_participant_key(own_.guid),
+                 PayloadKind::key,
+                 outbox);
+        }
         announce_to(*remote, outbox);
     }
 }

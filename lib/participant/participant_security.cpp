@@ -45,6 +45,7 @@ void Participant::receive_secured(const wire::Header& header,
         if (security_->renews_lease(opened)) renew(state, from, now, at);
         if (!security_->take(opened, now)) dispatch(opened.submessage, state, from, now, at);
     }
+    if (opener.has_unknown_exchange_key()) security_->peers().on_unknown_key(header.prefix, now);
     credit(header.prefix, datagram.size(), now);
     collect_events();
 }

@@ -52,6 +52,7 @@ MessageOpener::Outcome MessageOpener::open(const wire::Header& header, ByteView 
     if (clear_text_.size() < 3 * datagram.size()) clear_text_.resize(3 * datagram.size());
     used_ = 0;
     opened_.clear();
+    has_unknown_exchange_key_ = false;
     const ByteView frames = datagram.subspan(std::min(wire::header_size, datagram.size()));
     Cursor cursor{{header.prefix, header.vendor, unknown_prefix}, unknown_prefix};
     ByteView rest = frames;
@@ -93,7 +94,11 @@ MessageOpener::Outcome MessageOpener::open_frames(ByteView frames, Cursor cursor
 
 MessageOpener::Outcome MessageOpener::open_submessage(const Envelope& envelope, Cursor& cursor) {
     auto submessage = unwrap(envelope, cursor.state.source);
-    if (!submessage) return {};
+    if (!submessage) {
+        if (envelope.key_id == 0 && cursor.state.destination == own_prefix_)
+            has_unknown_exchange_key_ = true;
+        return {};
+    }
     const auto frame = wire::take_frame(submessage->clear);
     if (!frame) return wire::decode_failure(frame.error());
     // Fast DDS protects the INFO_TS in front of a sample as a submessage of its own.

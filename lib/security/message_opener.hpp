@@ -39,6 +39,8 @@ class MessageOpener {
     [[nodiscard]] tl::expected<void, wire::DecodeError> open(const wire::Header& header,
                                                              ByteView datagram);
     [[nodiscard]] std::span<const OpenedSubmessage> opened() const { return opened_; }
+    // Whether that datagram had a key exchange message that no link could open.
+    [[nodiscard]] bool has_unknown_exchange_key() const { return has_unknown_exchange_key_; }
 
   private:
     // What an envelope has proved.
@@ -92,6 +94,7 @@ class MessageOpener {
     Buffer clear_text_;  // never grows while a message is opened
     std::size_t used_{0};
     std::vector<OpenedSubmessage> opened_;
+    bool has_unknown_exchange_key_{false};
 };
 
 }  // namespace durability::security

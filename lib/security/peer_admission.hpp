@@ -36,6 +36,9 @@ class PeerAdmission {
     void on_handshake(const GuidPrefix& peer, const wire::Submessage& submessage, MonoTime now) {
         authenticator_.receive(peer, submessage, now);
     }
+    void on_unknown_key(const GuidPrefix& peer, MonoTime now) {
+        authenticator_.on_unknown_key(peer, now);
+    }
     // `is_fresh`: the submessage is not a replay.
     void on_key_exchange(const GuidPrefix& peer,
                          const wire::Submessage& submessage,

@@ -648,4 +648,28 @@ TEST_CASE("a Fast DDS peer that ignores the handshake is made to discover the da
     CHECK(world.daemon().events_of(EventKind::AuthenticationFailed) == 0);
 }
 
+TEST_CASE("a peer without a Final is not admitted, and is reset only if alone in its process") {
+    const bool has_sibling = GENERATE(false, true);
+    SecuredWorld world;
+    world.start_daemon();
+    Application& first = world.start(world.enclaves.below, vendor::eclipse);
+    world.run(1s);
+    Application& talker =
+        has_sibling ? world.start_participant(first) : world.start_application(vendor::eclipse);
+    bool is_reset = false;
+    world.loses = [&](const Buffer& datagram) {
+        const wire::Header header = *wire::decode_header(datagram);
+        is_reset = is_reset || (header.vendor == vendor::own && has_key_message(datagram) &&
+                                !std::ranges::search(datagram, talker.prefix().octets).empty());
+        return header.prefix == talker.prefix() && has_handshake(datagram) &&
+               datagram.size() < 1'000;
+    };
+    world.write(world.create_writer(talker, {}), 3);
+    world.run(12s);
+    CHECK(world.stored() == 0);
+    CHECK(is_reset == !has_sibling);
+    CHECK_THAT(world.lines_of(EventKind::AuthenticationFailed),
+               Catch::Contains("was lost") && Catch::Contains("restart its process"));
+}
+
 }  // namespace secured_test

@@ -1,5 +1,9 @@
 #include "security/authentication/authenticator.hpp"
 
+#include "security/authentication/handshake_abort.hpp"
+
+#include "discovery/peer_facts.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -13,6 +17,8 @@ constexpr std::string_view handshake_suffix = ".handshake";
 constexpr Duration first_repetition = std::chrono::milliseconds{40};
 constexpr Duration longest_repetition = std::chrono::seconds{1};
 constexpr Duration stall_timeout = std::chrono::seconds{3};
+// For a Final that the peer's first key message has overtaken.
+constexpr Duration final_timeout = std::chrono::milliseconds{500};
 constexpr int steps_per_tick = 4;
 
 }  // namespace
@@ -63,6 +69,14 @@ void Authenticator::receive(const GuidPrefix& peer,
     Attempt& attempt = attempts_[peer];
     attempt.inbox = std::move(message);
     due_ = std::min(due_, now);
+}
+
+void Authenticator::on_unknown_key(const GuidPrefix& peer, MonoTime now) {
+    const auto found = attempts_.find(peer);
+    if (found == attempts_.end() || initiates_with(peer)) return;
+    Attempt& attempt = found->second;
+    if (attempt.handshake && !attempt.handshake->is_finished())
+        attempt.final_due = std::min(attempt.final_due, after(now, final_timeout));
 }
 
 void Authenticator::settle(const GuidPrefix& peer) {
@@ -135,7 +149,8 @@ std::optional<Authenticator::Outcome> Authenticator::examine(const GuidPrefix& p
         send_new(peer, attempt, now);
         return std::nullopt;
     }
-    if (!is_part) return std::nullopt;
+    // After an abort the peer may hold its keys in place of the real ones.
+    if (!is_part || attempt.aborts > 0) return std::nullopt;
     auto agreement = attempt.handshake->finish(parts_.context, token);
     if (!agreement) return refuse(peer, attempt, agreement.error());
     parts_.spdp.note_answer(peer);
@@ -189,6 +204,10 @@ Authenticator::Outcome Authenticator::expire(const GuidPrefix& peer, Attempt& at
             "check the firewall of its host; if the node joins by itself later, shorten the "
             "daemon's permissions, which are too large to be sent to such a peer at once";
     }
+    if (attempt.final_due != MonoTime::max()) {
+        refusal = {"the last message of its handshake was lost, and it does not send that again",
+                   "restart its process, and check the network for packet loss"};
+    }
     if (remote.data.security_info != parts_.context.own.security_info) {
         refusal = {"its governance protects the domain differently",
                    "give both enclaves the same governance.p7s"};
@@ -204,6 +223,8 @@ void Authenticator::send_new(const GuidPrefix& peer, Attempt& attempt, MonoTime 
     const Guid writer{parts_.context.own.guid.prefix, wire::secure_entity::handshake_writer};
     attempt.identity = {writer, parts_.spdp.take_number().value};
     attempt.delay = first_repetition;
+    attempt.final_due = MonoTime::max();
+    attempt.aborts = 0;
     changed_.insert(peer);
     send(peer, attempt, now);
 }
@@ -212,8 +233,10 @@ void Authenticator::send(const GuidPrefix& peer, Attempt& attempt, MonoTime now)
     attempt.due = MonoTime::max();
     // A replier has nothing to send after the Final.
     if (!attempt.handshake || (attempt.handshake->is_finished() && !initiates_with(peer))) return;
+    const bool is_aborted = send_abort(peer, attempt, now);
     attempt.due = after(now, attempt.delay);
     attempt.delay = std::min(attempt.delay * 2, longest_repetition);
+    if (is_aborted) return;
     attempt.awaits_budget = !channel_.send({attempt.identity,
                                             attempt.related,
                                             {peer, entity::participant},
@@ -224,6 +247,39 @@ void Authenticator::send(const GuidPrefix& peer, Attempt& attempt, MonoTime now)
                                            parts_.spdp.take_number(),
                                            parts_.spdp.find(peer)->metatraffic);
     attempt.has_sent = attempt.has_sent || !attempt.awaits_budget;
+}
+
+bool Authenticator::send_abort(const GuidPrefix& peer, Attempt& attempt, MonoTime now) {
+    const discovery::RemoteParticipant& remote = *parts_.spdp.find(peer);
+    if (now < attempt.final_due || attempt.refusal || !attempt.handshake ||
+        remote.data.vendor != vendor::eclipse || remote.metatraffic->is_stranger)
+        return false;
+    auto unproven = attempt.handshake->unproven_agreement();
+    if (!unproven) return false;
+    // The whole process would forget this participant, and drop the samples that it keeps for it.
+    const GuidPrefix process = discovery::process_of(unproven->peer.data);
+    const auto is_admitted_sibling = [&](const auto& entry) {
+        return entry.first != peer &&
+               entry.second.admission == discovery::Admission::authenticated &&
+               discovery::process_of(entry.second.data) == process;
+    };
+    if (std::ranges::any_of(parts_.spdp.participants(), is_admitted_sibling)) return false;
+    if (++attempt.aborts == 1) attempt.delay = first_repetition;
+    constexpr std::int32_t counts_per_abort = 8;
+    for (rtps::Transmit& datagram : abort_handshake(parts_.context,
+                                                    *std::move(unproven),
+                                                    remote.metatraffic,
+                                                    attempt.aborts * counts_per_abort))
+        aborts_.push_back(std::move(datagram));
+    parts_.spdp.announce_again_to(peer);
+    return true;
+}
+
+std::optional<rtps::Transmit> Authenticator::next_transmit() {
+    if (aborts_.empty()) return channel_.next_transmit();
+    rtps::Transmit first = std::move(aborts_.front());
+    aborts_.pop_front();
+    return first;
 }
 
 std::vector<GuidPrefix> Authenticator::take_stalled(MonoTime now) {

@@ -10,6 +10,7 @@
 
 #include "discovery/spdp.hpp"
 
+#include <deque>
 #include <map>
 #include <set>
 #include <vector>
@@ -41,6 +42,8 @@ class Authenticator {
     void request(const GuidPrefix& peer, MonoTime now);
     // A submessage of the peer's handshake writer. It is examined by tick().
     void receive(const GuidPrefix& peer, const wire::Submessage& submessage, MonoTime now);
+    // The peer uses an exchange key that no link has, so it regards a handshake as finished.
+    void on_unknown_key(const GuidPrefix& peer, MonoTime now);
     // The peer has answered under the keys in use. Only a handshake that it has begun goes on.
     void settle(const GuidPrefix& peer);
     void forget(const GuidPrefix& peer);
@@ -50,8 +53,8 @@ class Authenticator {
     // The peers whose handshake has taken much longer than one should; each once in a timeout.
     [[nodiscard]] std::vector<GuidPrefix> take_stalled(MonoTime now);
     [[nodiscard]] MonoTime next_deadline() const { return due_; }
-    // In clear. What goes to a stranger has been charged to its budget.
-    [[nodiscard]] std::optional<rtps::Transmit> next_transmit() { return channel_.next_transmit(); }
+    // Ready to send. What goes to a stranger has been charged to its budget.
+    [[nodiscard]] std::optional<rtps::Transmit> next_transmit();
     [[nodiscard]] std::size_t active() const { return active_.size(); }
 
     void take_records(KeyRecords& records);
@@ -70,6 +73,8 @@ class Authenticator {
         MonoTime ends{MonoTime::max()};  // max: dormant
         MonoTime due{MonoTime::max()};   // of the next repetition
         MonoTime stalls{MonoTime::max()};
+        MonoTime final_due{MonoTime::max()};  // max: nothing shows that the peer has sent its Final
+        std::int32_t aborts{0};               // repetitions of abort_handshake()
         Duration delay{};
         std::optional<std::size_t> excessive_size;  // of a message that tick() has to refuse
         bool awaits_budget{false};  // the last message was too large for the stranger's budget
@@ -97,10 +102,13 @@ class Authenticator {
     // The handshake has a new token.
     void send_new(const GuidPrefix& peer, Attempt& attempt, MonoTime now);
     void send(const GuidPrefix& peer, Attempt& attempt, MonoTime now);
+    // False if the handshake is not to be aborted.
+    [[nodiscard]] bool send_abort(const GuidPrefix& peer, Attempt& attempt, MonoTime now);
 
     Parts parts_;
     std::size_t max_active_;
     HandshakeChannel channel_;
+    std::deque<rtps::Transmit> aborts_;
     std::map<GuidPrefix, Attempt> attempts_;
     std::map<GuidPrefix, std::uint32_t> active_;  // who holds a slot, with its address
     std::set<GuidPrefix> changed_;                // since take_records()

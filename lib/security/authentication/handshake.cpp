@@ -241,6 +241,11 @@ tl::expected<Handshake, Handshake::Failure> Handshake::reply(const HandshakeCont
     return handshake;
 }
 
+std::optional<Agreement> Handshake::unproven_agreement() const {
+    if (!requester_) return std::nullopt;
+    return agreement_of(*requester_, secret_, token_);
+}
+
 bool Handshake::is_part(const wire::Token& token) const {
     return std::ranges::equal(token.value_of("challenge1"), token_.value_of("challenge1"));
 }

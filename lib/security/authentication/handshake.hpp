@@ -63,6 +63,9 @@ class Handshake {
     // The last token that this side has made.
     [[nodiscard]] const wire::Token& token() const { return token_; }
     [[nodiscard]] bool is_finished() const { return !ephemeral_ && !requester_; }
+    // What finish() would return for a valid Final; nothing unless that is awaited. Anybody may
+    // have sent the Request, so this proves no identity, and its key must protect no secret.
+    [[nodiscard]] std::optional<Agreement> unproven_agreement() const;
 
     void write(ByteWriter& out) const;
     [[nodiscard]] static std::optional<Handshake> read(ByteReader& in,
