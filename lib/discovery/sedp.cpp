@@ -51,6 +51,15 @@ bool is_liveliness_writer(EntityId id) {
     return id == entity::participant_message_writer || id == wire::secure_entity::liveliness_writer;
 }
 
+rtps::Change endpoint_dispose(const Guid& guid) {
+    rtps::Change change;
+    change.payload_kind = PayloadKind::key;
+    change.payload = encode_endpoint_key(guid);
+    change.inline_qos = encode_departure(guid);
+    change.dispose = true;
+    return change;
+}
+
 }  // namespace
 
 rtps::ReaderLimits default_sedp_reader_limits() {
@@ -245,12 +254,8 @@ SequenceNumber Sedp::announce(const EndpointData& data, Audience audience, bool 
 
 void Sedp::retract(EntityId id) {
     const Guid guid{own_, id};
-    rtps::Change change;
-    change.payload_kind = PayloadKind::key;
-    change.payload = encode_endpoint_key(guid);
-    change.inline_qos = encode_departure(guid);
+    rtps::Change change = endpoint_dispose(guid);
     change.instance = to_octets(guid);
-    change.dispose = true;
     const auto local = locals_.find(id);
     if (local == locals_.end()) {
         // An earlier run may have used either the plain topic or the secure one.
@@ -264,6 +269,22 @@ void Sedp::retract(EntityId id) {
     locals_.erase(local);
     if (promised) schedule_liveliness();
     announcements.topic.writer.add(std::move(change));
+}
+
+// The change names no instance, so the announcement stays in the history for the others.
+void Sedp::retract_from(EntityId id, const Audience& peers) {
+    const auto local = locals_.find(id);
+    if (local == locals_.end() || !local->second.recipients) return;
+    const auto recipients = std::make_shared<rtps::Recipients>();
+    for (const auto& [peer, remote] : remotes_) {
+        if (!peers(peer)) continue;
+        recipients->try_emplace(peer);
+        local->second.recipients->erase(peer);
+    }
+    if (recipients->empty()) return;
+    rtps::Change change = endpoint_dispose({own_, id});
+    change.recipients = recipients;
+    announcements_[topic_of(id, local->second.security_info)].topic.writer.add(std::move(change));
 }
 
 bool Sedp::is_announced_to(const GuidPrefix& peer, EntityId id) const {

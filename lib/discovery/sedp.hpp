@@ -86,6 +86,8 @@ class Sedp {
     void refresh_audience(EntityId id);
     // Disposes it, also one that an earlier run announced and this one will not (12.3).
     void retract(EntityId local);
+    // Disposes it only for the participants of `peers`, which its own audience has come to exclude.
+    void retract_from(EntityId local, const Audience& peers);
     // Whether that peer has acknowledged the newest announcement of `local`.
     [[nodiscard]] bool acknowledged_by(GuidPrefix peer, EntityId local) const;
 

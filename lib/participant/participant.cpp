@@ -56,6 +56,8 @@ Participant::Participant(ParticipantOptions options)
       announcer_(spdp_, options_.sedp.first_number, options_.first_count),
       memory_(std::make_shared<rtps::ReceiveMemory>(options_.reader_limits.fragments,
                                                     options_.reader_limits.reorder_bytes)) {
+    outbox_.set_reader_ids(
+        [this](EntityId reader, const GuidPrefix& peer) { return aliases_.ids_for(reader, peer); });
     if (!options_.security) return;
     security_ = std::make_unique<security::Security>(
         *std::exchange(options_.security, std::nullopt),
@@ -299,6 +301,7 @@ void Participant::on(const wire::Heartbeat& heartbeat,
     IngestReader* reader = reader_of(writer);
     if (reader == nullptr) return answer_refused(writer, heartbeat);
     if (!reader->reliable) return;
+    note_alias_match(writer, heartbeat);
     reader->reliable->on_heartbeat(writer, heartbeat, now, outbox_, samples_);
     // One that skips what we miss may be forged; the reader believes the next one that agrees.
     if (const auto probe = probes_.find(writer);
@@ -484,6 +487,7 @@ void Participant::collect_events() {
                         sedp_.add_participant(found, remote->heard, outbox_);
                         type_lookup_.add_participant(found, remote->heard, outbox_);
                         end_probes_of_replaced();
+                        retract_hidden_readers(found.data.guid.prefix);
                     }
                 } else if constexpr (std::is_same_v<T, discovery::ParticipantChanged>) {
                     const auto* remote = spdp_.find(found.data.guid.prefix);

@@ -18,6 +18,7 @@
 #include "discovery/type_lookup.hpp"
 #include "participant/early_data.hpp"
 #include "participant/participant_event.hpp"
+#include "participant/reader_aliases.hpp"
 #include "rtps/best_effort_reader.hpp"
 #include "rtps/outbox.hpp"
 #include "rtps/replay_writer.hpp"
@@ -159,11 +160,31 @@ class Participant {
         sedp_.refresh_audience(id);
         announcer_.refresh();
     }
-    // Announces the changed QoS of an endpoint to everybody.
-    void announce_change(const discovery::EndpointData& data) { announce(data); }
+    // Announces the changed QoS of an endpoint; without an audience, to everybody.
+    void announce_change(const discovery::EndpointData& data, discovery::Audience audience = {});
     // Disposes the endpoint; also one that only an earlier run announced (semantics.md, section
     // 7a).
     void retract(EntityId id);
+    // Ends the endpoint's matches, but tells nobody until retract().
+    void remove(EntityId id);
+    // Null if there is no such reader.
+    [[nodiscard]] const discovery::EndpointData* reader_data(EntityId id) const;
+
+    // --- aliases of readers that have an audience
+
+    // See ReaderAliases::set(); also before add_reader(). An alias that ends needs retract().
+    void set_aliases(const ReaderAliases::Key& key, std::vector<EntityId> ids);
+    [[nodiscard]] const ReaderAliases& aliases() const { return aliases_; }
+    // Sedp::acknowledged_by(), for all ids under which the participant gets the reader.
+    [[nodiscard]] bool is_reader_acknowledged_by(const GuidPrefix& peer, EntityId reader) const;
+    // From a writer's first HEARTBEAT that was addressed to the newest alias of its reader.
+    struct AliasMatch {
+        EntityId alias;       // unknown: there was none
+        SequenceNumber last;  // later samples are kept for that alias
+    };
+    [[nodiscard]] AliasMatch alias_match(const Guid& writer) const;
+    // Unlike probe_writer(), it asks once and causes no event.
+    void request_heartbeat(const Guid& writer, MonoTime now);
 
     // --- what we say ourselves
 
@@ -290,7 +311,7 @@ class Participant {
     struct IngestReader {
         std::unique_ptr<rtps::StatefulReader> reliable;  // one of the two
         std::unique_ptr<rtps::BestEffortReader> best_effort;
-        std::string topic{};
+        discovery::EndpointData data{};
         bool is_touched{false};  // its deadline is to be looked at
     };
     // A remote writer and the reader of ours that gets its samples.
@@ -298,6 +319,7 @@ class Participant {
         IngestReader* reader{nullptr};
         bool paused{false};
         std::uint64_t unreadable{0};  // see rtps::WriterStatus
+        AliasMatch alias_match{};
     };
     // Readers of ours that only acknowledge for a writer.
     struct Echo {
@@ -318,6 +340,9 @@ class Participant {
     void announce(const discovery::EndpointData& data,
                   discovery::Audience audience = {},
                   bool stays_on_host = false);
+    void announce_aliases(const ReaderAliases::Key& key, const std::vector<EntityId>& announced);
+    void retract_hidden_readers(const GuidPrefix& peer);
+    void note_alias_match(const Guid& writer, const wire::Heartbeat& heartbeat);
     // The writer's port is closed. True if a goodbye may still come through a discovery server.
     [[nodiscard]] bool may_have_exited(const Guid& writer, Probe& probe);
     // With DDS Security: participant_security.cpp.
@@ -395,6 +420,7 @@ class Participant {
     std::shared_ptr<rtps::ReceiveMemory> memory_;  // of all of readers_
     std::unordered_map<EntityId, IngestReader> readers_;
     std::unordered_map<Guid, Source> writers_;
+    ReaderAliases aliases_{spdp_};
     EarlyData early_data_;
     std::unordered_map<Guid, Echo> echoes_;             // by writer; none is the rule
     std::int32_t refused_count_{options_.first_count};  // of answers to writers that are refused

@@ -59,7 +59,6 @@ void Participant::announce(const discovery::EndpointData& data,
 void Participant::add_reader(const discovery::EndpointData& data, discovery::Audience audience) {
     const EntityId id = data.guid.entity;
     IngestReader& reader = readers_[id];
-    reader.topic = data.topic;
     if (data.qos.reliability == ReliabilityKind::reliable) {
         rtps::ReaderOptions options;
         options.ack = rtps::AckPolicy::on_commit;
@@ -69,7 +68,20 @@ void Participant::add_reader(const discovery::EndpointData& data, discovery::Aud
     } else {
         reader.best_effort = std::make_unique<rtps::BestEffortReader>(id, memory_);
     }
-    announce(data, std::move(audience));
+    announce_change(data, std::move(audience));
+}
+
+void Participant::announce_change(const discovery::EndpointData& data,
+                                  discovery::Audience audience) {
+    const EntityId id = data.guid.entity;
+    if (const auto reader = readers_.find(id); reader != readers_.end()) reader->second.data = data;
+    if (!audience) return announce(data);
+    announce(data, [this, id, includes = std::move(audience)](const GuidPrefix& peer) {
+        return includes(peer) && !aliases_.is_hidden(id, peer);
+    });
+    for (const auto& [key, ids] : aliases_.all()) {
+        if (key.reader == id) announce_aliases(key, {});
+    }
 }
 
 void Participant::add_writer(const discovery::EndpointData& data) {
@@ -113,6 +125,10 @@ void Participant::retract(EntityId id) {
     sedp_.retract(id);
     if (security_) security_->endpoints().remove_local(id);
     if (options_.has_discovery_servers) announcer_.retract(id);
+    remove(id);
+}
+
+void Participant::remove(EntityId id) {
     const auto reader = readers_.find(id);
     std::erase_if(writers_, [&](const auto& entry) {
         if (reader == readers_.end() || entry.second.reader != &reader->second) return false;
@@ -232,7 +248,7 @@ void Participant::answer_refused(const Guid& writer, const wire::Heartbeat& hear
         heartbeat.last < SequenceNumber{0} || heartbeat.last > max_sequence_number)
         return;
     for (const auto& [id, reader] : readers_) {
-        if (!reader.reliable || reader.topic != refused->second.topic) continue;
+        if (!reader.reliable || reader.data.topic != refused->second.topic) continue;
         wire::AckNack acknack;
         acknack.reader = id;
         acknack.writer = writer.entity;

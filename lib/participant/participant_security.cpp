@@ -24,7 +24,11 @@ bool Participant::is_known_by(const Guid& remote, EntityId local) const {
 }
 
 void Participant::share_keys(EntityId local, const Guid& remote) {
-    if (security_) security_->endpoints().match(local, remote);
+    if (!security_) return;
+    const auto ids = aliases_.ids_for(local, remote.prefix);
+    if (ids.empty()) security_->endpoints().match(local, remote);
+    for (const EntityId id : ids)
+        security_->endpoints().match(id, remote);
 }
 
 // A copy of the store has no keys and so gets another GUID. A twin could only be a forgery.

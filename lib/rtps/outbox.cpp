@@ -95,14 +95,32 @@ void Outbox::heartbeat(const DestinationPtr& destination, const wire::Heartbeat&
     append(destination, [&] { return builder_.heartbeat(heartbeat); });
 }
 
+// Each id gets a datagram of its own, because a peer may drop what follows a submessage of a reader
+// that it does not know.
+template <class Submessage, class Append>
+void Outbox::append_of_reader(const DestinationPtr& destination,
+                              Submessage submessage,
+                              Append append_to) {
+    const auto append_once = [&] { append(destination, [&] { return append_to(submessage); }); };
+    std::span<const EntityId> ids;
+    if (reader_ids_ && destination) ids = reader_ids_(submessage.reader, destination->prefix);
+    if (ids.empty()) return append_once();
+    for (const EntityId id : ids) {
+        submessage.reader = id;
+        append_once();
+        if (ids.size() > 1) close();
+    }
+}
+
 void Outbox::acknack(const DestinationPtr& destination, const wire::AckNack& acknack) {
     last_count_ = std::max(last_count_, acknack.count);
-    append(destination, [&] { return builder_.acknack(acknack); });
+    append_of_reader(destination, acknack, [&](const auto& one) { return builder_.acknack(one); });
 }
 
 void Outbox::nack_frag(const DestinationPtr& destination, const wire::NackFrag& nack_frag) {
     last_count_ = std::max(last_count_, nack_frag.count);
-    append(destination, [&] { return builder_.nack_frag(nack_frag); });
+    append_of_reader(
+        destination, nack_frag, [&](const auto& one) { return builder_.nack_frag(one); });
 }
 
 void Outbox::gap(const DestinationPtr& destination, const wire::Gap& gap) {

@@ -15,8 +15,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
+#include <span>
+#include <utility>
 #include <vector>
 
 namespace durability::rtps {
@@ -75,6 +78,11 @@ class Outbox {
                    const wire::DataFragFields& data_frag,
                    Timestamp timestamp);
 
+    // The entity ids by which a participant knows a local reader; none: by its own. Each ACKNACK
+    // and NACK_FRAG of the reader is sent once under each of them.
+    using ReaderIds = std::function<std::span<const EntityId>(EntityId, const GuidPrefix&)>;
+    void set_reader_ids(ReaderIds ids) { reader_ids_ = std::move(ids); }
+
     // The oldest datagram, the open one last; nothing when all have been taken.
     [[nodiscard]] std::optional<Transmit> next_transmit();
 
@@ -122,8 +130,13 @@ class Outbox {
     void append(const DestinationPtr& destination,
                 Append append_to,
                 bool may_be_local_size = false);
+    template <class Submessage, class Append>
+    void append_of_reader(const DestinationPtr& destination,
+                          Submessage submessage,
+                          Append append_to);
 
     wire::MessageBuilder builder_;
+    ReaderIds reader_ids_;
     std::size_t max_datagram_;
     int single_packets_{0};  // the SinglePackets that exist
     std::size_t max_queued_bytes_;

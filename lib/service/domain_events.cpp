@@ -5,6 +5,7 @@
 #include "service/peers/unusable_input.hpp"
 #include "service/replay/replay.hpp"
 #include "service/report/diagnose.hpp"
+#include "service/topics/match_healer.hpp"
 #include "service/topics/space_reclaimer.hpp"
 #include "service/topics/stall_monitor.hpp"
 #include "service/topics/topic_manager.hpp"
@@ -80,6 +81,7 @@ void DomainService::complete(store::Completion completion, Now now) {
     } else if (auto* read = std::get_if<store::SamplesRead>(&completion)) {
         replay_->on_read(*read, now);
     } else if (auto* saved = std::get_if<store::RecordSaved>(&completion)) {
+        retractions_.on_saved(saved->ticket, now.mono);
         replay_->on_record_saved(*saved, now);
     } else if (auto* opened = std::get_if<store::GroupOpened>(&completion)) {
         topics_->on_group_opened(*opened, now);
@@ -278,11 +280,15 @@ void DomainService::turn(Now now) {
     send_probes(now);
     drain_events(Side::ingest, now);
     drain_events(Side::replay, now);
-    if (phase_ != Phase::created) numbers_.extend(participants_);
     context_.limits.note(limit_uses(view()));
     ingest_->report_full_buffers(now);
-    if (announced()) stalls_->tick(now);
-    if (announced()) deaf_->tick(now);
+    if (announced()) {
+        stalls_->tick(now);
+        healer_->tick(now.mono);
+        deaf_->tick(now);
+    }
+    retractions_.tick(now.mono);
+    if (phase_ != Phase::created) numbers_.extend(participants_);
     if constexpr (costly_invariants) topics_->check_invariants();
 }
 
@@ -298,6 +304,8 @@ MonoTime DomainService::next_deadline() const {
                              services_->next_deadline(),
                              secured_->next_deadline(),
                              servers_->next_deadline(),
+                             healer_->next_deadline(),
+                             retractions_.next_deadline(),
                              topics_->next_deadline()});
     for (const auto& participant : participants_)
         due = std::min(due, participant->next_deadline());

@@ -5,6 +5,7 @@
 #include "service/peers/deaf_peers.hpp"
 #include "service/replay/replay.hpp"
 #include "service/ros/diagnostics_writer.hpp"
+#include "service/topics/match_healer.hpp"
 #include "service/topics/put_handler.hpp"
 #include "service/topics/space_reclaimer.hpp"
 #include "service/topics/stall_monitor.hpp"
@@ -78,6 +79,7 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
         context_, options_, phase_, replay, *ingest_, *replay_, *types_);
     stalls_ = std::make_unique<StallMonitor>(
         context_, StallMonitor::Observed{ingest, replay, ingest_->gate(), replay_->deliveries()});
+    healer_ = std::make_unique<MatchHealer>(context_, ingest, *stalls_);
     deaf_ = std::make_unique<DeafPeers>(context_, ingest);
     reclaimer_ = std::make_unique<SpaceReclaimer>(context_, *publishers_, *cover_, ingest_->gate());
     diagnostics_ = std::make_unique<DiagnosticsWriter>(context_, replay);
@@ -98,6 +100,8 @@ void DomainService::start(Now now) {
         services_->restore(record.kind, record.key);
         peers_.restore(record, options_.sides[Side::ingest].is_new);
     }
+    retractions_.start(now.mono);
+    healer_->start(now.mono);
     replay_->progress().migrate(records, now.mono);
     for (const store::Record& record : records)
         puts().restore(record);
@@ -202,6 +206,8 @@ void DomainService::stop(Now now) {
     end(now);
     if (!was_announced) return;
     ingest_->readers().withdraw_cover();
+    healer_->drop_obsolete(now.mono);
+    retractions_.flush(now.mono);
     participants_[Side::ingest]->tick(now.mono);
     numbers_.extend(participants_);
 }

@@ -11,6 +11,7 @@
 #include "participant/participant.hpp"
 #include "service/core/context.hpp"
 #include "service/core/number_reserve.hpp"
+#include "service/core/retractions.hpp"
 #include "service/peers/access_gate.hpp"
 #include "service/peers/discovery_servers.hpp"
 #include "service/peers/peer_records.hpp"
@@ -34,6 +35,7 @@ namespace durability::service {
 class DeafPeers;
 class DiagnosticsWriter;
 class LaunchTable;
+class MatchHealer;
 class PutHandler;
 class SpaceReclaimer;
 class StallMonitor;
@@ -157,6 +159,7 @@ class DomainService {
     AccessGate gate_;
     NumberReserve numbers_;
     Participants participants_;
+    Retractions retractions_{context_, participants_};
     PeerRecords peers_;
     std::unique_ptr<RosGraph> graph_;
     std::unique_ptr<PublisherTable> publishers_;
@@ -170,6 +173,7 @@ class DomainService {
     std::unique_ptr<Replay> replay_;
     std::unique_ptr<TopicManager> topics_;
     std::unique_ptr<StallMonitor> stalls_;
+    std::unique_ptr<MatchHealer> healer_;
     std::unique_ptr<DeafPeers> deaf_;
     std::unique_ptr<SpaceReclaimer> reclaimer_;
     std::unique_ptr<DiagnosticsWriter> diagnostics_;

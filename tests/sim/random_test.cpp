@@ -702,6 +702,12 @@ TEST_CASE("and so it is under DDS Security") {
     });
 }
 
+TEST_CASE("a secured schedule in which a retracted reader once returned without its keys") {
+    const Enclaves enclaves;
+    CHECK(Schedule(875, {.reloads = true, .replacements = true, .enclaves = &enclaves}).run() ==
+          "");
+}
+
 TEST_CASE("and so it is when several of these come together") {
     play(500, 265, [](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 2 == 0,

@@ -63,6 +63,17 @@ struct Context {
         }
         return given.id;
     }
+    // Has Retractions dispose the endpoint. False if it was retracted before.
+    bool retract(Side side, EntityId id) {
+        if (!entities.retract(side, id)) return false;
+        save(store::RecordKind::identity, EntityIds::retracted_key(side, id), encode(id));
+        return true;
+    }
+    // Undoes claim().
+    void release(Side side, const std::string& description) {
+        erase(store::RecordKind::identity, entity_key(side, description));
+        entities.retire(side, description);
+    }
     void erase(store::RecordKind kind, Buffer key) {
         commands.emplace_back(store::EraseRecord{kind, std::move(key)});
     }

@@ -1,5 +1,10 @@
 #include "service/core/entity_ids.hpp"
 
+#include "base/byte_writer.hpp"
+
+#include <algorithm>
+#include <utility>
+
 namespace durability::service {
 namespace {
 
@@ -7,6 +12,8 @@ constexpr std::uint32_t number_of(EntityId id) {
     return id.value >> 8U;
 }
 constexpr std::uint32_t max_number = 0x00ffffffU;
+constexpr std::uint8_t key_next_id = 'N';
+constexpr std::uint8_t key_retracted = 'D';
 
 }  // namespace
 
@@ -18,9 +25,19 @@ void EntityIds::restore(Side side, const std::string& description, EntityId id) 
 
 void EntityIds::restore(const store::Record& record) {
     const Buffer& key = record.key;  // see entity_key()
-    if (record.kind != store::RecordKind::identity || key.size() <= 2 || key[0] != 'e') return;
-    if (const auto id = decode_entity(record.value); id && key[1] < side_count)
-        restore(static_cast<Side>(key[1]), std::string(key.begin() + 2, key.end()), *id);
+    if (record.kind != store::RecordKind::identity || key.size() < 2 || key[1] >= side_count)
+        return;
+    const auto side = static_cast<Side>(key[1]);
+    const auto id = decode_entity(record.value);
+    if (!id) return;
+    if (key[0] == 'e' && key.size() > 2) {
+        restore(side, std::string(key.begin() + 2, key.end()), *id);
+    } else if (key[0] == key_next_id && key.size() == 2) {
+        tables_[side].next = std::max(number_of(*id), first_number);
+    } else if (key == retracted_key(side, *id)) {
+        tables_[side].retracted.insert(*id);
+        tables_[side].used.insert(number_of(*id));
+    }
 }
 
 EntityIds::Given EntityIds::claim(Side side, const std::string& description, EntityKind kind) {
@@ -28,16 +45,45 @@ EntityIds::Given EntityIds::claim(Side side, const std::string& description, Ent
     const auto known = table.known.find(description);
     if (known != table.known.end()) return {known->second, false};
     // Sixteen million numbers against a few thousand endpoints: there is always a free one.
-    while (table.used.contains(table.next))
-        table.next = table.next == max_number ? 1 : table.next + 1;
-    const EntityId id{(table.next << 8U) | static_cast<std::uint32_t>(kind)};
-    table.used.insert(table.next);
+    std::uint32_t number = 0;
+    do {
+        number =
+            std::exchange(table.next, table.next == max_number ? first_number : table.next + 1);
+    } while (!table.used.insert(number).second);
+    const EntityId id{(number << 8U) | static_cast<std::uint32_t>(kind)};
     table.known.emplace(description, id);
     return {id, true};
 }
 
 void EntityIds::retire(Side side, const std::string& description) {
     tables_[side].known.erase(description);
+}
+
+bool EntityIds::retract(Side side, EntityId id) {
+    Table& table = tables_[side];
+    if (!table.retracted.insert(id).second) return false;
+    table.newly_retracted.push_back(id);
+    // The id may be of an earlier run, and have been given out after the last next_id_record().
+    if (number_of(id) >= table.next && number_of(id) < max_number) table.next = number_of(id) + 1;
+    return true;
+}
+
+std::vector<EntityId> EntityIds::take_retracted(Side side) {
+    return std::exchange(tables_[side].newly_retracted, {});
+}
+
+Buffer EntityIds::retracted_key(Side side, EntityId id) {
+    Buffer key{key_retracted, static_cast<std::uint8_t>(side)};
+    ByteWriter(key).u32(id.value);
+    return key;
+}
+
+store::SaveRecord EntityIds::next_id_record(Side side, std::uint64_t ticket) const {
+    return {ticket,
+            store::RecordKind::identity,
+            {key_next_id, static_cast<std::uint8_t>(side)},
+            encode(EntityId{tables_[side].next << 8U}),
+            false};
 }
 
 }  // namespace durability::service

@@ -7,8 +7,10 @@
 #include "store/api/commands.hpp"
 
 #include <map>
+#include <set>
 #include <string>
 #include <unordered_set>
+#include <vector>
 
 namespace durability::service {
 
@@ -31,15 +33,30 @@ class EntityIds {
     [[nodiscard]] const std::map<std::string, EntityId>& all(Side side) const {
         return tables_[side].known;
     }
-    // Peers were told that this endpoint is gone, and not all of them may have heard: one of the
-    // same description gets another id, and nobody this one, as long as the daemon runs.
+    // The next endpoint of this description gets another id.
     void retire(Side side, const std::string& description);
 
+    // The endpoint has ended; see Retractions. False if that is known already.
+    bool retract(Side side, EntityId id);
+    [[nodiscard]] const std::set<EntityId>& retracted(Side side) const {
+        return tables_[side].retracted;
+    }
+    // The ids that retract() was given since the last call.
+    [[nodiscard]] std::vector<EntityId> take_retracted(Side side);
+    void forget_retracted(Side side, EntityId id) { tables_[side].retracted.erase(id); }
+    [[nodiscard]] static Buffer retracted_key(Side side, EntityId id);
+    // The record that makes the next run continue behind all ids that were given out so far.
+    [[nodiscard]] store::SaveRecord next_id_record(Side side, std::uint64_t ticket) const;
+
   private:
+    // Releases up to 0.8 take the lowest free number, and keep no record of those that they used.
+    static constexpr std::uint32_t first_number = 0x010000;
     struct Table {
         std::map<std::string, EntityId> known;
         std::unordered_set<std::uint32_t> used;  // the three octets that are not the kind
-        std::uint32_t next{1};
+        std::uint32_t next{first_number};
+        std::set<EntityId> retracted;
+        std::vector<EntityId> newly_retracted;
     };
     PerSide<Table> tables_;
 };

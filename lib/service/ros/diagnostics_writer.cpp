@@ -49,7 +49,7 @@ void DiagnosticsWriter::start() {
     const std::string name(entity_name);
     const auto& known = context_.entities.all(Side::replay);
     if (const auto earlier = known.find(name); earlier != known.end()) {
-        participant_.retract(earlier->second);
+        context_.retract(Side::replay, earlier->second);
         context_.entities.retire(Side::replay, name);
     }
     writer_.participant = participant_.spdp().own().guid;

@@ -87,7 +87,16 @@ bool StallMonitor::update(Watch& watch, Stall cause, MonoTime now) {
     return !was_stalled && !watch.stall.reason.empty();
 }
 
+// The writer may be waiting for an acknowledgement, or limits.buffers may drop what it sends.
+bool StallMonitor::is_held_back(const rtps::WriterStatus& status, MonoTime now) const {
+    return status.committed < status.received || (status.dropped > 0 && now < buffers_full_until_);
+}
+
 void StallMonitor::check_writers(Watches& before, Now now) {
+    suspect_matches_.clear();
+    const std::uint64_t refused = observed_.ingest.receive_memory().fragments.refused();
+    if (std::exchange(refused_fragments_, refused) != refused)
+        buffers_full_until_ = after(now.mono, timeout);
     for (const auto& [name, group] : context_.groups.all()) {
         for (const auto& [guid, writer] : group->writers) {
             // Backpressure has its own state and event.
@@ -99,10 +108,11 @@ void StallMonitor::check_writers(Watches& before, Now now) {
             Watch& watch = renew(before, key, received + status->fragments, now.mono);
             if (watch.since == now.mono && status->samples > 0)
                 watch.unreadable = status->unreadable;
-            Stall cause =
-                outstanding_of(writer.data, *status, status->unreadable > watch.unreadable);
-            if (update(watch, std::move(cause), now.mono))
+            const bool sent_unreadable = status->unreadable > watch.unreadable;
+            if (update(watch, outstanding_of(writer.data, *status, sent_unreadable), now.mono))
                 report(EventKind::WriterStalled, name.topic, key, now);
+            if (!watch.stall.reason.empty() && !sent_unreadable && !is_held_back(*status, now.mono))
+                suspect_matches_.push_back(guid);
         }
     }
 }

@@ -1,5 +1,5 @@
 // Finds matched writers and late readers that should be making progress and are not, so that their
-// topic is never reported as ok. It only observes: retransmission goes on regardless.
+// topic is never reported as ok. It only observes; MatchHealer acts on what it finds.
 #pragma once
 
 #include "participant/participant.hpp"
@@ -9,6 +9,7 @@
 #include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace durability::service {
 
@@ -43,6 +44,8 @@ class StallMonitor {
     [[nodiscard]] const Stall* of_reader(const Guid& reader, EntityId replay_writer) const {
         return find({reader, replay_writer});
     }
+    // The stalled writers for which the fault may lie in their match with the daemon's reader.
+    [[nodiscard]] const std::vector<Guid>& suspect_matches() const { return suspect_matches_; }
 
   private:
     // The remote endpoint and, for a reader, the replay writer that serves it.
@@ -60,6 +63,7 @@ class StallMonitor {
     Watch& renew(Watches& before, const Key& key, std::uint64_t progress, MonoTime now);
     // `cause` has an empty reason if nothing is outstanding. True if the stall has just begun.
     static bool update(Watch& watch, Stall cause, MonoTime now);
+    [[nodiscard]] bool is_held_back(const rtps::WriterStatus& status, MonoTime now) const;
     void check_writers(Watches& before, Now now);
     void check_readers(Watches& before, Now now);
     void report(EventKind kind, const std::string& topic, const Key& key, Now now);
@@ -68,6 +72,9 @@ class StallMonitor {
     Observed observed_;
     Watches watches_;
     std::map<EntityId, Key> stalled_readers_;  // one for each replay writer that has any
+    std::vector<Guid> suspect_matches_;
+    std::uint64_t refused_fragments_{0};  // by limits.buffers, at the last check
+    MonoTime buffers_full_until_{MonoTime::min()};
     MonoTime next_check_{MonoTime::min()};
 };
 

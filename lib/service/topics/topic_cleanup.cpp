@@ -4,6 +4,7 @@
 #include "service/replay/replay.hpp"
 #include "service/ros/diagnostics_writer.hpp"
 #include "service/rules/observed_groups.hpp"
+#include "service/topics/match_healer.hpp"
 #include "service/topics/topic_manager.hpp"
 
 #include <algorithm>
@@ -75,7 +76,7 @@ void TopicManager::retract_unowned(Now now) {
         }
         std::map<std::string, EntityId> ids = context_.entities.all(side);
         std::erase_if(ids, [&](const auto& entry) {
-            return owned.contains(entry.first) ||
+            return owned.contains(entry.first) || MatchHealer::owns(entry.first) ||
                    (writers_may_return() && !given_up.contains(entry.first));
         });
         return ids;
