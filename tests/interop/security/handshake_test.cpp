@@ -6,8 +6,6 @@
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
-#include <regex>
-
 namespace durability::interop::handshake_test {
 namespace {
 
@@ -19,21 +17,6 @@ test::EnclaveSpec large_grant() {
     for (int i = 0; i < 5'000; ++i)
         spec.publish.push_back(fmt::format("rt/warehouse/aisle_{:04}/shelf_scanner/status", i));
     return spec;
-}
-
-std::string nft(const std::string& commands) {
-    test::Process process({"/usr/sbin/nft", {commands}, {}});
-    const auto ended = process.wait(patience);
-    INFO(process.output());
-    REQUIRE(ended.value_or(test::Ended{.status = 1}).status == 0);
-    return process.output();
-}
-
-std::uint64_t counted_bytes(const std::string& counter) {
-    const std::string listing = nft("list counter ip deaf " + counter);
-    std::smatch found;
-    REQUIRE(std::regex_search(listing, found, std::regex("bytes ([0-9]+)")));
-    return std::stoull(found[1]);
 }
 
 }  // namespace
@@ -76,13 +59,13 @@ TEST_CASE("a secured stock peer that cannot receive is sent at most ten times wh
     SecuredWorld world;
     // The vendor id follows the UDP header, "RTPS" and the version. The daemon's is 0x017f.
     // Answers begin with INFO_DST, unlike the periodic announcements to the ports of this host.
-    nft("flush ruleset; add table ip deaf;"
-        "add counter ip deaf answers; add counter ip deaf announcements;"
-        "add chain ip deaf in { type filter hook prerouting priority 0; };"
-        "add rule ip deaf in ip protocol udp @th,112,16 0x017f @th,224,8 0x0e "
+    nft("flush ruleset; add table ip faults;"
+        "add counter ip faults answers; add counter ip faults announcements;"
+        "add chain ip faults in { type filter hook prerouting priority 0; };"
+        "add rule ip faults in ip protocol udp @th,112,16 0x017f @th,224,8 0x0e "
         "counter name answers;"
-        "add rule ip deaf in ip protocol udp @th,112,16 0x017f drop;"
-        "add rule ip deaf in ip protocol udp counter name announcements");
+        "add rule ip faults in ip protocol udp @th,112,16 0x017f drop;"
+        "add rule ip faults in ip protocol udp counter name announcements");
     world.start_daemon();
     const auto writer = world.writer(node, node.topic(), {"--count", "1"});
     const std::string failure = world.event("AuthenticationFailed");

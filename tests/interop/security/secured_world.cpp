@@ -7,6 +7,8 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
+#include <regex>
+
 #include <netinet/in.h>
 #include <sys/socket.h>
 
@@ -109,6 +111,21 @@ std::string SecuredWorld::event(std::string_view kind, std::string_view text) co
 
 std::string date_in(std::chrono::seconds delay) {
     return fmt::format("{:%Y-%m-%dT%H:%M:%S}", fmt::gmtime(std::time(nullptr) + delay.count()));
+}
+
+std::string nft(const std::string& commands) {
+    test::Process process({"/usr/sbin/nft", {commands}, {}});
+    const auto ended = process.wait(patience);
+    INFO(process.output());
+    REQUIRE(ended.value_or(test::Ended{.status = 1}).status == 0);
+    return process.output();
+}
+
+std::uint64_t counted_bytes(const std::string& counter) {
+    const std::string listing = nft("list counter ip faults " + counter);
+    std::smatch found;
+    REQUIRE(std::regex_search(listing, found, std::regex("bytes ([0-9]+)")));
+    return std::stoull(found[1]);
 }
 
 Capture::Capture(const World& world)

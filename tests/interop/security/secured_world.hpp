@@ -56,6 +56,11 @@ class SecuredWorld : public World {
 // For Period: so many seconds from now.
 [[nodiscard]] std::string date_in(std::chrono::seconds delay);
 
+// Runs nft(8) in the test's network namespace, and returns its output.
+std::string nft(const std::string& commands);
+// Of a counter in the table `ip faults`.
+[[nodiscard]] std::uint64_t counted_bytes(const std::string& counter);
+
 // All datagrams on loopback, from construction on.
 class Capture {
   public:
