@@ -51,7 +51,9 @@ struct WatchedWorld : World {
         write(writer, 3);
         run(10ms);
         loses = [broken = senders, to = writer.guid().prefix](const Buffer& datagram) {
-            return !std::ranges::search(datagram, to.octets).empty() &&
+            return std::search(
+                       datagram.begin(), datagram.end(), to.octets.begin(), to.octets.end()) !=
+                       datagram.end() &&
                    std::ranges::any_of(senders_in(datagram),
                                        [&](EntityId id) { return broken.contains(id); });
         };

@@ -656,11 +656,14 @@ TEST_CASE("a peer without a Final is not admitted, and is reset only if alone in
     world.run(1s);
     Application& talker =
         has_sibling ? world.start_participant(first) : world.start_application(vendor::eclipse);
+    const auto& to = talker.prefix().octets;
     bool is_reset = false;
     world.loses = [&](const Buffer& datagram) {
         const wire::Header header = *wire::decode_header(datagram);
-        is_reset = is_reset || (header.vendor == vendor::own && has_key_message(datagram) &&
-                                !std::ranges::search(datagram, talker.prefix().octets).empty());
+        is_reset =
+            is_reset ||
+            (header.vendor == vendor::own && has_key_message(datagram) &&
+             std::search(datagram.begin(), datagram.end(), to.begin(), to.end()) != datagram.end());
         return header.prefix == talker.prefix() && has_handshake(datagram) &&
                datagram.size() < 1'000;
     };
