@@ -1,6 +1,7 @@
 #include "security/peer_admission.hpp"
 
 #include "security/crypto/validity.hpp"
+#include "security/handshake_abort.hpp"
 
 #include <fmt/format.h>
 
@@ -47,7 +48,7 @@ bool has_same_rights(const Identity& one, const Identity& other) {
 
 PeerAdmission::PeerAdmission(const SecurityParts& parts)
     : parts_(parts),
-      authenticator_({parts.context, parts.spdp, parts.strangers, parts.notices},
+      authenticator_({parts.context, parts.spdp, parts.strangers, parts.notices, abort_handshake},
                      {parts.limits.handshakes, parts.limits.handshake_size}) {}
 
 void PeerAdmission::on_announcement(const discovery::UnprovenAnnouncement& announcement,

@@ -1,7 +1,5 @@
 #include "security/authentication/authenticator.hpp"
 
-#include "security/authentication/handshake_abort.hpp"
-
 #include "discovery/peer_facts.hpp"
 
 #include <fmt/format.h>
@@ -266,10 +264,10 @@ bool Authenticator::send_abort(const GuidPrefix& peer, Attempt& attempt, MonoTim
     if (std::ranges::any_of(parts_.spdp.participants(), is_admitted_sibling)) return false;
     if (++attempt.aborts == 1) attempt.delay = first_repetition;
     constexpr std::int32_t counts_per_abort = 8;
-    for (rtps::Transmit& datagram : abort_handshake(parts_.context,
-                                                    *std::move(unproven),
-                                                    remote.metatraffic,
-                                                    attempt.aborts * counts_per_abort))
+    for (rtps::Transmit& datagram : parts_.abort_handshake(parts_.context,
+                                                           *std::move(unproven),
+                                                           remote.metatraffic,
+                                                           attempt.aborts * counts_per_abort))
         aborts_.push_back(std::move(datagram));
     parts_.spdp.announce_again_to(peer);
     return true;

@@ -20,12 +20,18 @@ namespace durability::security {
 class Authenticator {
   public:
     static constexpr Duration timeout = std::chrono::seconds{10};
+    // See security/handshake_abort.hpp, which needs links and keys.
+    using Abort = std::vector<rtps::Transmit>(const HandshakeContext&,
+                                              Agreement,
+                                              const rtps::DestinationPtr&,
+                                              std::int32_t);
     // All outlive the authenticator.
     struct Parts {
         const HandshakeContext& context;
         discovery::Spdp& spdp;
         discovery::StrangerBudget& strangers;
         Notices& notices;
+        Abort& abort_handshake;
     };
     struct Outcome {
         GuidPrefix peer;

@@ -1,4 +1,4 @@
-#include "security/authentication/handshake_abort.hpp"
+#include "security/handshake_abort.hpp"
 
 #include "security/crypto/octets.hpp"
 #include "security/crypto/symmetric.hpp"
