@@ -138,7 +138,8 @@ void ReaderTable::withdraw_cover() {
         const std::vector<ServedGroup*>& groups = context_.groups.of_topic(reader.topic);
         const auto is_cover = [](const ServedGroup* group) { return group->policy.is_cover(); };
         if (groups.empty() || !std::ranges::all_of(groups, is_cover)) return false;
-        participant_.retract(reader.guid.entity);
+        participant_.remove(reader.guid.entity);
+        context_.retract(Side::ingest, reader.guid.entity);
         context_.entities.retire(Side::ingest, name);
         std::ignore = context_.claim(
             Side::ingest,
@@ -149,10 +150,10 @@ void ReaderTable::withdraw_cover() {
 }
 
 void ReaderTable::retract(const std::string& name, EntityId id) {
-    participant_.retract(id);
+    participant_.remove(id);
     readers_.erase(name);
-    context_.entities.retire(Side::ingest, name);
-    context_.erase(store::RecordKind::identity, entity_key(Side::ingest, name));
+    context_.retract(Side::ingest, id);
+    context_.release(Side::ingest, name);
 }
 
 }  // namespace durability::service

@@ -8,13 +8,13 @@
 
 namespace durability::service {
 
-// A writer that was disposed in this run comes back under another id. A peer that missed the
+// A writer that was disposed in any run comes back under another id. A peer that missed the
 // dispose would take its numbers, which begin at 1 again, for old ones.
 EntityId ReplayWriters::identify(const GroupKey& key) {
     const std::string name = writer_name(key);
     const EntityKind kind = key.keyed ? EntityKind::writer_with_key : EntityKind::writer_no_key;
     const EntityId id = context_.claim(Side::replay, name, kind);
-    if (disposed_.erase(id) == 0) return id;
+    if (!context_.entities.retracted(Side::replay).contains(id)) return id;
     context_.entities.retire(Side::replay, name);
     const EntityId renewed = context_.entities.claim(Side::replay, name, kind).id;
     // In this order, the id on disk has its readers' progress wherever the daemon is killed.
@@ -109,15 +109,13 @@ void ReplayWriters::retract(const std::string& name, EntityId id, MonoTime now) 
             progress_.save(one.delivery);
         }
     }
-    if (disposed_.insert(id).second) {
+    if (context_.retract(Side::replay, id)) {
         progress_.forget_numbers(id);
-        participant_.retract(id);
+        participant_.remove(id);
     }
     if (progress_.has_readers(id)) return;
     progress_.forget_writer(id);
-    disposed_.erase(id);
-    context_.entities.retire(Side::replay, name);
-    context_.erase(store::RecordKind::identity, entity_key(Side::replay, name));
+    context_.release(Side::replay, name);
 }
 
 void ReplayWriters::forget_process(const GuidPrefix& process, bool may_return) {

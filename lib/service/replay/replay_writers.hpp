@@ -6,7 +6,6 @@
 #include "service/replay/reader_progress.hpp"
 
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -57,7 +56,6 @@ class ReplayWriters {
     participant::Participant& participant_;
     ReaderProgress& progress_;
     std::map<EntityId, Leaving> leaving_;
-    std::set<EntityId> disposed_;  // in this run
 };
 
 }  // namespace durability::service
