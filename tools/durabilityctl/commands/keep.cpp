@@ -52,17 +52,22 @@ bool lasts_as_asked(const RuleForTopic& rule, const Arguments& arguments) {
     return arguments.until_launch_ends ? rule.until_launch_ends : !rule.crash_cover;
 }
 
-// The rules that decide for the topic now, with another storage and duration.
+std::string undo_note(const TopicSelector& typed) {
+    return fmt::format("`{}` removes it.", typed.command("forget"));
+}
+
+// The rules that decide for the topic now, with another storage and duration. `typed` is the
+// topic of the command.
 std::string rule_text(const TopicSelector& topic,
+                      const TopicSelector& typed,
                       const Arguments& arguments,
                       std::vector<RuleForTopic> rules) {
     std::string command = arguments.until_reboot ? "keep --until-reboot" : "keep";
     if (arguments.until_launch_ends) command += " --until-launch-ends";
     if (arguments.flush) command += " --flush " + format_duration(*arguments.flush);
     if (arguments.each_node) command += " --each-node";
-    std::string text = fmt::format("# Made by `{}`; `{}` removes it.\ntopics:\n",
-                                   topic.command(command),
-                                   topic.command("forget"));
+    std::string text =
+        fmt::format("# Made by `{}`; {}\ntopics:\n", typed.command(command), undo_note(typed));
     if (general_rule(rules).where.empty()) rules.emplace_back();
     for (const RuleForTopic& rule : rules) {
         // The packaged rules for single types only choose the readers, and a kept topic has all.
@@ -202,7 +207,8 @@ std::vector<std::string> literal_readings(const std::string& operand) {
 }
 
 // The name of an existing topic is never read as a pattern.
-Result<TopicSelector> topic_to_keep(const Arguments& arguments, const ServiceStatus& status) {
+std::optional<TopicSelector> existing_topic(const Arguments& arguments,
+                                            const ServiceStatus& status) {
     const std::vector<std::string> names = literal_readings(arguments.words.front());
     for (const std::string& name : names) {
         if (auto topic = TopicSelector::exactly(name); !rows_of(status, topic).empty())
@@ -214,43 +220,90 @@ Result<TopicSelector> topic_to_keep(const Arguments& arguments, const ServiceSta
         request.topic = name;
         if (ask_daemon(arguments, request)) return TopicSelector::exactly(name);
     }
-    return TopicSelector::parse(arguments.words.front());
+    return std::nullopt;
+}
+
+// One topic or pattern, or the plain DDS meaning of the operand followed by its ROS 2 meaning.
+using Meanings = std::vector<TopicSelector>;
+
+Result<Meanings> possible_meanings(const std::string& operand) {
+    const auto parsed = TopicSelector::parse(operand);
+    if (!parsed) return tl::unexpected(parsed.error());
+    const auto plain = TopicSelector::as_plain_dds(operand);
+    return plain ? Meanings{*plain, *parsed} : Meanings{*parsed};
+}
+
+fs::path rule_file(const ServiceStatus& status, const TopicSelector& topic) {
+    return fs::path(status.rules_directory) / topic.file_name();
+}
+
+// Whether one `keep` has written the rules of both meanings. They then change and go together.
+bool are_kept_together(const ServiceStatus& status, const Result<Meanings>& meanings) {
+    return meanings && meanings->size() > 1 &&
+           std::ranges::all_of(*meanings, [&](const TopicSelector& topic) {
+               const std::string text = read(rule_file(status, topic)).value_or("");
+               return text.find(undo_note(meanings->front())) != std::string::npos;
+           });
+}
+
+Result<Meanings> topics_to_keep(const Arguments& arguments, const ServiceStatus& status) {
+    auto meanings = possible_meanings(arguments.words.front());
+    if (are_kept_together(status, meanings)) return meanings;
+    if (const auto existing = existing_topic(arguments, status)) return Meanings{*existing};
+    return meanings;
 }
 
 // Topics may have come or gone since `keep`, so the rule files decide what the operand meant.
-Result<TopicSelector> topic_to_forget(const Arguments& arguments, const ServiceStatus& status) {
-    const auto has_file = [&](const TopicSelector& topic) {
+Result<Meanings> topics_to_forget(const Arguments& arguments, const ServiceStatus& status) {
+    auto meanings = possible_meanings(arguments.words.front());
+    if (are_kept_together(status, meanings)) return meanings;
+    const auto existing = existing_topic(arguments, status);
+    std::vector<TopicSelector> candidates;
+    if (existing) candidates.push_back(*existing);
+    for (const std::string& name : literal_readings(arguments.words.front()))
+        candidates.push_back(TopicSelector::exactly(name));
+    if (meanings) candidates.insert(candidates.end(), meanings->begin(), meanings->end());
+    for (const TopicSelector& topic : candidates) {
         std::error_code ignored;
-        return fs::exists(fs::path(status.rules_directory) / topic.file_name(), ignored);
-    };
-    auto current = topic_to_keep(arguments, status);
-    if (current && exact_name(current->pattern()) && has_file(*current)) return current;
-    for (const std::string& name : literal_readings(arguments.words.front())) {
-        if (auto topic = TopicSelector::exactly(name); has_file(topic)) return topic;
+        if (fs::exists(rule_file(status, topic), ignored)) return Meanings{topic};
     }
-    auto pattern = TopicSelector::parse(arguments.words.front());
-    return pattern && has_file(*pattern) ? pattern : current;
+    if (existing) return Meanings{*existing};
+    return meanings;
 }
 
 struct Rule {
     TopicSelector topic;
     fs::path file;
+    TopicSelector typed;  // the first meaning of the operand
+    bool is_last{true};   // of its meanings
     [[nodiscard]] bool is_at(const std::string& where) const {
         return where.starts_with(file.string() + ":");
     }
 };
-Result<Rule> rule_for(const Arguments& arguments, decltype(topic_to_keep)& select) {
+
+// A rule of the operator's that decides for one meaning does not stop the other.
+Outcome for_each_meaning(const Arguments& arguments,
+                         decltype(topics_to_keep)& select,
+                         Outcome (&act)(const Arguments&, const Rule&)) {
     const auto status = all_topics(arguments);
     if (!status) return tl::unexpected(status.error());
-    const auto topic = select(arguments, *status);
-    if (!topic) return tl::unexpected(topic.error());
-    const fs::path folder = status->rules_directory;
-    std::error_code error;
-    if (fs::is_directory(folder, error)) return Rule{*topic, folder / topic->file_name()};
-    return fail(
-        Errc::io,
-        fmt::format("the daemon reads rules from {}, and there is no such folder; create it",
-                    folder.string()));
+    const auto topics = select(arguments, *status);
+    if (!topics) return tl::unexpected(topics.error());
+    if (std::error_code error; !fs::is_directory(status->rules_directory, error)) {
+        return fail(
+            Errc::io,
+            fmt::format("the daemon reads rules from {}, and there is no such folder; create it",
+                        status->rules_directory));
+    }
+    Outcome result = 0;
+    for (const TopicSelector& topic : *topics) {
+        const Outcome outcome =
+            act(arguments,
+                {topic, rule_file(*status, topic), topics->front(), &topic == &topics->back()});
+        if (result) result = outcome;
+        if (!outcome && outcome.error().code != Errc::configuration) break;
+    }
+    return result;
 }
 
 bool is_served(const TopicStatus& row) {
@@ -399,11 +452,16 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
     if (auto checked = check_flush(arguments, rule, general, rows); !checked)
         return tl::unexpected(checked.error());
     if (rows.empty()) {
+        if (!rule.is_last) {
+            return fmt::format(
+                "{} will be kept as soon as a DDS writer offers TRANSIENT_LOCAL or more",
+                rule.topic.label());
+        }
         return fmt::format(
             "{} will be kept as soon as a node publishes it as latched (transient local){}{}",
             rule.topic.label(),
             by,
-            hints_for_absent_topic(arguments, *status, rule.topic));
+            hints_for_absent_topic(arguments, *status, rule.topic, rule.typed));
     }
     const std::string_view in_store =
         lacks_disk ? "survives its node, but no reboot" : "survives its node and a reboot";
@@ -414,28 +472,25 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
                        by);
 }
 
-}  // namespace
-
-Outcome run_keep(const Arguments& arguments) {
-    const auto rule = rule_for(arguments, topic_to_keep);
-    if (!rule) return tl::unexpected(rule.error());
-    const auto& [topic, file] = *rule;
+Outcome keep_topic(const Arguments& arguments, const Rule& rule) {
+    const TopicSelector& topic = rule.topic;
+    const fs::path& file = rule.file;
     // Rules that somebody has written since count, too.
     if (auto loaded = reload(arguments, topic); !loaded) return tl::unexpected(loaded.error());
     const auto rules = rules_for(arguments, topic);
     if (!rules) return tl::unexpected(rules.error());
     const RuleForTopic general = general_rule(*rules);
-    const bool has_rule = is_operators_choice(general) && !rule->is_at(general.where);
+    const bool has_rule = is_operators_choice(general) && !rule.is_at(general.where);
     const auto before = read(file);
     if (!has_rule) {
-        if (auto written = write(file, rule_text(topic, arguments, *rules)); !written)
+        if (auto written = write(file, rule_text(topic, rule.typed, arguments, *rules)); !written)
             return tl::unexpected(written.error());
         if (auto loaded = reload(arguments, topic); !loaded) {
             put_back(file, before);
             return tl::unexpected(loaded.error());
         }
     }
-    const auto outcome = outcome_of(arguments, *rule);
+    const auto outcome = outcome_of(arguments, rule);
     if (outcome) {
         print_text(*outcome + "\n");
         return 0;
@@ -448,10 +503,9 @@ Outcome run_keep(const Arguments& arguments) {
     return tl::unexpected(outcome.error());
 }
 
-Outcome run_forget(const Arguments& arguments) {
-    const auto rule = rule_for(arguments, topic_to_forget);
-    if (!rule) return tl::unexpected(rule.error());
-    const auto& [topic, file] = *rule;
+Outcome forget_topic(const Arguments& arguments, const Rule& rule) {
+    const TopicSelector& topic = rule.topic;
+    const fs::path& file = rule.file;
     const auto before = read(file);
     std::error_code error;
     const bool was_there = fs::remove(file, error);
@@ -492,6 +546,16 @@ Outcome run_forget(const Arguments& arguments) {
     }
     print_text(text + "\n");
     return 0;
+}
+
+}  // namespace
+
+Outcome run_keep(const Arguments& arguments) {
+    return for_each_meaning(arguments, topics_to_keep, keep_topic);
+}
+
+Outcome run_forget(const Arguments& arguments) {
+    return for_each_meaning(arguments, topics_to_forget, forget_topic);
 }
 
 }  // namespace durability::ctl

@@ -39,13 +39,14 @@ std::optional<std::string> similar_topic(const ServiceStatus& status, const Topi
 
 std::string hints_for_absent_topic(const Arguments& arguments,
                                    const ServiceStatus& status,
-                                   const TopicSelector& topic) {
-    if (has_endpoints(arguments, topic)) return {};
+                                   const TopicSelector& topic,
+                                   const TopicSelector& typed) {
+    if (has_endpoints(arguments, topic) || has_endpoints(arguments, typed)) return {};
     std::string hints;
     if (const auto near = similar_topic(status, topic)) {
         hints = fmt::format("\nThere is no such topic now; did you mean {}?\nTo undo: {}",
                             *near,
-                            topic.command("forget"));
+                            typed.command("forget"));
     }
     for (const Concern& concern :
          concerns_of(look_around(callers_variable("ROS_DOMAIN_ID")), status))

@@ -11,8 +11,10 @@
 namespace durability::ctl {
 
 // Lines that each begin with a line feed; empty if nothing stands out. `status` has all topics.
+// `typed` is the first meaning of the operand.
 [[nodiscard]] std::string hints_for_absent_topic(const Arguments& arguments,
                                                  const ServiceStatus& status,
-                                                 const TopicSelector& topic);
+                                                 const TopicSelector& topic,
+                                                 const TopicSelector& typed);
 
 }  // namespace durability::ctl

@@ -41,6 +41,15 @@ Result<TopicSelector> TopicSelector::parse(const std::string& operand) {
     return is_pattern ? TopicSelector(pattern) : exactly(pattern);
 }
 
+std::optional<TopicSelector> TopicSelector::as_plain_dds(const std::string& operand) {
+    const auto parsed = parse(operand);
+    if (!parsed || parsed->pattern() != dds_topic_of_ros("/" + operand)) return std::nullopt;
+    const std::size_t wildcard = operand.find_first_of("*?[");
+    if (wildcard == std::string::npos) return exactly(operand);
+    if (dds_topic_of_ros("/").starts_with(operand.substr(0, wildcard))) return std::nullopt;
+    return TopicSelector(operand);
+}
+
 bool TopicSelector::matches(const std::string& topic) const {
     return ::fnmatch(pattern_.c_str(), topic.c_str(), FNM_NOESCAPE) == 0;
 }

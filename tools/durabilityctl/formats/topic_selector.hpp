@@ -3,6 +3,7 @@
 
 #include "durability/error.hpp"
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -15,6 +16,9 @@ class TopicSelector {
     [[nodiscard]] static TopicSelector exactly(std::string_view topic);
     // Reads an operand that names no known topic: a pattern, or a topic that will appear later.
     [[nodiscard]] static Result<TopicSelector> parse(const std::string& operand);
+    // The plain DDS meaning of an operand that parse() takes for a ROS 2 name without its slash.
+    // Nothing for any other operand, and for a pattern that could also select ROS 2 topics.
+    [[nodiscard]] static std::optional<TopicSelector> as_plain_dds(const std::string& operand);
 
     // The pattern over DDS names, as the daemon holds it.
     [[nodiscard]] const std::string& pattern() const { return pattern_; }
