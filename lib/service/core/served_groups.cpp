@@ -44,7 +44,8 @@ bool ServedGroup::is_outranked(const SourceWriter& writer) const {
         return false;
     return std::ranges::any_of(writers, [&](const auto& entry) {
         const SourceWriter& other = entry.second;
-        return other.samples > 0 && other.last_unregister == SequenceNumber{} &&
+        return other.samples > other.samples_at_lapse.value_or(0) &&
+               other.last_unregister == SequenceNumber{} &&
                other.data.qos.ownership_strength > writer.data.qos.ownership_strength;
     });
 }

@@ -53,6 +53,8 @@ struct SourceWriter {
     WriterSets sets;
     std::uint64_t lost_in_sets{0};  // samples of sets that were not whole
     SamplePace pace;
+    // `samples` when it last lost its liveliness, and with that its instances. Set by OwnerWatch.
+    std::optional<std::uint64_t> samples_at_lapse;
 };
 
 // What is known of a group's type, and what that is good for.
@@ -132,6 +134,8 @@ struct ServedGroup {
     std::uint64_t samples_taken{0};  // in this run
     // No stored sample has a later source timestamp. For those of earlier runs it is an estimate.
     WallTime last_written{WallTime::min()};
+    // Without a key: the source of the last value, and when that was written at the earliest.
+    std::pair<Guid, MonoTime> last_value{{}, MonoTime::min()};
     bool has_data{false};  // a writer has shown that it has samples, stored or not
     // A reader of the topic is being served that must hear of what living writers write meanwhile.
     bool is_minded{false};
@@ -145,6 +149,8 @@ struct ServedGroup {
     };
     std::map<Guid, Oversized> oversized;
     MissedSamples missed;
+    // Late readers wait until then, because samples wait for their ruling. Set by OwnerWatch.
+    MonoTime undecided_until{MonoTime::min()};
 
     // The group has never had a sample, and gives way at limits.served_groups.
     [[nodiscard]] bool is_idle() const {
@@ -160,6 +166,12 @@ struct ServedGroup {
     [[nodiscard]] bool knows(const discovery::EndpointData& writer) const {
         return writers.contains(writer.guid) ||
                returning.contains(writer.persistence_guid.value_or(writer.guid));
+    }
+    // Whose participant is awaited for a returning source, which `endpoint` was last. An owner with
+    // a persistence GUID must not lose its instances because that GUID names no participant.
+    [[nodiscard]] Guid awaited_as(const Guid& source, const Guid& endpoint) const {
+        return meta.key.ownership == OwnershipKind::exclusive && endpoint != Guid{} ? endpoint
+                                                                                    : source;
     }
     // A writer that is there has sent samples of that source.
     [[nodiscard]] bool is_relayed(const Guid& source) const;

@@ -6,6 +6,7 @@
 #include "service/core/writer_view.hpp"
 #include "service/rules/contract_resolver.hpp"
 #include "service/rules/crash_cover.hpp"
+#include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -99,6 +100,7 @@ void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
     parts_.readers.reader_for(group, writer.data.qos.reliability);
     parts_.recorder.begin_again(group.handle, guid);
     parts_.recorder.submit();
+    owners_.add_writer(group, writer, now);
     const std::uint64_t ticket = context_.next_ticket();
     resuming_.emplace(ticket, guid);
     context_.commands.emplace_back(store::ResumeWriter{ticket,
@@ -160,6 +162,7 @@ void WriterTable::add_daemon_writer(const ServedGroup& group,
 }
 
 bool WriterTable::take_samples(Now now) {
+    owners_.check_leases(now);
     bool is_graph_changed = false;
     ServedGroup* group = nullptr;
     SourceWriter* source = nullptr;
@@ -276,7 +279,7 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     SourceWriter& source = group->writers.at(writer);
     EndedWriter ended{group, writer, source.source, last_heard, end == Publisher::End::exit};
     const auto status = participant_.writer_status(writer);
-    report_unreceived(*group, source, status, now);
+    report_unreceived(*group, source, status, ended, now);
     if (!checks_.contains(writer))
         note_missed(*group, source, status, {last_heard, now.wall - (now.mono - last_heard)});
     ended.first_held = first_held(participant_, source);
@@ -294,6 +297,7 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     participant_.unmatch_writer(writer, may_return);
     take_samples(now);
     detach(*group, source, "the writer is gone", now);
+    owners_.remove_writer(*group, source, ended.has_exited, now);
     std::set<Guid> sources = source.relayed.origins();
     sources.insert(ended.source);
     group->writers.erase(writer);
@@ -311,14 +315,23 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
 void WriterTable::report_unreceived(const ServedGroup& group,
                                     const SourceWriter& source,
                                     const std::optional<rtps::WriterStatus>& status,
+                                    const EndedWriter& ended,
                                     Now now) {
+    Loss loss{.cause = Loss::Cause::never_matched,
+              .may_return = !ended.has_exited || ended.source != source.data.guid,
+              .written_before = now.wall - (now.mono - ended.last_heard),
+              .lifetime = delay_after_writer(group.meta.contract)};
+    // A successor may have written while the lease of a crashed writer was running out.
+    const auto& [author, written] = group.last_value;
+    const std::uint64_t later =
+        has_one_series(group) && author != source.source && written > ended.last_heard ? 1 : 0;
     const discovery::EndpointData& data = source.data;
     const bool forgets = discovery::forgets_acknowledged(data.vendor, data.qos.durability);
     if (!status || (!status->heartbeat_seen && status->samples == 0)) {
         // A writer that waits for a match is heard once it has one.
         if (forgets && !source.is_resumed && !group.authors.contains(source.source) &&
             data.qos.reliability == ReliabilityKind::reliable)
-            parts_.losses.add(group, {Loss::Cause::never_matched, 0, {}, data.guid}, 0, now);
+            parts_.losses.add(group, source, loss, later, now);
         return;
     }
     if (status->announced_last <= status->received || checks_.contains(data.guid)) return;
@@ -328,14 +341,11 @@ void WriterTable::report_unreceived(const ServedGroup& group,
             group, data.guid, {next(status->received), status->announced_last}, now);
     const bool is_before_match =
         forgets && !source.has_written && status->announced_first > status->announced_last;
-    parts_.losses.add(
-        group,
-        {is_before_match ? Loss::Cause::before_match : Loss::Cause::writer_ended,
-         static_cast<std::uint64_t>(status->announced_last.value - status->received.value),
-         {},
-         data.guid},
-        0,
-        now);
+    loss.cause = is_before_match ? Loss::Cause::before_match : Loss::Cause::writer_ended;
+    loss.samples =
+        static_cast<std::uint64_t>(status->announced_last.value - status->received.value);
+    loss.last = status->announced_last;
+    parts_.losses.add(group, source, loss, later, now);
 }
 
 void WriterTable::withdraw(ServedGroup& group, Now now) {
@@ -348,6 +358,7 @@ void WriterTable::withdraw(ServedGroup& group, Now now) {
     parts_.recorder.submit();
     parts_.recorder.forget(group);
     if (group.state != ServedGroup::State::open) return;
+    owners_.remove_group(group);
     parts_.gate.set_backlog_full(group.handle, false);
     std::erase_if(daemon_writers_, [&](const auto& entry) {
         if (entry.second != group.handle) return false;
@@ -384,6 +395,7 @@ void WriterTable::restart(ServedGroup& group, SourceWriter& source, Now now) {
     checks_.erase(writer);
     source.last_unregister = {};
     group.missed.forget(source.source);
+    parts_.losses.on_abandoned(group, source.source);
     source.has_restarted = true;
     source.ingest_reader = entity::unknown;
     context_.commands.emplace_back(store::WriterRestarted{group.handle, source.source, writer});
@@ -437,6 +449,7 @@ void WriterTable::on_forgotten(const store::WriterForgotten& forgotten) {
     }
     parts_.publishers.forget(source);
     parts_.relayed.forget(source);
+    owners_.forget(source);
 }
 
 void WriterTable::forget_unknown() {
@@ -445,6 +458,7 @@ void WriterTable::forget_unknown() {
         known.insert(group->authors.begin(), group->authors.end());
     parts_.publishers.forget_all_but(known);
     parts_.relayed.forget_all_but(known);
+    owners_.forget_all_but(known);
 }
 
 }  // namespace durability::service

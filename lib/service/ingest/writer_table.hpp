@@ -4,6 +4,7 @@
 
 #include "service/ingest/ack_gate.hpp"
 #include "service/ingest/incarnation_check.hpp"
+#include "service/ingest/owner_watch.hpp"
 #include "service/ingest/reader_table.hpp"
 #include "service/ingest/recorder.hpp"
 #include "service/ingest/standby_writers.hpp"
@@ -31,7 +32,10 @@ class WriterTable {
         StandbyWriters& standby;
     };
     WriterTable(Context& context, participant::Participant& participant, const Parts& parts)
-        : context_(context), participant_(participant), parts_(parts) {}
+        : context_(context),
+          participant_(participant),
+          parts_(parts),
+          owners_(context, participant, parts.recorder) {}
 
     SourceWriter& add(ServedGroup& group, const discovery::EndpointData& writer, Now now);
     // Asks the store where the writer resumes. The group is open.
@@ -74,6 +78,8 @@ class WriterTable {
     // Forgets the writers that no group knows, such as those of memory topics after a reboot.
     void forget_unknown();
 
+    [[nodiscard]] OwnerWatch& owners() { return owners_; }
+
   private:
     void match(ServedGroup& group, SourceWriter& writer, SequenceNumber last_safe, Now now);
     void detach(ServedGroup& group, SourceWriter& writer, std::string_view reason, Now now);
@@ -98,11 +104,13 @@ class WriterTable {
     void report_unreceived(const ServedGroup& group,
                            const SourceWriter& source,
                            const std::optional<rtps::WriterStatus>& status,
+                           const EndedWriter& ended,
                            Now now);
 
     Context& context_;
     participant::Participant& participant_;
     Parts parts_;
+    OwnerWatch owners_;
     std::unordered_map<std::uint64_t, Guid> resuming_;  // by ticket
     std::map<Guid, GroupHandle> daemon_writers_;
     std::map<Guid, IncarnationCheck> checks_;  // by writer

@@ -1,9 +1,10 @@
-// The input of one group that waits, in order and unacknowledged, until it is known whether the
-// owner of an instance has outlived a restart of the daemon.
+// The input of one group that waits, in order and unacknowledged, until it is known who owned
+// its instances when it was written.
 #pragma once
 
 #include "store/api/commands.hpp"
 
+#include <set>
 #include <span>
 #include <variant>
 #include <vector>
@@ -22,9 +23,14 @@ class DeferredInput {
     // The writer is back.
     void cancel_gone(const Guid& writer);
     [[nodiscard]] std::vector<Item> take();
+    // Sorts the input by its time of publication, and keeps the order of each writer. Takes out
+    // the input that no further sample of the `awaited` writers can precede.
+    [[nodiscard]] std::vector<Item> take_settled(const std::set<Guid>& awaited);
+    void extend(DeferredInput later);
 
   private:
     std::vector<Item> items_;
+    std::set<Guid> senders_;  // the transport writers of the items
     std::size_t bytes_{0};
 };
 

@@ -1,6 +1,7 @@
 #include "store/index/ownership.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace durability::store {
 namespace {
@@ -29,6 +30,7 @@ Ownership::Standing Ownership::standing(const InstanceKey& instance,
     if (found == claims_.end()) return result;
     for (const Claim& other : found->second) {
         if (deadline != infinite_duration && other.written < claim.written - deadline) continue;
+        if (has_lapsed(other, claim.written)) continue;
         if (!outranks(other.writer, claim.writer, strength_of)) continue;
         if (!unconfirmed_.contains(other.writer)) return Standing::outranked;
         result = Standing::undecided;
@@ -40,6 +42,36 @@ void Ownership::add(const InstanceKey& instance, const Claim& claim) {
     std::vector<Claim>& claims = claims_[known_key(instance)];
     std::erase_if(claims, [&](const Claim& other) { return other.writer == claim.writer; });
     claims.push_back(claim);
+    const auto lapse = lapses_.find(claim.writer);
+    if (lapse != lapses_.end() && claim.written <= lapse->second.noticed)
+        lapse->second.last_claim = std::max(lapse->second.last_claim, claim.written);
+}
+
+void Ownership::lapse(const Guid& writer, WallTime noticed, Duration lease, WallTime seen_alive) {
+    Lapse& lapse = lapses_[writer] = {noticed, lease, std::min(seen_alive, noticed) - lease};
+    for (auto& entry : claims_) {
+        for (Claim& claim : entry.second) {
+            if (claim.writer != writer) continue;
+            // The wall clock may have been set back.
+            claim.written = std::min(claim.written, noticed - lease);
+            lapse.last_claim = std::max(lapse.last_claim, claim.written);
+        }
+    }
+}
+
+bool Ownership::has_lapsed(const Claim& claim, WallTime at) const {
+    const auto found = lapses_.find(claim.writer);
+    return found != lapses_.end() && claim.written <= found->second.noticed &&
+           found->second.last_claim <= at - found->second.lease;
+}
+
+void Ownership::drop_lapsed() {
+    for (const auto& [writer, lapse] : std::exchange(lapses_, {}))
+        drop_until(writer, lapse.noticed);
+}
+
+void Ownership::drop_until(const Guid& writer, WallTime last) {
+    drop_if([&](const Claim& claim) { return claim.writer == writer && claim.written <= last; });
 }
 
 void Ownership::drop_claims(const InstanceKey& instance,
@@ -62,8 +94,12 @@ void Ownership::unregister(const InstanceKey& instance, const Guid& writer) {
 }
 
 void Ownership::drop_writers(const std::function<bool(const Guid&)>& is_gone) {
+    drop_if([&](const Claim& claim) { return is_gone(claim.writer); });
+}
+
+void Ownership::drop_if(const std::function<bool(const Claim&)>& has_ended) {
     for (auto& entry : claims_)
-        std::erase_if(entry.second, [&](const Claim& claim) { return is_gone(claim.writer); });
+        std::erase_if(entry.second, has_ended);
     std::erase_if(claims_, [](const auto& entry) { return entry.second.empty(); });
 }
 

@@ -45,13 +45,36 @@ class Ownership {
     bool confirm(const Guid& writer) { return unconfirmed_.erase(writer) != 0; }
     void drop_unconfirmed();
 
+    enum class Phase : std::uint8_t {
+        live,
+        waiting,      // see UpdateOwners::awaited
+        catching_up,  // the samples that have waited are judged
+    };
+    [[nodiscard]] Phase phase() const { return phase_; }
+    void enter(Phase phase) { phase_ = phase; }
+    // The writer's claims up to `noticed` count only until `lease` after the last of them, or until
+    // `seen_alive`.
+    void lapse(const Guid& writer, WallTime noticed, Duration lease, WallTime seen_alive);
+    // Call when no sample waits any more that such a claim may outrank.
+    void drop_lapsed();
+    void drop_until(const Guid& writer, WallTime last);
+
   private:
+    struct Lapse {
+        WallTime noticed{};
+        Duration lease{};
+        WallTime last_claim{};
+    };
+    [[nodiscard]] bool has_lapsed(const Claim& claim, WallTime at) const;
+    void drop_if(const std::function<bool(const Claim&)>& has_ended);
     // The key under which the instance is known: a key without a tag matches by its hash.
     [[nodiscard]] InstanceKey known_key(const InstanceKey& instance) const;
     void drop_claims(const InstanceKey& instance, const std::function<bool(const Claim&)>& lapsed);
 
     std::map<InstanceKey, std::vector<Claim>> claims_;
     std::set<Guid> unconfirmed_;
+    std::map<Guid, Lapse> lapses_;
+    Phase phase_{Phase::live};
 };
 
 }  // namespace durability::store

@@ -165,11 +165,35 @@ void WriterLifecycle::change_qos(Group& group, WriterIndex index, const WriterQo
 void WriterLifecycle::stop_deferring(Group& group, Out& out) {
     if (group.deferred.empty()) return;
     group.ownership.drop_unconfirmed();
-    retry_deferred(group, out);
+    update_owners({group.handle}, out);
+}
+
+void WriterLifecycle::update_owners(const UpdateOwners& command, Out& out) {
+    if (!groups_.contains(command.group)) return;
+    Group& group = *groups_[command.group];
+    Ownership& ownership = group.ownership;
+    for (const auto& [writer, noticed, lease, seen_alive] : command.lapses) {
+        if (lease == Duration::zero()) {
+            ownership.drop_until(writer, noticed);
+        } else {
+            ownership.lapse(writer, noticed, lease, seen_alive);
+        }
+    }
+    const std::vector<DeferredInput::Item> settled = group.deferred.take_settled(command.awaited);
+    DeferredInput later = std::exchange(group.deferred, {});
+    ownership.enter(Ownership::Phase::catching_up);
+    apply(settled, out);
+    group.deferred.extend(std::move(later));
+    ownership.enter(command.awaited.empty() ? Ownership::Phase::live : Ownership::Phase::waiting);
+    if (command.awaited.empty()) ownership.drop_lapsed();
 }
 
 void WriterLifecycle::retry_deferred(Group& group, Out& out) {
-    for (const DeferredInput::Item& item : group.deferred.take()) {
+    apply(group.deferred.take(), out);
+}
+
+void WriterLifecycle::apply(const std::vector<DeferredInput::Item>& items, Out& out) {
+    for (const DeferredInput::Item& item : items) {
         if (const auto* const batch = std::get_if<AppendBatch>(&item)) {
             append(*batch, out);
         } else {

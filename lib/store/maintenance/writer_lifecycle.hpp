@@ -31,6 +31,7 @@ class WriterLifecycle : private WriterLifecycleParts {
     void resume(const ResumeWriter& command, Arrival last_arrival, Out& out);
     void gone(const WriterGone& command, Out& out);
     void restarted(const WriterRestarted& command, Out& out);
+    void update_owners(const UpdateOwners& command, Out& out);
     // Call before `next` takes effect. A new history in the contract replaces the own history of
     // writers that have ended; the service sends the new QoS only of live ones.
     void follow_rule(Group& group, const GroupMeta& next, Out& out);
@@ -45,6 +46,7 @@ class WriterLifecycle : private WriterLifecycleParts {
     // Takes the unconfirmed owners of the group for gone, and stores what has waited for them.
     void stop_deferring(Group& group, Out& out);
     void retry_deferred(Group& group, Out& out);
+    void apply(const std::vector<DeferredInput::Item>& items, Out& out);
     void retire(Group& group, const WriterGone& command, Out& out);
     void forget_numbers(Group& group, WriterIndex index, Out& out);
     // For a retired writer that is back.

@@ -3,6 +3,7 @@
 #include "model/put_writer.hpp"
 #include "store/tables/instances.hpp"
 
+#include <algorithm>
 #include <limits>
 
 namespace durability::store {
@@ -19,6 +20,24 @@ const SampleIndex::Instance* retained_instance(const SampleIndex& index, const I
 
 InstanceKey claimed_instance(const Arbiter::Candidate& sample) {
     return sample.key != nullptr ? *sample.key : InstanceKey{};
+}
+
+// A backlog is judged as a reader would have judged it that got each sample in time.
+WallTime judged_at(const Group& group, const Arbiter::Candidate& sample) {
+    const bool is_backlog = group.ownership.phase() == Ownership::Phase::catching_up &&
+                            sample.clock_error != infinite_duration;
+    return is_backlog ? to_wall_time(sample.entry->source_timestamp) : sample.received;
+}
+
+// A standby may write as soon as its own reader reports the missed deadline, and that reader may
+// have got the owner's last sample a little before the daemon.
+WallTime claimed_at(const Group& group, const Arbiter::Candidate& sample) {
+    const WallTime judged = judged_at(group, sample);
+    const Duration deadline = to_duration(group.meta.qos.deadline);
+    const Timestamp written = sample.entry->source_timestamp;
+    if (deadline == infinite_duration || !written.valid()) return judged;
+    const Duration latency = std::clamp<Duration>(deadline / 8, {}, std::chrono::milliseconds{100});
+    return std::clamp<WallTime>(to_wall_time(written), judged - latency, judged);
 }
 
 }  // namespace
@@ -102,6 +121,7 @@ bool Arbiter::is_outdated(const Candidate& sample) const {
 Ruling Arbiter::rule(const Candidate& sample) const {
     const bool keyed = group_.meta.key.keyed;
     if (keyed && sample.key == nullptr) return Ruling::accept;
+    if (group_.ownership.phase() == Ownership::Phase::waiting) return Ruling::defer;
     if (is_overtaken(sample)) return Ruling::discard;
     const std::uint8_t flags = sample.entry->flags;
     const bool leaves = keyed && is_unregister(flags) && !holds_value(flags);
@@ -110,7 +130,7 @@ Ruling Arbiter::rule(const Candidate& sample) const {
     if (!is_exclusive(group_)) return Ruling::accept;
     const auto standing =
         group_.ownership.standing(claimed_instance(sample),
-                                  {group_.writers[sample.writer].guid, sample.received},
+                                  {group_.writers[sample.writer].guid, judged_at(group_, sample)},
                                   to_duration(group_.meta.qos.deadline),
                                   strengths(sample));
     if (standing == Ownership::Standing::undecided) return Ruling::defer;
@@ -123,7 +143,7 @@ void Arbiter::record(const Candidate& sample, Ruling ruling) {
     const InstanceKey instance = claimed_instance(sample);
     if (is_unregister(sample.entry->flags)) return group_.ownership.unregister(instance, writer);
     if (sample.from_daemon && !group_.live_writers.contains(writer)) return;
-    group_.ownership.add(instance, {writer, sample.received});
+    group_.ownership.add(instance, {writer, claimed_at(group_, sample)});
     if (ruling == Ruling::accept)
         group_.ownership.drop_stronger(instance, writer, strengths(sample));
 }

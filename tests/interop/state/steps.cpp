@@ -72,6 +72,12 @@ void operate(test::Process& publisher, const std::string& ops) {
     REQUIRE(publisher.wait_line("ACKED ", patience, from));
 }
 
+void write_unacknowledged(test::Process& publisher, const std::string& ops) {
+    const std::size_t from = publisher.line_count();
+    publisher.write_line("ops " + ops);
+    REQUIRE(publisher.wait_line("WRITTEN ", patience, from));
+}
+
 void end_last_writer(const World& world,
                      test::Process& publisher,
                      const std::string& topic,

@@ -25,6 +25,8 @@ void await_value(const test::Process& reader, std::uint32_t key, std::uint32_t v
 [[nodiscard]] Peer publish(const World& world, Vendor vendor, const Words& options);
 // Runs more operations, and returns when they are acknowledged.
 void operate(test::Process& publisher, const std::string& ops);
+// The same, but returns when they are written.
+void write_unacknowledged(test::Process& publisher, const std::string& ops);
 // Ends a publisher, and waits until the daemon knows of no live writer of the topic.
 void end_last_writer(const World& world,
                      test::Process& publisher,
