@@ -149,6 +149,7 @@ class Trial {
         const Models before = models_;
         model_of(writer).retain({++arrival_, instance, payload.size(), writer, number, operation},
                                 keeps(before, instance));
+        model_of(writer).share_disposes(models_);
         if (has_to_wait(writer, before, 1, payload.size())) {
             models_ = before;
             return;
@@ -185,6 +186,7 @@ class Trial {
                 model.retain({++arrival_, instance, member.payload.size(), writer, ++number, 0}) &&
                 admitted;
         }
+        model.share_disposes(models_);
         if (!admitted) models_ = before;
         world_.append_set(topic_, writer, first, members);
         std::uint64_t octets = 0;
@@ -208,6 +210,8 @@ class Trial {
         open_group();
         for (auto& [owner, model] : models_)
             model.change(contract_);
+        for (auto& [owner, model] : models_)
+            model.share_disposes(models_);
         snapshots_ = {models_};
     }
     void reopened() {

@@ -11,6 +11,7 @@
 #include <list>
 #include <optional>
 #include <random>
+#include <utility>
 #include <vector>
 
 namespace durability::test {
@@ -48,6 +49,9 @@ class RetentionModel {
         while (item.instance && values_of(item.instance) >= smallest())
             remove_oldest_of(item.instance);
         remove_leading_operations(item.instance);
+        while ((has_too_many(1) || bytes() + item.bytes > contract_.max_bytes) &&
+               remove_ended(item.instance)) {
+        }
         while (has_too_many(1))
             items.pop_front();
         while (bytes() + item.bytes > contract_.max_bytes)
@@ -74,6 +78,8 @@ class RetentionModel {
                 break;
             }
         }
+        while ((has_too_many(0) || bytes() > contract_.max_bytes) && remove_ended()) {
+        }
         while (has_too_many(0))
             items.pop_front();
         while (bytes() > contract_.max_bytes)
@@ -94,7 +100,18 @@ class RetentionModel {
             sum += item.bytes;
         return sum;
     }
+    // What an evicted dispose had ended in the other histories goes with it.
+    void share_disposes(auto& histories) {
+        for (const Item& dispose : std::exchange(evicted_disposes, {})) {
+            for (auto& history : histories) {
+                history.second.items.remove_if([&](const Item& item) {
+                    return item.instance == dispose.instance && item.arrival < dispose.arrival;
+                });
+            }
+        }
+    }
     std::list<Item> items;
+    std::vector<Item> evicted_disposes;
 
   private:
     // max_samples bounds the values and the operations separately.
@@ -131,7 +148,12 @@ class RetentionModel {
         if (no_room) return true;
         items.push_back(item);
         if (contract_.history == ContractHistory::keep_all) return true;
-        while (has_too_many(0) || (items.size() > 1 && bytes() > contract_.max_bytes))
+        const auto is_full = [this] {
+            return has_too_many(0) || (items.size() > 1 && bytes() > contract_.max_bytes);
+        };
+        while (is_full() && remove_ended()) {
+        }
+        while (is_full())
             items.pop_front();
         return true;
     }
@@ -151,7 +173,28 @@ class RetentionModel {
             return other.instance == instance;
         }));
     }
+    // Of the instances that are disposed or have no value, the one whose last sample is oldest.
+    bool remove_ended(std::optional<std::uint32_t> spared = {}) {
+        for (const Item& last : items) {
+            if (last.operation == 0 || last.instance == spared) continue;
+            const Item* newest = nullptr;
+            const Item* dispose = nullptr;
+            for (const Item& item : items) {
+                if (item.instance != last.instance) continue;
+                newest = &item;
+                if (item.operation == 0) dispose = nullptr;
+                if ((item.operation & 1U) != 0) dispose = &item;
+            }
+            if (newest != &last || (dispose == nullptr && values_of(last.instance) > 0)) continue;
+            if (dispose != nullptr) evicted_disposes.push_back(*dispose);
+            items.remove_if(
+                [victim = last.instance](const Item& item) { return item.instance == victim; });
+            return true;
+        }
+        return false;
+    }
     void remove_oldest_instance() {
+        if (remove_ended()) return;
         const auto oldest = std::find_if(items.begin(), items.end(), [](const Item& other) {
             return other.instance.has_value();
         });

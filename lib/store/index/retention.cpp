@@ -94,25 +94,92 @@ bool has_too_many(const SampleIndex& index, const Bounds& bounds, std::uint64_t 
            index.operations() > bounds.total;
 }
 
+// Evicts ended instances other than `spared`, in the order of their ends, while `is_full()`.
+void evict_ended(SampleIndex& index,
+                 SampleIndex::InstanceId spared,
+                 Evicted& evicted,
+                 Displaced& displaced,
+                 auto is_full) {
+    while (!index.ended().empty() && is_full()) {
+        auto first = index.ended().begin();
+        if (index.at(*first).instance == spared && ++first == index.ended().end()) return;
+        const SampleIndex::InstanceId id = index.at(*first).instance;
+        const SampleIndex::Entry* const dispose = index.dispose_of(id);
+        displaced.ended.emplace_back(index.instance(id).key,
+                                     dispose != nullptr ? dispose->arrival : 0);
+        remove_instance(index, id, evicted);
+    }
+}
+
 // Evicts the oldest sample for `limit`. A value of the instance `arriving` is about to be added.
 void displace_oldest(SampleIndex& index,
                      std::string_view limit,
                      SampleIndex::InstanceId arriving,
                      Evicted& evicted,
                      Displaced& displaced) {
-    const SampleIndex::Entry entry = evicted.emplace_back(index.pop_oldest());
+    const SampleIndex::Entry entry = index.at(index.begin_position());
+    if (!index.is_operation(entry) && index.is_keyed() && entry.instance != SampleIndex::none)
+        displaced.keys.push_back(index.instance(entry.instance).key);
+    evicted.push_back(index.pop_oldest());
     if (index.is_operation(entry)) return;
     const bool is_refilled = entry.instance == arriving && arriving != SampleIndex::none;
     const std::uint64_t left = index.values_of(entry.instance) + (is_refilled ? 1 : 0);
-    displaced = {limit, displaced.values + 1, std::min(displaced.fewest_left, left)};
+    displaced.limit = limit;
+    ++displaced.values;
+    displaced.fewest_left = std::min(displaced.fewest_left, left);
 }
 
 void displace_oldest_instance(SampleIndex& index, Evicted& evicted, Displaced& displaced) {
     const SampleIndex::InstanceId oldest = index.oldest_instance();
+    const SampleIndex::Instance& instance = index.instance(oldest);
     // A disposed or unregistered instance has no value that a writer still asks to keep.
-    if (!index.is_operation(index.at(index.instance(oldest).newest)))
-        displaced = {"max_instances", displaced.values + index.values_of(oldest), 0};
+    if (!index.is_operation(index.at(instance.newest))) {
+        displaced.limit = "max_instances";
+        displaced.values += instance.values;
+        displaced.fewest_left = 0;
+        displaced.keys.insert(displaced.keys.end(), instance.values, instance.key);
+    }
     remove_instance(index, oldest, evicted);
+}
+
+void evict_one_instance(SampleIndex& index,
+                        EvictionOrder order,
+                        Evicted& evicted,
+                        Displaced& displaced) {
+    if (order == EvictionOrder::oldest_first || index.ended().empty())
+        return displace_oldest_instance(index, evicted, displaced);
+    const std::size_t before = index.instance_count();
+    evict_ended(index, SampleIndex::none, evicted, displaced, [&] {
+        return index.instance_count() == before;
+    });
+}
+
+// What a history must have room for, beside its samples.
+struct Headroom {
+    SampleIndex::InstanceId instance{SampleIndex::none};
+    std::uint64_t values{0};
+    std::uint64_t bytes{0};
+    std::size_t spared_samples{0};  // max_bytes leaves so many
+};
+
+void fit_totals(SampleIndex& index,
+                const Bounds& bounds,
+                const Headroom& room,
+                EvictionOrder order,
+                Evicted& evicted,
+                Displaced& displaced) {
+    const auto is_too_large = [&] {
+        return index.size() > room.spared_samples && !has_room(index, bounds, room.bytes);
+    };
+    if (order == EvictionOrder::ended_first) {
+        evict_ended(index, room.instance, evicted, displaced, [&] {
+            return has_too_many(index, bounds, room.values) || is_too_large();
+        });
+    }
+    while (has_too_many(index, bounds, room.values))
+        displace_oldest(index, "max_samples", room.instance, evicted, displaced);
+    while (is_too_large())
+        displace_oldest(index, "max_bytes", room.instance, evicted, displaced);
 }
 
 }  // namespace
@@ -152,7 +219,8 @@ Displaced retain(SampleIndex& index,
                  const SampleIndex::Entry& entry,
                  const InstanceKey* key,
                  Evicted& evicted,
-                 bool is_elsewhere) {
+                 bool is_elsewhere,
+                 EvictionOrder order) {
     const Bounds bounds(contract);
     const Owner owner(index, keyed, key);
     const bool keeps_all = contract.history == ContractHistory::keep_all;
@@ -163,10 +231,7 @@ Displaced retain(SampleIndex& index,
             owner.is_new() && index.instance_count() >= bounds.instances && !is_elsewhere;
         index.append(entry, key);
         if (no_room) evicted.push_back(index.pop_oldest_of(index.find_instance(*key)));
-        while (!keeps_all && has_too_many(index, bounds))
-            displace_oldest(index, "max_samples", SampleIndex::none, evicted, displaced);
-        while (!keeps_all && index.size() > 1 && index.payload_bytes() > bounds.bytes)
-            displace_oldest(index, "max_bytes", SampleIndex::none, evicted, displaced);
+        if (!keeps_all) fit_totals(index, bounds, {.spared_samples = 1}, order, evicted, displaced);
         return displaced;
     }
     if (keeps_all) {
@@ -177,14 +242,19 @@ Displaced retain(SampleIndex& index,
     // The order matters: one arriving sample can exceed several limits, and each eviction changes
     // what the next limit sees.
     if (owner.is_new() && index.instance_count() >= bounds.instances)
-        displace_oldest_instance(index, evicted, displaced);
+        evict_one_instance(index, order, evicted, displaced);
     if (owner.known && owner.count > 0) reduce_to(index, owner.id, bounds.depth - 1, evicted);
-    while (has_too_many(index, bounds, 1))
-        displace_oldest(index, "max_samples", owner.id, evicted, displaced);
-    while (index.size() > 0 && !has_room(index, bounds, entry.payload_size))
-        displace_oldest(index, "max_bytes", owner.id, evicted, displaced);
+    fit_totals(index, bounds, {owner.id, 1, entry.payload_size}, order, evicted, displaced);
     index.append(entry, key);
     return displaced;
+}
+
+void follow_disposes(SampleIndex& index, const Displaced& displaced, Evicted& evicted) {
+    for (const auto& [key, dispose] : displaced.ended) {
+        const SampleIndex::InstanceId id = index.find_instance(key);
+        while (index.count_of(id) > 0 && index.at(index.instance(id).oldest).arrival < dispose)
+            evicted.push_back(index.pop_oldest_of(id));
+    }
 }
 
 bool has_room_for(const SampleIndex& index,
@@ -219,7 +289,10 @@ Replaced replaced_by(SampleIndex& index, const Contract& contract, const Arrivin
     };
     const Owner owner(index, index.is_keyed(), sample.key);
     const bool takes_place = owner.is_new() && index.instance_count() >= bounds.instances;
-    const SampleIndex::InstanceId id = takes_place ? index.oldest_instance() : owner.id;
+    SampleIndex::InstanceId id = owner.id;
+    if (takes_place)
+        id = index.ended().empty() ? index.oldest_instance()
+                                   : index.at(*index.ended().begin()).instance;
     Arrival kept = 0;  // from here on that instance stays
     if (id != SampleIndex::none && index.count_of(id) > 0) {
         std::uint64_t values = index.values_of(id);
@@ -232,12 +305,23 @@ Replaced replaced_by(SampleIndex& index, const Contract& contract, const Arrivin
         }
         kept = at == SampleIndex::none ? std::numeric_limits<Arrival>::max() : index.at(at).arrival;
     }
-    for (auto at = index.begin_position();
-         left - operations >= bounds.total || operations > bounds.total ||
-         (left > 0 && bytes > bounds.bytes - entry.payload_size);
-         ++at) {
+    const auto is_full = [&] {
+        return left - operations >= bounds.total || operations > bounds.total ||
+               (left > 0 && bytes > bounds.bytes - entry.payload_size);
+    };
+    for (auto last = index.ended().begin(); last != index.ended().end() && is_full(); ++last) {
+        const SampleIndex::InstanceId ended = index.at(*last).instance;
+        if (ended == id) continue;
+        for (auto at = index.instance(ended).oldest; at != SampleIndex::none;
+             at = index.at(at).next)
+            take(index.at(at));
+    }
+    for (auto at = index.begin_position(); is_full(); ++at) {
         const SampleIndex::Entry& one = index.at(at);
-        if (!one.dead && (one.instance != id || one.arrival >= kept)) take(one);
+        if (one.dead) continue;
+        const bool has_ended =
+            one.instance != SampleIndex::none && index.instance(one.instance).has_ended;
+        if (one.instance == id ? one.arrival >= kept : !has_ended) take(one);
     }
     return replaced;
 }
@@ -247,7 +331,7 @@ Displaced trim(SampleIndex& index, const Contract& contract, Evicted& evicted) {
     if (contract.history == ContractHistory::keep_all) return displaced;
     const Bounds bounds(contract);
     while (index.instance_count() > bounds.instances)
-        displace_oldest_instance(index, evicted, displaced);
+        evict_one_instance(index, EvictionOrder::ended_first, evicted, displaced);
     // Collected first: evicting moves entries.
     std::vector<SampleIndex::InstanceId> too_many;
     index.for_each([&](const SampleIndex::Entry& entry) {
@@ -257,10 +341,7 @@ Displaced trim(SampleIndex& index, const Contract& contract, Evicted& evicted) {
     });
     for (const SampleIndex::InstanceId id : too_many)
         reduce_to(index, id, bounds.depth, evicted);
-    while (has_too_many(index, bounds))
-        displace_oldest(index, "max_samples", SampleIndex::none, evicted, displaced);
-    while (index.payload_bytes() > bounds.bytes)
-        displace_oldest(index, "max_bytes", SampleIndex::none, evicted, displaced);
+    fit_totals(index, bounds, {}, EvictionOrder::ended_first, evicted, displaced);
     return displaced;
 }
 

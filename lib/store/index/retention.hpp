@@ -37,6 +37,15 @@ struct Displaced {
     std::uint64_t values{0};
     // The fewest values that an affected instance has left.
     std::uint64_t fewest_left{unlimited};
+    std::vector<InstanceKey> keys{};  // one for each of the values whose key is known
+    // Instances that had ended, and whose values therefore do not count. Each has the arrival
+    // number of its dispose, or 0.
+    std::vector<std::pair<InstanceKey, Arrival>> ended{};
+};
+
+enum class EvictionOrder : std::uint8_t {
+    ended_first,   // see SampleIndex::ended()
+    oldest_first,  // for the recovery of what a release up to 0.8.3 has stored
 };
 
 // Makes room for such a sample and appends it. What had to go is added to `evicted`, in that order.
@@ -54,7 +63,12 @@ Displaced retain(SampleIndex& index,
                  const SampleIndex::Entry& entry,
                  const InstanceKey* key,
                  Evicted& evicted,
-                 bool is_elsewhere = false);
+                 bool is_elsewhere = false,
+                 EvictionOrder order = EvictionOrder::ended_first);
+
+// For the other histories of the group: evicts the samples that would be alive again without the
+// evicted disposes.
+void follow_disposes(SampleIndex& index, const Displaced& displaced, Evicted& evicted);
 
 // What retain() would take out for this value.
 struct Replaced {
@@ -78,7 +92,7 @@ void remove_instance(SampleIndex& index, SampleIndex::InstanceId id, Evicted& ev
 void drop_before(SampleIndex& index, Arrival bound, Evicted& evicted);
 
 // Trims what is retained to a contract that has become smaller: whole instances first, then each
-// instance, then the total; oldest first. KEEP_ALL keeps what it has.
+// instance, then the total; ended instances first, then the oldest. KEEP_ALL keeps what it has.
 Displaced trim(SampleIndex& index, const Contract& contract, Evicted& evicted);
 
 // The sample or coherent set that the contract of a history rejected last. The history is full for

@@ -121,6 +121,27 @@ inline SampleIndex::Entry& SampleIndex::push(const Entry& entry) {
     return chunks_.back().emplace_back(entry);
 }
 
+const SampleIndex::Entry* SampleIndex::dispose_of(InstanceId id) const {
+    const Instance& owner = instances_[id];
+    const Entry* dispose = nullptr;
+    Position position = owner.values > 0 ? owner.newest_value : owner.oldest;
+    for (; position != none; position = at(position).next) {
+        if (disposes(at(position).flags)) dispose = &at(position);
+    }
+    return dispose;
+}
+
+inline void SampleIndex::unlist_ended(Instance& owner) {
+    if (std::exchange(owner.has_ended, false)) ended_.erase(owner.newest);
+}
+
+inline void SampleIndex::list_if_ended(InstanceId id) {
+    Instance& owner = instances_[id];
+    if (!keyed_ || owner.count == 0 || (owner.values > 0 && dispose_of(id) == nullptr)) return;
+    owner.has_ended = true;
+    ended_.insert(ended_.end(), owner.newest);
+}
+
 void SampleIndex::add(const Entry& entry) {
     push(entry).next = none;
     const Position position = end_++;
@@ -128,6 +149,7 @@ void SampleIndex::add(const Entry& entry) {
     payload_bytes_ += entry.payload_size;
     if (entry.instance == none) return;
     Instance& owner = instances_[entry.instance];
+    unlist_ended(owner);
     if (owner.count++ == 0) {
         owner.oldest = position;
         ++instances_in_use_;
@@ -137,10 +159,11 @@ void SampleIndex::add(const Entry& entry) {
     owner.newest = position;
     if (is_operation(entry)) {
         ++operations_;
-        return;
+    } else {
+        ++owner.values;
+        owner.newest_value = position;
     }
-    ++owner.values;
-    owner.newest_value = position;
+    if (is_operation(entry) || disposes(entry.flags)) list_if_ended(entry.instance);
 }
 
 void SampleIndex::append(Entry entry, const InstanceKey* key) {
@@ -204,6 +227,7 @@ SampleIndex::Entry SampleIndex::pop_oldest_of(InstanceId id) {
     assert(owner.count > 0);
     const Position position = owner.oldest;
     const Entry entry = at(position);
+    unlist_ended(owner);
     owner.oldest = entry.next;
     if (!is_operation(entry) && --owner.values == 0) owner.newest_value = none;
     if (--owner.count == 0) {
@@ -211,6 +235,7 @@ SampleIndex::Entry SampleIndex::pop_oldest_of(InstanceId id) {
         --instances_in_use_;
         if (keyed_) forget(id);
     }
+    list_if_ended(id);
     kill(position);
     return entry;
 }
@@ -229,9 +254,11 @@ std::optional<SampleIndex::Entry> SampleIndex::take_operation(InstanceId id, con
     if (position == none) return std::nullopt;
     if (before == none) return pop_oldest_of(id);
     const Entry entry = at(position);
+    unlist_ended(owner);
     at(before).next = entry.next;
     if (owner.newest == position) owner.newest = before;
     --owner.count;  // what stands before it stays
+    list_if_ended(id);
     kill(position);
     return entry;
 }
@@ -252,7 +279,9 @@ void SampleIndex::rebuild() {
     for (Instance& owner : instances_) {
         owner.oldest = owner.newest = owner.newest_value = none;
         owner.count = owner.values = 0;
+        owner.has_ended = false;
     }
+    ended_.clear();
     base_ = first_ = end_ = keyed_hint_ = 0;
     live_ = operations_ = instances_in_use_ = 0;
     payload_bytes_ = 0;
@@ -273,6 +302,8 @@ std::size_t SampleIndex::memory() const {
     std::size_t bytes = sizeof *this + chunks_.size() * sizeof(Chunk) + pool_.memory();
     for (const Chunk& chunk : chunks_)
         bytes += chunk.get_allocator().resource() == &pool_ ? 0 : chunk.capacity() * sizeof(Entry);
+    constexpr std::size_t set_node = 48;
+    bytes += ended_.size() * set_node;
     return bytes + instances_.capacity() * sizeof(Instance) +
            free_instances_.capacity() * sizeof(InstanceId) + table_.capacity() * sizeof(InstanceId);
 }

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <deque>
 #include <limits>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -49,6 +50,7 @@ class SampleIndex {
         Position newest_value{none};
         std::uint32_t count{0};
         std::uint32_t values{0};  // of these, no operations
+        bool has_ended{false};    // see ended()
     };
 
     explicit SampleIndex(bool keyed);
@@ -114,6 +116,10 @@ class SampleIndex {
     std::optional<Entry> take_operation(InstanceId id, const Entry& like);
     // The instance of the oldest sample that has one; none when there is none.
     [[nodiscard]] InstanceId oldest_instance();
+    // The newest sample of each keyed instance that is disposed or has no value, oldest first.
+    [[nodiscard]] const std::set<Position>& ended() const { return ended_; }
+    // The last sample that disposes the instance's newest value; null if it is not disposed.
+    [[nodiscard]] const Entry* dispose_of(InstanceId id) const;
     // Takes out every sample for which `doomed` holds, oldest first. O(size).
     void remove_if(auto doomed, std::vector<Entry>& removed) {
         const std::size_t before = removed.size();
@@ -145,6 +151,9 @@ class SampleIndex {
     Entry& push(const Entry& entry);
     // Pushes and counts an entry, and puts it at the end of its instance's chain.
     void add(const Entry& entry);
+    // These two enclose each change of an instance's chain.
+    void unlist_ended(Instance& owner);
+    void list_if_ended(InstanceId id);
     void rebuild();
     void kill(Position position);
 
@@ -160,6 +169,7 @@ class SampleIndex {
     Position keyed_hint_{0};  // no entry before it has an instance
 
     std::vector<Instance> instances_;
+    std::set<Position> ended_;
     std::vector<InstanceId> free_instances_;
     std::size_t instances_in_use_{0};
     std::vector<InstanceId> table_;  // open addressing, size a power of two, at most 2/3 full

@@ -33,6 +33,9 @@ enum class FileType : std::uint8_t {
     version = 6,
 };
 
+// The one compatible flag: the samples of a keyed segment were retained with
+// EvictionOrder::ended_first.
+inline constexpr std::uint32_t ended_first_flag = 1;
 // The one incompatible flag: the samples were recorded under DDS Security.
 inline constexpr std::uint32_t protected_flag = 1;
 [[nodiscard]] inline std::uint32_t incompatible_flags_of(const GroupKey& key) {

@@ -27,6 +27,10 @@ class GroupFiles : private GroupFilesParts {
     // For a memory group, which needs no sync job. False after an I/O error.
     [[nodiscard]] bool run_now(Group& group, Out& out);
     void run_memory_work(Out& out);
+    // Releases up to 0.8.3 recover the samples behind a checkpoint with
+    // EvictionOrder::oldest_first. Schedules a checkpoint for each group in which they would evict
+    // other samples.
+    void checkpoint_for_rollback();
     // The groups whose folders were removed since the last call.
     [[nodiscard]] std::vector<GroupHandle> take_removed_groups() {
         return std::exchange(removed_groups_, {});

@@ -394,6 +394,10 @@ Status GroupLoader::load_log(const FoundLog& log) {
     const WriterIndex index = obtain_writer(group_, log.name.writer);
     const LogId id = log.is_buffer ? segments_.add_buffer(group_, index, std::move(log_file))
                                    : segments_.add(group_, index, std::move(log_file));
+    const bool has_older_order = group_.meta.key.keyed && front &&
+                                 front->verdict == HeaderVerdict::good &&
+                                 (front->header.compatible_flags & ended_first_flag) == 0;
+    if (has_older_order) collected_.oldest_first.insert(id);
     Sink sink(*this, id, index);
     const auto scan = scan_file(**file, std::ref(sink));
     sink.end_batch();
@@ -413,10 +417,11 @@ Status GroupLoader::load_log(const FoundLog& log) {
         return {};
     }
     std::ranges::copy(sink.evicted, std::back_inserter(collected_.evicted));
+    std::ranges::sort(collected_.evicted);
     // Segments are read in order. One of an older format does not grow any more.
     const SourceWriter& writer = group_.writers[index];
     if (log.is_buffer || scan->header.version < base_format_version || scan->header.salt == 0 ||
-        sink.has_other_contract || segments_[id].file.patch)
+        has_older_order || sink.has_other_contract || segments_[id].file.patch)
         segments_.seal(log.is_buffer ? writer.buffers : writer.logs);
     // Beside a daemon the name may soon lead to another file, or to none.
     if (read_only && segments_.open_count() < options_.limits.open_files / 2)
@@ -510,6 +515,16 @@ bool GroupLoader::take_listed(Arrival arrival) {
     return is_listed;
 }
 
+void GroupLoader::make_room() {
+    if (std::exchange(collected_.has_made_room, true)) return;
+    const auto is_evicted = [this](const SampleIndex::Entry& entry) {
+        return std::ranges::binary_search(collected_.evicted, entry.arrival);
+    };
+    for (const auto& history : group_.histories)
+        history->index.remove_if(is_evicted, evictor_.pending());
+    evictor_.hold(group_, false);
+}
+
 void GroupLoader::feed(std::size_t at) {
     const SampleIndex::Entry& entry = collected_.entries[at];
     const WallTime received = collected_.received[at];
@@ -533,13 +548,15 @@ void GroupLoader::feed(std::size_t at) {
         history.index.append(entry, key);
     } else {
         if (!is_listed) takeovers_.note(group_, entry, key, std::nullopt);
-        retain(history.index,
-               keyed,
-               group_.writers[log.writer].policies.contract(group_.meta),
-               entry,
-               key,
-               evictor_.pending(),
-               ends_elsewhere(group_, entry, key));
+        if (keyed && !collected_.evicted.empty() && entry.arrival > collected_.evicted.back())
+            make_room();
+        retain_in(group_,
+                  history.index,
+                  group_.writers[log.writer].policies.contract(group_.meta),
+                  {&entry, key},
+                  evictor_.pending(),
+                  collected_.oldest_first.contains(entry.log) ? EvictionOrder::oldest_first
+                                                              : EvictionOrder::ended_first);
     }
     if (is_exclusive(group_))
         Arbiter(group_, segments_.slots())
@@ -623,7 +640,6 @@ void GroupLoader::feed_collected() {
 
 void GroupLoader::finish_unread() {
     if (std::vector<Arrival>& evicted = collected_.evicted; !evicted.empty()) {
-        std::ranges::sort(evicted);
         evictor_.evict_if(group_, [&](const SampleIndex::Entry& entry) {
             return std::ranges::binary_search(evicted, entry.arrival);
         });

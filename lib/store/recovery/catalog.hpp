@@ -65,7 +65,9 @@ class GroupLoader : private RecoveryParts {
         Arrival last_fed{0};
         std::size_t checkpoint_at{0};  // the checkpoint's first number that is not behind last_fed
         std::vector<Arrival> unseen;   // the checkpoint's numbers before that which no file had
-        std::vector<Arrival> evicted;  // according to the write buffer
+        std::vector<Arrival> evicted;  // according to the write buffer; ascending
+        std::set<LogId> oldest_first;  // keyed segments without ended_first_flag
+        bool has_made_room{false};     // see make_room()
     };
     struct FoundLog {
         LogName name;
@@ -110,6 +112,9 @@ class GroupLoader : private RecoveryParts {
     void feed_collected();
     // Whether the checkpoint lists the arrival number, which ascends from call to call.
     [[nodiscard]] bool take_listed(Arrival arrival);
+    // A compacted write buffer lacks the disposes of evicted instances. Their values must go before
+    // its samples are fed, which would evict alive instances in their place.
+    void make_room();
     void feed(std::size_t at);
     // From `begin` to `end` of what was collected; they stand in one log.
     // What feed() does with each of them, at once; false where they may differ: nothing was done.

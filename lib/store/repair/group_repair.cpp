@@ -288,7 +288,10 @@ void GroupRepair::retain_all() {
         const bool is_elsewhere = item.key != nullptr && index.is_operation(item.entry) &&
                                   std::ranges::any_of(histories, has_it);
         const Contract contract = policies_of(item.writer).contract(group_.meta);
-        retain(index, keyed, contract, item.entry, item.key, evicted, is_elsewhere);
+        const Displaced displaced =
+            retain(index, keyed, contract, item.entry, item.key, evicted, is_elsewhere);
+        for (auto& history : histories)
+            follow_disposes(history.second, displaced, evicted);
         final_list_.insert(item.entry.arrival);
     }
     for (const SampleIndex::Entry& entry : evicted)

@@ -19,6 +19,18 @@ bool breaks_request(const GroupMeta& meta, const Displaced& displaced) {
            displaced.fewest_left < static_cast<std::uint64_t>(std::max(1, asked.history.depth));
 }
 
+void add_displaced(Group& group, const Displaced& displaced, Arrival by, SamplesDropped& dropped) {
+    group.has_dropped = true;
+    dropped.group = group.handle;
+    dropped.limit = displaced.limit;
+    dropped.samples += displaced.values;
+    for (const InstanceKey& key : displaced.keys)
+        dropped.instances.emplace_back(number_of(key), by + 1);
+    if (!group.meta.key.keyed)
+        dropped.instances.insert(
+            dropped.instances.end(), displaced.values, {unkeyed_instance, by + 1});
+}
+
 void Evictor::drop_frame(const SampleIndex::Entry& entry) {
     Segment& segment = segments_[entry.log];
     --segment.live_frames;
@@ -138,11 +150,17 @@ bool Evictor::trim_histories(Group& group, Out* losses) {
         Contract& known = deepest.try_emplace(writer.history, own).first->second;
         if (reach(own) > reach(known)) known = own;
     }
+    Displaced all;
     for (const auto& [history, contract] : deepest) {
         const Displaced displaced = trim(group.histories[history]->index, contract, pending_);
-        if (losses != nullptr && breaks_request(group.meta, displaced))
-            losses->push_back(SamplesDropped{group.handle, displaced.limit, displaced.values});
+        all.ended.insert(all.ended.end(), displaced.ended.begin(), displaced.ended.end());
+        if (losses == nullptr || !breaks_request(group.meta, displaced)) continue;
+        SamplesDropped dropped;
+        add_displaced(group, displaced, 0, dropped);
+        losses->push_back(std::move(dropped));
     }
+    for (const auto& history : group.histories)
+        follow_disposes(history->index, all, pending_);
     const bool trimmed = !pending_.empty();
     if (trimmed && group.on_disk() && segments_.written_through(group) != max_arrival) {
         hold(group, true);

@@ -12,6 +12,8 @@ namespace durability::store {
 // Whether the eviction takes what the DURABILITY_SERVICE of the group's writers asks to keep. A
 // limit that they have announced themselves does not.
 [[nodiscard]] bool breaks_request(const GroupMeta& meta, const Displaced& displaced);
+// Adds the values to a report. `by` is the sample that has evicted them, or 0.
+void add_displaced(Group& group, const Displaced& displaced, Arrival by, SamplesDropped& dropped);
 
 class Evictor {
   public:

@@ -100,9 +100,22 @@ bool is_retained(const Group& group, const InstanceKey& key) {
     });
 }
 
-bool ends_elsewhere(const Group& group, const SampleIndex::Entry& entry, const InstanceKey* key) {
-    return key != nullptr && !holds_value(entry.flags) && group.histories.size() > 1 &&
-           is_retained(group, *key);
+Displaced retain_in(Group& group,
+                    SampleIndex& index,
+                    const Contract& contract,
+                    const Arriving& sample,
+                    Evicted& evicted,
+                    EvictionOrder order) {
+    const auto [entry, key] = sample;
+    const bool ends_elsewhere = key != nullptr && !holds_value(entry->flags) &&
+                                group.histories.size() > 1 && is_retained(group, *key);
+    Displaced displaced =
+        retain(index, group.meta.key.keyed, contract, *entry, key, evicted, ends_elsewhere, order);
+    if (displaced.ended.empty()) return displaced;
+    group.has_evicted_ended = true;
+    for (const auto& history : group.histories)
+        follow_disposes(history->index, displaced, evicted);
+    return displaced;
 }
 
 std::vector<SampleIndex::Entry> samples_of_instance(const Group& group, const InstanceKey& key) {

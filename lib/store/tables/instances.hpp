@@ -47,10 +47,13 @@ using FoundKeys = std::unordered_map<Arrival, FoundKey>;
                                  const std::vector<SampleIndex::Entry>& samples);
 // Whether any history of the group has the instance.
 [[nodiscard]] bool is_retained(const Group& group, const InstanceKey& key);
-// An operation on an instance that may be retained in another history than its own.
-[[nodiscard]] bool ends_elsewhere(const Group& group,
-                                  const SampleIndex::Entry& entry,
-                                  const InstanceKey* key);
+// retain() for one of the group's histories, with what follows for the others.
+Displaced retain_in(Group& group,
+                    SampleIndex& index,
+                    const Contract& contract,
+                    const Arriving& sample,
+                    Evicted& evicted,
+                    EvictionOrder order = EvictionOrder::ended_first);
 // The instance's samples in all histories of the group, in arrival order.
 [[nodiscard]] std::vector<SampleIndex::Entry> samples_of_instance(const Group& group,
                                                                   const InstanceKey& key);

@@ -203,7 +203,9 @@ struct Group {
     bool is_being_replaced{false};    // the running job commits a put, which has its own checkpoint
     bool is_withheld{false};          // see WithholdGroup
     bool key_unresolved_told{false};
-    WriterIndex last_writer{0};  // samples of one writer come in rows
+    bool has_evicted_ended{false};  // see GroupFiles::checkpoint_for_rollback()
+    bool has_dropped{false};        // see SamplesStored
+    WriterIndex last_writer{0};     // samples of one writer come in rows
     // Where it is; meta.storage is where it belongs.
     [[nodiscard]] StorageKind place() const { return place_; }
     [[nodiscard]] bool on_disk() const { return place_ == StorageKind::disk; }

@@ -11,7 +11,8 @@ Buffer segment_front(const Group& group,
                      const WriterPolicies& policies,
                      std::uint32_t salt) {
     Buffer front;
-    encode_file_header({.incompatible_flags = incompatible_flags_of(group.meta.key),
+    encode_file_header({.compatible_flags = group.meta.key.keyed ? ended_first_flag : 0,
+                        .incompatible_flags = incompatible_flags_of(group.meta.key),
                         .writer = name.writer,
                         .group = group.hash,
                         .segment = name.segment,

@@ -127,13 +127,7 @@ Status StagedPut::add_sample(const ContentSample& sample) {
     ++segment.live_frames;
     ++writer.retained;
     writer.note_number(entry);
-    retain(history.index,
-           group.meta.key.keyed,
-           tail.contract,
-           entry,
-           key,
-           evicted_,
-           ends_elsewhere(group, entry, key));
+    retain_in(group, history.index, tail.contract, {&entry, key}, evicted_);
     account_evicted();
     history.note_received(entry.arrival, request_.now, tail.contract.max_age);
     if (meta.lifecycle != Lifecycle::data && key != nullptr)
