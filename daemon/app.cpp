@@ -348,10 +348,15 @@ void App::on_request(const control::Request& request, ControlServer::Answer answ
         case Command::rules:
             return answer(encode_reply(control::encode_data(runtime_->rules(request.topic))));
         case Command::adopt:
-            return runtime_->adopt(request.domain, request.topic, [answer](const auto& groups) {
+        case Command::dismiss: {
+            const auto count = [answer](const auto& groups) {
                 answer(groups ? encode_reply(fmt::format(R"({{"groups":{}}})", *groups))
                               : encode_reply(groups.error()));
-            });
+            };
+            return request.command == Command::adopt
+                       ? runtime_->adopt(request.domain, request.topic, count)
+                       : runtime_->dismiss(request.domain, request.topic, count);
+        }
         case Command::history:
         case Command::pin:
         case Command::unpin:

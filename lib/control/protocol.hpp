@@ -50,6 +50,7 @@ enum class Command : std::uint8_t {
     limits,     // how much of each limit is used, and what it refused
     rules,      // that hold for a topic, whether it is there or not
     adopt,      // serves samples that are withheld for their protection
+    dismiss,    // accepts the losses of a topic
     pending,    // the options that wait for a restart
     history,    // a topic's versions; this and the rest: transfer_client.hpp
     pin,

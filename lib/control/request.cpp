@@ -59,6 +59,7 @@ constexpr std::array command_rules{
     Rule{"limits"},
     Rule{"rules", topic, topic},
     Rule{"adopt", topic | domain, topic},
+    Rule{"dismiss", topic | domain, topic},
     Rule{"pending"},
     Rule{"history", topic | domain, topic},
     Rule{"pin", topic | domain | version_number, topic},

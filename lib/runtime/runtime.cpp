@@ -445,6 +445,22 @@ void Runtime::adopt(std::optional<std::uint32_t> domain,
         one->transfers().adopt(topic, add);
 }
 
+void Runtime::dismiss(std::optional<std::uint32_t> domain,
+                      const std::string& topic,
+                      std::function<void(Result<std::uint64_t>)> done) {
+    const auto domains = impl_->chosen(domain);
+    if (!domains) return done(tl::unexpected(domains.error()));
+    const auto add = gather<std::uint64_t>(
+        domains->size(), [topic, done = std::move(done)](Result<std::uint64_t> groups) {
+            if (!groups || *groups > 0) return done(std::move(groups));
+            done(fail(
+                Errc::not_found,
+                fmt::format("dismiss {}: no such topic is incomplete", quote_if_needed(topic))));
+        });
+    for (DomainRuntime* const one : *domains)
+        one->transfers().dismiss(topic, add);
+}
+
 void Runtime::explain(std::optional<std::uint32_t> domain,
                       const std::string& topic,
                       std::function<void(Result<Explanation>)> done) {

@@ -98,6 +98,10 @@ class Runtime {
     void versions(std::optional<std::uint32_t> domain,
                   const store::AskVersions& request,
                   std::function<void(Result<Histories>)> done);
+    // Answers with the number of groups that were incomplete. Errors: not_found (none was).
+    void dismiss(std::optional<std::uint32_t> domain,
+                 const std::string& topic,
+                 std::function<void(Result<std::uint64_t>)> done);
     // Answers with the number of groups. Errors: not_found (nothing is withheld), permission.
     void adopt(std::optional<std::uint32_t> domain,
                const std::string& topic,

@@ -51,9 +51,13 @@ class Transfers {
     void versions(store::AskVersions request, std::function<void(Result<Histories>)> done);
 
     // Answers with the number of groups that were withheld. Error: permission.
+    void dismiss(const std::string& topic, std::function<void(Result<std::uint64_t>)> done);
     void adopt(const std::string& topic, std::function<void(Result<std::uint64_t>)> done);
 
   private:
+    // Answers when the records of the changed groups are durable.
+    void answer_synced(Result<std::uint64_t> changed,
+                       std::function<void(Result<std::uint64_t>)> done);
     StoreRequests& requests_;
     const std::unique_ptr<service::DomainService>& service_;
     std::function<void()> turn_;

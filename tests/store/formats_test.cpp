@@ -140,13 +140,14 @@ TEST_CASE("a store of format 5 opens with its disposes, its loss and its reader'
     CHECK(kept.back().lifecycle == Lifecycle::dispose);
 
     ServiceContext daemon;
-    service::LossTable losses(daemon.context);
     service::PublisherTable publishers(daemon.context, false);
+    service::LossTable losses(daemon.context, publishers);
     for (const Record& record : world.store->records(RecordKind::identity)) {
         losses.restore(record);
         publishers.restore(record);
     }
-    CHECK(losses.all().at(table.meta.key).limit == "max_instances");
+    REQUIRE(losses.find(table.meta.key) != nullptr);
+    CHECK(losses.find(table.meta.key)->limit == "max_instances");
     CHECK(publishers.of(kept.back().writer).autodisposed_at.value == 3);
     CHECK(publishers.of(kept.back().writer).seen_clock == WriterClock::synchronized);
     CHECK(std::ranges::any_of(world.store->records(RecordKind::readers), [](const Record& record) {

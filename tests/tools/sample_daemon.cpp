@@ -261,6 +261,7 @@ std::string sample_answer(const control::Request& request) {
         case Command::stop:
         case Command::compact:
         case Command::adopt:
+        case Command::dismiss:
             return reply("{}");
         case Command::feed:
         case Command::get:

@@ -1,15 +1,12 @@
 #include "service/ingest/loss_table.hpp"
 
-#include "base/byte_reader.hpp"
-#include "base/byte_strings.hpp"
 #include "base/byte_writer.hpp"
 #include "base/md5.hpp"
-#include "base/text.hpp"
 #include "model/group_codec.hpp"
 #include "service/rules/observed_groups.hpp"
+#include "service/rules/topic_kind.hpp"
 
-#include <fmt/format.h>
-
+#include <algorithm>
 #include <bit>
 
 namespace durability::service {
@@ -18,6 +15,10 @@ namespace {
 constexpr std::uint8_t loss_mark = 'L';
 // Beyond so many losses, those of removed groups are forgotten.
 constexpr std::size_t most_orphaned_losses = 200;
+// Of one group. Further losses are merged.
+constexpr std::size_t most_separate_losses = 16;
+// Of one group, so that they fit into a record. Beyond that they count as unknown.
+constexpr std::size_t most_lost_instances = 50'000;
 
 Buffer loss_key(const GroupKey& key) {
     Buffer encoded;
@@ -27,114 +28,124 @@ Buffer loss_key(const GroupKey& key) {
     return record;
 }
 
-std::string option_of(const std::string& limit) {
-    return limit.starts_with("limits.") ? limit : "contract." + limit;
+// So many values of an instance replace all its earlier ones. 0: no number does.
+std::uint64_t replacing_values(const Contract& contract) {
+    if (contract.history == ContractHistory::keep_all) return 0;
+    return std::min(contract.depth, contract.max_samples_per_instance);
 }
 
-// 0 for a limit that is not part of a contract.
-std::uint64_t limit_in(const Contract& contract, std::string_view limit) {
-    if (limit == "max_samples") return contract.max_samples;
-    if (limit == "max_instances") return contract.max_instances;
-    if (limit == "max_samples_per_instance") return contract.max_samples_per_instance;
-    return limit == "max_bytes" ? contract.max_bytes : 0;
-}
-
-std::string cure_of_limit(const std::string& limit) {
-    if (limit.starts_with("limits.")) return fmt::format("raise {}, and write them again", limit);
-    // The defaults of the two are equal, so the other would be reached next.
-    const bool is_count = limit == "max_instances" || limit == "max_samples";
-    return fmt::format(
-        "raise {} in a rule for the topic, or in default_contract",
-        is_count ? "contract.max_instances and contract.max_samples" : option_of(limit));
+// Afterwards `loss` ends only when both would have.
+void merge_losses(Loss& loss, Loss earlier) {
+    loss.samples += earlier.samples;
+    loss.lifetime = std::max(loss.lifetime, earlier.lifetime);
+    loss.written_before = std::max(loss.written_before, earlier.written_before);
+    loss.last = std::max(loss.last, earlier.last);
+    loss.may_return = false;
+    if (loss.writer != earlier.writer) loss.writer = {};
+    if (loss.node != earlier.node) loss.node.clear();
+    if (loss.instances.empty() || earlier.instances.empty()) return loss.instances.clear();
+    for (const auto& [number, instance] : loss.instances)
+        earlier.instances[number] = instance;
+    loss.instances = std::move(earlier.instances);
 }
 
 }  // namespace
-
-ServeReason explain(const Loss& loss) {
-    const std::string samples = counted(loss.samples, "sample");
-    const std::string wait_for_match =
-        "let the writer wait for a match before its first write (PUBLICATION_MATCHED)";
-    switch (loss.cause) {
-        case Loss::Cause::evicted:
-            return {fmt::format("{} has evicted {}", option_of(loss.limit), samples),
-                    cure_of_limit(loss.limit)};
-        case Loss::Cause::rejected:
-            return {fmt::format("{} has rejected {}", option_of(loss.limit), samples),
-                    cure_of_limit(loss.limit)};
-        case Loss::Cause::before_match:
-            return {fmt::format("a writer wrote {} before it had matched the daemon, and Cyclone "
-                                "DDS keeps nothing before a match",
-                                samples),
-                    wait_for_match};
-        case Loss::Cause::never_matched:
-            return {"a writer ended before it had matched the daemon, so all that it wrote is lost",
-                    wait_for_match};
-        case Loss::Cause::short_history:
-            return {fmt::format("a writer dropped {} that the daemon had not received", samples),
-                    "make the writer RELIABLE, with a HISTORY as deep as the topic's contract"};
-        case Loss::Cause::writer_ended:
-            return {fmt::format("a writer ended with {} that the daemon had not received", samples),
-                    "let the writer wait for acknowledgments before it ends"};
-        case Loss::Cause::incomplete_set:
-            return {fmt::format("{} of an incomplete coherent set could not be kept", samples),
-                    "see the reason in the event IncompleteSetDropped"};
-    }
-    return {};
-}
 
 void LossTable::restore(const store::Record& record) {
     if (record.kind != store::RecordKind::identity || record.key.empty() ||
         record.key.front() != loss_mark)
         return;
-    ByteReader in(record.value);
-    Loss loss;
-    loss.cause = static_cast<Loss::Cause>(in.u8());
-    loss.samples = in.u64();
-    loss.replaced_after = in.u64();
-    loss.limit = read_sized_text(in);
-    loss.writer.prefix.octets = in.octets<12>();
-    loss.writer.entity.value = in.u32();
-    const auto meta = decode_group_meta(read_sized(in));
-    if (in.ok() && meta && loss.cause <= Loss::Cause::incomplete_set)
-        losses_.emplace(meta->key, std::move(loss));
+    if (const auto decoded = decode_losses(record.value))
+        groups_.emplace(decoded->key, Entry{*decoded, true});
 }
 
-void LossTable::save(const GroupKey& key, const Loss& loss) {
-    GroupMeta named;
-    named.key = key;
-    Buffer meta;
-    encode_group_meta(named, meta);
-    Buffer value;
-    ByteWriter out(value);
-    out.u8(static_cast<std::uint8_t>(loss.cause));
-    out.u64(loss.samples);
-    out.u64(loss.replaced_after);
-    write_sized_text(out, loss.limit);
-    out.bytes(loss.writer.prefix.octets);
-    out.u32(loss.writer.entity.value);
-    write_sized(out, meta);
-    context_.save(store::RecordKind::identity, loss_key(key), std::move(value));
+void LossTable::on_reboot(const std::vector<store::OpenedGroup>& stored) {
+    for (auto at = groups_.begin(); at != groups_.end();) {
+        const LossRecord& record = (at++)->second.record;
+        const auto is_it = [&](const auto& group) { return group.meta.key == record.key; };
+        if (record.storage == StorageKind::memory && std::ranges::none_of(stored, is_it))
+            clear(record.key);
+    }
 }
 
-void LossTable::add(const ServedGroup& group, Loss loss, std::uint64_t later, Now now) {
+void LossTable::save(Entry& entry, bool with_keys) {
+    entry.has_saved_keys = with_keys;
+    context_.save(store::RecordKind::identity,
+                  loss_key(entry.record.key),
+                  encode_losses(entry.record, with_keys));
+}
+
+void LossTable::save_details() {
+    for (auto& [key, entry] : groups_) {
+        if (const ServedGroup* const group = context_.groups.find(key))
+            entry.record.storage = group->meta.storage;
+        save(entry, true);
+    }
+}
+
+void LossTable::add(
+    const ServedGroup& group, const SourceWriter& writer, Loss loss, std::uint64_t later, Now now) {
+    if (group.is_outranked(writer) && loss.cause != Loss::Cause::rejected) return;
+    const std::uint64_t values = replacing_values(group.meta.contract);
+    if (!group.meta.key.keyed && values > 0) {
+        if (later >= values) return;
+        loss.instances[store::unkeyed_instance] = {values};
+    }
+    loss.writer = writer.source;
+    loss.node = publishers_.of(writer.source).node;
+    loss.lifetime = std::min(loss.lifetime, to_duration(writer.data.qos.lifespan));
+    insert(group, std::move(loss), now);
+}
+
+void LossTable::add(const ServedGroup& group, const store::SamplesDropped& dropped, Now now) {
+    Loss loss{dropped.is_rejected ? Loss::Cause::rejected : Loss::Cause::evicted,
+              dropped.samples,
+              std::string(dropped.limit)};
+    const std::uint64_t values = replacing_values(group.meta.contract);
+    if (values > 0 && dropped.instances.size() == dropped.samples) {
+        for (const auto& [number, from] : dropped.instances)
+            loss.instances[number] = {values, from};
+    }
+    if (group.authors.size() == 1) {
+        loss.writer = *group.authors.begin();
+        loss.node = publishers_.of(loss.writer).node;
+    }
+    insert(group, std::move(loss), now);
+}
+
+void LossTable::insert(const ServedGroup& group, Loss loss, Now now) {
     if (group.policy.is_cover() || is_observed(group)) return;
     const GroupKey& key = group.meta.key;
-    const Contract& contract = group.meta.contract;
-    if (!key.keyed && contract.history == ContractHistory::keep_last) {
-        if (later >= contract.depth) return;
-        loss.replaced_after = contract.depth;
-    }
-    const Loss* const known = find(key);
-    const bool is_guess = loss.cause == Loss::Cause::never_matched;
-    if (is_guess && known != nullptr) return;
-    const bool continues =
-        known != nullptr && known->cause == loss.cause && known->limit == loss.limit;
-    const std::uint64_t before = continues ? known->samples : 0;
-    loss.samples += before;
+    loss.topic = key.topic;
+    loss.noticed = now.mono;
+    loss.lifetime = std::clamp(loss.lifetime, Duration::zero(), group.meta.contract.max_age);
+    if (loss.written_before == WallTime{}) loss.written_before = now.wall;
+    Entry& entry = groups_[key];
+    entry.record.key = key;
+    entry.record.storage = group.meta.storage;
+    std::vector<Loss>& losses = entry.record.losses;
+    auto earlier = std::ranges::find_if(losses, [&](const Loss& one) {
+        return one.cause == loss.cause && one.limit == loss.limit && !one.may_return &&
+               !loss.may_return && (one.writer == loss.writer || !has_parts(group));
+    });
+    if (earlier == losses.end() && losses.size() >= most_separate_losses) earlier = losses.begin();
     // A steady loss must not wear the disk, so the stored count may be as little as half.
-    if (!continues || std::bit_width(loss.samples) != std::bit_width(before)) save(key, loss);
-    ServeReason reason = explain(loss);
-    losses_.insert_or_assign(key, std::move(loss));
+    const bool is_steady =
+        earlier != losses.end() && !earlier->may_return && earlier->lifetime >= loss.lifetime &&
+        std::bit_width(earlier->samples + loss.samples) == std::bit_width(earlier->samples);
+    if (earlier != losses.end()) {
+        merge_losses(loss, std::move(*earlier));
+        losses.erase(earlier);
+    }
+    std::size_t instances = loss.instances.size();
+    for (const Loss& other : losses)
+        instances += other.instances.size();
+    if (instances > most_lost_instances) loss.instances.clear();
+    expiry_due_ = std::min(expiry_due_, after(now.mono, loss.lifetime));
+    // A mere guess does not hide a certain loss.
+    const auto place = loss.cause == Loss::Cause::never_matched ? losses.begin() : losses.end();
+    ServeReason reason = explain(*losses.insert(place, std::move(loss)));
+    if (!is_steady || entry.has_saved_keys) save(entry);
     context_.report(context_.domain_event(EventKind::TopicIncomplete,
                                           {{"topic", key.topic},
                                            {"reason", std::move(reason.text)},
@@ -143,40 +154,107 @@ void LossTable::add(const ServedGroup& group, Loss loss, std::uint64_t later, No
                     now);
 }
 
-void LossTable::count_value(const ServedGroup& group, const Guid& writer, bool is_first) {
-    const auto found = losses_.find(group.meta.key);
-    if (found == losses_.end()) return;
-    Loss& loss = found->second;
-    // The writer is back to deliver the rest, or its successor writes the state anew. The hole in
-    // a log stays.
-    const bool is_back = loss.writer == writer && (loss.cause == Loss::Cause::writer_ended ||
-                                                   loss.cause == Loss::Cause::never_matched);
-    const bool is_succeeded = !group.writers.contains(loss.writer) &&
-                              group.meta.contract.history == ContractHistory::keep_last;
-    const bool is_cured = is_first && !loss.is_by_limit() && (is_back || is_succeeded);
-    if (is_cured || (loss.replaced_after > 0 && --loss.replaced_after == 0)) clear(group.meta.key);
+void LossTable::end_if(const GroupKey& key, const std::function<bool(Loss&)>& has_ended) {
+    const auto found = groups_.find(key);
+    if (found == groups_.end()) return;
+    std::vector<Loss>& losses = found->second.record.losses;
+    const std::size_t before = losses.size();
+    for (auto at = losses.begin(); at != losses.end();)
+        at = has_ended(*at) ? losses.erase(at) : std::next(at);
+    if (losses.empty()) return clear(key);
+    if (losses.size() < before) save(found->second);
 }
 
-void LossTable::on_contract_changed(const GroupMeta& before, const Contract& contract) {
-    const Loss* const loss = find(before.key);
-    if (loss != nullptr && loss->is_by_limit() &&
-        limit_in(contract, loss->limit) > limit_in(before.contract, loss->limit))
-        clear(before.key);
+bool LossTable::follow_writer(const ServedGroup& group, const SampleId& id) {
+    end_if(group.meta.key, [&](const Loss& loss) {
+        return loss.may_return && loss.writer == id.writer && id.number >= loss.last;
+    });
+    return groups_.contains(group.meta.key);
+}
+
+void LossTable::on_abandoned(const ServedGroup& group, const Guid& source, SequenceNumber from) {
+    const auto found = groups_.find(group.meta.key);
+    if (found == groups_.end()) return;
+    for (Loss& loss : found->second.record.losses) {
+        if (loss.writer != source || from > loss.last) continue;
+        // The writer numbers its samples anew.
+        if (from == SequenceNumber{}) loss.last = {};
+        if (std::exchange(loss.may_return, false)) save(found->second);
+    }
+}
+
+bool LossTable::count(const ServedGroup& group,
+                      const store::SamplesStored::Sample& sample,
+                      Loss& loss) const {
+    const auto found = loss.instances.find(sample.instance);
+    if (found == loss.instances.end() || sample.arrival < found->second.from) return false;
+    if (sample.id.writer == loss.writer) {
+        if (sample.id.number < loss.last) return false;
+    } else {
+        if (sample.published && *sample.published < loss.written_before) return false;
+        const bool is_successor = restart_replaces(group) && !loss.node.empty() &&
+                                  publishers_.of(sample.id.writer).node == loss.node;
+        if (!is_successor && (has_parts(group) || has_frames(group))) return false;
+    }
+    // Only a history owes a reader the values before the newest.
+    const bool is_last =
+        !is_history(group) && (sample.is_dispose || sample.id.writer != loss.writer);
+    if (sample.is_dispose && !is_last) return false;
+    if (is_last || --found->second.values == 0) loss.instances.erase(found);
+    return loss.instances.empty();
+}
+
+void LossTable::on_stored(const store::SamplesStored& stored) {
+    for (const store::SamplesStored::Sample& sample : stored.samples) {
+        if (groups_.empty()) return;
+        if (const ServedGroup* const group = context_.groups.find(sample.group))
+            end_if(group->meta.key, [&](Loss& loss) { return count(*group, sample, loss); });
+    }
+}
+
+// Only the time of this run counts, which has certainly passed.
+void LossTable::expire(MonoTime now) {
+    if (now < expiry_due_) return;
+    expiry_due_ = MonoTime::max();
+    for (auto at = groups_.begin(); at != groups_.end();) {
+        end_if((at++)->first, [&](Loss& loss) {
+            const MonoTime end =
+                after(loss.noticed.emplace(loss.noticed.value_or(now)), loss.lifetime);
+            if (now < end) expiry_due_ = std::min(expiry_due_, end);
+            return now >= end;
+        });
+    }
 }
 
 void LossTable::clear(const GroupKey& key) {
-    if (losses_.erase(key) != 0) context_.erase(store::RecordKind::identity, loss_key(key));
+    if (const auto entry = groups_.extract(key))
+        context_.erase(store::RecordKind::identity, loss_key(entry.key()));
+}
+
+std::uint64_t LossTable::dismiss(const std::string& topic) {
+    const std::size_t before = groups_.size();
+    for (auto at = groups_.begin(); at != groups_.end();) {
+        const GroupKey& key = (at++)->first;
+        if (key.topic == topic) clear(key);
+    }
+    return before - groups_.size();
 }
 
 void LossTable::on_group_removed(const GroupKey& key) {
-    if (!losses_.contains(key)) return;
-    context_.erase(store::RecordKind::identity, loss_key(key));
-    if (losses_.size() > most_orphaned_losses) losses_.erase(key);
+    if (groups_.size() > most_orphaned_losses) clear(key);
 }
 
 const Loss* LossTable::find(const GroupKey& key) const {
-    const auto found = losses_.find(key);
-    return found == losses_.end() ? nullptr : &found->second;
+    const auto found = groups_.find(key);
+    return found == groups_.end() ? nullptr : &found->second.record.losses.back();
+}
+
+std::vector<std::pair<const GroupKey&, const Loss&>> LossTable::all() const {
+    std::vector<std::pair<const GroupKey&, const Loss&>> latest;
+    latest.reserve(groups_.size());
+    for (const auto& [key, entry] : groups_)
+        latest.emplace_back(key, entry.record.losses.back());
+    return latest;
 }
 
 }  // namespace durability::service

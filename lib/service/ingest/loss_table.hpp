@@ -1,69 +1,79 @@
-// What each group lacks of the samples that its writers asked to keep: the cause, the cure, and
-// until when that matters. Keeps its records in the store, and reports TopicIncomplete. No I/O.
+// What each group lacks of the samples that its writers asked to keep. A loss stays until nothing
+// can be missing, or the operator dismisses it. Keeps its records in the store, and reports
+// TopicIncomplete. No I/O.
 #pragma once
 
 #include "service/core/context.hpp"
-#include "service/rules/contract_resolver.hpp"
+#include "service/ingest/loss.hpp"
+#include "service/ros/publisher_table.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
+#include <vector>
 
 namespace durability::service {
 
-struct Loss {
-    // The numbers are stored.
-    enum class Cause : std::uint8_t {
-        evicted = 0,
-        rejected = 1,
-        before_match = 2,    // the writer keeps nothing for readers that it has not matched
-        short_history = 3,   // the writer dropped samples before the daemon had them
-        writer_ended = 4,    // with samples that the daemon had not received
-        never_matched = 5,   // as before_match, and the writer ended: the count is not known
-        incomplete_set = 6,  // a coherent set
-    };
-    Cause cause{Cause::evicted};
-    std::uint64_t samples{0};
-    std::string limit{};  // that evicted or rejected
-    Guid writer{};        // for the other causes
-    // So many more values replace all that is missing. 0: no value does.
-    std::uint64_t replaced_after{0};
-
-    [[nodiscard]] bool is_by_limit() const { return cause <= Cause::rejected; }
-};
-[[nodiscard]] ServeReason explain(const Loss& loss);
-
 class LossTable {
   public:
-    explicit LossTable(Context& context) : context_(context) {}
+    LossTable(Context& context, const PublisherTable& publishers)
+        : context_(context), publishers_(publishers) {}
 
     // Ignores records of other kinds.
     void restore(const store::Record& record);
+    // A reboot has emptied the groups in memory, and would have taken their lost samples too.
+    void on_reboot(const std::vector<store::OpenedGroup>& stored);
+    // At a stop: saves the details that change too often to be saved each time.
+    void save_details();
 
-    // Ignores groups for which no durability is requested. `later`: so many samples of the writer
-    // follow the lost ones.
-    void add(const ServedGroup& group, Loss loss, std::uint64_t later, Now now);
-    // The writer has delivered a value; with `is_first`, its first since the match.
-    void on_value(const ServedGroup& group, const Guid& writer, bool is_first) {
-        if (!losses_.empty()) count_value(group, writer, is_first);
+    // Both ignore groups for which no durability is requested. `later`: so many values are known
+    // to follow the lost ones.
+    void add(const ServedGroup& group,
+             const SourceWriter& writer,
+             Loss loss,
+             std::uint64_t later,
+             Now now);
+    void add(const ServedGroup& group, const store::SamplesDropped& dropped, Now now);
+
+    // The writer has sent this sample. True: on_stored() must hear of it.
+    [[nodiscard]] bool on_received(const ServedGroup& group, const SampleId& id) {
+        return !groups_.empty() && follow_writer(group, id);
     }
-    // The operator has changed the group's contract. A higher limit is the cure for a loss at it.
-    void on_contract_changed(const GroupMeta& before, const Contract& contract);
+    // The writer will not deliver these samples any more.
+    void on_abandoned(const ServedGroup& group, const Guid& source, SequenceNumber from = {});
+    void on_stored(const store::SamplesStored& stored);
+    // Ends the losses whose samples would have expired.
+    void expire(MonoTime now);
     // The group was purged or replaced.
     void clear(const GroupKey& key);
-    // The empty group is removed. Its loss is still reported, until the daemon stops.
+    // The operator accepts the topic's losses. Returns how many groups had any.
+    std::uint64_t dismiss(const std::string& topic);
+    // The empty group is removed. Its loss is still reported, unless there are too many.
     void on_group_removed(const GroupKey& key);
 
-    // Null: the group lacks nothing.
+    // The latest loss. Null: the group lacks nothing.
     [[nodiscard]] const Loss* find(const GroupKey& key) const;
-    [[nodiscard]] const std::map<GroupKey, Loss>& all() const { return losses_; }
+    [[nodiscard]] std::vector<std::pair<const GroupKey&, const Loss&>> all() const;
 
   private:
-    void count_value(const ServedGroup& group, const Guid& writer, bool is_first);
-    void save(const GroupKey& key, const Loss& loss);
+    struct Entry {
+        LossRecord record;
+        bool has_saved_keys{false};  // which a further loss makes wrong
+    };
+    void insert(const ServedGroup& group, Loss loss, Now now);
+    [[nodiscard]] bool follow_writer(const ServedGroup& group, const SampleId& id);
+    // True: the sample has replaced the last of what is missing.
+    [[nodiscard]] bool count(const ServedGroup& group,
+                             const store::SamplesStored::Sample& sample,
+                             Loss& loss) const;
+    void end_if(const GroupKey& key, const std::function<bool(Loss&)>& has_ended);
+    void save(Entry& entry, bool with_keys = false);
 
     Context& context_;
-    std::map<GroupKey, Loss> losses_;
+    const PublisherTable& publishers_;
+    std::map<GroupKey, Entry> groups_;
+    MonoTime expiry_due_{MonoTime::min()};
 };
 
 }  // namespace durability::service

@@ -18,7 +18,7 @@ std::optional<Loss> loss_of(const GroupMeta& group,
         return std::nullopt;
     Loss loss{.cause = Loss::Cause::short_history,
               .samples = static_cast<std::uint64_t>(last.value - first.value + 1),
-              .writer = data.guid};
+              .last = last};
     const bool may_be_replaced =
         data.qos.history.kind == HistoryKind::keep_last && last < skipped.announced_last;
     const bool was_matched = writer.is_resumed || skipped.first_sent.value_or(next(last)) <= first;

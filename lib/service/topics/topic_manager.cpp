@@ -80,7 +80,6 @@ void TopicManager::open_dormant(Now now) {
         if (!is_too_weak(key)) {
             const ResolvedContract wanted =
                 resolve_group(rule, meta, context_.config.default_contract);
-            ingest_.losses().on_contract_changed(meta, wanted.contract);
             wanted.apply_to(meta);
             meta.storage = storage_of_stored(rule, meta);
         }
@@ -267,10 +266,7 @@ std::vector<TopicEffect::Kind> TopicManager::apply_rule(ServedGroup& group, cons
     // A pending request to the store may carry another contract.
     const bool is_same = group.ticket == 0 && wanted.contract == group.meta.contract &&
                          wanted.source == group.meta.contract_source;
-    if (wanted.contract != group.meta.contract) {
-        changes.push_back(Kind::contract);
-        ingest_.losses().on_contract_changed(group.meta, wanted.contract);
-    }
+    if (wanted.contract != group.meta.contract) changes.push_back(Kind::contract);
     if (!is_same || moves || is_stored_otherwise) ingest_.opener().change_contract(group, wanted);
     for (const auto& [guid, writer] : group.writers)
         ingest_.writers().update_qos(group, writer, wanted.contract);

@@ -46,6 +46,73 @@ TEST_CASE("what a Cyclone DDS writer writes before its first match is named as l
     world.stop_daemon();
 }
 
+bool is_incomplete(const World& world) {
+    const std::string topics = ask_daemon(world, {"topics"});
+    REQUIRE_THAT(topics, Catch::Contains("table"));
+    return topics.find(R"("state":"incomplete")") != std::string::npos;
+}
+
+// A writer writes before its first match, and ends.
+void lose_samples(const World& world, const Words& topic) {
+    const Peer writer =
+        publish(world, Vendor::cyclone, topic + Words{"--wait-matched", "0", "--ops", "w1 w2 w3"});
+    check_event(world, "TopicIncomplete", {"3 samples"});
+    end_last_writer(world, *writer, "table");
+}
+
+TEST_CASE("a table that lacks unknown keys stays incomplete until the operator dismisses that") {
+    World world;
+    world.start_daemon();
+    lose_samples(world, persistent_table());
+    const Peer other = publish(world, Vendor::cyclone, persistent_table() + Words{"--ops", "w9"});
+    CHECK(is_incomplete(world));
+    world.stop_daemon();
+    world.start_daemon();
+    operate(*other, "w8");
+    CHECK(is_incomplete(world));
+    CHECK_THAT(ask_daemon(world, {"topics"}), Catch::Contains("durabilityctl dismiss table"));
+    CHECK_THAT(run_tool(world, {"dismiss", "table"}), Catch::Contains("no longer"));
+    world.kill_daemon();
+    world.start_daemon();
+    CHECK_FALSE(is_incomplete(world));
+    CHECK(kept_samples(world, "table") == 2);
+    CHECK_THAT(run_tool(world, {"dismiss", "table"}),
+               Catch::Contains("no such topic is incomplete"));
+}
+
+TEST_CASE("a history without a key is complete again when newer values fill its depth") {
+    World world("  - { topic: table, contract: { depth: 2 } }\n");
+    world.start_daemon();
+    const Words topic{"--topic", "table", "--durability", "persistent"};
+    lose_samples(world, topic);
+    const Peer other = publish(world, Vendor::cyclone, topic + Words{"--ops", "w0"});
+    CHECK(is_incomplete(world));
+    operate(*other, "w0");
+    CHECK_FALSE(is_incomplete(world));
+}
+
+TEST_CASE("a loss ends when its samples would have expired") {
+    World world;
+    world.start_daemon();
+    lose_samples(world, persistent_table() + Words{"--lifespan", "500"});
+    CHECK(test::wait_until([&] { return !is_incomplete(world); }, patience));
+}
+
+TEST_CASE("evicted keys are missing until each is written again or disposed, whatever the limit") {
+    World world("  - { topic: table, contract: { max_instances: 2 } }\n");
+    world.start_daemon();
+    const Peer writer =
+        publish(world, Vendor::cyclone, persistent_table() + Words{"--ops", "w1 w2 w3 w4"});
+    CHECK(is_incomplete(world));
+    world.stop_daemon();
+    world.configure("  - { topic: table, contract: { max_instances: 9 } }\n", "");
+    world.start_daemon();
+    operate(*writer, "w1 w1 w3 w5");
+    CHECK(is_incomplete(world));
+    operate(*writer, "d2");
+    CHECK_FALSE(is_incomplete(world));
+}
+
 void check_ignoring_participant(const std::string& discovery, const std::string& cause) {
     World world;
     world.start_daemon();

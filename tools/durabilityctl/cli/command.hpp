@@ -111,6 +111,7 @@ Outcome run_reload(const Arguments& arguments);
 Outcome run_setup(const Arguments& arguments);
 Outcome run_keep(const Arguments& arguments);
 Outcome run_forget(const Arguments& arguments);
+Outcome run_dismiss(const Arguments& arguments);
 Outcome run_adopt(const Arguments& arguments);
 Outcome run_stop(const Arguments& arguments);
 Outcome run_show(const Arguments& arguments);

@@ -1,4 +1,5 @@
-// durabilityctl adopt TOPIC
+// durabilityctl adopt TOPIC, dismiss TOPIC: an operator overrules what the daemon holds against a
+// topic.
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/source.hpp"
 
@@ -7,9 +8,10 @@
 #include <fmt/format.h>
 
 namespace durability::ctl {
+namespace {
 
-Outcome run_adopt(const Arguments& arguments) {
-    control::Request request{control::Command::adopt};
+Outcome overrule(const Arguments& arguments, control::Command command, std::string_view effect) {
+    control::Request request{command};
     request.topic = arguments.words.front();
     if (arguments.domain >= 0) request.domain = static_cast<std::uint32_t>(arguments.domain);
     const auto reply = ask_daemon(arguments, request);
@@ -17,10 +19,22 @@ Outcome run_adopt(const Arguments& arguments) {
     if (arguments.json) {
         print(reply->data + "\n");
     } else {
-        print_text(fmt::format("{} is adopted: its samples are no longer withheld\n",
-                               quote_if_needed(request.topic)));
+        print_text(fmt::format("{} {}\n", quote_if_needed(request.topic), effect));
     }
     return 0;
+}
+
+}  // namespace
+
+Outcome run_adopt(const Arguments& arguments) {
+    return overrule(
+        arguments, control::Command::adopt, "is adopted: its samples are no longer withheld");
+}
+
+Outcome run_dismiss(const Arguments& arguments) {
+    return overrule(arguments,
+                    control::Command::dismiss,
+                    "is no longer reported as incomplete; its stored samples are unchanged");
 }
 
 }  // namespace durability::ctl
