@@ -94,7 +94,9 @@ TEST_CASE("a history without a key is complete again when newer values fill its 
 TEST_CASE("a loss ends when its samples would have expired") {
     World world;
     world.start_daemon();
-    lose_samples(world, persistent_table() + Words{"--lifespan", "500"});
+    const Words early{"--lifespan", "500", "--wait-matched", "0", "--ops", "w1 w2 w3"};
+    const Peer writer = publish(world, Vendor::cyclone, persistent_table() + early);
+    check_event(world, "TopicIncomplete", {"3 samples"});
     CHECK(test::wait_until([&] { return !is_incomplete(world); }, patience));
 }
 
