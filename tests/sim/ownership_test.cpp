@@ -120,6 +120,36 @@ TEST_CASE("a sample that the store lacks supersedes the stored value only if it 
     CHECK(reader.numbers_of(world.owner) == (has_owner_ended ? "" : "1"));
 }
 
+TEST_CASE("a reader that appears while the owner is in doubt gets the value that wins") {
+    const auto leased = [](std::int32_t strength) {
+        EndpointChoice choice = exclusive(strength);
+        choice.adjust = [adjust = choice.adjust](discovery::EndpointData& data) {
+            adjust(data);
+            data.qos.liveliness = {LivelinessKind::manual_by_topic, {8, 0}};
+        };
+        return choice;
+    };
+    Exclusive world(1);
+    world.start_daemon();
+    Application& plant = world.start_application(vendor::eclipse);
+    Application& listener = world.start_application(vendor::eclipse);
+    world.part(plant, listener);
+    ModelWriter& primary = world.create_writer(plant, leased(2));
+    ModelWriter& standby = world.create_writer(plant, leased(1));
+    world.run(1s);
+    world.write(primary);
+    world.run(6s);
+    world.end_daemon(Ending::stopped);
+    world.run(3s);
+    world.write(standby);
+    world.start_daemon();
+    world.run(1s);
+    const AppReader& reader = world.create_reader(listener, exclusive(0));
+    world.run(30s);
+    CHECK(reader.numbers_of(primary.guid()).empty());
+    CHECK(reader.numbers_of(standby.guid()).ends_with("1"));
+}
+
 TEST_CASE("a replay stops at a sample of the instance's new owner") {
     constexpr int history = 200;
     constexpr std::size_t octets = 4'000;
