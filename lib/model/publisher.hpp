@@ -136,6 +136,7 @@ inline constexpr std::string_view a_router = "a router";
 enum class SourceRecord : std::uint8_t {
     relayed = 'r',    // a router or another daemon sends its samples
     author = 'n',     // its ROS 2 node, in store format 2
+    lapse = 'O',      // when it last lost its liveliness: see OwnerWatch
     publisher = 'P',  // see Publisher
     repaired = 'Q',   // the same, as `repair` has found it in a quarantined file
     scope = 'S',      // the publisher's Scope, unless it is the default

@@ -211,6 +211,7 @@ void Participant::dispatch(const wire::Submessage& submessage,
                            const Locator& from,
                            MonoTime now,
                            std::uint32_t at) {
+    liveliness_.on(submessage, state, now);
     if (const auto* data = std::get_if<wire::Data>(&submessage)) {
         on(*data, state, from, now, at);
     } else if (const auto* fragment = std::get_if<wire::DataFrag>(&submessage)) {

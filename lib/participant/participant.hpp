@@ -19,6 +19,7 @@
 #include "participant/early_data.hpp"
 #include "participant/participant_event.hpp"
 #include "participant/reader_aliases.hpp"
+#include "participant/writer_liveliness.hpp"
 #include "rtps/best_effort_reader.hpp"
 #include "rtps/outbox.hpp"
 #include "rtps/replay_writer.hpp"
@@ -242,6 +243,7 @@ class Participant {
     void receive_again(const Guid& writer, std::optional<SequenceNumber> after, MonoTime now);
     [[nodiscard]] std::optional<rtps::WriterStatus> writer_status(const Guid& writer) const;
     [[nodiscard]] const EarlyData& early_data() const { return early_data_; }
+    [[nodiscard]] WriterLiveliness& liveliness() { return liveliness_; }
 
     // --- replay
 
@@ -422,6 +424,7 @@ class Participant {
     std::unordered_map<Guid, Source> writers_;
     ReaderAliases aliases_{spdp_};
     EarlyData early_data_;
+    WriterLiveliness liveliness_;
     std::unordered_map<Guid, Echo> echoes_;             // by writer; none is the rule
     std::int32_t refused_count_{options_.first_count};  // of answers to writers that are refused
     std::unordered_map<EntityId, Replay> replays_;

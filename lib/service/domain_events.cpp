@@ -105,6 +105,8 @@ void DomainService::complete(store::Completion completion, Now now) {
             diagnose(domain_status({view(), report->status, now}), options_.host_name), now);
     } else if (const auto* dropped = std::get_if<store::SamplesDropped>(&completion)) {
         ingest_->on_dropped(*dropped, now);
+    } else if (const auto* stored = std::get_if<store::SamplesStored>(&completion)) {
+        ingest_->losses().on_stored(*stored);
     } else if (const auto* won = std::get_if<store::SamplesWon>(&completion)) {
         on_won(*won, now);
     } else if (const auto* purged = std::get_if<store::GroupPurged>(&completion)) {
@@ -271,6 +273,8 @@ void DomainService::turn(Now now) {
     topics_->announce_settled(now);
     ingest_->send_delayed_acknowledgements(now);
     topics_->tick(now);
+    if (ingest_->writers().owners().tick(now)) replay_->wake_waiting();
+    ingest_->losses().expire(now.mono);
     if (announced()) launches_->tick(now);
     reclaimer_->tick(now);
     diagnostics_->tick(now.mono);
@@ -296,6 +300,7 @@ MonoTime DomainService::next_deadline() const {
     if (!announced()) return announce_due_;
     if (publishers_->is_unsettled() && !context_.store_blocked) return MonoTime::min();
     MonoTime due = std::min({ingest_->next_deadline(),
+                             ingest_->writers().owners().next_deadline(),
                              graph_->next_deadline(),
                              launches_->next_deadline(),
                              diagnostics_->next_deadline(),

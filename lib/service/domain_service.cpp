@@ -102,6 +102,7 @@ void DomainService::start(Now now) {
     }
     retractions_.start(now.mono);
     healer_->start(now.mono);
+    if (options_.is_first_of_boot) ingest_->losses().on_reboot(options_.groups);
     replay_->progress().migrate(records, now.mono);
     for (const store::Record& record : records)
         puts().restore(record);
@@ -185,6 +186,12 @@ Result<std::uint64_t> DomainService::adopt(const std::string& topic, Now now) {
     return topics_->adopt(topic, now);
 }
 
+Result<std::uint64_t> DomainService::dismiss(const std::string& topic) {
+    if (phase_ == Phase::ended)
+        return fail(Errc::unavailable, "the domain is restarting; try again");
+    return ingest_->losses().dismiss(topic);
+}
+
 void DomainService::probe_covered(Now now) {
     ingest_->probe_covered(now);
 }
@@ -195,6 +202,7 @@ void DomainService::end(Now now) {
         context_.store_blocked = false;
         turn(now);
         replay_->save_progress();
+        ingest_->losses().save_details();
         servers_->goodbye(now.mono);
     }
     phase_ = Phase::ended;

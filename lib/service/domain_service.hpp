@@ -127,6 +127,8 @@ class DomainService {
     [[nodiscard]] PutHandler puts();
     // See DaemonCopies::set_fleet_topics().
     void set_fleet_topics(const FleetTopics& topics);
+    // See LossTable::dismiss().
+    [[nodiscard]] Result<std::uint64_t> dismiss(const std::string& topic);
     // See TopicManager::adopt().
     [[nodiscard]] Result<std::uint64_t> adopt(const std::string& topic, Now now);
 

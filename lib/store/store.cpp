@@ -95,6 +95,7 @@ struct Store::Impl : LoadedStore {
         writers.resume(command, arrivals.next() - 1, out);
     }
     void execute(const WriterRestarted& command, Out& out) { writers.restarted(command, out); }
+    void execute(const UpdateOwners& command, Out& out) { writers.update_owners(command, out); }
     void execute(const ListSamples& command, Out& out) { out.push_back(reader.list(command)); }
     void execute(const ReadSamples& command, Out& out) { out.push_back(reader.read(command, out)); }
     void execute(const ListInstances& command, Out& out) {
@@ -153,6 +154,7 @@ struct Store::Impl : LoadedStore {
         quota.poll(StorageKind::disk);
         if (recovery.is_loading()) return;
         expiry.sweep(command, out);
+        chores.checkpoint_for_rollback();
         keeper.expire();
         if (quota.free_space(StorageKind::disk) > 0) writer.write_all_commit_frames(out);
         queue.consider_all();
@@ -260,6 +262,7 @@ struct Store::Impl : LoadedStore {
         saver.save_takeovers(out);
         if (Group* const group = migration.stop()) retry.retry_group(*group, out);
         buffer.close(out);
+        chores.checkpoint_for_rollback();
         clock.save();
         committer.close_write_ahead_log();
         retry.request(out);

@@ -17,7 +17,7 @@ Ingest::Ingest(Context& context,
       participant_(participant),
       publishers_(publishers),
       relayed_(context),
-      losses_(context),
+      losses_(context, publishers),
       gate_([&context](const Guid& writer) {
           const ServedGroup* group = context.groups.of_writer(writer);
           return group != nullptr && group->types.holds_up_keyless_writers() &&
@@ -191,6 +191,7 @@ ServedGroup* Ingest::on_group_opened(const store::GroupOpened& opened, Now now) 
     if (group == nullptr) return nullptr;
     publishers_.check_imports(*opened.result);
     publishers_.on_group_opened(*group);
+    writers_.owners().add_group(*group, now);
     if (!group->authors.empty()) group->last_written = now.wall;
     for (auto& [guid, writer] : group->writers) {
         opener_.report_conflict(*group, writer, now);
@@ -282,8 +283,7 @@ void Ingest::on_room(const store::WriterRoom& room, Now now) {
 void Ingest::on_dropped(const store::SamplesDropped& dropped, Now now) {
     const ServedGroup* const group = context_.groups.find(dropped.group);
     if (group == nullptr) return;
-    const auto cause = dropped.is_rejected ? Loss::Cause::rejected : Loss::Cause::evicted;
-    losses_.add(*group, {cause, dropped.samples, std::string(dropped.limit)}, 0, now);
+    losses_.add(*group, dropped, now);
 }
 
 void Ingest::report_full_buffers(Now now) {

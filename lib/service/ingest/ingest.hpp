@@ -24,6 +24,7 @@ class Ingest {
     void restore(const store::Record& record) {
         relayed_.restore(record);
         losses_.restore(record);
+        writers_.owners().restore(record);
         recorder_.copies().restore(record);
     }
 

@@ -102,7 +102,9 @@ void Recorder::skip(ServedGroup& group,
                         now);
         loss = Loss{Loss::Cause::rejected,
                     static_cast<std::uint64_t>(range.number.value - range.first.value + 1),
-                    "limits.sample_size"};
+                    "limits.sample_size",
+                    {},
+                    range.number};
     } else {
         // Crash cover needs only the last value.
         if (range.lost && !group.policy.is_cover()) report_lost(group, range.writer, numbers, now);
@@ -111,8 +113,12 @@ void Recorder::skip(ServedGroup& group,
                     source,
                     {numbers, !range.lost, last, participant_.early_data().first_of(range.writer)});
     }
+    // Any other writer skips only what its later samples have replaced.
+    if (discovery::forgets_acknowledged(source.data.vendor, source.data.qos.durability))
+        losses_.on_abandoned(group, source.source, range.first);
     if (loss)
-        losses_.add(group, *loss, static_cast<std::uint64_t>(last.value - range.number.value), now);
+        losses_.add(
+            group, source, *loss, static_cast<std::uint64_t>(last.value - range.number.value), now);
     // A writer drops a sample for its depth only when it has a later one of the instance.
     const bool is_unreplaced =
         (loss && loss->cause == Loss::Cause::before_match) ||
@@ -150,6 +156,7 @@ void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now n
                now.wall,
                std::move(sample.payload));
     batch_.keep_if_newest();
+    if (losses_.find(group.meta.key) != nullptr) batch_.report_storage();
 }
 
 void Recorder::note_copy(ServedGroup& group,
@@ -232,8 +239,10 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
         source.first_written = earliest_time(source, sample.meta.source_timestamp, now);
         group.missed.forget(source.source, sample.number);
     }
-    if (sample.meta.payload_kind == PayloadKind::data)
-        losses_.on_value(group, source.data.guid, is_first);
+    if (!group.meta.key.keyed && sample.meta.payload_kind == PayloadKind::data &&
+        !group.is_outranked(source))
+        group.last_value = {source.source,
+                            earliest_time(source, sample.meta.source_timestamp, now)};
     const Duration error = clock_error(group, source, sample, now.mono);
     if (sample.meta.source_timestamp.valid()) {
         const WallTime written = to_wall_time(sample.meta.source_timestamp);
@@ -267,6 +276,7 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
                std::move(sample.payload),
                source.data.qos.reliability == ReliabilityKind::best_effort);
     batch_.trust_timestamp(error);
+    if (losses_.on_received(group, {source.source, sample.number})) batch_.report_storage();
     if (is_contested) batch_.report_win();
 }
 
@@ -330,7 +340,11 @@ void Recorder::end_set(ServedGroup& group, SourceWriter& source, EndedSet ended,
                                     {"reason", std::string(ended.reason)}}),
                         to_string(writer),
                         now);
-        losses_.add(group, {Loss::Cause::incomplete_set, ended.samples, {}, writer}, 0, now);
+        losses_.add(group,
+                    source,
+                    {Loss::Cause::incomplete_set, ended.samples, {}, {}, ended.last},
+                    0,
+                    now);
         return;
     }
     // What others wrote first goes to other logs, and makes sets of its own.

@@ -273,14 +273,14 @@ MonoTime DomainFacts::returning_until(const ServedGroup& group) const {
         until =
             after(started_, group.policy.resends_in_doubt ? Timing::endpoint_discovery : timeout);
     for (const Guid& source : group.returning) {
-        const discovery::RemoteParticipant* owner =
-            from_.writers.participants().find(source.prefix);
+        const Guid writer = group.awaited_as(source, from_.publishers.of(source).endpoint);
+        const auto* owner = from_.writers.participants().find(writer.prefix);
         if (owner == nullptr) continue;
         // A server may list its client long after the start.
         const MonoTime since = owner->is_listed ? std::max(started_, owner->found) : started_;
         until = std::max(until, after(since, owner->confirmed ? 2 * timeout : timeout));
     }
-    return until;
+    return group.returning.empty() ? std::max(until, group.undecided_until) : until;
 }
 
 MonoTime DomainFacts::last_newcomer(const LateReader& reader) const {

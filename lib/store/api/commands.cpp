@@ -59,9 +59,7 @@ void AppendBatch::add(GroupHandle group,
                              meta,
                              received,
                              stable,
-                             comes_once,
-                             false,
-                             0});
+                             comes_once});
 }
 
 void AppendBatch::mark(GroupHandle group,

@@ -57,13 +57,20 @@ class AppendBatch {
         bool comes_once{false};  // its writer repeats nothing
         // Of another daemon: what is older than what is here of the instance would end above it.
         bool must_be_newest{false};
-        bool reports_win{false};  // see SamplesWon
+        bool reports_win{false};      // see SamplesWon
+        bool reports_storage{false};  // see SamplesStored
         // So many entries from this one on were joined; 0 for one that stands alone, and for those
         // behind the first.
         std::uint32_t joined{0};
         // Of a sample that arrives late: how far its writer's clock may be from the daemon's. A
         // value that was written later still outdates it. infinite_duration: arrival order counts.
         Duration clock_error{infinite_duration};
+
+        // When a reader that was there all the time got the sample, as far as that is known.
+        [[nodiscard]] WallTime published() const {
+            return clock_error == infinite_duration ? received
+                                                    : to_wall_time(meta.source_timestamp);
+        }
     };
 
     AppendBatch() = default;
@@ -87,6 +94,7 @@ class AppendBatch {
     void keep_if_newest() { entries_.back().must_be_newest = true; }
     // Sets Entry::reports_win of the sample added last.
     void report_win() { entries_.back().reports_win = true; }
+    void report_storage() { entries_.back().reports_storage = true; }
     // Sets Entry::clock_error of the sample added last.
     void trust_timestamp(Duration error) { entries_.back().clock_error = error; }
     // A number of that writer that needs no storing (a duplicate, a gap): only its mark moves, in
@@ -220,6 +228,20 @@ struct WriterRestarted {
     GroupHandle group{0};
     Guid source_writer;
     Guid transport_writer;
+};
+// What the service knows about the writers of a group with EXCLUSIVE ownership.
+struct UpdateOwners {
+    struct Lapse {
+        Guid source_writer;
+        WallTime noticed{};     // the writer's later samples claim their instances anew
+        Duration lease{};       // after its last sample; zero: its claims ended before this run
+        WallTime seen_alive{};  // its claims have lasted until then at least
+    };
+    GroupHandle group{0};
+    // A sample waits, unacknowledged, until each of these writers has delivered a later one or is
+    // no longer awaited. Samples that have waited are judged in the order of their publication.
+    std::set<Guid> awaited{};
+    std::vector<Lapse> lapses{};  // the writers that have lost their liveliness
 };
 // Sets the value for (kind, key). With `sync` it is on disk before RecordSaved, else soon after. An
 // error says that it is not, or not yet: the value is set all the same, unless it was refused
@@ -384,6 +406,7 @@ using Command = std::variant<OpenGroup,
                              WriterGone,
                              ResumeWriter,
                              WriterRestarted,
+                             UpdateOwners,
                              SaveRecord,
                              SyncRecords,
                              EraseRecord,
@@ -456,6 +479,9 @@ struct SamplesDropped {
     std::string_view limit;  // a field of the contract, or an option under `limits`
     std::uint64_t samples{0};
     bool is_rejected{false};
+    // The instance_number() of the values, each with the first arrival number that can replace its
+    // value. Shorter than `samples` if some are not known.
+    std::vector<std::pair<std::uint64_t, Arrival>> instances{};
 };
 // An operator has purged the whole group.
 struct GroupPurged {
@@ -510,6 +536,19 @@ struct SamplesWon {
         std::uint64_t instance{0};  // see instance_number()
         Timestamp source_timestamp{};
         Arrival arrival{0};  // above those of all samples that were stored before
+    };
+    std::vector<Sample> samples;
+};
+// The stored values and disposes with AppendBatch::Entry::reports_storage, and all of a group that
+// has dropped samples in this run. Follows the SamplesDropped of its batch.
+struct SamplesStored {
+    struct Sample {
+        GroupHandle group{0};
+        SampleId id;
+        std::uint64_t instance{0};  // see instance_number()
+        Arrival arrival{0};
+        std::optional<WallTime> published{};  // set for a sample from a backlog or another daemon
+        bool is_dispose{false};
     };
     std::vector<Sample> samples;
 };
@@ -674,6 +713,7 @@ using Completion = std::variant<GroupOpened,
                                 ContentRead,
                                 PutAnswered,
                                 SamplesDropped,
+                                SamplesStored,
                                 GroupPurged,
                                 VersionsAnswered,
                                 SamplesWon>;

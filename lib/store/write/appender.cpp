@@ -68,12 +68,13 @@ std::set<GroupHandle> Appender::append(const AppendBatch& batch, Out& out) {
         reporter_.report(out,
                          EventKind::SampleRejected,
                          {{"topic", groups_[handle]->meta.key.topic},
-                          {"count", std::to_string(rejected.first)},
-                          {"limit", std::string(rejected.second)}});
-        out.push_back(SamplesDropped{handle, rejected.second, rejected.first, true});
+                          {"count", std::to_string(rejected.samples)},
+                          {"limit", std::string(rejected.limit)}});
+        out.push_back(rejected);
     }
     for (const auto& [handle, dropped] : std::exchange(displaced_, {}))
         out.push_back(dropped);
+    if (!stored_.samples.empty()) out.push_back(std::exchange(stored_, {}));
     if (!won_.samples.empty()) out.push_back(std::exchange(won_, {}));
     return overfull;
 }
@@ -137,7 +138,7 @@ bool Appender::store_sample(Group& group,
     const std::string_view refusal = rejection(history.index, sample.contract(group), arriving);
     if (!refusal.empty()) {
         history.rejection.set(entry.meta.id.writer, {&arriving, 1});
-        reject(group, index, number, refusal);
+        reject(group, sample, refusal);
         return true;
     }
     write_sample(group, segment_for(group, index, number, sample.size, out), sample);
@@ -194,7 +195,7 @@ bool Appender::store_together(Group& group,
     }
     if (!refusal.empty()) {
         for (const Incoming& sample : samples)
-            reject(group, index, sample.meta.id.number, refusal);
+            reject(group, sample, refusal);
         return true;
     }
     const LogId id = segment_for(group, index, samples.front().meta.id.number, size, out);
@@ -301,7 +302,11 @@ void Appender::reject(Group& group,
                       std::string_view reason) {
     group.writers[index].known.insert(number);
     ++group.writers[index].rejected;
-    rejected_[group.handle] = {rejected_[group.handle].first + 1, reason};
+    SamplesDropped& rejected = rejected_[group.handle];
+    rejected.group = group.handle;
+    rejected.limit = reason;
+    rejected.is_rejected = true;
+    ++rejected.samples;
     auto known = std::ranges::find(group.refused, reason, &LimitCount::limit);
     if (known == group.refused.end()) known = group.refused.insert(known, {std::string(reason), 0});
     ++known->samples;
@@ -336,7 +341,6 @@ Cost Appender::cost_of(Group& group, const Incoming& sample) {
 bool Appender::handle_over_quota(
     Group& group, const Incoming& sample, const Cost& cost, std::string_view limit, Out& out) {
     const WriterIndex index = sample.writer;
-    const SequenceNumber number = sample.meta.id.number;
     const SampleIndex& known = history_of(group, group.writers[index]).index;
     if (usable(known, sample.meta.key) != nullptr && known.is_operation(sample.indexed)) {
         // Of an instance that is not retained it need not be known that it has ended.
@@ -346,7 +350,7 @@ bool Appender::handle_over_quota(
     }
     const std::string_view by_contract = refusal_of(group, {&sample, 1});
     if (by_contract.empty() && pause_writer(group, *sample.entry, cost, limit, out)) return false;
-    reject(group, index, number, by_contract.empty() ? limit : by_contract);
+    reject(group, sample, by_contract.empty() ? limit : by_contract);
     return true;
 }
 
@@ -378,13 +382,8 @@ void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
         Arbiter(group, segments_.slots()).record(sample.candidate(group), sample.ruling);
     writer.note_arrival(sample.indexed.arrival);
     takeovers_.note(group, sample.indexed, key, sample.entry->payload);
-    const Displaced displaced = retain(history.index,
-                                       group.meta.key.keyed,
-                                       sample.contract(group),
-                                       sample.indexed,
-                                       key,
-                                       evictor_.pending(),
-                                       ends_elsewhere(group, sample.indexed, key));
+    const Displaced displaced = retain_in(
+        group, history.index, sample.contract(group), {&sample.indexed, key}, evictor_.pending());
 
     const WallTime received = sample.entry->received;
     encode_sample(sample.meta, arrivals_.take(), received, sample.entry->payload, frames);
@@ -397,9 +396,11 @@ void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
     segments_.add_frames(segment, sample.size);
     segments_.add_retained(segment, 1, sample.entry->payload.size(), sample.size);
     ++group.appended;
+    if (group.has_dropped || sample.entry->reports_storage) note_stored(group, sample);
     if (evictor_.pending().empty()) return;
     note_evictions(group, sample, displaced);
-    if (segment.is_buffer && (!displaced.limit.empty() || has_irregular_victim(group, sample)))
+    if (segment.is_buffer && (!displaced.limit.empty() || !displaced.ended.empty() ||
+                              has_irregular_victim(group, sample)))
         buffer_.note_irregular_eviction(group);
     evictor_.account_replaced(group, sample.indexed.arrival, segment, key);
 }
@@ -419,8 +420,28 @@ void Appender::note_evictions(Group& group, const Incoming& sample, const Displa
         if (author != sample.writer) group.writers[author].is_overwritten = true;
     }
     if (!breaks_request(group.meta, displaced)) return;
-    SamplesDropped& dropped = displaced_[group.handle];
-    dropped = {group.handle, displaced.limit, dropped.samples + displaced.values};
+    add_displaced(group, displaced, sample.indexed.arrival, displaced_[group.handle]);
+}
+
+void Appender::note_stored(const Group& group, const Incoming& sample) {
+    const AppendBatch::Entry& entry = *sample.entry;
+    const std::uint8_t flags = sample.indexed.flags;
+    if (!holds_value(flags) && !disposes(flags)) return;
+    const bool is_late = entry.must_be_newest || entry.clock_error != infinite_duration;
+    stored_.samples.push_back(
+        {group.handle,
+         sample.meta.id,
+         instance_number(group.meta.key.keyed, sample.meta.key),
+         sample.indexed.arrival,
+         is_late ? std::optional(to_wall_time(sample.meta.source_timestamp)) : std::nullopt,
+         disposes(flags)});
+}
+
+void Appender::reject(Group& group, const Incoming& sample, std::string_view reason) {
+    reject(group, sample.writer, sample.meta.id.number, reason);
+    group.has_dropped = true;
+    if (const auto instance = instance_number(group.meta.key.keyed, sample.meta.key); instance != 0)
+        rejected_[group.handle].instances.emplace_back(instance, arrivals_.next());
 }
 
 void Appender::report_unresolved(Group& group, const SampleMeta& meta, Out& out) {

@@ -93,13 +93,16 @@ class Appender : private AppenderParts {
     [[nodiscard]] bool has_irregular_victim(const Group& group, const Incoming& sample);
     // Notes what the sample has just evicted, before the Evictor accounts for it.
     void note_evictions(Group& group, const Incoming& sample, const Displaced& displaced);
+    void note_stored(const Group& group, const Incoming& sample);
+    void reject(Group& group, const Incoming& sample, std::string_view reason);
     void report_unresolved(Group& group, const SampleMeta& meta, Out& out);
 
     std::set<std::pair<GroupHandle, WriterIndex>> due_marks_;  // written at the end of the batch
     // How many samples of the batch each group has rejected, and the last limit.
-    std::map<GroupHandle, std::pair<std::uint64_t, std::string_view>> rejected_;
+    std::map<GroupHandle, SamplesDropped> rejected_;
     std::map<GroupHandle, SamplesDropped> displaced_;  // by the batch
     SamplesWon won_;                                   // likewise
+    SamplesStored stored_;                             // likewise
 };
 
 }  // namespace durability::store
