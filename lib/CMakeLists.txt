@@ -68,3 +68,10 @@ target_compile_features(durability INTERFACE cxx_std_20)
 target_link_libraries(durability PUBLIC tl::expected PRIVATE fmt::fmt ${durabilityd_yaml_target} Threads::Threads
     OpenSSL::Crypto EXPAT::EXPAT $<BUILD_INTERFACE:PkgConfig::LIBMD> $<INSTALL_INTERFACE:md>)
 set_target_properties(durability PROPERTIES LINKER_LANGUAGE CXX)
+
+# The headers for Cyclone DDS and Fast DDS applications (durabilityd-client(7)).
+add_library(durability_client INTERFACE)
+add_library(durability::client ALIAS durability_client)
+set_target_properties(durability_client PROPERTIES EXPORT_NAME client)
+target_include_directories(durability_client INTERFACE
+    $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/client> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)

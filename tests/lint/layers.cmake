@@ -49,8 +49,8 @@ order_folders(durabilityctl "cli formats" "sources views" "transfer web" command
 
 # A pattern, and the files (regular expressions of paths) that may contain it.
 set(pattern_1 "::now\\(\\)")
-set(allowed_1 "^lib/base/clock\\.cpp$|^lib/store/store_thread\\.cpp$")
-set(why_1 "time is an argument; only base/clock.cpp and the store thread read a clock")
+set(allowed_1 "^lib/base/clock\\.cpp$|^lib/store/store_thread\\.cpp$|^lib/client/")
+set(why_1 "time is an argument; only base/clock.cpp, the store thread and applications read a clock")
 set(pattern_2 "#include [<\"]boost/asio")
 set(allowed_2 "^lib/net/|^lib/runtime/|^daemon/|^tools/durabilityctl/web/server\\.cpp$")
 set(why_2 "Asio belongs to net, runtime and daemon, and to the server of durabilityctl web")
@@ -91,7 +91,7 @@ foreach(file IN LISTS files)
     string(REGEX REPLACE "^(lib/|tools/)?([a-z]+)/.*" "\\2" layer ${file})
     # The public headers stand on their own; where their functions live does not matter to them. The example is
     # another program, and has nothing else.
-    if(layer MATCHES "^(include|example)$")
+    if(layer MATCHES "^(include|client|example)$")
         set(allowed durability)
     elseif(layer IN_LIST layers)
         set(allowed ${layer} durability ${may_${layer}})

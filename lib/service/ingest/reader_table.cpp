@@ -80,6 +80,10 @@ EntityId ReaderTable::reader_for(const ServedGroup& group, ReliabilityKind relia
     data.qos.latency_budget = infinite_qos_duration;
     data.qos.representations = {representation_xcdr1, representation_xcdr2};
     if (ros_topic_of_dds(key.topic)) data.qos.user_data = own_user_data(group.meta);
+    if (!group.policy.is_cover()) {
+        constexpr std::string_view mark = "durabilityd=stores;";
+        data.qos.user_data.insert(data.qos.user_data.end(), mark.begin(), mark.end());
+    }
     participant_.add_reader(data, [this, topic = key.topic](const GuidPrefix& peer) {
         return is_announced_to(topic, peer);
     });
