@@ -46,7 +46,7 @@ static inline bool durability_is_first(durability_verdict verdict) {
 }
 
 typedef struct durability_sample {
-    uint64_t instance;  // durability_hash() of the key
+    uint64_t instance;  // the key, or its durability_hash()
     int64_t time;       // source timestamp in nanoseconds; 0 or less: none
     uint64_t tag;       // tells samples of one instance and time apart
     uint64_t sender;    // the writer that delivered it, which may be the daemon's
@@ -160,10 +160,11 @@ static inline void durability_detail_apply(durability_detail_instance* known,
 static inline durability_verdict durability_filter_judge(durability_filter* filter,
                                                          const durability_sample* sample) {
     if (filter->capacity == 0) return DURABILITY_NEW;
-    uint64_t id = durability_detail_mix(sample->instance, sample->has_data);
+    const uint64_t instance = durability_detail_mix(0, sample->instance);
+    uint64_t id = durability_detail_mix(instance, sample->has_data);
     id = durability_detail_mix(id, DURABILITY_CAST(uint64_t, sample->time));
     id = durability_detail_mix(id, sample->tag);
-    const uint64_t hash[2] = {id, sample->instance};
+    const uint64_t hash[2] = {id, instance};
 
     durability_detail_instance known = {0, 0, 0, 0, 0, 0, false};
     const durability_detail_slot* const latest = durability_detail_find(filter, 1, hash[1], false);

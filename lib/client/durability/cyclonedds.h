@@ -146,7 +146,7 @@ static inline durability_verdict durability_filter_check(durability_filter* filt
                                                          const dds_sample_info_t* info,
                                                          uint64_t key,
                                                          uint64_t tag) {
-    const durability_sample sample = {durability_detail_mix(0, key),
+    const durability_sample sample = {key,
                                       info->source_timestamp,
                                       info->valid_data ? tag : 0,
                                       info->publication_handle,
