@@ -20,7 +20,7 @@ void AckGate::remove_writer(const Guid& writer) {
 MonoTime AckGate::opens_at(const Guid& writer) const {
     const auto known = writers_.find(writer);
     if (known == writers_.end()) return MonoTime::min();
-    if (awaits_type_(writer)) return MonoTime::max();
+    if (must_wait_(writer)) return MonoTime::max();
     return known->second.new_until;
 }
 

@@ -19,9 +19,10 @@ namespace durability::service {
 
 class AckGate {
   public:
-    // `awaits_type`: whether the writer may be the only one that can describe its samples' keys.
-    explicit AckGate(std::function<bool(const Guid&)> awaits_type)
-        : awaits_type_(std::move(awaits_type)) {}
+    // `must_wait`: whether the writer may be the only one that can describe its samples' keys, or
+    // has yet to learn that a sample is not stored.
+    explicit AckGate(std::function<bool(const Guid&)> must_wait)
+        : must_wait_(std::move(must_wait)) {}
 
     // Also when the writer restarts its numbers: a delayed acknowledgement is dropped.
     void add_writer(const Guid& writer, MonoTime appeared);
@@ -52,7 +53,7 @@ class AckGate {
     };
     [[nodiscard]] MonoTime opens_at(const Guid& writer) const;
 
-    std::function<bool(const Guid&)> awaits_type_;
+    std::function<bool(const Guid&)> must_wait_;
     std::map<Guid, Writer> writers_;
     std::map<Guid, SequenceNumber> delayed_;
     std::set<GroupHandle> full_backlogs_;

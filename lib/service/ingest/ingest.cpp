@@ -18,7 +18,8 @@ Ingest::Ingest(Context& context,
       publishers_(publishers),
       relayed_(context),
       losses_(context, publishers),
-      gate_([&context](const Guid& writer) {
+      gate_([this, &context](const Guid& writer) {
+          if (readers_.marks().delays(writer)) return true;
           const ServedGroup* group = context.groups.of_writer(writer);
           return group != nullptr && group->types.holds_up_keyless_writers() &&
                  group->writers.at(writer).is_keyless;
@@ -49,6 +50,7 @@ void Ingest::on_writer_found(const discovery::EndpointData& writer, Now now) {
     }
     if (candidate.verdict == ServeVerdict::no_room && opener_.has_idle_group()) {
         admission_.refuse(candidate);
+        readers_.marks().forget(writer.guid);
         return standby_.add(writer, opener_.unopened(writer, admission_.key_for(writer)), now.mono);
     }
     standby_.remove(writer.guid);
@@ -57,10 +59,13 @@ void Ingest::on_writer_found(const discovery::EndpointData& writer, Now now) {
         if (candidate.verdict == ServeVerdict::access_denied)
             opener_.report_denial(group_key(writer), now);
         // A writer that waits for its node's name is recorded soon, and must not be acknowledged.
-        if (candidate.verdict != ServeVerdict::unnamed_node) readers_.attach_echoes(writer);
+        if (candidate.verdict == ServeVerdict::unnamed_node) return;
+        readers_.marks().review(writer, nullptr, now.mono);
+        readers_.attach_echoes(writer);
         return;
     }
     admission_.forget(writer.guid);
+    readers_.marks().review(writer, group, now.mono);
     SourceWriter& source = writers_.add(*group, writer, now);
     if (group->state != ServedGroup::State::open) return;
     opener_.report_conflict(*group, source, now);
@@ -106,6 +111,7 @@ std::optional<EndedWriter> Ingest::on_writer_lost(const discovery::WriterLost& l
     if (has_expired && owner->second.may_have_exited) end = Publisher::End::unknown;
     take_samples(now);
     standby_.remove(lost.guid);
+    readers_.marks().forget(lost.guid);
     const auto refused = admission_.forget(lost.guid);
     if (refused && refused->data.qos.durability != DurabilityKind::volatile_)
         publishers_.on_unrecorded_writer(refused->data.topic, refused->location);
@@ -116,8 +122,11 @@ std::optional<EndedWriter> Ingest::on_writer_lost(const discovery::WriterLost& l
 
 std::vector<discovery::EndpointData> Ingest::follow_rules(Now now) {
     readers_.refresh_audiences();
-    for (const auto& [key, group] : context_.groups.all())
+    for (const auto& [key, group] : context_.groups.all()) {
         read_daemons(key.topic, now);
+        for (const auto& [guid, writer] : group->writers)
+            readers_.marks().review(writer.data, group.get(), now.mono);
+    }
     admission_.invalidate_all();
     return admit_waiting(now);
 }
@@ -206,8 +215,10 @@ void Ingest::withdraw(ServedGroup& group, ServeVerdict verdict, Now now) {
     take_samples(now);
     ++changes_;
     const TopicRule* rule = find_rule(context_.config.topics, group.meta.key);
-    for (const auto& [guid, source] : group.writers)
+    for (const auto& [guid, source] : group.writers) {
         admission_.refuse({source.data, verdict, rule, source.location});
+        readers_.marks().review(source.data, nullptr, now.mono);
+    }
     writers_.withdraw(group, now);
 }
 
@@ -237,6 +248,8 @@ void Ingest::flush(Now now) {
 }
 
 void Ingest::on_committed(const store::Committed& committed, Now now) {
+    for (const Guid& writer : recorder_.take_unstored())
+        readers_.marks().on_discarded(writer, now.mono);
     for (const store::Committed::Mark& mark : committed.marks) {
         if (gate_.may_acknowledge(mark.transport_writer, mark.through, now.mono))
             participant_.committed(mark.transport_writer, mark.through, now.mono);
@@ -244,6 +257,7 @@ void Ingest::on_committed(const store::Committed& committed, Now now) {
 }
 
 void Ingest::send_delayed_acknowledgements(Now now) {
+    readers_.refresh_marks(now.mono);
     for (const auto& [writer, through] : gate_.release(now.mono))
         participant_.committed(writer, through, now.mono);
 }
@@ -283,6 +297,10 @@ void Ingest::on_room(const store::WriterRoom& room, Now now) {
 void Ingest::on_dropped(const store::SamplesDropped& dropped, Now now) {
     const ServedGroup* const group = context_.groups.find(dropped.group);
     if (group == nullptr) return;
+    for (const auto& [guid, writer] : group->writers) {
+        if (dropped.rejected_sources.contains(writer.source))
+            readers_.marks().on_discarded(guid, now.mono);
+    }
     losses_.add(*group, dropped, now);
 }
 
@@ -301,7 +319,10 @@ void Ingest::report_full_buffers(Now now) {
 }
 
 MonoTime Ingest::next_deadline() const {
-    return std::min({opener_.next_deadline(), gate_.next_deadline(), probe_due_});
+    return std::min({opener_.next_deadline(),
+                     gate_.next_deadline(),
+                     readers_.marks().next_deadline(),
+                     probe_due_});
 }
 
 }  // namespace durability::service

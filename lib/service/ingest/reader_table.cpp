@@ -25,6 +25,17 @@ std::vector<std::string> partitions_to_read(const GroupKey& key) {
     return names;
 }
 
+// The name of a reader begins with its topic.
+std::vector<discovery::EndpointData*> readers_of_topic(
+    std::map<std::string, discovery::EndpointData>& readers, const std::string& topic) {
+    std::vector<discovery::EndpointData*> found;
+    for (auto at = readers.lower_bound(topic); at != readers.end() && at->first.starts_with(topic);
+         ++at) {
+        if (at->second.topic == topic) found.push_back(&at->second);
+    }
+    return found;
+}
+
 }  // namespace
 
 // Groups share a reader, which requests the weakest durability that the rule serves. DURABILITY is
@@ -80,13 +91,8 @@ EntityId ReaderTable::reader_for(const ServedGroup& group, ReliabilityKind relia
     data.qos.latency_budget = infinite_qos_duration;
     data.qos.representations = {representation_xcdr1, representation_xcdr2};
     if (ros_topic_of_dds(key.topic)) data.qos.user_data = own_user_data(group.meta);
-    if (!group.policy.is_cover()) {
-        constexpr std::string_view mark = "durabilityd=stores;";
-        data.qos.user_data.insert(data.qos.user_data.end(), mark.begin(), mark.end());
-    }
-    participant_.add_reader(data, [this, topic = key.topic](const GuidPrefix& peer) {
-        return is_announced_to(topic, peer);
-    });
+    data.qos.user_data = marks_.user_data_of(data);
+    participant_.add_reader(data, audience_of(key.topic));
     readers_.emplace(description, data);
     attach_known_writers(data);
     return id;
@@ -102,6 +108,30 @@ bool ReaderTable::is_announced_to(const std::string& topic, const GuidPrefix& pe
                return !group->policy.is_cover() ||
                       (writer != group->writers.end() && writer->first.prefix == peer);
            });
+}
+
+discovery::Audience ReaderTable::audience_of(const std::string& topic) const {
+    return [this, topic](const GuidPrefix& peer) { return is_announced_to(topic, peer); };
+}
+
+void ReaderTable::refresh_marks(MonoTime now) {
+    for (const std::string& topic : marks_.take_changed(now)) {
+        for (discovery::EndpointData* reader : readers_of_topic(readers_, topic)) {
+            Buffer user_data = marks_.user_data_of(*reader);
+            if (user_data == reader->qos.user_data) continue;
+            reader->qos.user_data = std::move(user_data);
+            participant_.announce_change(*reader, audience_of(topic));
+        }
+    }
+    const auto is_informed = [this](const discovery::EndpointData& writer) {
+        return std::ranges::all_of(readers_of_topic(readers_, writer.topic), [&](const auto* one) {
+            return discovery::match(writer, *one) != discovery::MismatchReason::none ||
+                   participant_.sedp().acknowledged_by(writer.guid.prefix, one->guid.entity);
+        });
+    };
+    for (const discovery::EndpointData* writer : marks_.release(is_informed, now)) {
+        if (context_.groups.of_writer(writer->guid) == nullptr) attach_echoes(*writer);
+    }
 }
 
 void ReaderTable::refresh_audiences() {
@@ -124,14 +154,11 @@ void ReaderTable::attach_known_writers(const discovery::EndpointData& reader) {
 }
 
 void ReaderTable::attach_echoes(const discovery::EndpointData& writer, EntityId recording) {
-    // The name of a reader begins with its topic.
-    for (auto at = readers_.lower_bound(writer.topic);
-         at != readers_.end() && at->first.starts_with(writer.topic);
-         ++at) {
-        const discovery::EndpointData& reader = at->second;
-        if (reader.guid.entity == recording) continue;
-        if (discovery::match(writer, reader) != discovery::MismatchReason::none) continue;
-        participant_.match_echo(reader.guid.entity, writer);
+    if (recording == entity::unknown && marks_.delays(writer.guid)) return;
+    for (const discovery::EndpointData* reader : readers_of_topic(readers_, writer.topic)) {
+        if (reader->guid.entity == recording) continue;
+        if (discovery::match(writer, *reader) != discovery::MismatchReason::none) continue;
+        participant_.match_echo(reader->guid.entity, writer);
     }
 }
 

@@ -57,6 +57,7 @@ void Recorder::take(ServedGroup& group,
     if (verdict.kind == SampleVerdict::Kind::malformed ||
         verdict.kind == SampleVerdict::Kind::foreign_representation) {
         report_unusable(verdict, group, sample.writer, now);
+        unstored_.insert(sample.writer);
         sets_.on_unusable(source.sets, sample.number);
         batch_.mark(group.handle, sample.writer, sample.number);
         return;
@@ -127,6 +128,9 @@ void Recorder::skip(ServedGroup& group,
     if (is_unreplaced && !range.too_large && !group.is_outranked(source) &&
         !group.policy.is_cover())
         group.missed.add({{source.source, range.number}, now, source.location});
+    if (range.too_large || (loss && loss->cause == Loss::Cause::short_history &&
+                            group.meta.contract.history == ContractHistory::keep_all))
+        unstored_.insert(range.writer);
     // Before the mark: nothing of a set that is still to be stored may be acknowledged by it.
     sets_.on_missing(source.sets);
     batch_.mark(group.handle, range.writer, range.number);

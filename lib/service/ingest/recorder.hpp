@@ -62,6 +62,8 @@ class Recorder {
     }
     // Empty until the copies are submitted.
     [[nodiscard]] std::vector<CopiedSource> take_copied();
+    // The writers with a sample that will be acknowledged, although it is missing from the store.
+    [[nodiscard]] std::set<Guid> take_unstored() { return std::exchange(unstored_, {}); }
     // The writers that have proved to be streams, where that keeps a topic from being recorded.
     [[nodiscard]] std::set<Guid> take_streams() { return std::exchange(streams_, {}); }
 
@@ -107,6 +109,7 @@ class Recorder {
     std::vector<std::pair<ServedGroup*, Guid>> keyless_;
     std::vector<CopiedSource> copied_;
     std::set<Guid> streams_;
+    std::set<Guid> unstored_;
     std::uint64_t samples_taken_{0};
 };
 

@@ -307,6 +307,7 @@ void Appender::reject(Group& group,
     rejected.limit = reason;
     rejected.is_rejected = true;
     ++rejected.samples;
+    rejected.rejected_sources.insert(group.writers[index].guid);
     auto known = std::ranges::find(group.refused, reason, &LimitCount::limit);
     if (known == group.refused.end()) known = group.refused.insert(known, {std::string(reason), 0});
     ++known->samples;
