@@ -20,8 +20,17 @@ foreach(suite IN LISTS suites)
     add_subdirectory(${folder})
 endforeach()
 
-add_test(NAME interop_plain_dds_page COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/plain_dds_page.sh ${CMAKE_BINARY_DIR})
-set_tests_properties(interop_plain_dds_page PROPERTIES LABELS interop SKIP_RETURN_CODE 77)
+set(page_programs cyclone examples)
+# The page's commands are for Fast DDS 2.
+if(EXISTS /usr/include/fastrtps)
+    list(APPEND page_programs fast)
+endif()
+add_dependencies(tests_interop durability)
+foreach(program IN LISTS page_programs)
+    add_test(NAME "interop_plain_dds_page: ${program}"
+        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/plain_dds_page.sh ${CMAKE_BINARY_DIR} ${program})
+    set_tests_properties("interop_plain_dds_page: ${program}" PROPERTIES LABELS interop SKIP_RETURN_CODE 77)
+endforeach()
 
 # Some cases of interop_test once more with the Cyclone DDS and Fast DDS of Debian 13. Without a daemon those two do not know
 # all types of each other.

@@ -1,23 +1,33 @@
 #!/usr/bin/env bash
-# The examples of durabilityd-plain-dds(7): writes out the page's files, runs its commands beside a daemon with the
-# default rules, and compares their output with the page. The value must then also survive a reboot of the daemon's host.
-#   plain_dds_page.sh BUILD_DIRECTORY
+# The examples of durabilityd-plain-dds(7), with the installed headers and the packaged configuration. Writes out the page's
+# files, runs one program's commands on a fresh installation, and compares the output with the page. The program must then also
+# store its value beside a reader, and during a restart of the daemon. `examples` builds the installed CMake project.
+#   plain_dds_page.sh BUILD_DIRECTORY cyclone|fast|examples
 set -euo pipefail
 here=$(dirname "$(realpath "$0")")
 if [ "$1" != --unshared ]; then
     # shellcheck source=tests/support/skip.sh
     . "$here/../support/skip.sh"
-    need_programs cc c++ fastddsgen idlc ip
+    need_programs cc c++ cmake fastddsgen idlc ip
     unshare -rn true 2>/dev/null || skip "no network namespace can be made"
-    exec unshare -rn "$0" --unshared "$(realpath "$1")"
+    exec unshare -rn "$0" --unshared "$(realpath "$1")" "$2"
 fi
-bin=$2/bin
+bin=${DURABILITYD_UNDER_TEST:-$2/bin} program=$3
 scratch=$(mktemp -d)
 daemon=
-trap '[ -z "$daemon" ] || kill -KILL $daemon; rm -rf "$scratch"' EXIT
+trap 'jobs -pr | xargs -r kill || true; wait; rm -rf "$scratch"' EXIT
 cd "$scratch"
 ip link set lo up multicast on
 ip route add 224.0.0.0/4 dev lo
+
+cmake --install "$2" --component development --prefix "$scratch/usr" >/dev/null
+if [ "$program" = examples ]; then
+    cmake -S usr/share/doc/libdurability-dev/examples/dds -B examples -DCMAKE_PREFIX_PATH="$scratch/usr" \
+        -DCMAKE_DISABLE_FIND_PACKAGE_fmt=ON -DCMAKE_C_FLAGS='-std=gnu99 -Wall -Wextra -Werror'
+    cmake --build examples --target hot_standby order_log
+    exit
+fi
+export CPATH=$scratch/usr/include
 
 fail() {
     echo "$*"
@@ -25,15 +35,19 @@ fail() {
     exit 1
 }
 
+await() {
+    for _ in $(seq 600); do
+        if "$@"; then return 0; fi
+        sleep 0.1
+    done
+    fail "timeout: $*"
+}
+
 start_daemon() {
     : >log
     "$bin/durabilityd" --config "$scratch/durabilityd.yaml" --state-dir state --runtime-dir run >log 2>&1 &
     daemon=$!
-    for _ in $(seq 600); do
-        if grep -q event=Ready log; then return 0; fi
-        sleep 0.1
-    done
-    fail "the daemon does not start"
+    await grep -q event=Ready log
 }
 
 # Kills the daemon, and loses its topics in memory.
@@ -49,27 +63,46 @@ awk '/^\.Pa [A-Za-z.]* :$/ { file = $2 }
      /^\.Ed/ { inside = 0; file = "" }
      inside { if (file == "") file = "transcript" ++count; gsub(/\\e/, "\\"); print >file }
      /^\.Bd -literal/ { inside = 1 }' "$here/../../man/durabilityd-plain-dds.7"
-mkdir conf.d tools
-touch durabilityd.yaml
+mkdir tools
+cp -r "$here"/../../config/{durabilityd.yaml,conf.d} .
 printf '#!/bin/sh\nexec "$@"\n' >tools/sudo
 printf '#!/bin/sh\nexec "%s" "$@" --socket run/control.sock >&2\n' "$bin/durabilityctl" >tools/durabilityctl
 chmod +x tools/*
 PATH=$scratch/tools:$PATH
 
-# follow TRANSCRIPT: the page shows the output of its last command, a reader.
-follow() {
-    local commands command output
-    mapfile -t commands < <(sed -n 's/^\$ //p' "$1")
-    for command in "${commands[@]}"; do
-        echo "\$ $command"
-        output=$(timeout 300 sh -c "$command") || fail "status $?: $output"
-    done
-    [ "$output" = "$(tail -1 "$1")" ] || fail "the reader prints '$output'"
+# survives VALUE
+survives() {
     reboot
-    [ "$(timeout 60 sh -c "$command")" = "$output" ] || fail "the value does not survive a reboot"
+    [ "$("./$program")" = "$1" ] || fail "$1 does not survive a reboot"
 }
 
+# Alone. The page shows the output of its last command, a reader.
 start_daemon
-follow transcript1
-# The second example is for Fast DDS 2.
-if [ -d /usr/include/fastrtps ]; then follow transcript2; fi
+transcript=$(grep -lFx "\$ ./$program" transcript*)
+mapfile -t commands < <(sed -n 's/^\$ //p' "$transcript")
+for command in "${commands[@]}"; do
+    echo "\$ $command"
+    output=$(timeout 300 sh -c "$command") || fail "status $?: $output"
+done
+[ "$output" = "$(tail -1 "$transcript")" ] || fail "the reader prints '$output'"
+survives "$output"
+
+# Beside a reader.
+timeout 600 "./$program" watch >watched &
+await grep -qFx "$output" watched
+"./$program" 1 || fail "the writer fails beside a reader"
+survives 1
+await grep -qx 1 watched
+
+# During a restart, when only that reader answers.
+kill "$daemon"
+wait "$daemon"
+"./$program" 2 &
+writer=$!
+sleep 1
+kill -0 $writer || fail "the writer does not wait for the daemon"
+start_daemon
+wait $writer || fail "the writer fails during a restart"
+survives 2
+await grep -qx 2 watched
+[ "$(xargs <watched)" = "$output 1 2" ] || fail "the present reader prints $(xargs <watched)"

@@ -146,6 +146,7 @@ drwxr-xr-x root/root /etc/durabilityd/conf.d/
 -rw-r--r-- root/root /usr/share/man/man5/durabilityd-limits.5.gz
 -rw-r--r-- root/root /usr/share/man/man5/durabilityd-threads.5.gz
 -rw-r--r-- root/root /usr/share/man/man5/durabilityd.yaml.5.gz
+-rw-r--r-- root/root /usr/share/man/man7/durabilityd-client.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-events.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-guarantees.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-networks.7.gz
@@ -174,13 +175,17 @@ fi
 triplet=$(dpkg-architecture -qDEB_HOST_MULTIARCH)
 build_type=$(sed -n 's/^CMAKE_BUILD_TYPE:[A-Z]*=//p' "$build/CMakeCache.txt" | tr '[:upper:]' '[:lower:]')
 holds "$library" <<FILES
+-rw-r--r-- root/root /usr/include/durability/client_common.h
 -rw-r--r-- root/root /usr/include/durability/config.hpp
 -rw-r--r-- root/root /usr/include/durability/contract.hpp
+-rw-r--r-- root/root /usr/include/durability/cyclonedds.h
 -rw-r--r-- root/root /usr/include/durability/error.hpp
 -rw-r--r-- root/root /usr/include/durability/event.hpp
+-rw-r--r-- root/root /usr/include/durability/fastdds.hpp
 -rw-r--r-- root/root /usr/include/durability/load_config.hpp
 -rw-r--r-- root/root /usr/include/durability/service.hpp
 -rw-r--r-- root/root /usr/include/durability/version.hpp
+-rw-r--r-- root/root /usr/lib/$triplet/cmake/durability/durabilityClient.cmake
 -rw-r--r-- root/root /usr/lib/$triplet/cmake/durability/durabilityConfig.cmake
 -rw-r--r-- root/root /usr/lib/$triplet/cmake/durability/durabilityConfigVersion.cmake
 -rw-r--r-- root/root /usr/lib/$triplet/cmake/durability/durabilityTargets-$build_type.cmake
@@ -193,6 +198,10 @@ holds "$library" <<FILES
 -rw-r--r-- root/root /usr/share/doc/libdurability-dev/changelog.gz
 -rw-r--r-- root/root /usr/share/doc/libdurability-dev/copyright
 -rw-r--r-- root/root /usr/share/doc/libdurability-dev/examples/CMakeLists.txt
+-rw-r--r-- root/root /usr/share/doc/libdurability-dev/examples/dds/CMakeLists.txt
+-rw-r--r-- root/root /usr/share/doc/libdurability-dev/examples/dds/Plant.idl
+-rw-r--r-- root/root /usr/share/doc/libdurability-dev/examples/dds/hot_standby.c
+-rw-r--r-- root/root /usr/share/doc/libdurability-dev/examples/dds/order_log.c
 -rw-r--r-- root/root /usr/share/doc/libdurability-dev/examples/main.cpp
 FILES
 [ "$(dpkg-deb -I "$package" conffiles)" = /etc/durabilityd/conf.d/zz-ros2.yaml ] || {

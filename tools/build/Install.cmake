@@ -37,6 +37,10 @@ install(TARGETS durability EXPORT durability ARCHIVE DESTINATION ${durability_li
 install(DIRECTORY lib/include/durability DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT development)
 install(EXPORT durability NAMESPACE durability:: FILE durabilityTargets.cmake DESTINATION ${durability_cmake_dir}
         COMPONENT development)
+install(TARGETS durability_client EXPORT durabilityClient COMPONENT development)
+install(DIRECTORY lib/client/durability DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT development)
+install(EXPORT durabilityClient NAMESPACE durability:: DESTINATION ${durability_cmake_dir} COMPONENT development)
+install(DIRECTORY lib/example/dds DESTINATION ${durability_doc_dir}/examples COMPONENT development)
 include(CMakePackageConfigHelpers)
 configure_package_config_file(tools/build/durabilityConfig.cmake.in ${PROJECT_BINARY_DIR}/install/durabilityConfig.cmake
     INSTALL_DESTINATION ${durability_cmake_dir} NO_SET_AND_CHECK_MACRO)

@@ -35,7 +35,8 @@ DDS writers publish with durability TRANSIENT or PERSISTENT, or what it names
 of TRANSIENT_LOCAL topics, and give it to readers that come late.
 
 This package holds the static library, its headers, files for CMake and
-pkg-config, and an example.")
+pkg-config, and examples. It also has headers with which Cyclone DDS and
+Fast DDS programs wait until their samples are stored, and drop duplicates.")
 set(CPACK_STRIP_FILES ON)
 set(CPACK_VERBATIM_VARIABLES ON)
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)

@@ -23,25 +23,25 @@
 namespace durability {
 namespace fastdds {
 
-namespace dds = eprosima::fastdds::dds;
+namespace fast_dds = eprosima::fastdds::dds;
 #if FASTDDS_VERSION_MAJOR >= 3
-namespace rtps = eprosima::fastdds::rtps;
+namespace fast_rtps = eprosima::fastdds::rtps;
 #else
-namespace rtps = eprosima::fastrtps::rtps;
+namespace fast_rtps = eprosima::fastrtps::rtps;
 #endif
 
 namespace detail {
 
 using Id = std::array<uint8_t, 16>;
 
-inline Id id_of(const rtps::InstanceHandle_t& handle) {
+inline Id id_of(const fast_rtps::InstanceHandle_t& handle) {
     Id id{};
     for (size_t i = 0; i < id.size(); ++i)
         id[i] = handle.value[i];
     return id;
 }
 
-inline uint64_t hash_of(const rtps::InstanceHandle_t& handle, uint64_t seed = 0) {
+inline uint64_t hash_of(const fast_rtps::InstanceHandle_t& handle, uint64_t seed = 0) {
     return durability_hash(seed, id_of(handle).data(), sizeof(Id));
 }
 
@@ -63,12 +63,12 @@ enum class Wait {
 // The daemon as the writers of one participant see it. Fast DDS before 3.2 shows matched readers
 // only to listeners, so pass it to create_participant(), with mask(). It must outlive the
 // participant. A listener of yours that takes one of its callbacks must pass that on. Thread-safe.
-class Service : public dds::DomainParticipantListener {
+class Service : public fast_dds::DomainParticipantListener {
   public:
-    static dds::StatusMask mask() { return dds::StatusMask::publication_matched(); }
+    static fast_dds::StatusMask mask() { return fast_dds::StatusMask::publication_matched(); }
 
     // Call it before writing. `timeout`: no daemon stores this writer's samples.
-    Wait wait_for_service(dds::DataWriter* writer, std::chrono::duration<double> timeout) {
+    Wait wait_for_service(fast_dds::DataWriter* writer, std::chrono::duration<double> timeout) {
         if (!is_usable(writer)) return Wait::bad_writer;
         const auto start = std::chrono::steady_clock::now();
         while (!begin(detail::id_of(writer->guid()))) {
@@ -80,7 +80,7 @@ class Service : public dds::DomainParticipantListener {
 
     // `ok`: all that was written since the last wait_for_service() is stored.
     // `timeout`: not known yet; the call may be repeated.
-    Wait wait_until_stored(dds::DataWriter* writer, std::chrono::duration<double> timeout) {
+    Wait wait_until_stored(fast_dds::DataWriter* writer, std::chrono::duration<double> timeout) {
         if (!is_usable(writer)) return Wait::bad_writer;
         const auto start = std::chrono::steady_clock::now();
         while (!storing_readers(*writer).empty()) {
@@ -94,14 +94,14 @@ class Service : public dds::DomainParticipantListener {
     }
 
     // Frees a few bytes before a writer is deleted, for programs that keep creating writers.
-    void forget(const dds::DataWriter* writer) {
+    void forget(const fast_dds::DataWriter* writer) {
         const std::lock_guard<std::mutex> lock(mutex_);
         for (auto& reader : readers_)
             reader.second.writers.erase(detail::id_of(writer->guid()));
     }
 
-    void on_publication_matched(dds::DataWriter* writer,
-                                const dds::PublicationMatchedStatus& status) override {
+    void on_publication_matched(fast_dds::DataWriter* writer,
+                                const fast_dds::PublicationMatchedStatus& status) override {
         const detail::Id id = detail::id_of(writer->guid());
         const std::lock_guard<std::mutex> lock(mutex_);
         const auto reader = readers_.find(detail::id_of(status.last_subscription_handle));
@@ -111,16 +111,16 @@ class Service : public dds::DomainParticipantListener {
     }
 
 #if FASTDDS_VERSION_MAJOR >= 3
-    void on_data_reader_discovery(dds::DomainParticipant* /*participant*/,
-                                  rtps::ReaderDiscoveryStatus status,
-                                  const dds::SubscriptionBuiltinTopicData& data,
+    void on_data_reader_discovery(fast_dds::DomainParticipant* /*participant*/,
+                                  fast_rtps::ReaderDiscoveryStatus status,
+                                  const fast_dds::SubscriptionBuiltinTopicData& data,
                                   bool& /*should_be_ignored*/) override {
         on_reader(status, data.guid, data.user_data.data_vec());
     }
 #else
-    using dds::DomainParticipantListener::on_subscriber_discovery;
-    void on_subscriber_discovery(dds::DomainParticipant* /*participant*/,
-                                 rtps::ReaderDiscoveryInfo&& news) override {
+    using fast_dds::DomainParticipantListener::on_subscriber_discovery;
+    void on_subscriber_discovery(fast_dds::DomainParticipant* /*participant*/,
+                                 fast_rtps::ReaderDiscoveryInfo&& news) override {
         on_reader(news.status, news.info.guid(), news.info.m_qos.m_userData.data_vec());
     }
 #endif
@@ -136,16 +136,18 @@ class Service : public dds::DomainParticipantListener {
         }
     };
 
-    static bool is_usable(const dds::DataWriter* writer) {
+    static bool is_usable(const fast_dds::DataWriter* writer) {
         if (writer == nullptr) return false;
-        const dds::DataWriterQos& qos = writer->get_qos();
-        return qos.reliability().kind == dds::RELIABLE_RELIABILITY_QOS &&
-               qos.durability().kind != dds::VOLATILE_DURABILITY_QOS &&
+        const fast_dds::DataWriterQos& qos = writer->get_qos();
+        return qos.reliability().kind == fast_dds::RELIABLE_RELIABILITY_QOS &&
+               qos.durability().kind != fast_dds::VOLATILE_DURABILITY_QOS &&
                !qos.reliable_writer_qos().disable_positive_acks.enabled;
     }
 
     template <class Status>
-    void on_reader(Status status, const rtps::GUID_t& guid, const std::vector<uint8_t>& user_data) {
+    void on_reader(Status status,
+                   const fast_rtps::GUID_t& guid,
+                   const std::vector<uint8_t>& user_data) {
         const std::lock_guard<std::mutex> lock(mutex_);
         if (status != Status::DISCOVERED_READER && status != Status::CHANGED_QOS_READER) {
             readers_.erase(detail::id_of(guid));
@@ -168,7 +170,7 @@ class Service : public dds::DomainParticipantListener {
         return is_found;
     }
 
-    std::set<detail::Id> storing_readers(const dds::DataWriter& writer) {
+    std::set<detail::Id> storing_readers(const fast_dds::DataWriter& writer) {
         const detail::Id id = detail::id_of(writer.guid());
         std::set<detail::Id> found;
         const std::lock_guard<std::mutex> lock(mutex_);
@@ -182,17 +184,18 @@ class Service : public dds::DomainParticipantListener {
     // When a reader goes away, wait_for_acknowledgments() succeeds just before the listener is
     // called. Versions that cannot list the matches get time for that call: more after a long wait,
     // which a dead daemon causes.
-    bool is_still_stored(const dds::DataWriter& writer, std::chrono::duration<double> waited) {
-        std::vector<rtps::InstanceHandle_t> matched;
+    bool is_still_stored(const fast_dds::DataWriter& writer, std::chrono::duration<double> waited) {
+        std::vector<fast_rtps::InstanceHandle_t> matched;
         if (!detail::is_ok(writer.get_matched_subscriptions(matched))) {
             const double seconds = std::min(std::max(waited.count(), 0.02), 0.5);
             std::this_thread::sleep_for(std::chrono::duration<double>(seconds));
             return !storing_readers(writer).empty();
         }
         const std::set<detail::Id> storing = storing_readers(writer);
-        return std::any_of(matched.begin(), matched.end(), [&](const rtps::InstanceHandle_t& one) {
-            return storing.count(detail::id_of(one)) != 0;
-        });
+        return std::any_of(
+            matched.begin(), matched.end(), [&](const fast_rtps::InstanceHandle_t& one) {
+                return storing.count(detail::id_of(one)) != 0;
+            });
     }
 
     std::mutex mutex_;
@@ -212,19 +215,21 @@ class Filter {
     ~Filter() { durability_filter_fini(&filter_); }
 
     // Call it once for each sample, also those without data, in the order in which they are taken.
-    durability_verdict check(const dds::SampleInfo& info) { return judge(info, origin_of(info)); }
+    durability_verdict check(const fast_dds::SampleInfo& info) {
+        return judge(info, origin_of(info));
+    }
 
     // `tag` is a number from the data that tells samples of one instance and timestamp apart. It
     // takes the place of the original writer.
-    durability_verdict check(const dds::SampleInfo& info, uint64_t tag) {
+    durability_verdict check(const fast_dds::SampleInfo& info, uint64_t tag) {
         return judge(info, info.valid_data ? tag : 0);
     }
 
   private:
-    static uint64_t origin_of(const dds::SampleInfo& info) {
+    static uint64_t origin_of(const fast_dds::SampleInfo& info) {
 #if FASTDDS_VERSION_MAJOR * 100 + FASTDDS_VERSION_MINOR >= 304
         const auto& first = info.original_writer_info;
-        if (first.original_writer_guid() != rtps::GUID_t::unknown())
+        if (first.original_writer_guid() != fast_rtps::GUID_t::unknown())
             return detail::hash_of(first.original_writer_guid(),
                                    first.sequence_number().to64long());
         const auto& own = info.sample_identity;
@@ -235,14 +240,14 @@ class Filter {
 #endif
     }
 
-    durability_verdict judge(const dds::SampleInfo& info, uint64_t tag) {
+    durability_verdict judge(const fast_dds::SampleInfo& info, uint64_t tag) {
         const durability_sample sample = {
             detail::hash_of(info.instance_handle),
             info.source_timestamp.to_ns(),
             tag,
             detail::hash_of(info.publication_handle),
             info.valid_data,
-            info.instance_state == dds::NOT_ALIVE_DISPOSED_INSTANCE_STATE};
+            info.instance_state == fast_dds::NOT_ALIVE_DISPOSED_INSTANCE_STATE};
         return durability_filter_judge(&filter_, &sample);
     }
 

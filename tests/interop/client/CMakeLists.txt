@@ -1,0 +1,26 @@
+# The headers of lib/client, in scripted applications and in the examples.
+add_subdirectory(${CMAKE_SOURCE_DIR}/lib/example/dds examples)
+
+add_executable(client_cyclone cyclone_client.cpp)
+target_link_libraries(client_cyclone PRIVATE peer_common peers_cyclone_types durability::client durability_warnings)
+
+# The libraries and type support of peer_fastdds, which differ between the versions.
+find_package(fastcdr REQUIRED)
+find_package(fastdds QUIET)
+add_executable(client_fastdds fastdds_client.cpp ../../peers/fastdds_release.cpp)
+if(fastdds_FOUND)
+    target_sources(client_fastdds PRIVATE ../../peers/fastdds_descriptions.cpp)
+    target_link_libraries(client_fastdds PRIVATE fastdds)
+else()
+    find_package(fastrtps REQUIRED)
+    target_link_libraries(client_fastdds PRIVATE fastrtps)
+endif()
+target_link_libraries(client_fastdds PRIVATE peer_common fastcdr durability::client durability_warnings)
+
+durabilityd_add_test(client_test
+    PRIVATE_NETWORK
+    LABELS interop
+    BY_CASE
+    SOURCES examples_test.cpp filter_test.cpp wire_test.cpp ../harness.cpp
+    LIBS durability::base durability::client durability_test_keystore)
+add_dependencies(client_test durabilityd durabilityctl client_cyclone client_fastdds hot_standby order_log)
