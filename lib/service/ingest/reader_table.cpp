@@ -126,7 +126,7 @@ void ReaderTable::refresh_marks(MonoTime now) {
     const auto is_informed = [this](const discovery::EndpointData& writer) {
         return std::ranges::all_of(readers_of_topic(readers_, writer.topic), [&](const auto* one) {
             return discovery::match(writer, *one) != discovery::MismatchReason::none ||
-                   participant_.sedp().acknowledged_by(writer.guid.prefix, one->guid.entity);
+                   participant_.is_reader_acknowledged_by(writer.guid.prefix, one->guid.entity);
         });
     };
     for (const discovery::EndpointData* writer : marks_.release(is_informed, now)) {

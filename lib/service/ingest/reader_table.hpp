@@ -4,6 +4,7 @@
 
 #include "participant/participant.hpp"
 #include "service/core/context.hpp"
+#include "service/ingest/storage_marks.hpp"
 
 #include <map>
 #include <string>
@@ -13,7 +14,7 @@ namespace durability::service {
 class ReaderTable {
   public:
     ReaderTable(Context& context, participant::Participant& participant)
-        : context_(context), participant_(participant) {}
+        : context_(context), participant_(participant), marks_(context, participant.sedp()) {}
 
     // Stores the entity id of the group's reliable reader, before any peer hears of it.
     void reserve(const ServedGroup& group) { claim(group, ReliabilityKind::reliable); }
@@ -22,6 +23,10 @@ class ReaderTable {
     // A writer waits for every reader that it matches. The readers other than `recording` receive
     // nothing, and acknowledge what that one does; everything, when it is entity::unknown.
     void attach_echoes(const discovery::EndpointData& writer, EntityId recording = entity::unknown);
+    [[nodiscard]] StorageMarks& marks() { return marks_; }
+    [[nodiscard]] const StorageMarks& marks() const { return marks_; }
+    // Announces the marks that have changed, and ends the delays of writers that know them.
+    void refresh_marks(MonoTime now);
     // The rules have changed, and with them who may know of the readers.
     void refresh_audiences();
     void retract(const std::string& name, EntityId id);
@@ -37,10 +42,12 @@ class ReaderTable {
                                          ReliabilityKind reliability) const;
     EntityId claim(const ServedGroup& group, ReliabilityKind reliability);
     [[nodiscard]] bool is_announced_to(const std::string& topic, const GuidPrefix& peer) const;
+    [[nodiscard]] discovery::Audience audience_of(const std::string& topic) const;
     void attach_known_writers(const discovery::EndpointData& reader);
 
     Context& context_;
     participant::Participant& participant_;
+    StorageMarks marks_;
     std::map<std::string, discovery::EndpointData> readers_;  // by name
 };
 

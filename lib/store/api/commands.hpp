@@ -482,6 +482,7 @@ struct SamplesDropped {
     // The instance_number() of the values, each with the first arrival number that can replace its
     // value. Shorter than `samples` if some are not known.
     std::vector<std::pair<std::uint64_t, Arrival>> instances{};
+    std::set<Guid> rejected_sources{};
 };
 // An operator has purged the whole group.
 struct GroupPurged {
