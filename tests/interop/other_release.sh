@@ -10,11 +10,12 @@ here=$(realpath "$(dirname "$0")")
 if [ "${1:-}" = --mounted ]; then
     build=$2 root=$3
     shift 3
-    peers=$root.peers/$(cd "$here/../peers" && find . -type f -print0 | sort -z | xargs -0 sha256sum | sha256sum | head -c 12)
+    client=$(realpath "$here/../../lib/client")
+    peers=$root.peers/$(cd "$here/../peers" && find . ../../lib/client -type f -print0 | sort -z | xargs -0 sha256sum | sha256sum | head -c 12)
     # First, because the checkout may lie below /tmp.
     mount --bind /tmp "$root/tmp"
     # The root is everybody's: these folders are all that it gets.
-    mkdir -p "$peers" "$root$here" "$root$build/bin"
+    mkdir -p "$peers" "$root$here" "$root$client" "$root$build/bin"
     touch "$peers"
     find "$root.peers" -mindepth 1 -maxdepth 1 -mtime +30 -exec rm -rf {} +
     mount -t proc proc "$root/proc"
@@ -22,6 +23,7 @@ if [ "${1:-}" = --mounted ]; then
     # Releases of Fast DDS that share their memory hang or crash each other.
     mount -t tmpfs shm "$root/dev/shm"
     mount --bind "$here/../peers" "$root$here"
+    mount --bind "$client" "$root$client"
     # There the programs have the names that they have in this build.
     mount --bind "$peers" "$root$build/bin"
     said=$(flock "$peers" chroot "$root" sh -ec "

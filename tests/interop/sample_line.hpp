@@ -22,6 +22,7 @@ struct SampleLine {
     std::string sender;  // the GUID of the writer; empty if the reader cannot name it
     Time written;
     Time taken;
+    bool restores{false};  // the duplicate filter has passed it again, to correct its instance
 
     // A GUID starts with its vendor's id.
     [[nodiscard]] bool is_from_daemon() const { return sender.starts_with("017f"); }
@@ -45,7 +46,8 @@ inline SampleLine parse_sample(const std::string& line) {
             .state = field("state"),
             .sender = field("pub").starts_with("handle-") ? "" : field("pub"),
             .written = time("src_ts"),
-            .taken = time("taken_ts")};
+            .taken = time("taken_ts"),
+            .restores = line.ends_with(" restores")};
 }
 
 inline std::vector<SampleLine> sample_lines(const test::Process& subscriber) {

@@ -14,6 +14,8 @@ if(NOT TARGET durability_warnings)
     project(peers LANGUAGES C CXX)
     find_package(fmt REQUIRED)
     add_library(durability_warnings INTERFACE)
+    add_library(durability::client INTERFACE IMPORTED)
+    target_include_directories(durability::client INTERFACE ${CMAKE_CURRENT_SOURCE_DIR}/../../lib/client)
 endif()
 
 find_package(CycloneDDS REQUIRED)
@@ -42,7 +44,7 @@ add_library(peer_common STATIC
     values.cpp)
 target_compile_features(peer_common PUBLIC cxx_std_20)
 target_include_directories(peer_common PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
-target_link_libraries(peer_common PUBLIC fmt::fmt)
+target_link_libraries(peer_common PUBLIC durability::client fmt::fmt)
 
 # Generated code in a library of its own, so that our warnings do not apply to it.
 add_library(peers_cyclone_types STATIC $<TARGET_PROPERTY:peers_idl,INTERFACE_SOURCES>)

@@ -4,6 +4,8 @@
 #include "endpoint.hpp"
 #include "output.hpp"
 
+#include "durability/cyclonedds.h"
+
 #include <fmt/format.h>
 
 #include <array>
@@ -43,8 +45,19 @@ class CycloneWriter final : public Writer {
     bool wait_acks(std::chrono::milliseconds timeout) override {
         return dds_wait_for_acks(writer_, DDS_MSECS(timeout.count())) == DDS_RETCODE_OK;
     }
+    std::string wait_service(std::chrono::milliseconds timeout) override {
+        if (service_.writer == 0) durability_service_init(&service_, writer_);
+        return refusal(durability_wait_for_service(&service_, DDS_MSECS(timeout.count())));
+    }
+    std::string wait_stored(std::chrono::milliseconds timeout) override {
+        return refusal(durability_wait_until_stored(&service_, DDS_MSECS(timeout.count())));
+    }
 
   private:
+    static std::string refusal(dds_return_t code) {
+        return code == DDS_RETCODE_OK ? std::string() : std::string(dds_strretcode(code));
+    }
+
     std::string with_sample(std::uint32_t id,
                             std::uint32_t seq,
                             std::span<const std::uint8_t> payload,
@@ -53,10 +66,11 @@ class CycloneWriter final : public Writer {
         Access::fill(sample, id, seq, payload);
         const dds_return_t code = operation(writer_, &sample);
         Access::release(sample);
-        return code == DDS_RETCODE_OK ? std::string() : std::string(dds_strretcode(code));
+        return refusal(code);
     }
 
     dds_entity_t writer_;
+    durability_service service_{};
 };
 
 inline std::string_view name(dds_instance_state_t state) {
@@ -81,7 +95,10 @@ class CycloneReader final : public Reader {
     ~CycloneReader() override {
         dds_delete(reader_);
         dds_delete(publications_);
+        durability_filter_fini(&filter_);
     }
+
+    void use_filter(std::size_t capacity) override { durability_filter_init(&filter_, capacity); }
 
     void take(const std::function<void(const Received&)>& each) override {
         while (take_batch(each) > 0) {
@@ -106,6 +123,8 @@ class CycloneReader final : public Reader {
             received.source_ns = info.source_timestamp;
             received.state = name(info.instance_state);
             received.publication = guid_of(info.publication_handle);
+            if (filter_.capacity > 0)
+                received.verdict = durability_filter_check(&filter_, &info, received.id, 0);
             each(received);
         }
         if (n > 0) dds_return_loan(reader_, samples.data(), n);
@@ -135,6 +154,7 @@ class CycloneReader final : public Reader {
     dds_entity_t reader_;
     dds_entity_t publications_;  // also knows the writers that have left
     std::map<dds_instance_handle_t, std::string> guids_;
+    durability_filter filter_{};
 };
 
 }  // namespace peer

@@ -4,6 +4,8 @@
 
 #include "options.hpp"
 
+#include "durability/client_common.h"
+
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -23,6 +25,7 @@ struct Received {
         true};  // false: some other member is not what a writer of this id and seq puts there
     std::string_view state;        // alive, disposed or no_writers
     std::string_view publication;  // GUID of the writer it came from, hexadecimal where known
+    durability_verdict verdict{DURABILITY_NEW};  // of the filter, if the reader has one
 };
 
 // Told of what happens to an endpoint, from the middleware's threads. Implementations lock for
@@ -59,6 +62,9 @@ class Writer {
     virtual void flush() = 0;
     // False when `timeout` passed first.
     virtual bool wait_acks(std::chrono::milliseconds timeout) = 0;
+    // The waits of the application header. Each answers an empty string, or why not.
+    virtual std::string wait_service(std::chrono::milliseconds timeout) = 0;
+    virtual std::string wait_stored(std::chrono::milliseconds timeout) = 0;
 };
 
 class Reader {
@@ -70,6 +76,8 @@ class Reader {
 
     // Takes everything there is. The views in a Received live during the call only.
     virtual void take(const std::function<void(const Received&)>& each) = 0;
+    // From now on take() asks the duplicate filter of the application header.
+    virtual void use_filter(std::size_t capacity) = 0;
 };
 
 class Participant {

@@ -12,9 +12,12 @@ namespace peer {
 
 class WriterListener final : public dds::DataWriterListener {
   public:
-    explicit WriterListener(Watcher& watcher) : watcher_(watcher) {}
-    void on_publication_matched(dds::DataWriter* /*writer*/,
+    // `next` is told of matches too.
+    WriterListener(Watcher& watcher, dds::DataWriterListener& next)
+        : watcher_(watcher), next_(next) {}
+    void on_publication_matched(dds::DataWriter* writer,
                                 const dds::PublicationMatchedStatus& status) override {
+        next_.on_publication_matched(writer, status);
         watcher_.matched(status.current_count, status.current_count_change);
     }
     void on_offered_incompatible_qos(dds::DataWriter* /*writer*/,
@@ -34,6 +37,7 @@ class WriterListener final : public dds::DataWriterListener {
 
   private:
     Watcher& watcher_;
+    dds::DataWriterListener& next_;
 };
 
 class ReaderListener final : public dds::DataReaderListener {

@@ -15,6 +15,8 @@
 #include <fastdds/dds/subscriber/Subscriber.hpp>
 #include <fastdds/dds/topic/TypeSupport.hpp>
 
+#include "durability/fastdds.hpp"
+
 #include <fmt/format.h>
 
 #include <cmath>
@@ -23,6 +25,8 @@
 
 namespace peer {
 namespace {
+
+namespace client = ::durability::fastdds;
 
 Duration_t duration(std::chrono::milliseconds ms) {
     const auto count = ms.count();
@@ -171,6 +175,12 @@ std::string refusal(ReturnCode_t code) {
     return code == returned_ok ? std::string() : "code " + to_string(code);
 }
 
+std::string refusal(client::Wait result) {
+    if (result == client::Wait::ok) return {};
+    if (result == client::Wait::timeout) return "timeout";
+    return result == client::Wait::interrupted ? "interrupted" : "bad writer";
+}
+
 // A value of a type that only the type itself can make, read and destroy.
 class Sample {
   public:
@@ -192,10 +202,12 @@ class FastWriter final : public Writer {
                dds::Topic* topic,
                FastType& type,
                const dds::DataWriterQos& qos,
-               Watcher& watcher)
-        : sample_(type),
+               Watcher& watcher,
+               client::Service& service)
+        : service_(service),
+          sample_(type),
           publisher_(publisher),
-          listener_(watcher),
+          listener_(watcher, service),
           writer_(need(publisher->create_datawriter(topic, qos, &listener_), "create writer")) {}
     ~FastWriter() override { publisher_->delete_datawriter(writer_); }
     [[nodiscard]] const rtps::GUID_t& guid() const { return writer_->guid(); }
@@ -224,8 +236,15 @@ class FastWriter final : public Writer {
     bool wait_acks(std::chrono::milliseconds timeout) override {
         return writer_->wait_for_acknowledgments(duration(timeout)) == returned_ok;
     }
+    std::string wait_service(std::chrono::milliseconds timeout) override {
+        return refusal(service_.wait_for_service(writer_, timeout));
+    }
+    std::string wait_stored(std::chrono::milliseconds timeout) override {
+        return refusal(service_.wait_until_stored(writer_, timeout));
+    }
 
   private:
+    client::Service& service_;
     Sample sample_;
     dds::Publisher* publisher_;
     WriterListener listener_;
@@ -266,6 +285,8 @@ class FastReader final : public Reader {
           reader_(need(subscriber->create_datareader(topic, qos, &listener_), "create reader")) {}
     ~FastReader() override { subscriber_->delete_datareader(reader_); }
 
+    void use_filter(std::size_t capacity) override { filter_.emplace(capacity); }
+
     void take(const std::function<void(const Received&)>& each) override {
         dds::SampleInfo info;
         while (reader_->take_next_sample(sample_.data(), &info) == returned_ok) {
@@ -284,6 +305,7 @@ class FastReader final : public Reader {
                 publication_text_ = hex(guid);
             }
             received.publication = publication_text_;
+            if (filter_) received.verdict = filter_->check(info);
             each(received);
         }
     }
@@ -295,6 +317,7 @@ class FastReader final : public Reader {
     dds::DataReader* reader_;
     rtps::GUID_t publication_;
     std::string publication_text_;
+    std::optional<client::Filter> filter_;
 };
 
 void fill_discovery(Discovery discovery, rtps::DiscoverySettings& settings) {
@@ -349,10 +372,11 @@ class FastParticipant final : public Participant {
         // cell.
         std::ignore = kind_of(options.durability);
         auto* factory = dds::DomainParticipantFactory::get_instance();
-        participant_ =
-            need(factory->create_participant(
-                     options.domain, participant_qos(options), nullptr, dds::StatusMask::none()),
-                 "create participant");
+        participant_ = need(factory->create_participant(options.domain,
+                                                        participant_qos(options),
+                                                        options.client ? &service_ : nullptr,
+                                                        dds::StatusMask::none()),
+                            "create participant");
         if (!options.type_name.empty()) own_type_->rename(options.type_name);
         if (!options.type_information) own_type_->hide_description();
         if (type_.register_type(participant_) != returned_ok) {
@@ -384,7 +408,8 @@ class FastParticipant final : public Participant {
         if (options_.durability_service) {
             fill_durability_service(*options_.durability_service, qos.durability_service());
         }
-        auto writer = std::make_unique<FastWriter>(publisher, topic_, *own_type_, qos, watcher);
+        auto writer =
+            std::make_unique<FastWriter>(publisher, topic_, *own_type_, qos, watcher, service_);
         if (!options_.node.empty()) name_node(*participant_, writer->guid(), options_.node);
         return writer;
     }
@@ -403,6 +428,7 @@ class FastParticipant final : public Participant {
     const Options& options_;
     FastType* own_type_;  // belongs to type_
     dds::TypeSupport type_;
+    client::Service service_;
     dds::DomainParticipant* participant_{};
     dds::Topic* topic_{};
 };

@@ -41,6 +41,8 @@ both:  --domain N  --topic NAME  --type unkeyed|keyed|NAME (a type of keys.idl)
        --type-name NAME (announced in place of the type's own; unkeyed and keyed only)
        --type-information yes|no (whether endpoints describe their type)
        --key-hashes yes|no (Cyclone DDS: whether writers send a key hash with each sample)
+       --client (uses the application header: a reader prints DROPPED for a duplicate, and a
+       writer takes the orders wait_service and wait_stored)
 pub:   --node NAME (of ROS 2; said in ros_discovery_info)
        --payload FILE (Fast DDS: every sample is these bytes, encapsulation header included)
        --count N  --size BYTES | --sizes A,B,C  --keys K  --first-key K  --rate HZ  --start-seq N
@@ -329,6 +331,7 @@ std::map<std::string_view, bool Options::*> flags(Command command) {
     std::map<std::string_view, bool Options::*> table;
     table["--quiet"] = &Options::quiet;
     table["--latencies"] = &Options::latencies;
+    table["--client"] = &Options::client;
     table["--bench"] = &Options::bench;
     if (command == Command::publish) table["--batch"] = &Options::batch;
     if (command == Command::subscribe) {

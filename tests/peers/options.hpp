@@ -115,6 +115,7 @@ struct Options {
     bool quiet{false};
     bool latencies{false};
     bool bench{false};
+    bool client{false};  // the program uses the application header of its vendor
 
     // pub
     std::uint32_t count{0};

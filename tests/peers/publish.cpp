@@ -79,6 +79,16 @@ class Publication {
         return true;
     }
 
+    void wait_service() {
+        check("wait_service", writer_.wait_service(options_.timeout));
+        emit("SERVICE");
+    }
+
+    void wait_stored() {
+        check("wait_stored", writer_.wait_stored(options_.timeout));
+        emit(fmt::format("STORED {}", written_));
+    }
+
     std::uint32_t written() const { return written_; }
     std::uint64_t bytes() const { return bytes_; }
 
@@ -187,6 +197,10 @@ bool obey(const std::string& line, Publication& publication, Writer& writer) {
         emit(fmt::format("WRITTEN {}", publication.written()));
     } else if (order == "wait_acks") {
         publication.wait_acks();
+    } else if (order == "wait_service") {
+        publication.wait_service();
+    } else if (order == "wait_stored") {
+        publication.wait_stored();
     } else if (!order.empty()) {
         fail(exit_usage, fmt::format("unknown order: {}", order));
     }

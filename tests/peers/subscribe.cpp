@@ -23,6 +23,8 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
+constexpr std::size_t filter_capacity = 4'096;
+
 // Wakes the main thread. One waiter, any number of signallers.
 class Bell {
   public:
@@ -119,7 +121,9 @@ class ReaderSession {
           watcher_(tag_, bell),
           tally_(options.seed, !options.bench),
           created_(Clock::now()),
-          reader_(participant.create_reader(durability, watcher_)) {}
+          reader_(participant.create_reader(durability, watcher_)) {
+        if (options.client) reader_->use_filter(filter_capacity);
+    }
 
     void take() {
         const std::uint64_t before = tally_.valid();
@@ -161,6 +165,14 @@ class ReaderSession {
     void add(const Received& sample, Clock::time_point now) {
         if (options_.probes && sample.valid && sample.seq == 0)
             return emit_buffered(fmt::format("PROBED {}", tag_));
+        if (sample.verdict == DURABILITY_DUPLICATE) {
+            return emit_buffered(fmt::format("DROPPED {} id={} seq={} state={} pub={}",
+                                             tag_,
+                                             sample.id,
+                                             sample.seq,
+                                             sample.state,
+                                             sample.publication));
+        }
         last_arrival_ = now;
         const auto verdict = tally_.add(sample, now);
         if (options_.latencies && sample.valid) {
@@ -172,7 +184,7 @@ class ReaderSession {
         if (options_.quiet || options_.bench) return;
         emit_buffered(fmt::format(
             "SAMPLE {} id={} seq={} size={} hash={:016x} ok={} src_ts={} valid={} state={} pub={} "
-            "taken_ts={}",
+            "taken_ts={}{}",
             tag_,
             sample.id,
             sample.seq,
@@ -183,7 +195,8 @@ class ReaderSession {
             sample.valid ? 1 : 0,
             sample.state,
             sample.publication,
-            std::chrono::system_clock::now().time_since_epoch() / std::chrono::nanoseconds{1}));
+            std::chrono::system_clock::now().time_since_epoch() / std::chrono::nanoseconds{1},
+            sample.verdict == DURABILITY_RESTORE ? " restores" : ""));
     }
 
     const Options& options_;
