@@ -2,7 +2,7 @@
 durabilityd_add_test(oracle_interop_test
     PRIVATE_NETWORK
     LABELS interop
-    SOURCES oracle_test.cpp player.cpp testbed.cpp ../harness.cpp ../networks.cpp ../no_harm/host.cpp
+    SOURCES oracle_test.cpp peers.cpp player.cpp testbed.cpp ../harness.cpp ../networks.cpp ../no_harm/host.cpp
     LIBS durability::base durability_oracle)
 set_tests_properties(oracle_interop_test PROPERTIES PROCESSORS 4)
 add_dependencies(oracle_interop_test durabilityd durabilityctl peer_cyclone peer_fastdds)

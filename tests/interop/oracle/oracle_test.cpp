@@ -4,6 +4,7 @@
 #include "oracle/generator.hpp"
 #include "oracle/report.hpp"
 #include "player.hpp"
+#include "side_by_side.hpp"
 #include "sim/schedules.hpp"
 
 #include "support/skip.hpp"
@@ -11,18 +12,11 @@
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <atomic>
-#include <thread>
-
 namespace oracle_test {
 
 using namespace durability;
 
 namespace {
-
-// Scenarios wait most of the time, so several run at once.
-constexpr int scenarios_at_once = 12;
 
 struct Run {
     oracle::Scenario scenario;
@@ -38,16 +32,6 @@ void play(Run& run) {
     }
 }
 
-void play_all(std::vector<Run>& runs) {
-    std::atomic<std::size_t> next{0};
-    const auto work = [&] {
-        for (std::size_t index = next++; index < runs.size(); index = next++)
-            play(runs[index]);
-    };
-    std::vector<std::jthread> threads(scenarios_at_once);
-    std::ranges::generate(threads, [&] { return std::jthread(work); });
-}
-
 }  // namespace
 
 TEST_CASE("oracle: stock readers end as the model says", "[oracle]") {
@@ -56,7 +40,7 @@ TEST_CASE("oracle: stock readers end as the model says", "[oracle]") {
     std::vector<Run> runs;
     for (const std::uint64_t seed : test::chosen_seeds(36))
         runs.push_back({oracle::generate(seed, oracle::Stage::stock_peers)});
-    play_all(runs);
+    interop::side_by_side(runs, play);
     oracle::Tally tally;
     int hung = 0;
     for (const auto& [scenario, played, error] : runs) {

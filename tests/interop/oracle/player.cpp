@@ -1,8 +1,7 @@
 #include "player.hpp"
 
-#include "interop/sample_line.hpp"
 #include "oracle/report.hpp"
-#include "testbed.hpp"
+#include "peers.hpp"
 
 #include <fmt/format.h>
 
@@ -13,20 +12,10 @@
 namespace durability::interop {
 namespace {
 
-// A peer numbers its values from a start of the test's choice.
-constexpr std::size_t numbers_per_writer = 10'000;
 // Readers have this long to reach the model's state, and must then stay in it.
 constexpr auto time_to_converge = 40s;
 constexpr auto time_to_stay = 1s;
 constexpr auto poll_interval = 250ms;
-
-std::string history_word(int depth) {
-    return depth == oracle::keep_all ? "keep_all" : fmt::format("keep_last:{}", depth);
-}
-
-std::string topic_of(const oracle::Topic& topic) {
-    return topic.has_versions ? "rt/state" : "state";
-}
 
 std::string rule_of(const oracle::Topic& topic) {
     if (!topic.has_rule) return "";
@@ -38,39 +27,14 @@ std::string rule_of(const oracle::Topic& topic) {
         topic.has_writer_scope ? "writer" : "topic");
 }
 
-Words options_of(const oracle::Topic& topic, const oracle::Endpoint& endpoint) {
-    static const Words kinds{"volatile", "transient_local", "transient", "persistent"};
-    static const std::vector<Words> partitions{{}, {"p1"}, {"p2"}, {"p1", "p2"}, {"p*"}};
-    Words words;
-    const auto add = [&](const char* option, const std::string& value) {
-        words.insert(words.end(), {option, value});
-    };
-    add("--topic", topic_of(topic));
-    add("--type", topic.keys > 0 ? "keyed" : "unkeyed");
-    add("--durability", kinds.at(static_cast<std::size_t>(endpoint.durability)));
-    add("--history", history_word(endpoint.depth));
-    add("--ownership", topic.is_exclusive ? "exclusive" : "shared");
-    add("--destination-order", topic.is_by_source ? "source" : "reception");
-    add("--timeout", "600");
-    for (const std::string& name : partitions.at(static_cast<std::size_t>(endpoint.partitions)))
-        add("--partition", name);
-    if (topic.has_versions)
-        add("--user-data", fmt::format("typehash=RIHS01_{:064};", endpoint.version));
-    return words;
-}
-
 Words options_of_writer(const oracle::Scenario& scenario, std::size_t index, bool may_restart) {
     const oracle::Writer& writer = scenario.writers[index];
-    Words words = options_of(scenario.topic, writer);
+    Words words;
     const auto add = [&](const char* option, const std::string& value) {
         words.insert(words.end(), {option, value});
     };
     const bool is_latched = writer.durability == oracle::Durability::transient_local;
     add("--durability-service", history_word(is_latched ? writer.depth : scenario.topic.depth));
-    add("--ownership-strength", std::to_string(writer.strength));
-    add("--autodispose", writer.autodispose ? "yes" : "no");
-    add("--start-seq", std::to_string(index * numbers_per_writer + 1));
-    add("--wait-matched", "0");
     if (writer.has_persistence_guid() && (may_restart || writer.program == index)) {
         add("--persistence-guid",
             fmt::format("77.72.69.74.65.72.5f.70.65.72.73.{:x}|0.0.1.{}",
@@ -145,15 +109,14 @@ class Player {
         };
         const bool has_converged = test::wait_until(stays_done, time_to_converge);
         if (!has_converged && !is_settled())
-            throw std::runtime_error("the daemon does not finish with a reader:\n" + logs());
-        return {std::move(outcome_), has_converged ? "" : logs()};
+            throw std::runtime_error("the daemon does not finish with a reader:\n" + peers_.logs());
+        return {std::move(outcome_), has_converged ? "" : peers_.logs()};
     }
 
   private:
     struct Publisher {
-        std::unique_ptr<test::Process> process;
+        test::Process* process;
         bool is_recorded{false};
-        std::vector<std::size_t> values{};       // the operations, by the peer's number
         std::vector<std::size_t> unconfirmed{};  // operations
         bool is_live{true};
         bool is_new_to_daemon{false};  // it has started during the present downtime
@@ -173,15 +136,6 @@ class Player {
 
     [[nodiscard]] bool is_settled() const { return has_settled(world_, topic_of(scenario_.topic)); }
 
-    [[nodiscard]] std::string logs() const {
-        std::string text =
-            run_tool(world_, {"readers", "--wide"}) + run_tool(world_, {"writers", "--wide"});
-        if (world_.has_daemon()) text += world_.daemon().output();
-        for (std::size_t index = 0; index < subscribers_.size(); ++index)
-            text += fmt::format("r{}:\n{}", index, subscribers_[index]->output());
-        return text;
-    }
-
     void perform(const oracle::Step& step) {
         switch (step.action) {
             case oracle::Action::operate:
@@ -193,7 +147,7 @@ class Player {
             case oracle::Action::crash_writer:
                 return end_writer(step.subject, Fate::killed);
             case oracle::Action::start_reader:
-                return start_reader(scenario_.readers[step.subject]);
+                return peers_.start_reader({});
             case oracle::Action::stop_daemon:
                 return world_.stop_daemon();
             case oracle::Action::kill_daemon:
@@ -216,21 +170,13 @@ class Player {
                                              spins ? "the peer spins; " : "",
                                              line,
                                              peer.output(),
-                                             logs()));
-    }
-
-    [[nodiscard]] static std::size_t matches_of(const test::Process& peer) {
-        std::size_t count = 0;
-        for (const std::string& line : peer.lines()) {
-            if (line.starts_with("MATCHED ")) count = std::stoul(line.substr(8));
-        }
-        return count;
+                                             peers_.logs()));
     }
 
     [[nodiscard]] std::size_t present_readers(const oracle::Writer& writer) const {
         return static_cast<std::size_t>(std::count_if(
             scenario_.readers.begin(),
-            scenario_.readers.begin() + std::ssize(subscribers_),
+            scenario_.readers.begin() + static_cast<std::ptrdiff_t>(peers_.readers()),
             [&](const oracle::Reader& reader) { return oracle::matches(writer, reader); }));
     }
 
@@ -256,7 +202,7 @@ class Player {
         // A present Fast DDS reader never acknowledges a writer that has lost its database.
         const bool may_restart = present_readers(writer) == 0;
         publishers_.push_back(
-            {testbed_.publisher(writer, options_of_writer(scenario_, index, may_restart))});
+            {&peers_.start_writer(options_of_writer(scenario_, index, may_restart))});
         await_matches(index);
     }
 
@@ -293,16 +239,9 @@ class Player {
             publisher->matched = now;
     }
 
-    void start_reader(const oracle::Reader& reader) {
-        Words options = options_of(scenario_.topic, reader);
-        options.emplace_back("--stay");
-        subscribers_.push_back(testbed_.subscriber(reader, options));
-    }
-
     void operate(std::size_t index) {
         const oracle::Operation& operation = scenario_.operations[index];
         Publisher& publisher = publishers_[operation.writer];
-        if (operation.change == oracle::Change::write) publisher.values.push_back(index);
         publisher.unconfirmed.push_back(index);
         std::erase_if(publisher.unconfirmed, [&](std::size_t older) {
             return may_be_dropped(scenario_, older, index, !publisher.is_new_to_daemon);
@@ -310,8 +249,7 @@ class Player {
         std::erase_if(publisher.history, [&](std::size_t older) {
             return may_be_dropped(scenario_, older, index, false);
         });
-        const char letter = std::string_view("wdu").at(static_cast<std::size_t>(operation.change));
-        order(*publisher.process, fmt::format("ops {}{}", letter, operation.key), "WRITTEN ");
+        order(*publisher.process, order_for(operation), "WRITTEN ");
     }
 
     // A writer does not wait for the acknowledgement of what it wrote before the match. So only a
@@ -345,23 +283,19 @@ class Player {
             record.ended_by[key] = sample.has_value ? oracle::Sender::unknown : sender_of(sample);
         if (!sample.has_value) return;
         if (sample.sender.empty())
-            throw std::runtime_error("a reader cannot name a sender:\n" + logs());
-        const std::size_t number = sample.number - 1;
-        const auto& values = publishers_.at(number / numbers_per_writer).values;
+            throw std::runtime_error("a reader cannot name a sender:\n" + peers_.logs());
         if (!sample.is_intact) ++record.unknown_samples;
-        record.samples.push_back({.operation = values.at(number % numbers_per_writer),
+        record.samples.push_back({.operation = peers_.operation_of(sample).value(),
                                   .sender = sender_of(sample),
                                   .at = elapsed(sample.taken)});
     }
 
     void read_all() {
-        for (std::size_t index = 0; index < subscribers_.size(); ++index) {
+        for (std::size_t index = 0; index < peers_.readers(); ++index) {
             oracle::ReaderRecord& record = outcome_.readers[index];
             record = {.started = record.started, .disposed = std::set<int>{}};
-            for (const std::string& line : subscribers_[index]->lines()) {
-                if (line.starts_with("ERROR ")) throw std::runtime_error(line);
-                if (line.starts_with("SAMPLE ")) read(parse_sample(line), record);
-            }
+            for (const SampleLine& sample : peers_.samples(index))
+                read(sample, record);
         }
     }
 
@@ -371,7 +305,7 @@ class Player {
     oracle::Outcome outcome_;
     SampleLine::Time start_{std::chrono::system_clock::now()};
     std::vector<Publisher> publishers_;
-    std::vector<std::unique_ptr<test::Process>> subscribers_;
+    Peers peers_{scenario_, testbed_};
 };
 
 }  // namespace

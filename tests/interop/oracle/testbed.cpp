@@ -11,15 +11,26 @@ Vendor vendor_of(const oracle::Endpoint& endpoint) {
 
 Testbed::Testbed(oracle::Network network, std::string_view rules) {
     if (network == oracle::Network::two_hosts) {
-        first_ = std::make_unique<no_harm::Host>("first", 1);
-        second_ = std::make_unique<no_harm::Host>("second", 2);
-        first_->connect_to(*second_);
+        connect_hosts();
         std::filesystem::remove_all(world().directory() / "conf.d");
     } else {
         loopback_ = std::make_unique<World>();
     }
     world().configure(rules, "");
     world().add_daemon_options({"--log-level", "trace"});
+}
+
+Testbed::Testbed() {
+    connect_hosts();
+    std::filesystem::copy(packaged_rules().parent_path().parent_path() / "durabilityd.yaml",
+                          world().directory(),
+                          std::filesystem::copy_options::overwrite_existing);
+}
+
+void Testbed::connect_hosts() {
+    first_ = std::make_unique<no_harm::Host>("first", 1);
+    second_ = std::make_unique<no_harm::Host>("second", 2);
+    first_->connect_to(*second_);
 }
 
 std::unique_ptr<test::Process> Testbed::publisher(const oracle::Endpoint& endpoint,

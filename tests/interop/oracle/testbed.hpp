@@ -11,6 +11,8 @@ class Testbed {
   public:
     // The daemon has no other rules than `rules`, and is not started yet.
     Testbed(oracle::Network network, std::string_view rules);
+    // Two hosts. The daemon has the packaged configuration, and is not started yet.
+    Testbed();
 
     [[nodiscard]] World& world() const { return loopback_ ? *loopback_ : first_->world(); }
     [[nodiscard]] std::unique_ptr<test::Process> publisher(const oracle::Endpoint& endpoint,
@@ -19,6 +21,8 @@ class Testbed {
                                                             const Words& options) const;
 
   private:
+    void connect_hosts();
+
     std::unique_ptr<World> loopback_;  // null with two hosts
     std::unique_ptr<no_harm::Host> first_;
     std::unique_ptr<no_harm::Host> second_;
