@@ -1,0 +1,246 @@
+#include "player.hpp"
+
+#include "interop/oracle/peers.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fstream>
+#include <stdexcept>
+#include <thread>
+
+namespace stories {
+namespace {
+
+using namespace durability;
+using namespace std::chrono_literals;
+using interop::Words;
+
+// For a program to do what it was told. A writer may wait for the lease of a reader that has left.
+constexpr auto program_timeout = 60s;
+
+std::set<std::string> events_in(const std::string& log) {
+    constexpr std::string_view key = "event=";
+    std::set<std::string> events;
+    for (auto at = log.find(key); at != std::string::npos; at = log.find(key, at)) {
+        at += key.size();
+        events.insert(log.substr(at, log.find_first_of(" \n", at) - at));
+    }
+    return events;
+}
+
+class Player {
+  public:
+    Player(const Story& story, std::chrono::seconds timeout) : story_(story), timeout_(timeout) {}
+
+    Result play() && {
+        try {
+            if (story_.has_daemon) install();
+            for (; played_ < story_.steps.size() && findings_.empty(); ++played_) {
+                const Step& step = story_.steps[played_];
+                std::this_thread::sleep_for(step.pause);
+                const std::chrono::duration<double> now =
+                    std::chrono::system_clock::now().time_since_epoch();
+                trace_ += fmt::format("{:.3f} {}\n", now.count(), describe(story_, step));
+                perform(step);
+            }
+            if (findings_.empty()) check_readers();
+            if (findings_.empty()) check_end();
+        } catch (const std::exception& error) {
+            findings_.push_back({Flaw::program_failed, error.what()});
+        }
+        if (findings_.empty()) return {};
+        return {findings_, trace_ + earlier_runs_ + peers_.logs()};
+    }
+
+  private:
+    // What a writer has been told.
+    struct Orders {
+        std::ptrdiff_t stores{0};
+        bool has_exit{false};
+    };
+
+    void install() {
+        if (story_.scenario.topic.has_rule) {
+            std::ofstream(world_.directory() / "conf.d" / "story.yaml")
+                << fmt::format("topics: [{{topic: {}, serve: transient_local{}}}]\n",
+                               topic_,
+                               story_.is_log() ? ", contract: {history: keep_all}" : "");
+        }
+        world_.start_daemon();
+    }
+
+    void perform(const Step& step) {
+        const std::size_t subject = step.subject;
+        switch (step.action) {
+            case Action::start_writer:
+                return start_writer(subject);
+            case Action::operate:
+                return operate(story_.scenario.operations[subject]);
+            case Action::store:
+                ++orders_[subject].stores;
+                return tell(subject, story_.has_daemon ? "wait_stored" : "wait_acks");
+            case Action::exit_writer:
+                orders_[subject].has_exit = true;
+                return tell(subject, "exit");
+            case Action::await_writer:
+                return await_writer(subject);
+            case Action::crash_writer:
+                return meet(peers_.writer(subject), interop::Fate::killed);
+            case Action::start_reader:
+                ++running_readers_;
+                return peers_.start_reader(common_options());
+            case Action::exit_reader:
+                --running_readers_;
+                return meet(peers_.reader(subject), interop::Fate::ended);
+            case Action::check:
+                return check_readers();
+            default:
+                if (story_.has_daemon) control_daemon(step.action);
+        }
+    }
+
+    void control_daemon(Action action) {
+        if (action == Action::stop_daemon) return world_.stop_daemon();
+        if (action == Action::kill_daemon) return world_.kill_daemon();
+        if (action == Action::purge) {
+            trace_ += run_tool(world_, {"purge", topic_, "--yes"});
+            return;
+        }
+        earlier_runs_ += world_.daemon().output();
+        world_.start_daemon();
+    }
+
+    [[nodiscard]] Words common_options() const {
+        if (!story_.scenario.topic.is_exclusive) return {"--client"};
+        return {"--client", "--liveliness-lease", std::to_string(liveliness_lease.count())};
+    }
+
+    void tell(std::size_t writer, const std::string& order) const {
+        if (!peers_.writer(writer).write_line(order))
+            throw std::runtime_error(fmt::format("w{} has ended", writer));
+    }
+
+    void start_writer(std::size_t writer) {
+        Words options = common_options();
+        if (story_.is_log()) options.insert(options.end(), {"--durability-service", "keep_all"});
+        peers_.start_writer(options);
+        if (story_.has_daemon) tell(writer, "wait_service");
+    }
+
+    void operate(const oracle::Operation& operation) const {
+        const auto is_matched = [&] {
+            return interop::matches_of(peers_.writer(operation.writer)) >= running_readers_;
+        };
+        if (!story_.has_daemon && !test::wait_until(is_matched, program_timeout))
+            throw std::runtime_error(fmt::format("w{} is not matched", operation.writer));
+        tell(operation.writer, interop::order_for(operation));
+    }
+
+    void await_writer(std::size_t writer) {
+        test::Process& process = peers_.writer(writer);
+        const auto is_answer = [](const std::string& line) {
+            return line.starts_with("STORED ") || line.starts_with("ACKED ");
+        };
+        const auto is_done = [&] {
+            if (const auto error = process.wait_line("ERROR ", 0ms))
+                throw std::runtime_error(fmt::format("w{}: {}", writer, *error));
+            return std::ranges::count_if(process.lines(), is_answer) == orders_[writer].stores;
+        };
+        if (!test::wait_until(is_done, program_timeout))
+            throw std::runtime_error(fmt::format("w{} still waits", writer));
+        if (orders_[writer].has_exit &&
+            process.wait(program_timeout).value_or(test::Ended{}).status != 0)
+            throw std::runtime_error(fmt::format("w{} does not exit with status 0", writer));
+    }
+
+    [[nodiscard]] Observation observe(std::optional<Status> status) const {
+        Observation observation{played_, {}, std::move(status)};
+        for (std::size_t reader = 0; reader < peers_.readers(); ++reader) {
+            std::vector<Taken>& taken = observation.readers.emplace_back();
+            for (const interop::SampleLine& sample : peers_.samples(reader)) {
+                taken.push_back({.key = static_cast<int>(sample.key),
+                                 .has_value = sample.has_value,
+                                 .is_disposed = sample.state == "disposed",
+                                 .restores = sample.restores});
+                if (sample.has_value && sample.is_intact)
+                    taken.back().operation = peers_.operation_of(sample);
+            }
+        }
+        return observation;
+    }
+
+    [[nodiscard]] std::optional<Status> ask_status() const {
+        if (!story_.has_daemon) return std::nullopt;
+        const auto answer = nlohmann::json::parse(ask_daemon(world_, {"status"}));
+        Status status;
+        for (const char* list : {"topics", "not_kept"}) {
+            for (const auto& group : answer.at(list)) {
+                status.topic_states.push_back(group.at("state").get<std::string>());
+                status.publishers += group.at("publishers").get<std::size_t>();
+                status.retained_samples += group.at("retained_samples").get<std::size_t>();
+            }
+        }
+        for (const auto& reader : answer.at("readers")) {
+            const bool is_open =
+                reader.value("reason", "").find("still checking") != std::string::npos;
+            status.reader_states[reader.at("guid").get<std::string>()].insert(
+                is_open ? "still being checked" : reader.at("state").get<std::string>());
+        }
+        status.events = events_in(earlier_runs_ + world_.daemon().output());
+        return status;
+    }
+
+    void check_readers() {
+        const auto deadline = std::chrono::steady_clock::now() + timeout_;
+        for (auto interval = 20ms;; interval = std::min(2 * interval, 500ms)) {
+            findings_ = judge(story_, observe(std::nullopt));
+            if (findings_.empty() || is_final(deadline)) return;
+            std::this_thread::sleep_for(interval);
+        }
+    }
+
+    // The right status shows that the daemon has seen each end and has nothing left to send. It
+    // must be right twice in a row, with all readers.
+    void check_end() {
+        const auto deadline = std::chrono::steady_clock::now() + timeout_;
+        for (int in_a_row = 0; in_a_row < 2;) {
+            std::this_thread::sleep_for(1s);
+            findings_ = judge(story_, observe(ask_status()));
+            in_a_row = findings_.empty() ? in_a_row + 1 : 0;
+            if (in_a_row == 0 && is_final(deadline)) return;
+        }
+    }
+
+    // Whether there is no point in waiting for the findings to go away.
+    [[nodiscard]] bool is_final(std::chrono::steady_clock::time_point deadline) const {
+        return std::chrono::steady_clock::now() > deadline ||
+               flaws_of(findings_).contains(Flaw::duplicate);
+    }
+
+    const Story& story_;
+    std::chrono::seconds timeout_;
+    std::string topic_{interop::topic_of(story_.scenario.topic)};
+    interop::Testbed testbed_;
+    interop::World& world_{testbed_.world()};
+    interop::Peers peers_{story_.scenario, testbed_};
+    std::map<std::size_t, Orders> orders_;  // by writer
+    std::size_t running_readers_{0};
+    std::size_t played_{0};  // steps
+    std::string trace_;
+    std::string earlier_runs_;  // the daemon's output
+    Findings findings_;
+};
+
+}  // namespace
+
+Result play(const Story& story, std::chrono::seconds timeout) {
+    try {
+        return Player(story, timeout).play();
+    } catch (const std::exception& error) {
+        return {{{Flaw::program_failed, error.what()}}, ""};
+    }
+}
+
+}  // namespace stories

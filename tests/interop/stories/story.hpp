@@ -1,0 +1,61 @@
+// A story as data: what the programs of a typical application and the daemon do, step by step.
+#pragma once
+
+#include "oracle/scenario.hpp"
+
+#include <string>
+
+namespace stories {
+
+enum class Plot : std::uint8_t {
+    settings,
+    alarms,
+    order_log,
+    hot_standby,
+    rolling_restart
+};
+inline constexpr std::uint64_t plot_count = 5;
+
+// The liveliness lease of the writers and readers of an EXCLUSIVE topic.
+inline constexpr std::chrono::milliseconds liveliness_lease{2'000};
+
+// A writer works through its actions on its own, so the steps up to `await_writer` race with them.
+enum class Action : std::uint8_t {
+    start_writer,  // it first waits for the service
+    operate,       // the subject is an operation
+    store,         // the writer waits until its samples are stored
+    exit_writer,
+    await_writer,
+    crash_writer,
+    start_reader,
+    exit_reader,
+    check,  // each running reader must reach the right state
+    stop_daemon,
+    kill_daemon,
+    start_daemon,
+    purge  // an injected fault: the store loses the topic
+};
+
+struct Step {
+    Action action{};
+    std::size_t subject{0};
+    std::chrono::milliseconds pause{0};  // before the action
+};
+
+struct Story {
+    Plot plot{};
+    oracle::Scenario scenario;  // topic, endpoints and operations; it has no steps
+    std::vector<Step> steps;    // the daemon runs before the first, and a check follows the last
+    // False: the control experiment, in which writers wait for the running readers instead.
+    bool has_daemon{true};
+
+    [[nodiscard]] bool is_log() const { return scenario.topic.depth == oracle::keep_all; }
+};
+
+// Consecutive seeds take turns with the plots.
+[[nodiscard]] Story generate(std::uint64_t seed);
+
+[[nodiscard]] std::string title(const Story& story);
+[[nodiscard]] std::string describe(const Story& story, const Step& step);
+
+}  // namespace stories
