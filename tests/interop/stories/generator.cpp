@@ -242,6 +242,9 @@ class Generator {
                 update(monitor, script);
             if (one_in(2)) continue;
             end_writer(monitor);
+            // Fast DDS hides the dispose of an instance without writers; see vendor_test.cpp.
+            if (!fast_dds_readers_.empty())
+                raised_.erase(raised_.lower_bound(first), raised_.end());
             // No restart comes before a viewer has shown that the daemon knows of the end.
             check_and_exit(start_reader());
         }
@@ -273,12 +276,20 @@ class Generator {
         }
     }
 
-    // To a Fast DDS 2.9 reader, any process renews the AUTOMATIC liveliness of all writers. Also
-    // without the daemon, it changes to the standby only when the participant's lease expires.
-    [[nodiscard]] std::chrono::milliseconds time_to_notice_crash(
-        const oracle::Writer& writer) const {
-        if (fast_dds_readers_.empty()) return liveliness_lease;
-        return writer.vendor == Vendor::cyclone ? 10s : 20s;
+    // A Fast DDS 2.9 reader mostly waits for the participant's lease; see vendor_test.cpp.
+    [[nodiscard]] std::chrono::milliseconds time_to_fail_over(Vendor owner,
+                                                              bool has_crashed) const {
+        if (!fast_dds_readers_.empty() && owner == Vendor::cyclone) return 10s;
+        if (!has_crashed) return 0s;
+        return fast_dds_readers_.empty() ? liveliness_lease : 20s;
+    }
+
+    // A replay has strength 0, so only the primary itself can take instances from a live standby.
+    void take_over(std::size_t primary) {
+        add(Action::meet_readers, primary);
+        write_keys(1, topic().keys)(primary);
+        add(Action::store, primary);
+        add(Action::await_writer, primary);
     }
 
     // One program runs twice. The standby is silent or writes along, until the primary ends.
@@ -295,13 +306,14 @@ class Generator {
         const std::size_t primary = launch(strong, write_all);
         const std::size_t standby = launch(
             weak, writes_along ? write_all : [](std::size_t) {});
+        if (writes_along) take_over(primary);
         update(primary, write_all);
         if (one_in(3)) run_viewer();
         const bool has_crashed = end_writer(primary);
-        pause_ += 1s + (has_crashed ? time_to_notice_crash(strong) : 0s);
+        pause_ += 1s + time_to_fail_over(strong.vendor, has_crashed);
         update(standby, writes_along ? write_all : write_some(3));
         if (one_in(2)) run_viewer();
-        if (one_in(3)) launch(strong, write_all);
+        if (one_in(3)) take_over(launch(strong, write_all));
         if (one_in(2)) end_writer(standby);
     }
 
@@ -332,7 +344,7 @@ class Generator {
     std::optional<Vendor> only_vendor_;
     bool has_second_host_{false};
     Durability cyclone_durability_{};
-    std::set<int> raised_;                    // alarms
+    std::set<int> raised_;                    // the alarms that can be cleared
     std::set<std::size_t> fast_dds_readers_;  // that are running
 };
 

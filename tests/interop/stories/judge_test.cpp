@@ -109,8 +109,11 @@ TEST_CASE("story judge: faults of real programs are found", "[judge]") {
         Flaw flaw;
         Result result{};
     };
-    std::vector<Run> runs{{short_story(Plot::alarms, {{purge}, {start_reader}}), Flaw::lost_sample},
-                          {short_story(Plot::order_log, {{purge}}), Flaw::false_status}};
+    std::vector<Run> runs{
+        {short_story(Plot::alarms, {{exit_writer}, {await_writer}, {purge}, {start_reader}}),
+         Flaw::lost_sample},
+        {short_story(Plot::order_log, {{exit_writer}, {await_writer}, {purge}}),
+         Flaw::false_status}};
     interop::side_by_side(runs, [](Run& run) { run.result = play(run.story, 3s); });
     for (const auto& [story, flaw, result] : runs) {
         INFO(describe(result.findings) << result.trace);

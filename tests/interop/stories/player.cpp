@@ -78,6 +78,8 @@ class Player {
                 return start_writer(subject);
             case Action::operate:
                 return operate(story_.scenario.operations[subject]);
+            case Action::meet_readers:
+                return meet_readers(subject);
             case Action::store:
                 ++orders_[subject].stores;
                 return tell(subject, story_.has_daemon ? "wait_stored" : "wait_acks");
@@ -105,6 +107,8 @@ class Player {
         if (action == Action::stop_daemon) return world_.stop_daemon();
         if (action == Action::kill_daemon) return world_.kill_daemon();
         if (action == Action::purge) {
+            // A purge spares what a live writer may still hold.
+            run_tool_until(world_, {"writers", topic_, "--json"}, {R"("retired":true)"});
             trace_ += run_tool(world_, {"purge", topic_, "--yes"});
             return;
         }
@@ -129,12 +133,17 @@ class Player {
         if (story_.has_daemon) tell(writer, "wait_service");
     }
 
-    void operate(const oracle::Operation& operation) const {
+    void meet_readers(std::size_t writer) const {
+        test::Process& process = peers_.writer(writer);
         const auto is_matched = [&] {
-            return interop::matches_of(peers_.writer(operation.writer)) >= running_readers_;
+            return interop::matches_of(process) >= running_readers_ + (story_.has_daemon ? 1 : 0);
         };
-        if (!story_.has_daemon && !test::wait_until(is_matched, program_timeout))
-            throw std::runtime_error(fmt::format("w{} is not matched", operation.writer));
+        if (!test::wait_until(is_matched, program_timeout))
+            throw std::runtime_error(fmt::format("w{} is not matched", writer));
+    }
+
+    void operate(const oracle::Operation& operation) const {
+        if (!story_.has_daemon) meet_readers(operation.writer);
         tell(operation.writer, interop::order_for(operation));
     }
 

@@ -25,17 +25,9 @@ struct Run {
     Result result{};
 };
 
-}  // namespace
-
-TEST_CASE("stories: no lost sample, duplicate, wrong state or false status", "[seeds]") {
+void check_all(std::vector<Run>& runs) {
     if (const std::string reason = interop::no_harm::no_hosts(); !reason.empty())
         return test::skip_test(reason);
-    std::vector<Run> runs;
-    for (const std::uint64_t seed : test::chosen_seeds(2 * plot_count)) {
-        runs.push_back({generate(seed)});
-        runs.back().story.has_daemon =
-            test::number_from_environment("DURABILITYD_WITHOUT_DAEMON", 0) == 0;
-    }
     interop::side_by_side(runs, [](Run& run) {
         run.result = play(run.story);
         if (run.result.findings.empty()) return;
@@ -50,6 +42,68 @@ TEST_CASE("stories: no lost sample, duplicate, wrong state or false status", "[s
         INFO(title(story));
         CHECK(describe(result.findings) == "");
     }
+}
+
+// A local Fast DDS writer with up to three values of one key, and a reader on the second host.
+Story one_setting(std::uint64_t number, const std::vector<Step>& steps) {
+    Story story;
+    story.scenario.seed = number;
+    story.scenario.topic = {.keys = 1, .has_rule = true};
+    story.scenario.writers = {{{.vendor = oracle::Vendor::fast_dds}}};
+    story.scenario.readers = {{.is_remote = true}};
+    story.scenario.operations.assign(3, {.key = 1});
+    story.steps = steps;
+    return story;
+}
+
+}  // namespace
+
+TEST_CASE("stories: no lost sample, duplicate, wrong state or false status", "[seeds]") {
+    std::vector<Run> runs;
+    for (const std::uint64_t seed : test::chosen_seeds(2 * plot_count)) {
+        runs.push_back({generate(seed)});
+        runs.back().story.has_daemon =
+            test::number_from_environment("DURABILITYD_WITHOUT_DAEMON", 0) == 0;
+    }
+    check_all(runs);
+}
+
+TEST_CASE("stories: one Fast DDS writer and a restart of the daemon", "[restart]") {
+    using enum Action;
+    // A tool that waits for the daemon is not confined to its host.
+    const Story tool = one_setting(1,
+                                   {{stop_daemon},
+                                    {start_writer},
+                                    {operate, 0},
+                                    {store},
+                                    {exit_writer},
+                                    {start_daemon, 0, 1s},
+                                    {await_writer},
+                                    {start_reader}});
+    // An idle writer is not stalled.
+    const Story idle = one_setting(2,
+                                   {{start_writer},
+                                    {operate, 0},
+                                    {store},
+                                    {await_writer},
+                                    {stop_daemon},
+                                    {start_daemon},
+                                    {check, 0, 11s}});
+    // A value that was replaced during the downtime is not lost.
+    const Story replaced = one_setting(3,
+                                       {{start_writer},
+                                        {operate, 0},
+                                        {store},
+                                        {await_writer},
+                                        {stop_daemon},
+                                        {operate, 1},
+                                        {operate, 2},
+                                        {store},
+                                        {start_daemon},
+                                        {await_writer},
+                                        {start_reader}});
+    std::vector<Run> runs{{tool}, {idle}, {replaced}};
+    check_all(runs);
 }
 
 }  // namespace stories_test

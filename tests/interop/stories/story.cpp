@@ -47,6 +47,8 @@ std::string describe(const Story& story, const Step& step) {
                                changes.at(static_cast<std::size_t>(change)),
                                key);
         }
+        case Action::meet_readers:
+            return fmt::format("  w{} waits for its readers", subject);
         case Action::store:
             return fmt::format("  w{} waits until that is stored", subject);
         case Action::exit_writer:

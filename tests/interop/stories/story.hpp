@@ -22,6 +22,7 @@ inline constexpr std::chrono::milliseconds liveliness_lease{2'000};
 // A writer works through its actions on its own, so the steps up to `await_writer` race with them.
 enum class Action : std::uint8_t {
     start_writer,  // it first waits for the service
+    meet_readers,  // until the writer has matched the running readers
     operate,       // the subject is an operation
     store,         // the writer waits until its samples are stored
     exit_writer,
