@@ -208,6 +208,11 @@ void StatefulReader::send_preemptive(Writer& writer, Outbox& outbox) {
     if (committed.value > 0 && odd && writer.preemptive_sent > preemptive_patience) {
         acknack.state.base = committed;
         acknack.state.insert(committed);
+        // Fast DDS ignores a request for what it has had acknowledged.
+        if (writer.destination != nullptr && writer.destination->vendor == vendor::eprosima) {
+            acknack.state = {};
+            acknack.state.base = first_base(writer.destination);
+        }
     }
     acknack.count = next_count(writer);
     acknack.final = false;
