@@ -55,6 +55,9 @@ std::string_view why_unconfirmed(const Replay& replay,
     if (reader.data.qos.ownership == OwnershipKind::exclusive &&
         replay.deliveries().of_reader(reader.data.guid).size() > 1)
         return "the writers differ in QoS, and EXCLUSIVE ownership is applied only within a group";
+    if (reader.data.qos.ownership == OwnershipKind::exclusive && reader.resent > 0 &&
+        delivery.group().writers.size() > 1)
+        return "the reader ignores a resent sample if a live writer owns the instance there";
     return {};
 }
 
