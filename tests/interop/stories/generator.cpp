@@ -47,7 +47,7 @@ class Generator {
         }
         if (one_in(3)) restart_daemon();
         pause(500ms);
-        start_reader();
+        start_reader(any_vendor());
         return std::move(story_);
     }
 
@@ -95,11 +95,17 @@ class Generator {
         return index;
     }
 
+    // Fast DDS takes a live dispose of Cyclone DDS for another instance's; see vendor_test.cpp.
     std::size_t start_reader() {
+        const Vendor vendor = any_vendor();
+        return start_reader(story_.plot == Plot::alarms && !only_vendor_ ? Vendor::cyclone
+                                                                         : vendor);
+    }
+
+    std::size_t start_reader(Vendor vendor) {
         const std::size_t index = story_.scenario.readers.size();
-        story_.scenario.readers.push_back(endpoint_of(any_vendor()));
-        if (story_.scenario.readers.back().vendor == Vendor::fast_dds)
-            fast_dds_readers_.insert(index);
+        story_.scenario.readers.push_back(endpoint_of(vendor));
+        if (vendor == Vendor::fast_dds) fast_dds_readers_.insert(index);
         add(Action::start_reader, index);
         return index;
     }
@@ -246,7 +252,7 @@ class Generator {
             if (!fast_dds_readers_.empty())
                 raised_.erase(raised_.lower_bound(first), raised_.end());
             // No restart comes before a viewer has shown that the daemon knows of the end.
-            check_and_exit(start_reader());
+            check_and_exit(start_reader(any_vendor()));
         }
         if (raised_.empty() || one_in(2)) return;
         run_tool([&](std::size_t tool) {

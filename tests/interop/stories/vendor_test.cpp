@@ -1,0 +1,117 @@
+// The faults of Fast DDS 2.9 that the generator avoids. Each must occur without the daemon.
+#include "interop/no_harm/host.hpp"
+#include "interop/oracle/side_by_side.hpp"
+#include "player.hpp"
+
+#include "support/skip.hpp"
+
+#include <catch2/catch.hpp>
+
+namespace vendor_test {
+
+using namespace durability;
+using namespace stories;
+using namespace std::chrono_literals;
+using enum Action;
+using oracle::Change;
+using oracle::Vendor;
+
+namespace {
+
+// The owner writes a key for a Fast DDS reader and ends. After its lease the standby writes it.
+Story failover(Vendor vendor, Action end) {
+    Story story;
+    story.plot = Plot::hot_standby;
+    story.has_daemon = false;
+    story.scenario.topic = {.keys = 1, .is_exclusive = true};
+    story.scenario.readers = {{.vendor = Vendor::fast_dds}};
+    story.scenario.writers = {{{.vendor = vendor}, 20}, {{.vendor = vendor}, 10}};
+    story.scenario.operations = {{0, Change::write, 1}, {1, Change::write, 1}};
+    story.steps = {{start_reader},
+                   {start_writer, 0},
+                   {start_writer, 1},
+                   {meet_readers, 1},
+                   {operate, 0},
+                   {store, 0},
+                   {await_writer, 0},
+                   {end, 0},
+                   {await_writer, 0},
+                   {operate, 1, liveliness_lease + 1s},
+                   {store, 1},
+                   {await_writer, 1}};
+    return story;
+}
+
+// Fast DDS disposes only what it has written, so w0 writes before the reader starts.
+Story dispose_without_writers() {
+    Story story;
+    story.plot = Plot::alarms;
+    story.has_daemon = false;
+    story.scenario.topic.keys = 1;
+    const oracle::Endpoint endpoint{Vendor::fast_dds, oracle::Durability::volatile_kind};
+    story.scenario.readers = {endpoint};
+    story.scenario.writers = {{endpoint}, {endpoint}};
+    story.scenario.operations = {
+        {0, Change::write, 1}, {1, Change::write, 1}, {0, Change::dispose, 1}};
+    story.steps = {{start_writer, 0},
+                   {operate, 0},
+                   {store, 0},
+                   {await_writer, 0},
+                   {start_reader},
+                   {start_writer, 1},
+                   {operate, 1},
+                   {store, 1},
+                   {exit_writer, 1},
+                   {await_writer, 1},
+                   {check},
+                   {operate, 2, 1s},
+                   {store, 0},
+                   {await_writer, 0}};
+    return story;
+}
+
+Story dispose_by_cyclone() {
+    Story story;
+    story.plot = Plot::alarms;
+    story.has_daemon = false;
+    story.scenario.topic.keys = 1;
+    story.scenario.readers = {{.vendor = Vendor::fast_dds}};
+    story.scenario.writers = {{{.vendor = Vendor::cyclone}}};
+    story.scenario.operations = {{0, Change::write, 1}, {0, Change::dispose, 1}};
+    story.steps = {{start_reader},
+                   {start_writer},
+                   {operate, 0},
+                   {store},
+                   {await_writer},
+                   {check},
+                   {operate, 1},
+                   {store},
+                   {await_writer}};
+    return story;
+}
+
+}  // namespace
+
+TEST_CASE("stories: Fast DDS 2 readers have these faults without the daemon", "[.][vendors]") {
+    if (const std::string reason = interop::no_harm::no_hosts(); !reason.empty())
+        return test::skip_test(reason);
+    if (interop::has_fastdds_3()) return test::skip_test("the peers use Fast DDS 3");
+    struct Run {
+        const char* fault;
+        Story story;
+        Result result{};
+    };
+    std::vector<Run> runs{
+        {"a standby renews the AUTOMATIC liveliness of a crashed owner",
+         failover(Vendor::fast_dds, crash_writer)},
+        {"the exit of a Cyclone DDS owner goes unnoticed", failover(Vendor::cyclone, exit_writer)},
+        {"a dispose of Cyclone DDS misses its instance", dispose_by_cyclone()},
+        {"the dispose of an instance without writers is hidden", dispose_without_writers()}};
+    interop::side_by_side(runs, [](Run& run) { run.result = play(run.story, 3s); });
+    for (const auto& [fault, story, result] : runs) {
+        INFO(fault << '\n' << describe(result.findings) << result.trace);
+        CHECK(flaws_of(result.findings) == std::set{Flaw::wrong_state});
+    }
+}
+
+}  // namespace vendor_test
