@@ -68,7 +68,7 @@ TEST_CASE("stories: no lost sample, duplicate, wrong state or false status", "[s
     check_all(runs);
 }
 
-TEST_CASE("stories: one Fast DDS writer and a restart of the daemon", "[restart]") {
+TEST_CASE("stories: a restart of the daemon raises no false alarm", "[restart]") {
     using enum Action;
     // A tool that waits for the daemon is not confined to its host.
     const Story tool = one_setting(1,
@@ -102,7 +102,25 @@ TEST_CASE("stories: one Fast DDS writer and a restart of the daemon", "[restart]
                                         {start_daemon},
                                         {await_writer},
                                         {start_reader}});
-    std::vector<Run> runs{{tool}, {idle}, {replaced}};
+    // Nor is it if a Cyclone DDS writer was matched before, but had not written yet.
+    Story first = one_setting(4,
+                              {{start_writer, 0},
+                               {start_writer, 1},
+                               {store, 1},
+                               {await_writer, 1},
+                               {operate, 0},
+                               {store, 0},
+                               {await_writer, 0},
+                               {stop_daemon},
+                               {operate, 1},
+                               {operate, 2},
+                               {store, 1},
+                               {start_daemon, 0, 200ms},
+                               {await_writer, 1},
+                               {start_reader}});
+    first.scenario.writers.assign(2, {{.durability = oracle::Durability::persistent}});
+    first.scenario.operations[1].writer = first.scenario.operations[2].writer = 1;
+    std::vector<Run> runs{{tool}, {idle}, {replaced}, {first}};
     check_all(runs);
 }
 
