@@ -53,6 +53,7 @@ bool Spdp::restore(const ParticipantData& data,
     if (is_ignored(prefix) || find(prefix) != nullptr || !is_for_us(data, prefix)) return false;
     RemoteParticipant* remote = add(data, data.vendor, std::nullopt, std::move(sighting), now);
     if (remote == nullptr) return false;
+    remote->knew_earlier_run = !reaches_us_at.empty();
     remote->reaches_us_at = std::move(reaches_us_at);
     // Only those that answered are remembered.
     acquaint(*remote);

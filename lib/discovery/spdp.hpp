@@ -145,6 +145,8 @@ struct RemoteParticipant {
     MonoTime counted_at{};
     Sighting sighting{};
     bool is_listed{false};  // by a discovery server that answers
+    // It has sent to an earlier run of the daemon under the present identity.
+    bool knew_earlier_run{false};
     Admission admission{Admission::unauthenticated};
     // The participant is a client of a discovery server.
     [[nodiscard]] bool is_client() const { return !sighting.servers.empty(); }

@@ -107,12 +107,18 @@ void Recorder::skip(ServedGroup& group,
                     {},
                     range.number};
     } else {
-        // Crash cover needs only the last value.
-        if (range.lost && !group.policy.is_cover()) report_lost(group, range.writer, numbers, now);
-        loss =
-            loss_of(group.meta,
-                    source,
-                    {numbers, !range.lost, last, participant_.early_data().first_of(range.writer)});
+        std::optional<SequenceNumber> first_sent = participant_.early_data().first_of(range.writer);
+        // The reader of a stored group has stayed matched through the restart.
+        const auto* const owner = participant_.spdp().find(range.writer.prefix);
+        if (owner != nullptr && owner->knew_earlier_run &&
+            group.origin == ServedGroup::Origin::store)
+            first_sent = range.first;
+        loss = loss_of(group.meta, source, {numbers, !range.lost, last, first_sent});
+        // A table of depth 1 would not retain a replaced value, and neither would crash cover.
+        const bool is_replaced = !loss && last > range.number && group.meta.contract.depth == 1 &&
+                                 group.meta.contract.history == ContractHistory::keep_last;
+        if (range.lost && !is_replaced && !group.policy.is_cover())
+            report_lost(group, range.writer, numbers, now);
     }
     // Any other writer skips only what its later samples have replaced.
     if (discovery::forgets_acknowledged(source.data.vendor, source.data.qos.durability))
