@@ -30,6 +30,7 @@ struct Story {
     Duration received_from{};      // before that, the daemon lacks the new samples
     Duration ends{never};
     bool exits{false};
+    bool relies_on_service{false};
 };
 
 std::string text_of(const Doubts& doubts, Duration time) {
@@ -71,7 +72,15 @@ std::string play(const Story& story) {
             .missed = has_lost ? start + story.probe_lost : MonoTime::min()};
         Doubts doubts;
         if (time == story.ends)
-            pair.on_end({nullptr, {}, {}, known.heard, story.exits, held.first}, doubts);
+            pair.on_end({nullptr,
+                         {},
+                         {},
+                         known.heard,
+                         story.exits,
+                         held.first,
+                         {},
+                         story.relies_on_service},
+                        doubts);
         if (now >= pair.next_deadline(timing)) std::ignore = pair.step(known, timing, now, doubts);
         if (answers && !pair.has_ended() && pair.answer() != Pair::Answer::given) {
             pair.on_answer(held, now);
@@ -91,6 +100,13 @@ TEST_CASE("a pair settles, and leaves only the doubts that its window gives") {
     };
     const std::vector<Row> rows{
         {"the writer keeps what the reader needs", {}, ""},
+        {"it waits only for the service, and exits late in the window",
+         {.is_writer_new = true,
+          .is_responsive = false,
+          .ends = 900ms,
+          .exits = true,
+          .relies_on_service = true},
+         "900 lacks all; "},
         {"it keeps too little", {.may_drop = true}, "200 lacks 10; "},
         {"it sends no history", {.may_drop = true, .serves_history = false}, "200 lacks 12; "},
         {"no evidence ends the window early",

@@ -97,6 +97,7 @@ TEST_CASE("oracle: rare situations beyond the usual seeds", "[oracle][rare]") {
         {"a writer returns with its database to a reader that stayed", {5427}},
         {"a reader starts while the daemon is down", {2268, 3086, 5718, 7791}},
         {"a remembered writer returns late", {2765, 3934}},
+        {"a writer ends behind the link of a reader that returns after a restart", {2513}},
         {"a writer drops what it promised before the daemon decides", {4383, 4451, 7599, 8120}},
         {"a keyed writer announces no depth", {3876, 4219}},
         {"a sample expires before its writer's end is noticed", {8786, 8870, 8981}},

@@ -143,7 +143,9 @@ TEST_CASE("a reader that appears while the owner is in doubt gets the value that
     world.run(3s);
     world.write(standby);
     world.start_daemon();
-    world.run(1s);
+    const int delay = GENERATE(0, 10, 100, 300, 1'000, 5'000);
+    CAPTURE(delay);
+    world.run(std::chrono::milliseconds{delay});
     const AppReader& reader = world.create_reader(listener, exclusive(0));
     world.run(30s);
     CHECK(reader.numbers_of(primary.guid()).empty());

@@ -14,6 +14,9 @@
 #define DURABILITY_CAST(type, value) ((type)(value))
 #endif
 
+// In a writer's USER_DATA: it may exit before it has discovered its readers.
+#define DURABILITY_WRITER_MARK "durabilityd=relies;"
+
 static inline bool durability_detail_contains(const void* data, size_t size, const char* text) {
     const size_t length = strlen(text);
     for (size_t at = 0; at + length <= size; ++at) {

@@ -23,7 +23,7 @@ typedef struct durability_service {
 } durability_service;
 
 // DDS_RETCODE_BAD_PARAMETER: the writer is BEST_EFFORT or VOLATILE. The waits repeat any error.
-// With the C++ binding, pass writer->get_ddsc_entity().
+// With the C++ binding, pass writer->get_ddsc_entity(). Empty USER_DATA gets DURABILITY_WRITER_MARK.
 static inline dds_return_t durability_service_init(durability_service* service,
                                                    dds_entity_t writer) {
     memset(service, 0, sizeof *service);
@@ -37,6 +37,12 @@ static inline dds_return_t durability_service_init(durability_service* service,
         dds_qget_durability(qos, &kind);
     }
     if (reliability == DDS_RELIABILITY_RELIABLE && kind != DDS_DURABILITY_VOLATILE) {
+        size_t size = 0;
+        if (!dds_qget_userdata(qos, NULL, &size) || size == 0) {
+            dds_reset_qos(qos);
+            dds_qset_userdata(qos, DURABILITY_WRITER_MARK, strlen(DURABILITY_WRITER_MARK));
+            dds_set_qos(writer, qos);
+        }
         dds_reset_qos(qos);
         dds_qset_history(qos, DDS_HISTORY_KEEP_ALL, 0);
         service->discovery = dds_create_reader(

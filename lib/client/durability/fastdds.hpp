@@ -68,8 +68,15 @@ class Service : public fast_dds::DomainParticipantListener {
     static fast_dds::StatusMask mask() { return fast_dds::StatusMask::publication_matched(); }
 
     // Call it before writing. `timeout`: no daemon stores this writer's samples.
+    // Empty USER_DATA gets DURABILITY_WRITER_MARK.
     Wait wait_for_service(fast_dds::DataWriter* writer, std::chrono::duration<double> timeout) {
         if (!is_usable(writer)) return Wait::bad_writer;
+        if (writer->get_qos().user_data().empty()) {
+            const char* const mark = DURABILITY_WRITER_MARK;
+            fast_dds::DataWriterQos qos = writer->get_qos();
+            qos.user_data().data_vec(std::vector<unsigned char>(mark, mark + strlen(mark)));
+            writer->set_qos(qos);
+        }
         const auto start = std::chrono::steady_clock::now();
         while (!begin(detail::id_of(writer->guid()))) {
             if (std::chrono::steady_clock::now() - start >= timeout) return Wait::timeout;

@@ -62,6 +62,15 @@ void Covered::send(const std::vector<ArrivalRange>& ranges) {
     in_flight = merge(std::move(in_flight));
 }
 
+bool is_in(const std::vector<ArrivalRange>& ranges, Arrival arrival) {
+    const auto range = std::ranges::lower_bound(ranges, arrival, {}, &ArrivalRange::last);
+    return range != ranges.end() && range->first <= arrival;
+}
+
+ArrivalRange span_of(ArrivalRange one, ArrivalRange other) {
+    return {std::min(one.first, other.first), std::max(one.last, other.last)};
+}
+
 std::vector<ArrivalRange> without(const std::vector<ArrivalRange>& ranges,
                                   const std::vector<ArrivalRange>& removed) {
     std::vector<ArrivalRange> rest;

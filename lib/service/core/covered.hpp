@@ -65,6 +65,9 @@ struct Covered {
     friend bool operator==(const Covered&, const Covered&) = default;
 };
 
+// `ranges` is ascending.
+[[nodiscard]] bool is_in(const std::vector<ArrivalRange>& ranges, Arrival arrival);
+[[nodiscard]] ArrivalRange span_of(ArrivalRange one, ArrivalRange other);
 // Both are ascending.
 [[nodiscard]] std::vector<ArrivalRange> without(const std::vector<ArrivalRange>& ranges,
                                                 const std::vector<ArrivalRange>& removed);

@@ -38,6 +38,7 @@ struct EndedWriter {
     SequenceNumber first_held{};  // the writer had dropped its samples below this
     // Set: the store disposes the writer's instances, under the numbers after this.
     std::optional<SequenceNumber> disposes_after{};
+    bool relies_on_service{false};  // see discovery/meeting.hpp
 };
 
 }  // namespace durability::service

@@ -1,6 +1,7 @@
 #include "service/ingest/writer_table.hpp"
 
 #include "base/invariant.hpp"
+#include "discovery/meeting.hpp"
 #include "discovery/peer_facts.hpp"
 #include "service/core/timing.hpp"
 #include "service/core/writer_view.hpp"
@@ -283,6 +284,7 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     if (!checks_.contains(writer))
         note_missed(*group, source, status, {last_heard, now.wall - (now.mono - last_heard)});
     ended.first_held = first_held(participant_, source);
+    ended.relies_on_service = discovery::relies_on_service(source.data);
     // A writer that was discovered again may end before its next HEARTBEAT.
     const SequenceNumber last =
         status ? std::max(status->announced_last, status->received) : SequenceNumber{};

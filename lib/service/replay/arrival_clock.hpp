@@ -16,6 +16,8 @@ class ArrivalClock {
     void note(Arrival last, MonoTime now);
     // The last arrival that is known to have come by then; before the first note, that of it.
     [[nodiscard]] Arrival at(MonoTime time) const;
+    // What writers had kept for the daemon's start. It arrives in the order of their discovery.
+    [[nodiscard]] ArrivalRange backlog() const { return {at(MonoTime::min()) + 1, backlog_}; }
 
   private:
     static constexpr Duration precision = std::chrono::milliseconds{10};
@@ -25,6 +27,7 @@ class ArrivalClock {
         Arrival last{0};
     };
     std::deque<Note> notes_;  // ascending
+    Arrival backlog_{0};
 };
 
 }  // namespace durability::service

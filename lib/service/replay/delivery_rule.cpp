@@ -1,6 +1,7 @@
 #include "service/replay/delivery_rule.hpp"
 
 #include "base/invariant.hpp"
+#include "service/core/covered.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -18,10 +19,11 @@ Arrival reception_of(const store::ListedSample& sample,
                      const SourceStanding& source,
                      const Claim& claim) {
     if (source.is_copy) return 0;
-    if (source.autodisposes_after.value == 0 || sample.id.number <= source.autodisposes_after)
-        return sample.arrival;
     const auto value = claim.autodisposed_values.find({sample.id.writer, sample.instance});
-    return value == claim.autodisposed_values.end() ? sample.arrival : value->second;
+    const bool is_autodispose =
+        value != claim.autodisposed_values.end() && sample.id.number > source.autodisposes_after;
+    const Arrival arrival = is_autodispose ? value->second : sample.arrival;
+    return arrival >= claim.backlog.first ? std::max(arrival, claim.backlog.last) : arrival;
 }
 
 bool is_held(const store::ListedSample& sample, const Claim& claim, SequenceRange history) {
@@ -41,11 +43,6 @@ const Guid* living_sender(const store::ListedSample& sample, const Claim& claim)
     const auto relayed = std::ranges::find_if(
         share.relayed, [&](const auto& part) { return part.numbers.contains(sample.id.number); });
     return relayed == share.relayed.end() ? nullptr : &relayed->by;
-}
-
-bool is_in(const std::vector<ArrivalRange>& ranges, Arrival arrival) {
-    const auto range = std::ranges::lower_bound(ranges, arrival, {}, &ArrivalRange::last);
-    return range != ranges.end() && range->first <= arrival;
 }
 
 bool is_known_missing(const store::ListedSample& sample, const Claim& claim) {
@@ -242,7 +239,9 @@ Verdict judge(const store::ListedSample& sample, const Claim& claim) {
     if (claim.is_outdated(sample) || (source.has_successor && !source.is_live))
         return Verdict::superseded;
     if (claim.has_unrecorded_writer) return Verdict::unrecorded;
-    if (!is_missing && may_overwrite_unheard(sample, claim)) return Verdict::missed;
+    const bool may_have_it =
+        !is_missing || (source.was_beside_reader && sample.arrival > claim.left_at);
+    if (may_have_it && may_overwrite_unheard(sample, claim)) return Verdict::missed;
     return may_overwrite_missed(sample, claim) ? Verdict::missed : Verdict::owed;
 }
 
@@ -292,7 +291,7 @@ bool Claim::is_write_dispose(const store::ListedSample& sample) const {
     return source.has_ended && sample.arrival > source.disposed_after &&
            !last_word.has(sample.instance, [&](const OrderedValue& other) {
                return other.id.writer != sample.id.writer && !other.is_dispose &&
-                      (other.is_live || other.order.received > sample.arrival);
+                      (other.is_live || other.order.received > reception_of(sample, source, *this));
            });
 }
 

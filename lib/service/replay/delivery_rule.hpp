@@ -77,6 +77,7 @@ struct SourceStanding {
     bool has_successor{false};               // see PublisherTable::has_successor()
     bool is_heard{false};                    // it was there at the same time as the reader
     std::optional<MonoTime> ended_unseen{};  // since then it may have written during an outage
+    bool was_beside_reader{false};           // in that outage, both were behind the same link
     // The reader may have the samples that arrived after this one from the writer itself.
     Arrival heard_after{store::max_arrival};
     Arrival restarted_after{0};  // see Publisher
@@ -101,6 +102,8 @@ struct Claim {
     std::vector<OrderedValue> missed;  // of any instance; see MissedSamples
     // A writer that ended unseen may have replaced the values up to this arrival at the reader.
     Arrival unheard_after{0};
+    ArrivalRange backlog{};               // see ArrivalClock
+    Arrival left_at{store::max_arrival};  // the last arrival before the reader's lease expired
     // Of sources that have moved between groups, the first arrival of each sample that both have.
     std::map<Guid, std::map<std::pair<SequenceNumber, Timestamp>, Arrival>> moved;
     // Writers whose samples behind that arrival were withheld, and are served now.

@@ -1,6 +1,7 @@
 #include "service/replay/domain_facts.hpp"
 
 #include "discovery/matching.hpp"
+#include "discovery/meeting.hpp"
 #include "discovery/peer_facts.hpp"
 #include "service/replay/history_search.hpp"
 #include "service/rules/crash_cover.hpp"
@@ -159,7 +160,10 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
     Window window{.since = std::max(writer.appeared, reader.appeared)};
     const bool is_back = reader.entry == Entry::returned &&
                          window.since < after(reader.appeared, Timing::rediscovery);
-    if (have_stayed_matched(writer, reader)) window.since = MonoTime::min();
+    // A reader that started just before the restart may still be unknown to the writer.
+    const bool is_young = after(reader.created, Timing::periodic_repair) > reader.appeared &&
+                          discovery::relies_on_service(writer.data);
+    if (!is_young && have_stayed_matched(writer, reader)) window.since = MonoTime::min();
     if (const auto status = from_.writers.status(writer.data.guid))
         window.written = status->committed;
     window.may_drop = !serves_history || keeps_too_little;
@@ -207,30 +211,17 @@ bool DomainFacts::have_stayed_matched(const SourceWriter& writer, const LateRead
            after(owner->found, Timing::unreachable) < reader.appeared;
 }
 
-// A participant answers a new one at once, but a new Fast DDS participant may not be listening yet.
-bool DomainFacts::match_at_once(const GuidPrefix& writer,
-                                const GuidPrefix& reader,
-                                MonoTime time) const {
-    const discovery::RemoteParticipant* older = from_.replay.spdp().find(writer);
-    const discovery::RemoteParticipant* newer = from_.replay.spdp().find(reader);
-    if (older == nullptr || newer == nullptr || older->is_client()) return false;
-    if (discovery::may_await_periodic_heartbeat(newer->data.vendor, older->data.vendor))
-        return false;
-    if (newer->found < older->found) std::swap(older, newer);
-    return (newer->greetings == 0 && newer->data.vendor == vendor::eclipse) ||
-           time >= after(newer->found,
-                         discovery::time_to_meet(older->data.vendor, newer->data.vendor, false));
-}
-
 WriterEvidence DomainFacts::evidence(const Guid& writer,
                                      const LateReader& reader,
                                      MonoTime since) const {
     const GuidPrefix& participant = reader.data.guid.prefix;
     WriterEvidence known;
     known.is_reader_unreachable = from_.reachability.is_unreachable(participant);
-    known.is_responsive = from_.reachability.is_responsive(participant, since) &&
-                          from_.reachability.is_responsive(writer.prefix, since) &&
-                          match_at_once(writer.prefix, participant, since);
+    const ServedGroup* group = context_.groups.of_writer(writer);
+    known.is_responsive =
+        group != nullptr && from_.reachability.is_responsive(participant, since) &&
+        from_.reachability.is_responsive(writer.prefix, since) &&
+        match_at_once(from_.replay.spdp(), group->writers.at(writer).data, participant, since);
     if (const auto* owner = from_.writers.participants().find(writer.prefix))
         known.heard = owner->heard;
     for (const GuidPrefix& one : {participant, writer.prefix}) {
@@ -239,7 +230,6 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
             known.discovered_by =
                 std::max(known.discovered_by, from_.reachability.discovered_by(one, remote->found));
     }
-    const ServedGroup* group = context_.groups.of_writer(writer);
     const auto status = from_.writers.status(writer);
     if (group == nullptr || !status) return known;
     known.received = status->received;
@@ -318,11 +308,13 @@ bool DomainFacts::may_have_met_unseen(const PublisherLife& life, const LateReade
         (reader.precedes_daemon || reader.was_served_before()))
         return true;
     // When all leases of the reader's host expired, only the link may have been down.
+    MonoTime returned = from_.reachability.returned(reader.location.host);
+    if (reader.entry == LateReader::Entry::returned && life.ended == MonoTime::min())
+        returned = reader.appeared;
     const Publisher& publisher = life.publisher;
     if (publisher.is_live() || publisher.end == Publisher::End::exit || reader.location.is_local ||
         publisher.location.host != reader.location.host ||
-        after(from_.reachability.returned(reader.location.host), Timing::rediscovery) <
-            reader.appeared)
+        after(returned, Timing::rediscovery) < reader.appeared)
         return false;
     return publisher.seen_clock != WriterClock::synchronized ||
            after(reader.created, Timing::unreachable) <= reader.appeared;
@@ -353,6 +345,8 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
     const bool may_be_unseen =
         !result.is_live && !reader.is_daemon() && group.policy.resends_in_doubt;
     if (may_be_unseen && may_have_met_unseen(life, reader)) result.ended_unseen = life.ended;
+    result.was_beside_reader = result.ended_unseen && !reader.location.is_local &&
+                               publisher.location.host == reader.location.host;
     if ((result.ended_unseen || (may_be_unseen && reader.precedes_daemon && result.is_heard)) &&
         !reader.was_served_before() && may_keep_history(group, source)) {
         result.is_heard = true;

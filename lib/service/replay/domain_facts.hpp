@@ -94,9 +94,6 @@ class DomainFacts final : public DeliveryFacts {
                                            const LateReader& reader) const;
     [[nodiscard]] bool have_stayed_matched(const SourceWriter& writer,
                                            const LateReader& reader) const;
-    [[nodiscard]] bool match_at_once(const GuidPrefix& writer,
-                                     const GuidPrefix& reader,
-                                     MonoTime time) const;
 
     const Context& context_;
     Sources from_;

@@ -13,10 +13,6 @@ constexpr std::size_t entries_per_page = 2'000;
 // Bounds the time for which one page occupies the store thread.
 constexpr std::uint32_t samples_per_run = 128;
 
-ArrivalRange span_of(ArrivalRange one, ArrivalRange other) {
-    return {std::min(one.first, other.first), std::max(one.last, other.last)};
-}
-
 // The arrivals that the claim may concern.
 ArrivalRange range_of(const Claim& claim) {
     ArrivalRange range{store::max_arrival, 0};

@@ -79,8 +79,9 @@ void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
     // A new writer that exits this late has stayed as long as it would without the daemon.
     const MonoTime exit =
         after(window_.since, Timing::first_acknowledgement + Timing::endpoint_discovery);
-    if (has_outlived || window_.is_trusted ||
-        (window_.is_writer_new && ended.has_exited && ended.last_heard >= exit))
+    const bool has_stayed = window_.is_writer_new && ended.has_exited && ended.last_heard >= exit;
+    is_assumed_ = !has_outlived && !ended.relies_on_service && (window_.is_trusted || has_stayed);
+    if (has_outlived || is_assumed_)
         return add_dropped({ended.first_held, max_sequence_number}, doubts);
     doubts.add(traits.source,
                {window_.after},

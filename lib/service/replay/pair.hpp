@@ -84,6 +84,8 @@ class Pair {
     [[nodiscard]] SequenceRange held() const { return held_; }  // by the last answer
     [[nodiscard]] MonoTime asked() const { return asked_; }
     [[nodiscard]] bool has_ended() const { return has_ended_; }
+    // The writer ended in its window, and is only assumed to have sent the reader its history.
+    [[nodiscard]] bool is_assumed() const { return is_assumed_ && traits.serves_history; }
     // Whether a window has settled, so that the reader has the writer's own history.
     [[nodiscard]] bool has_served() const { return has_window_ && phase_ == Phase::settled; }
     // Whether the pair can still add a doubt without a new window.
@@ -110,6 +112,7 @@ class Pair {
     bool is_last_probe_{false};  // the window had ended at `probed_`
     bool has_window_{false};
     bool has_ended_{false};
+    bool is_assumed_{false};
 };
 
 }  // namespace durability::service

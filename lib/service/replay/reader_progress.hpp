@@ -47,6 +47,7 @@ class ReaderProgress {
     void note_arrivals(Arrival last, MonoTime now) { arrivals_.note(last, now); }
     // The last arrival in the store at that time.
     [[nodiscard]] Arrival arrival_at(MonoTime time) const { return arrivals_.at(time); }
+    [[nodiscard]] ArrivalRange backlog() const { return arrivals_.backlog(); }
 
     // Null: nothing is known of the reader.
     [[nodiscard]] const Covered* find(const DeliveryKey& key, const Guid& reader) const;

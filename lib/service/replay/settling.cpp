@@ -309,6 +309,7 @@ void Settling::rely_on(const Scope& scope, const Guid& source, Arrival first, bo
 
 void Settling::step(const Scope& scope) {
     for (auto& [writer, pair] : pairs_) {
+        has_assumed_ = has_assumed_ || pair.is_assumed();
         if (!pair.is_active() && pair.answer() != Pair::Answer::pending) continue;
         const WriterEvidence known = evidence_of(scope, writer, pair);
         const bool probes = pair.step(known, scope.timing, scope.now, doubts_);

@@ -58,6 +58,7 @@ class Settling {
     [[nodiscard]] const Doubts& doubts() const { return doubts_; }
     // Whether no window is open and no doubt is left.
     [[nodiscard]] bool is_settled() const;
+    [[nodiscard]] bool has_assumed() const { return has_assumed_; }  // see Pair::is_assumed()
     // The pair of a writer that sends the source's samples. Null: the daemon stands in for it.
     [[nodiscard]] const Pair* sender_of(const Guid& source) const;
     // The frames of tf_static that this run of the daemon has sent, and their sources.
@@ -74,6 +75,7 @@ class Settling {
 
     std::map<Guid, Pair> pairs_;  // by writer; an ended one stays until the end of the round
     Doubts doubts_;
+    bool has_assumed_{false};
     std::vector<DeliveryAction> probes_;
     std::map<std::string, Guid> frames_;
     std::map<Guid, Arrival> autodisposing_;  // see Covered

@@ -42,6 +42,8 @@ std::string_view why_unconfirmed(const Replay& replay,
     }
     if (decision.count(Verdict::living_writer) > 0)
         return "a live writer sends a part of the history itself, which the daemon cannot see";
+    if (reader.settling.has_assumed())
+        return "a short-lived writer may not have discovered the reader";
     for (const Verdict skip : {Verdict::superseded, Verdict::foreign, Verdict::withheld}) {
         if (decision.count(skip) > 0) return name(skip);
     }

@@ -96,7 +96,8 @@ TEST_CASE("the daemon revives no instance that a reader has disposed at its writ
     CHECK(test::wait_until([&] { return taken_by(*present).table.ends_with(disposed); }, patience));
     if (restarts) world.start_daemon();
     const auto is_resent = [&] { return taken_by(*present).values[4].size() > 1; };
-    CHECK(test::wait_until(is_resent, patience));
+    // A value is not resent after an outage, in which its writer may have replaced it.
+    if (is_history || !restarts) CHECK(test::wait_until(is_resent, patience));
     CHECK_THAT(leave_when_served(world, *present, "table").table, Catch::EndsWith(disposed));
     for (const SampleLine& sample : sample_lines(*present)) {
         if (sample.is_from_daemon() && (sample.key == 3 || sample.key == 4))
