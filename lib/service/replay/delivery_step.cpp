@@ -300,7 +300,7 @@ void Delivery::start_deciding(LateReader& reader, MonoTime now) {
     claim.rule = reader.rule = ordering_rule(group_, reader);
     claim.policy = group_.policy;
     claim.missing = progress.missing;
-    claim.backlog = progress_.backlog();
+    if (!reader.was_served_before()) claim.backlog = progress_.backlog();
     claim.acknowledged = progress.acknowledged;
     claim.samples_taken = context_.groups.samples_taken(group_.meta.key.topic);
     if (!claim.is_resend_only) claim.released.merge(std::exchange(reader.withheld, {}));
