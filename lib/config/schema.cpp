@@ -100,7 +100,7 @@ const std::array rows{
            "Maximum number of samples of the topic.",
            [](Target t) -> Slot { return &t.config->default_contract.max_samples; }, Reload::live},
     Option{"default_contract.max_instances", Type::count, {1, no_maximum}, {},
-           "Maximum number of instances. A new instance evicts the oldest one.",
+           "Maximum number of instances. A new instance evicts a disposed one, or else the oldest.",
            [](Target t) -> Slot { return &t.config->default_contract.max_instances; },
            Reload::live},
     Option{"default_contract.max_samples_per_instance", Type::count, {1, no_maximum}, {},

@@ -130,6 +130,7 @@ TEST_CASE("a topic that somebody asked to keep survives a reboot, and the others
     const RosTopic& description = newest_only[0];
     const RosTopic& map = newest_only[1];
     CHECK(run_tool(world, {"keep", "map"}) ==
+          "map will be kept as soon as a DDS writer offers TRANSIENT_LOCAL or more\n"
           "/map will be kept as soon as a node publishes it as latched (transient local)\n");
     CHECK_THAT(run_tool(world, {"forget", "/map"}),
                Contains("/map survives only a crash of its node: the rule at"));
