@@ -246,7 +246,7 @@ void Delivery::save_progress() {
 
 void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
     const LateReader& late = readers_.at(reader);
-    if (!is_present(late)) return;
+    if (!is_present(late)) return progress_.save(key_);  // for limits.lost_processes
     note_progress(late);
     // Writers had no time to repair the last samples. The record has the open windows.
     const Arrival last = progress_.arrival_at(last_heard);
