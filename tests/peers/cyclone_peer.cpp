@@ -30,10 +30,13 @@ std::string configuration(const Options& options) {
         "<NetworkInterface {} multicast=\"true\"/>"
         "</Interfaces><AllowMulticast>true</AllowMulticast></General>"
         "<Discovery><ParticipantIndex>{}</ParticipantIndex></Discovery>"
-        "<Internal><GenerateKeyhash>{}</GenerateKeyhash></Internal>{}</Domain></CycloneDDS>",
+        "<Internal><GenerateKeyhash>{}</GenerateKeyhash>{}</Internal>{}</Domain></CycloneDDS>",
         is_told ? fmt::format("address=\"{}\"", options.address) : "name=\"lo\"",
         is_told ? "auto" : "none",
         options.key_hashes,
+        options.large_backlog ? "<Watermarks><WhcHighInit>500 kB</WhcHighInit>"
+                                "<WhcAdaptive>false</WhcAdaptive></Watermarks>"
+                              : "",
         options.enclave.empty() ? "" : cyclone_security(options.enclave));
 }
 

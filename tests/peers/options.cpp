@@ -40,6 +40,7 @@ both:  --domain N  --topic NAME  --type unkeyed|keyed|NAME (a type of keys.idl)
        --discovery simple|static|same_host (Fast DDS)  --positive-acks yes|no (Fast DDS)
        --type-name NAME (announced in place of the type's own; unkeyed and keyed only)
        --type-information yes|no (whether endpoints describe their type)
+       --large-backlog (Cyclone DDS: a writer blocks only at 500 kB of unacknowledged samples)
        --key-hashes yes|no (Cyclone DDS: whether writers send a key hash with each sample)
        --client (uses the application header: a reader prints DROPPED for a duplicate, and a
        writer takes the orders wait_service and wait_stored)
@@ -331,6 +332,7 @@ std::map<std::string_view, bool Options::*> flags(Command command) {
     std::map<std::string_view, bool Options::*> table;
     table["--quiet"] = &Options::quiet;
     table["--latencies"] = &Options::latencies;
+    table["--large-backlog"] = &Options::large_backlog;
     table["--client"] = &Options::client;
     table["--bench"] = &Options::bench;
     if (command == Command::publish) table["--batch"] = &Options::batch;

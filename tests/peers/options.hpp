@@ -115,7 +115,8 @@ struct Options {
     bool quiet{false};
     bool latencies{false};
     bool bench{false};
-    bool client{false};  // the program uses the application header of its vendor
+    bool large_backlog{false};  // Cyclone DDS only
+    bool client{false};         // the program uses the application header of its vendor
 
     // pub
     std::uint32_t count{0};

@@ -204,11 +204,13 @@ Duration Recorder::clock_error(const ServedGroup& group,
     if (source.clock != seen &&
         (!source.clock || is_in_time || source.clock == WriterClock::not_ahead))
         publishers_.on_clock(source.source, source.clock.emplace(seen));
-    if (is_in_time) return infinite_duration;
+    // After a quick restart a backlog seems to be in time, but ownership depends on its true order.
+    const bool is_starting = now < after(group.opened, Timing::periodic_repair);
+    if (is_in_time && !(is_starting && group.meta.key.ownership == OwnershipKind::exclusive))
+        return infinite_duration;
     // An application may set timestamps of its own, so a local writer must also have been seen to
     // use the clock, unless the daemon is only just catching up with the topic.
-    const bool is_catching_up =
-        source.location.is_local && now < after(group.opened, Timing::periodic_repair);
+    const bool is_catching_up = source.location.is_local && is_starting;
     if (delay < Duration{} ||
         !(is_catching_up || publishers_.of(source.source).seen_clock == WriterClock::synchronized))
         return infinite_duration;

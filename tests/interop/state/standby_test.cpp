@@ -105,7 +105,7 @@ TEST_CASE("ownership that has ended while the daemon was down passes to the stan
 TEST_CASE("an unregister in a long backlog hands over only for the standby's later samples") {
     const Vendor vendor = GENERATE(Vendor::cyclone, Vendor::fastdds);
     CAPTURE(name(vendor));
-    Plant plant(vendor, {"--size", "8"});
+    Plant plant(vendor, {"--size", "8", "--large-backlog"});
     plant.kill_daemon();
     write_unacknowledged(*plant.standby, "w2");
     write_unacknowledged(*plant.primary, "270*w1 u1 u2");
