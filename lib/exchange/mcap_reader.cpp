@@ -315,6 +315,7 @@ Status McapReader::read_attachment() {
     if (!field) return tl::unexpected(field.error());
     const std::uint32_t expected = ByteReader(*field).u32();
     if (expected != 0 && expected != actual) return bad_record("an attachment fails its CRC");
+    ++attachment_count_;
     return {};
 }
 

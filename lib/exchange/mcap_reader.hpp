@@ -72,6 +72,7 @@ class McapReader {
     // Those that were read so far.
     [[nodiscard]] const std::map<std::uint16_t, Schema>& schemas() const { return schemas_; }
     [[nodiscard]] const std::map<std::uint16_t, Channel>& channels() const { return channels_; }
+    [[nodiscard]] std::uint64_t attachment_count() const { return attachment_count_; }
     // How much of the file was read.
     [[nodiscard]] std::uint64_t position() const { return file_.position(); }
 
@@ -126,6 +127,7 @@ class McapReader {
     std::uint32_t crc_before_record_{0};  // of the file's section
     std::uint64_t summary_start_{0};
     std::uint64_t message_count_{0};
+    std::uint64_t attachment_count_{0};
     std::uint64_t catalog_size_{0};
     std::uint64_t total_size_{0};
     std::map<std::uint16_t, Schema> schemas_;

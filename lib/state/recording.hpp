@@ -5,12 +5,20 @@
 
 #include "base/time.hpp"
 
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace durability::state {
+
+// The two generations of Nav2's map_server, which read some images differently.
+enum class MapLoader : std::uint8_t {
+    humble,  // Nav2 up to 1.3.6
+    current  // since Nav2 1.3.7, a Jazzy release of May 2025
+};
 
 struct RecordingOptions {
     // The wanted moment of a recording that begins at `start`. Empty: its end.
@@ -22,6 +30,12 @@ struct RecordingOptions {
     // For a Nav2 map: the DDS name of its topic, and the time in its message.
     std::string map_topic{"rt/map"};
     WallTime now{};
+    MapLoader map_loader{MapLoader::current};
+    std::string map_loader_reason{};                // "ROS_DISTRO is jazzy"
+    std::uint64_t largest_map_message{UINT64_MAX};  // bytes
+    // Hears what is left out of a file, or is ambiguous in it.
+    std::function<void(const std::string& file, const std::string& text)> warn{
+        [](const std::string& /*file*/, const std::string& /*text*/) {}};
 
     // Error: not_found, if the wanted moment `at` is before `first`, a recording's earliest time.
     [[nodiscard]] Status check_not_before(WallTime at, WallTime first) const;
@@ -42,6 +56,9 @@ class Recording : public StateSource {
     // Whether all samples were decoded. If not, content() can still fail on a malformed file.
     [[nodiscard]] virtual bool is_content_checked() const { return true; }
     [[nodiscard]] virtual std::optional<RecordingCut> cut() const { return std::nullopt; }
+    // The topics that topics() lacks, because they have no message by moment(). Each has an
+    // obstacle.
+    [[nodiscard]] virtual std::vector<TopicSummary> empty_topics() const { return {}; }
 
     Result<std::unique_ptr<ContentSource>> content(const std::string& topic,
                                                    std::uint64_t version) final;

@@ -22,6 +22,9 @@ struct TopicSummary {
     // Of a file's topic: why it is imported only when named, and why it cannot be; may be empty.
     std::string reservation{};
     std::string obstacle{};
+    // Of a file's topic: which messages its content lacks, if any, and the DDS names of its types.
+    std::string omission{};
+    std::vector<std::string> types{};
 };
 
 class StateSource {

@@ -3,7 +3,7 @@ durabilityd_add_test(exchange_test LABELS unit
     SOURCES mcap_test.cpp state_file_test.cpp
     LIBS durability::exchange PkgConfig::LIBLZ4)
 durabilityd_add_test(exchange_commands_test LABELS tools PRIVATE_NETWORK BY_CASE
-    SOURCES bag_test.cpp commands_test.cpp bag_kinds_test.cpp map_test.cpp versions_test.cpp
+    SOURCES bag_test.cpp commands_test.cpp bag_kinds_test.cpp left_out_test.cpp map_test.cpp nav2_test.cpp versions_test.cpp
     LIBS durability_ctl PkgConfig::LIBLZ4 PkgConfig::LIBZSTD PkgConfig::SQLITE PkgConfig::LIBPNG)
 add_dependencies(exchange_commands_test durabilityd durabilityctl)
 

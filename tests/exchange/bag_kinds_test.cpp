@@ -196,6 +196,14 @@ TEST_CASE("the write-ahead log of a killed recorder is read, and its definitions
     CHECK_THAT(content_of(file), Contains("string remark"));
 }
 
+TEST_CASE("import names the topics of a database that have no message") {
+    Robot robot;
+    robot.start();
+    SqliteBag(robot.folder.path("a.db3")).add(1, note(1));
+    CHECK_THAT(succeeded(robot.tool({"import", robot.folder.path("a.db3")})),
+               Contains("/chatter is left out: it has no message"));
+}
+
 TEST_CASE("a write-ahead log that cannot be read is not passed over") {
     const ScratchFolder folder;
     const std::string file = folder.write("bag_0.db3", bag_bytes(true, false, 1));

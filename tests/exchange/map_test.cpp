@@ -52,9 +52,11 @@ Buffer cells_in(const Buffer& message) {
 
 Result<Buffer> cells_of(const std::string& image,
                         MapMode mode = MapMode::trinary,
-                        bool negate = false) {
+                        bool negate = false,
+                        state::MapLoader loader = state::MapLoader::current) {
     const state::MapSettings settings{"", mode, 0.05, {}, negate, 0.65, 0.196};
-    return state::grid_of_map(settings, bytes_of(image), {}).map(cells_in);
+    return state::grid_of_map(settings, bytes_of(image), loader, {})
+        .map([](const state::LoadedMap& map) { return cells_in(map.message); });
 }
 
 TEST_CASE("each kind of image gives the same cells, with the bottom row first") {
@@ -82,6 +84,8 @@ TEST_CASE("each kind of image gives the same cells, with the bottom row first") 
         png_of(PNG_FORMAT_GA, {0, 255, 0, 0, 254, 255, 254, 254, 128, 255, 0, 255});
     CHECK(cells_of(with_alpha, MapMode::scale).value() ==
           Buffer{unknown, 67, 100, 100, unknown, 0});
+    CHECK(cells_of(with_alpha, MapMode::scale, false, state::MapLoader::humble).value() ==
+          Buffer{0, 67, 100, 100, 100, 0});
     CHECK(cells_of("P5 100000 100000 255\n").error().code == Errc::resource_limit);
     CHECK(cells_of("BM a bitmap").error().code == Errc::unsupported);
 }
@@ -102,7 +106,8 @@ TEST_CASE("an imported map is exported as files that load as the same grid") {
         CHECK(grid.orientation[2] == Approx(std::sin(0.75)));
 
         const std::string name = robot.folder.path(mode);
-        succeeded(robot.tool({"export", "--map", name}));
+        succeeded(mode == "trinary" ? robot.tool({"export", "--map", name})
+                                    : robot.tool({"export", "--map", name, "--mode", "raw"}));
         failed(75, robot.tool({"export", "--map", name}));
         succeeded(robot.tool({"import", name + ".yaml", "--topic", "/copy"}));
         CHECK(cells_in(robot.payloads("rt/copy").at(0)) == cells_in(message));

@@ -40,7 +40,7 @@ _durabilityctl() {
                 ((i++))
                 ;;
             --socket=* | --state-dir=* | --domain=*) where+=("$(dequote "${words[i]}" 2>/dev/null)") ;;
-            --writer | --instance | --related | --payload | --since | --event | --topic | --format | --listen | --config | -c | --at | --bag | --flush | --map | --timeout | --version)
+            --writer | --instance | --related | --payload | --since | --event | --topic | --format | --listen | --config | -c | --at | --bag | --flush | --map | --mode | --timeout | --version)
                 # A word of its own in COMP_WORDS where "=" stands between.
                 [[ ${words[i + 1]-} == = ]] && ((i++))
                 ((i++))
@@ -58,6 +58,10 @@ _durabilityctl() {
             ;;
         --state-dir | --bag)
             _filedir -d
+            return
+            ;;
+        --mode)
+            mapfile -t COMPREPLY < <(compgen -W "raw scale trinary" -- "$cur")
             return
             ;;
         --payload)

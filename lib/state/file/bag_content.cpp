@@ -2,10 +2,13 @@
 
 #include "state/file/zstd_data.hpp"
 
+#include "base/text.hpp"
 #include "exchange/ros_channel.hpp"
 #include "model/ros_names.hpp"
 #include "store/api/store_options.hpp"
 #include "wire/cdr.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <limits>
@@ -23,6 +26,24 @@ std::string reservation_of(const BagStream& stream) {
     if (qos.latched == 0) return "it is not latched";
     if (qos.unlatched > 0) return "not all its publishers were latched";
     return qos.has_lifespan ? "its messages have a lifespan" : "";
+}
+
+std::string omission_of(std::span<const BagStream> streams) {
+    std::uint64_t recorded = 0;
+    std::uint64_t taken = 0;
+    for (const BagStream& stream : streams) {
+        recorded += stream.recorded;
+        taken += stream.messages.size();
+    }
+    if (taken == recorded) return {};
+    return fmt::format("{} of {} messages {} left out: {}",
+                       recorded - taken,
+                       recorded,
+                       recorded - taken == 1 ? "is" : "are",
+                       streams.front().is_static_transforms
+                           ? "the state is the last message for each frame"
+                           : fmt::format("the state is the last {} of all its publishers together",
+                                         taken == 1 ? "message" : counted(taken, "message")));
 }
 
 Timestamp source_time_of(std::uint64_t time) {
@@ -134,13 +155,18 @@ class BagRecording final : public Recording {
                 topic.is_ros = topic.is_ros && exchange::is_ros_topic(stream.topic, stream.type);
                 if (topic.reservation.empty()) topic.reservation = reservation_of(stream);
                 if (topic.obstacle.empty()) topic.obstacle = stream.obstacle;
+                topic.types.push_back(stream.type);
             }
+            topic.omission = omission_of(streams);
         }
         return topics;
     }
 
     [[nodiscard]] WallTime moment() const override { return state_.moment; }
     [[nodiscard]] std::optional<RecordingCut> cut() const override { return state_.cut; }
+    [[nodiscard]] std::vector<TopicSummary> empty_topics() const override {
+        return state_.empty_topics;
+    }
 
   private:
     Result<std::unique_ptr<ContentSource>> find(const std::string& topic) override {

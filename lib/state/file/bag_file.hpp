@@ -44,6 +44,10 @@ class BagFile {
     [[nodiscard]] virtual std::vector<std::string> take_metadata() = 0;
     // After the last message: where the data ends, if a crash has cut the file short.
     [[nodiscard]] virtual std::optional<std::uint64_t> cut() const = 0;
+    // After the last message, and before rest(): all topics, also those without messages.
+    [[nodiscard]] virtual std::vector<std::string> declared_topics() = 0;
+    // After the last message.
+    [[nodiscard]] virtual std::uint64_t attachment_count() const { return 0; }
     // Frees the buffers until the next payload_at().
     virtual void rest() = 0;
 };

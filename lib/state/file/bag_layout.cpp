@@ -49,6 +49,12 @@ Result<BagLayout> layout_of_folder(const std::filesystem::path& folder) {
         layout.metadata = std::move(*metadata);
         for (const std::string& name : layout.metadata.files)
             layout.files.push_back((folder / name).string());
+        for (const std::string& file : bag_files_in(folder)) {
+            if (std::ranges::count(layout.files, file) +
+                    std::ranges::count(layout.files, file + ".zstd") ==
+                0)
+                layout.left_out[file] = "metadata.yaml does not list it";
+        }
     } else if (metadata.error().code == Errc::not_found) {
         layout.files = bag_files_in(folder);
     } else {
@@ -74,6 +80,11 @@ Result<BagLayout> layout_of(const std::string& path) {
     auto metadata = read_bag_metadata(folder);
     if (metadata && std::ranges::count(metadata->files, named.filename().string()) > 0)
         layout.metadata = std::move(*metadata);
+    for (const std::string& name : layout.metadata.files) {
+        if (name != named.filename())
+            layout.left_out[(folder / name).string()] =
+                "only one file of the bag was named; to read all, name their folder";
+    }
     return layout;
 }
 

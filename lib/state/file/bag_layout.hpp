@@ -3,14 +3,16 @@
 
 #include "state/file/bag_metadata.hpp"
 
+#include <map>
 #include <string>
 #include <vector>
 
 namespace durability::state {
 
 struct BagLayout {
-    std::vector<std::string> files;  // in the order of recording; at least one
-    BagMetadata metadata;            // empty if there is none
+    std::vector<std::string> files;                 // in the order of recording; at least one
+    BagMetadata metadata;                           // empty if there is none
+    std::map<std::string, std::string> left_out{};  // other files of the bag or its folder, and why
 };
 
 // `path` is a bag's folder, its metadata.yaml, or any other file, which is then the only one.

@@ -108,6 +108,8 @@ Status BagScan::add_file(const std::shared_ptr<BagFile>& file) {
         if (candidates == nullptr) candidates = &candidates_of(*(*entry)->channel);
         if (auto added = add_message(file, *candidates, **entry); !added) return added;
     }
+    for (std::string& topic : file->declared_topics())
+        declared_.insert(std::move(topic));
     file->rest();
     return {};
 }
@@ -129,6 +131,7 @@ Status BagScan::add_message(const std::shared_ptr<BagFile>& file,
     last_time_ = std::max(last_time_, time);
     if (time > *until_) return {};
 
+    ++candidates.stream.recorded;
     const Order order{time, ++message_count_};
     noted_ -= candidates.messages.size() + candidates.last_of_frame.size();
     BagMessage message{file, entry.place, entry.publish_time != 0 ? entry.publish_time : time};
@@ -163,9 +166,32 @@ BagStream BagScan::stream_of(Candidates& candidates) const {
     return stream;
 }
 
+std::vector<TopicSummary> BagScan::empty_topics() const {
+    std::set<std::string> silent = declared_;
+    for (const auto& [name, topic] : metadata_.topics)
+        silent.insert(name);
+    std::map<std::string, std::string> reasons;  // by DDS name
+    for (const auto& [names, candidates] : candidates_) {
+        silent.erase(candidates.name);
+        reasons[names.first] = "its first message comes after that moment";
+    }
+    for (const std::string& name : silent)
+        reasons.try_emplace(name.starts_with('/') ? dds_topic_of_ros(name) : name,
+                            "it has no message in the files that were read");
+    for (const auto& [names, candidates] : candidates_) {
+        if (!candidates.messages.empty()) reasons.erase(names.first);
+    }
+    std::vector<TopicSummary> topics;
+    topics.reserve(reasons.size());
+    for (const auto& [topic, reason] : reasons)
+        topics.push_back({.topic = topic, .obstacle = reason});
+    return topics;
+}
+
 Result<BagState> BagScan::finish() {
     BagState state;
     state.cut = cut_;
+    state.empty_topics = empty_topics();
     if (!until_) return state;
     if (auto checked = options_.check_not_before(wall_time_of(*until_), wall_time_of(first_time_));
         !checked)

@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -33,12 +34,14 @@ struct BagStream {
     // A bag does not tell publishers apart. Of tf_static each message stands for one.
     bool is_static_transforms{false};
     std::vector<BagMessage> messages;  // oldest first
+    std::uint64_t recorded{0};         // all messages up to the moment
 };
 
 struct BagState {
     WallTime moment{};
     std::vector<BagStream> streams;  // by topic; each has messages
     std::optional<RecordingCut> cut;
+    std::vector<TopicSummary> empty_topics;
 };
 
 class BagScan {
@@ -74,9 +77,11 @@ class BagScan {
                        Candidates& candidates,
                        const BagEntry& entry);
     [[nodiscard]] BagStream stream_of(Candidates& candidates) const;
+    [[nodiscard]] std::vector<TopicSummary> empty_topics() const;
 
     BagMetadata metadata_;
     const RecordingOptions& options_;
+    std::set<std::string> declared_;  // the topics of all files, by their names in the bag
     std::optional<RecordingCut> cut_;
     std::optional<std::uint64_t> until_;  // known from the first message on
     std::uint64_t first_time_{std::numeric_limits<std::uint64_t>::max()};

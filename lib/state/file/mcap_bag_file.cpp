@@ -25,6 +25,7 @@ class McapBagFile final : public BagFile {
             if (!next) return tl::unexpected(next.error());
             const std::optional<exchange::Record>& record = *next;
             cut_ = reader().cut();
+            attachment_count_ = reader().attachment_count();
             if (!record) return nullptr;
             if (record->opcode == exchange::Opcode::message) {
                 const exchange::MessageHeader& header = record->message;
@@ -46,6 +47,14 @@ class McapBagFile final : public BagFile {
     }
     std::vector<std::string> take_metadata() override { return std::exchange(metadata_, {}); }
     [[nodiscard]] std::optional<std::uint64_t> cut() const override { return cut_; }
+    std::vector<std::string> declared_topics() override {
+        std::vector<std::string> topics;
+        topics.reserve(reader().channels().size());
+        for (const auto& [id, channel] : reader().channels())
+            topics.push_back(channel.topic);
+        return topics;
+    }
+    [[nodiscard]] std::uint64_t attachment_count() const override { return attachment_count_; }
     void rest() override {
         reader_.reset();
         channels_.clear();
@@ -94,6 +103,7 @@ class McapBagFile final : public BagFile {
     std::vector<std::string> metadata_;
     BagEntry entry_;
     std::optional<std::uint64_t> cut_;
+    std::uint64_t attachment_count_{0};
 };
 
 }  // namespace

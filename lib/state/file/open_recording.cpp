@@ -7,6 +7,7 @@
 #include "state/file/zstd_data.hpp"
 #include "state/map/map_recording.hpp"
 
+#include "base/text.hpp"
 #include "exchange/file_stream.hpp"
 #include "exchange/state_file.hpp"
 
@@ -75,12 +76,17 @@ Result<std::unique_ptr<BagFile>> open_database(const OpenedFile& file) {
     return sqlite_bag_file(file.source, log.value_or(nullptr));
 }
 
-Status scan_file(const OpenedFile& file, BagScan& scan, bool& is_cut) {
+Status scan_file(const OpenedFile& file,
+                 const RecordingOptions& options,
+                 BagScan& scan,
+                 bool& is_cut) {
     if (file.kind == FileKind::text) return foreign_file("");
     auto bag = file.kind == FileKind::mcap ? mcap_bag_file(file.source) : open_database(file);
     if (!bag) return tl::unexpected(bag.error());
     const std::shared_ptr<BagFile> shared = *std::move(bag);
     if (auto scanned = scan.add_file(shared); !scanned) return scanned;
+    if (const std::uint64_t count = shared->attachment_count(); count > 0)
+        options.warn(file.path, counted(count, "attachment") + " left out: only topics are read");
     const auto cut = file.cut ? file.cut : shared->cut();
     is_cut = cut.has_value();
     if (cut) scan.end_at_cut(file.path, *cut);
@@ -110,15 +116,21 @@ Result<std::unique_ptr<Recording>> open_recording(const std::string& path,
                                                   const RecordingOptions& options) {
     auto layout = layout_of(path);
     if (!layout) return tl::unexpected(layout.error());
+    for (const auto& [file, reason] : layout->left_out)
+        options.warn(file, "the file is left out: " + reason);
     BagScan scan(std::move(layout->metadata), options);
     bool is_cut = false;
-    for (auto name = layout->files.begin(); name != layout->files.end() && !is_cut; ++name) {
+    for (auto name = layout->files.begin(); name != layout->files.end(); ++name) {
+        if (is_cut) {
+            options.warn(*name, "the file is left out: an earlier one is cut short");
+            continue;
+        }
         const auto file = open_file(*name, options);
         if (!file) return tl::unexpected(file.error());
         Result<std::unique_ptr<Recording>> single = nullptr;
         if (layout->files.size() == 1) single = open_single(*file, options);
         if (!single) return in_file(*name, single.error());
-        const Status scanned = *single ? Status{} : scan_file(*file, scan, is_cut);
+        const Status scanned = *single ? Status{} : scan_file(*file, options, scan, is_cut);
         file->source->stop();
         if (!scanned) return in_file(*name, scanned.error());
         if (*single) return single;

@@ -89,6 +89,13 @@ class SqliteBagFile final : public BagFile {
     [[nodiscard]] std::optional<std::uint64_t> cut() const override {
         return database_->is_cut() ? std::optional(database_->size()) : std::nullopt;
     }
+    std::vector<std::string> declared_topics() override {
+        std::vector<std::string> topics;
+        topics.reserve(channels_.size());
+        for (const auto& [id, channel] : channels_)
+            topics.push_back(channel.topic);
+        return topics;
+    }
     void rest() override {
         payload_ = Buffer{};
         channels_.clear();

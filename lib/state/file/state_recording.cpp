@@ -48,6 +48,7 @@ class StateRecording final : public Recording {
                 summary.is_ros =
                     summary.is_ros && exchange::is_ros_topic(topic.topic, group.key.type);
                 summary.is_keyed = summary.is_keyed || group.key.keyed;
+                summary.types.push_back(group.key.type);
             }
         }
         return topics;

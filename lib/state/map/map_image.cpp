@@ -1,5 +1,6 @@
 #include "state/map/map_image.hpp"
 
+#include "base/byte_strings.hpp"
 #include "base/text.hpp"
 
 #include <fmt/format.h>
@@ -16,24 +17,25 @@
 namespace durability::state {
 namespace {
 
-Status check_image_size(std::uint64_t width, std::uint64_t height, std::uint64_t most_pixels) {
-    if (width == 0 || height == 0) return fail(Errc::corrupt, "the image has no pixels");
-    if (width <= most_pixels / height) return {};
-    return fail(
-        Errc::resource_limit,
-        fmt::format(
-            "the image has {} x {} pixels, and a map may have {}", width, height, most_pixels));
+bool is_png(ByteView file) {
+    constexpr std::size_t signature = 8;
+    return file.size() >= signature && ::png_sig_cmp(file.data(), 0, signature) == 0;
+}
+
+bool is_netpbm(ByteView file) {
+    constexpr std::string_view kinds = "2356";
+    return file.size() > 2 && file[0] == 'P' &&
+           kinds.find(static_cast<char>(file[1])) != std::string_view::npos;
 }
 
 // `channels` are grey; or red, green and blue; or these and alpha.
 Pixel pixel_of(std::span<const std::uint32_t> channels, std::uint32_t white) {
-    const std::size_t colours = std::min<std::size_t>(channels.size(), 3);
-    double sum = 0;
-    for (const std::uint32_t channel : channels.first(colours))
-        sum += channel;
-    Pixel pixel{sum / static_cast<double>(colours) / white, channels.size() > colours};
-    if (pixel.has_alpha) pixel.alpha = static_cast<double>(channels.back()) / white;
-    return pixel;
+    const auto scaled = [&](std::size_t i) {
+        return (channels[i] * UINT16_MAX + white / 2) / white;
+    };
+    if (channels.size() == 1) return {scaled(0), scaled(0), scaled(0)};
+    if (channels.size() == 3) return {scaled(0), scaled(1), scaled(2)};
+    return {scaled(0), scaled(1), scaled(2), true, scaled(3)};
 }
 
 // The Netpbm formats P2 and P5 (grey), and P3 and P6 (colour).
@@ -44,21 +46,27 @@ class NetpbmReader {
           is_binary_(file[1] >= '5'),
           channels_(file[1] == '2' || file[1] == '5' ? 1 : 3) {}
 
-    Status read(std::uint64_t most_pixels, PixelSink& sink) {
+    std::optional<ImageSize> read_header() {
         const auto width = number();
         const auto height = number();
         white_ = number().value_or(0);
-        if (!width || !height || white_ == 0 || white_ > UINT16_MAX)
-            return damage("the header is malformed");
-        if (auto fits = check_image_size(*width, *height, most_pixels); !fits) return fits;
+        if (!width || !height || white_ == 0 || white_ > UINT16_MAX) return std::nullopt;
+        return ImageSize{*width, *height};
+    }
+    [[nodiscard]] std::uint32_t white() const { return white_; }
+
+    Status read(std::uint64_t most_pixels, PixelSink& sink) {
+        const auto size = read_header();
+        if (!size) return damage("the header is malformed");
+        const auto [width, height] = *size;
+        if (auto fits = check_image_size(width, height, most_pixels); !fits) return fits;
         ++at_;  // one blank ends the header
         // Checked first, so that a short file cannot claim much memory.
-        if (std::uint64_t{*width} * *height * channels_ >
-            file_.size() - std::min(at_, file_.size()))
+        if (std::uint64_t{width} * height * channels_ > file_.size() - std::min(at_, file_.size()))
             return damage("the image ends too early");
-        sink.begin(*width, *height);
-        for (std::uint32_t row = 0; row < *height; ++row) {
-            for (std::uint32_t column = 0; column < *width; ++column) {
+        sink.begin(width, height);
+        for (std::uint32_t row = 0; row < height; ++row) {
+            for (std::uint32_t column = 0; column < width; ++column) {
                 const auto pixel = next_pixel();
                 if (!pixel) return damage("a pixel is missing or out of range");
                 sink.set(column, row, *pixel);
@@ -170,6 +178,7 @@ class PngReader {
         ::png_read_info(png_, info_);
         width_ = ::png_get_image_width(png_, info_);
         height_ = ::png_get_image_height(png_, info_);
+        is_grey_alpha_ = ::png_get_color_type(png_, info_) == PNG_COLOR_TYPE_GRAY_ALPHA;
         ::png_set_expand_16(png_);
         ::png_set_gray_to_rgb(png_);
         ::png_read_update_info(png_, info_);
@@ -200,7 +209,9 @@ class PngReader {
             for (std::uint32_t column = pass.column; column < width_; column += pass.column_step) {
                 for (std::size_t i = 0; i < channels; ++i, at += 2)
                     values.at(i) = 256U * row_[at] + row_[at + 1];
-                sink.set(column, row, pixel_of(std::span(values).first(channels), UINT16_MAX));
+                Pixel pixel = pixel_of(std::span(values).first(channels), UINT16_MAX);
+                pixel.is_grey_alpha = is_grey_alpha_;
+                sink.set(column, row, pixel);
             }
         }
     }
@@ -215,20 +226,59 @@ class PngReader {
     png_infop info_{::png_create_info_struct(png_)};
     std::uint32_t width_{0};
     std::uint32_t height_{0};
+    bool is_grey_alpha_{false};
     Buffer row_;
 };
 
 }  // namespace
 
+std::optional<ImageSize> size_in_header(ByteView front) {
+    if (is_netpbm(front)) return NetpbmReader(front).read_header();
+    // The first chunk is IHDR, and begins with width and height (PNG specification, 11.2.2).
+    if (!is_png(front) || front.size() < 24 ||
+        !std::ranges::equal(front.subspan(12, 4), bytes_of("IHDR")))
+        return std::nullopt;
+    return ImageSize{png_get_uint_32(&front[16]), png_get_uint_32(&front[20])};
+}
+
+bool has_unusual_white(ByteView file) {
+    if (!is_netpbm(file)) return false;
+    NetpbmReader reader(file);
+    return reader.read_header() && reader.white() != UINT8_MAX && reader.white() != UINT16_MAX;
+}
+
+Status check_image_size(std::uint64_t width, std::uint64_t height, std::uint64_t most_pixels) {
+    if (width == 0 || height == 0) return fail(Errc::corrupt, "the image has no pixels");
+    if (width <= most_pixels / height) return {};
+    return fail(
+        Errc::resource_limit,
+        fmt::format(
+            "the image has {} x {} pixels, and a map may have {}", width, height, most_pixels));
+}
+
 Status read_image(ByteView file, std::uint64_t most_pixels, PixelSink& sink) {
-    constexpr std::size_t png_signature = 8;
-    constexpr std::string_view netpbm_kinds = "2356";
-    if (file.size() >= png_signature && ::png_sig_cmp(file.data(), 0, png_signature) == 0)
-        return PngReader(file).read(most_pixels, sink);
-    if (file.size() > 2 && file[0] == 'P' &&
-        netpbm_kinds.find(static_cast<char>(file[1])) != std::string_view::npos)
-        return NetpbmReader(file).read(most_pixels, sink);
+    if (is_png(file)) return PngReader(file).read(most_pixels, sink);
+    if (is_netpbm(file)) return NetpbmReader(file).read(most_pixels, sink);
     return fail(Errc::unsupported, "the image is not PGM, PPM or PNG; convert it to one of these");
+}
+
+Result<Buffer> encode_png(ImageSize size, ByteView pixels) {
+    png_image image{};
+    image.version = PNG_IMAGE_VERSION;
+    image.width = size.width;
+    image.height = size.height;
+    image.format = PNG_FORMAT_RGBA;
+    png_alloc_size_t bytes = 0;
+    const auto write = [&](void* out) {
+        return ::png_image_write_to_memory(&image, out, &bytes, 0, pixels.data(), 0, nullptr) != 0;
+    };
+    // The first pass only measures the file.
+    if (write(nullptr)) {
+        Buffer file(bytes);
+        if (write(file.data())) return file;
+    }
+    return fail(Errc::resource_limit,
+                fmt::format("the grid does not fit a PNG file: {}", printable(image.message)));
 }
 
 }  // namespace durability::state

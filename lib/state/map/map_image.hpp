@@ -6,17 +6,27 @@
 #include "durability/error.hpp"
 
 #include <cstdint>
+#include <optional>
 
 namespace durability::state {
 
 // 16,384 by 16,384: a square of 819 m at 5 cm.
 inline constexpr std::uint64_t most_map_cells = std::uint64_t{1} << 28U;
 
-// Each channel runs from 0 to 1.
+// Each channel has 16 bits, as in the GraphicsMagick that map_server uses.
 struct Pixel {
-    double brightness{0};  // the mean of red, green and blue
+    std::uint32_t red{0};
+    std::uint32_t green{0};
+    std::uint32_t blue{0};
     bool has_alpha{false};
-    double alpha{1};  // 1: opaque
+    std::uint32_t alpha{UINT16_MAX};  // 0: transparent
+    bool is_grey_alpha{false};        // from a PNG file with these two channels
+    friend bool operator==(const Pixel&, const Pixel&) = default;
+};
+
+struct ImageSize {
+    std::uint32_t width{0};
+    std::uint32_t height{0};
 };
 
 class PixelSink {
@@ -29,7 +39,19 @@ class PixelSink {
     virtual void set(std::uint32_t column, std::uint32_t row, const Pixel& pixel) = 0;
 };
 
+// Nothing if `front`, the first bytes of a file, has no whole header of a known format.
+[[nodiscard]] std::optional<ImageSize> size_in_header(ByteView front);
+// Whether this is a PGM or PPM file whose white is neither 255 nor 65,535.
+[[nodiscard]] bool has_unusual_white(ByteView file);
+// Errors: corrupt (no pixels), resource_limit.
+[[nodiscard]] Status check_image_size(std::uint64_t width,
+                                      std::uint64_t height,
+                                      std::uint64_t most_pixels);
+
 // Errors: unsupported (another format), corrupt, resource_limit.
 [[nodiscard]] Status read_image(ByteView file, std::uint64_t most_pixels, PixelSink& sink);
+
+// `pixels` has a byte each for red, green, blue and alpha, top row first. Error: resource_limit.
+[[nodiscard]] Result<Buffer> encode_png(ImageSize size, ByteView pixels);
 
 }  // namespace durability::state

@@ -1,11 +1,15 @@
 #include "state/map/map_recording.hpp"
 
+#include "state/map/image_file.hpp"
 #include "state/map/nav2_map.hpp"
 #include "state/schema/ros_schema.hpp"
 
 #include "base/byte_strings.hpp"
 #include "base/regular_file.hpp"
+#include "base/text.hpp"
 #include "wire/occupancy_grid.hpp"
+
+#include <fmt/format.h>
 
 #include <filesystem>
 #include <map>
@@ -13,9 +17,6 @@
 
 namespace durability::state {
 namespace {
-
-// Two bytes for each cell, and a header.
-constexpr std::size_t largest_image_file = 2 * most_map_cells + 65'536;
 
 // The layout of the message, so that it can be decoded where ROS 2 is not installed.
 MessageDefinition grid_definition() {
@@ -80,6 +81,24 @@ class MapRecording final : public Recording {
     ContentSample sample_;
 };
 
+std::string loader_warning(const LoadedMap& map, const RecordingOptions& options) {
+    const auto release = [](MapLoader loader) {
+        return loader == MapLoader::humble ? "up to 1.3.6 (Humble, Iron)"
+                                           : "since 1.3.7 (Jazzy, Kilted)";
+    };
+    return fmt::format(
+        "warning: Nav2's map loaders differ in {} of this image. It is read as by Nav2 {}, because "
+        "{}. To read it as Nav2 {} does{}, set ROS_DISTRO={}",
+        counted(map.differing_cells, "cell"),
+        release(options.map_loader),
+        options.map_loader_reason,
+        release(other_loader(options.map_loader)),
+        map.missing_obstacles == 0
+            ? ""
+            : fmt::format(", with {} of them occupied", map.missing_obstacles),
+        options.map_loader == MapLoader::humble ? "kilted" : "humble");
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Recording>> open_map_recording(const std::string& path,
@@ -91,13 +110,17 @@ Result<std::unique_ptr<Recording>> open_map_recording(const std::string& path,
     if (!settings) return nullptr;
     const std::string image_path =
         (std::filesystem::path(path).parent_path() / settings->image).string();
-    const auto image = read_regular(image_path, largest_image_file + 1);
+    const auto image = read_image_file(image_path, path, options.largest_map_message);
     if (!image) return tl::unexpected(image.error());
-    if (image->size() > largest_image_file)
-        return in_file(image_path, {Errc::resource_limit, 0, "the image is too large for a map"});
-    auto message = grid_of_map(*settings, bytes_of(*image), options.now);
-    if (!message) return in_file(image_path, message.error());
-    return std::make_unique<MapRecording>(*std::move(message), options);
+    auto map = grid_of_map(*settings, bytes_of(*image), options.map_loader, options.now);
+    if (!map) return in_file(image_path, map.error());
+    if (map->differing_cells > 0) options.warn(image_path, loader_warning(*map, options));
+    if (has_unusual_white(bytes_of(*image))) {
+        options.warn(image_path,
+                     "warning: the image's maximum value is neither 255 nor 65535, so Nav2 can "
+                     "read other greys from it; save it with 8 bits");
+    }
+    return std::make_unique<MapRecording>(std::move(map->message), options);
 }
 
 }  // namespace durability::state

@@ -86,16 +86,20 @@ MapSettings read_map_settings(MapKeys& keys) {
     }
 
     if (const YAML::Node mode = keys.find("mode"); !mode.IsNull()) {
-        const auto* const found =
-            std::ranges::find(map_mode_names, config::lower_case(mode.Scalar()));
-        keys.require(found != map_mode_names.end(), "mode", "trinary, scale or raw");
-        if (found != map_mode_names.end())
-            map.mode = static_cast<MapMode>(found - map_mode_names.begin());
+        const auto named = parse_map_mode(mode.Scalar());
+        keys.require(named.has_value(), "mode", "trinary, scale or raw");
+        map.mode = named.value_or(map.mode);
     }
     return map;
 }
 
 }  // namespace
+
+std::optional<MapMode> parse_map_mode(std::string_view name) {
+    const auto* const found = std::ranges::find(map_mode_names, config::lower_case(name));
+    if (found == map_mode_names.end()) return std::nullopt;
+    return static_cast<MapMode>(found - map_mode_names.begin());
+}
 
 Result<std::optional<MapSettings>> parse_map_yaml(std::string_view text) {
     if (text.size() > largest_map_yaml) return std::optional<MapSettings>();

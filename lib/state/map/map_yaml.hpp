@@ -21,6 +21,9 @@ enum class MapMode : std::uint8_t {
     raw       // the pixel's value itself
 };
 
+// In upper or lower case. Nothing for any other word.
+[[nodiscard]] std::optional<MapMode> parse_map_mode(std::string_view name);
+
 struct MapSettings {
     std::string image{};  // a path, absolute or from the folder of the YAML file
     MapMode mode{MapMode::trinary};

@@ -10,78 +10,101 @@
 namespace durability::state {
 namespace {
 
-constexpr std::uint8_t free_cell = 0;
-constexpr std::uint8_t occupied_cell = 100;
-constexpr std::uint8_t unknown_cell = 0xff;  // -1
-
-std::uint8_t cell_of(const Pixel& pixel, const MapSettings& map) {
-    if (map.mode == MapMode::raw) {
-        const double value = std::round(255 * pixel.brightness);
-        return value <= occupied_cell ? static_cast<std::uint8_t>(value) : unknown_cell;
-    }
-    const bool is_trinary = map.mode == MapMode::trinary;
-    if (!is_trinary && pixel.alpha < 1) return unknown_cell;
-    // In trinary mode, alpha counts as a fourth colour.
-    const double brightness =
-        is_trinary && pixel.has_alpha ? (3 * pixel.brightness + pixel.alpha) / 4 : pixel.brightness;
-    const double occupancy = map.negate ? brightness : 1 - brightness;
-    if (occupancy > map.occupied_threshold) return occupied_cell;
-    if (occupancy < map.free_threshold) return free_cell;
-    const double range = map.occupied_threshold - map.free_threshold;
-    if (is_trinary || !std::isnormal(range)) return unknown_cell;
-    return static_cast<std::uint8_t>(
-        std::rint((occupancy - map.free_threshold) / range * occupied_cell));
-}
+constexpr const char* map_frame = "map";
 
 class GridBuilder final : public PixelSink {
   public:
-    GridBuilder(const MapSettings& map, WallTime now) : map_(map), now_(now) {}
+    GridBuilder(const MapSettings& map, MapLoader loader, WallTime now)
+        : map_(map), loader_(loader), now_(now) {}
 
     void begin(std::uint32_t width, std::uint32_t height) override {
         const double half_yaw = map_.origin[2] / 2;
-        const wire::OccupancyGrid grid{"map",
+        const wire::OccupancyGrid grid{map_frame,
                                        static_cast<float>(map_.resolution),
                                        width,
                                        height,
                                        {map_.origin[0], map_.origin[1], 0},
                                        {0, 0, std::sin(half_yaw), std::cos(half_yaw)}};
         width_ = width;
-        message_ = wire::encode_grid_front(grid, width * height, now_);
-        message_.resize(message_.size() + std::size_t{width} * height, unknown_cell);
+        loaded_.message = wire::encode_grid_front(grid, width * height, now_);
+        loaded_.message.resize(loaded_.message.size() + std::size_t{width} * height, unknown_cell);
     }
     // The top row of the image is the last of the message.
     void set(std::uint32_t column, std::uint32_t row, const Pixel& pixel) override {
-        message_[message_.size() - (std::size_t{row} + 1) * width_ + column] = cell_of(pixel, map_);
+        if (pixel != last_pixel_) {
+            last_pixel_ = pixel;
+            cell_ = cell_of(pixel, map_, loader_);
+            other_cell_ = cell_of(pixel, map_, other_loader(loader_));
+        }
+        loaded_.message[loaded_.message.size() - (std::size_t{row} + 1) * width_ + column] = cell_;
+        if (cell_ == other_cell_) return;
+        ++loaded_.differing_cells;
+        if (other_cell_ == occupied_cell) ++loaded_.missing_obstacles;
     }
-    [[nodiscard]] Buffer take() { return std::move(message_); }
+    [[nodiscard]] LoadedMap take() { return std::move(loaded_); }
 
   private:
     const MapSettings& map_;
+    MapLoader loader_;
     WallTime now_;
     std::size_t width_{0};
-    Buffer message_;
+    LoadedMap loaded_;
+    // Most pixels equal their neighbour, so the last conversion is cached.
+    std::optional<Pixel> last_pixel_;
+    std::uint8_t cell_{0};
+    std::uint8_t other_cell_{0};
 };
 
 // The greys of Nav2's map_saver.
 std::uint8_t grey_of(std::uint8_t cell, MapMode mode) {
-    if (mode == MapMode::raw) return cell <= occupied_cell ? cell : unknown_cell;
-    if (cell == occupied_cell) return 0;
-    return cell == free_cell ? 254 : 205;
+    const bool is_known = cell <= occupied_cell;
+    if (mode == MapMode::raw) return is_known ? cell : unknown_cell;
+    if (mode == MapMode::scale)
+        return static_cast<std::uint8_t>(
+            is_known ? (occupied_cell - cell) * UINT8_MAX / occupied_cell : 127);
+    if (cell <= highest_free_cell) return 254;
+    return is_known && cell >= lowest_occupied_cell ? 0 : 205;
+}
+
+Result<Buffer> image_of(const wire::OccupancyGrid& grid, MapMode mode) {
+    // Only transparency marks an unknown cell in scale mode, and PGM has none.
+    const bool has_alpha = mode == MapMode::scale;
+    const std::string header =
+        has_alpha ? "" : fmt::format("P5\n{} {}\n255\n", grid.width, grid.height);
+    Buffer image(header.begin(), header.end());
+    image.reserve(header.size() + grid.cells.size() * (has_alpha ? 4 : 1));
+    for (std::size_t end = grid.cells.size(); end > 0; end -= grid.width) {
+        for (const std::uint8_t cell : grid.cells.subspan(end - grid.width, grid.width)) {
+            const std::uint8_t grey = grey_of(cell, mode);
+            image.push_back(grey);
+            if (!has_alpha) continue;
+            image.insert(image.end(), 2, grey);
+            image.push_back(cell <= occupied_cell ? UINT8_MAX : 0);
+        }
+    }
+    if (has_alpha) return encode_png({grid.width, grid.height}, image);
+    return image;
 }
 
 }  // namespace
 
-Result<Buffer> grid_of_map(const MapSettings& settings,
-                           ByteView image,
-                           WallTime now,
-                           std::uint64_t most_cells) {
-    GridBuilder builder(settings, now);
+Result<LoadedMap> grid_of_map(const MapSettings& settings,
+                              ByteView image,
+                              MapLoader loader,
+                              WallTime now,
+                              std::uint64_t most_cells) {
+    GridBuilder builder(settings, loader, now);
     if (auto read = read_image(image, most_cells, builder); !read)
         return tl::unexpected(read.error());
     return builder.take();
 }
 
-Result<MapFiles> map_of_grid(ByteView message) {
+std::uint64_t grid_message_size(ImageSize size) {
+    return wire::encode_grid_front({map_frame}, 0, {}).size() +
+           std::uint64_t{size.width} * size.height;
+}
+
+Result<MapFiles> map_of_grid(ByteView message, GridKind kind, std::optional<MapMode> mode) {
     const auto grid = wire::decode_occupancy_grid(message);
     if (!grid) return fail(Errc::corrupt, "the message is no OccupancyGrid");
     if (grid->cells.empty() || grid->cells.size() != std::uint64_t{grid->width} * grid->height) {
@@ -96,25 +119,23 @@ Result<MapFiles> map_of_grid(ByteView message) {
     if (!std::isnormal(grid->resolution) || grid->resolution < 0 ||
         !std::ranges::all_of(origin, [](double value) { return std::isfinite(value); }))
         return fail(Errc::corrupt, "the grid has no valid resolution or origin");
-    const bool has_shades = std::ranges::any_of(
-        grid->cells, [](std::uint8_t cell) { return cell > free_cell && cell < occupied_cell; });
-    // With map_saver's free_thresh of 0.25, the grey of unknown cells would load as free.
-    MapFiles files{{.mode = has_shades ? MapMode::raw : MapMode::trinary,
-                    .resolution = grid->resolution,
-                    .origin = origin,
-                    .occupied_threshold = 0.65,
-                    .free_threshold = 0.196},
-                   grid->width,
-                   grid->height,
-                   {}};
-    const std::string header = fmt::format("P5\n{} {}\n255\n", grid->width, grid->height);
-    files.image.reserve(header.size() + grid->cells.size());
-    files.image.assign(header.begin(), header.end());
-    for (std::size_t end = grid->cells.size(); end > 0; end -= grid->width) {
-        for (const std::uint8_t cell : grid->cells.subspan(end - grid->width, grid->width))
-            files.image.push_back(grey_of(cell, files.settings.mode));
+    const auto shaded = static_cast<std::uint64_t>(std::ranges::count_if(
+        grid->cells, [](std::uint8_t cell) { return cell > free_cell && cell < occupied_cell; }));
+    const bool is_mask = kind == GridKind::mask;
+    // With a free_thresh of 0.25, the trinary grey of unknown cells would load as free.
+    MapSettings settings{
+        .mode = mode.value_or(is_mask && shaded > 0 ? MapMode::raw : MapMode::trinary),
+        .resolution = grid->resolution,
+        .origin = origin,
+        .occupied_threshold = 0.65,
+        .free_threshold = 0.196};
+    if (settings.mode == MapMode::scale) {
+        settings.occupied_threshold = is_mask ? 1 : lowest_occupied_cell / 100.0;
+        settings.free_threshold = is_mask ? 0 : highest_free_cell / 100.0;
     }
-    return files;
+    auto image = image_of(*grid, settings.mode);
+    if (!image) return tl::unexpected(image.error());
+    return MapFiles{settings, grid->width, grid->height, shaded, *std::move(image)};
 }
 
 }  // namespace durability::state

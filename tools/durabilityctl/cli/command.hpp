@@ -57,6 +57,7 @@ struct Arguments {
     bool full_length{false};
     std::uint64_t kept_version{0};  // of a topic; 0: its current state
     std::string map;                // empty: not given
+    std::string map_mode;           // valid for parse_map_mode(); empty: not given
     bool partial{false};
     std::optional<std::chrono::nanoseconds> timeout;
     bool help{false};

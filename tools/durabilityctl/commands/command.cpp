@@ -139,7 +139,7 @@ constexpr std::array all_commands{
             "Write stored topics as an MCAP file, a bag or a Nav2 map.",
             0,
             1,
-            "socket domain topic progress state-dir bag map force version",
+            "socket domain topic progress state-dir bag map mode force version",
             run_export},
     Command{"Data",
             "import",

@@ -48,9 +48,14 @@ Outcome import_into(const control::DaemonAddress& daemon, ImportPlan& plan, bool
 
 Outcome import_by_daemon(const Arguments& arguments) {
     // Asked first, because checking a large bag takes long.
-    const auto domain = ask_about_domain(arguments, control::Command::status);
+    const auto domain = ask_about_domain(arguments, control::Command::limits);
     if (!domain) return tl::unexpected(domain.error());
-    auto plan = ImportPlan::make(arguments, /*takes_secured=*/true);
+    ImportLimits limits;
+    for (const LimitStatus& row : domain->limits) {
+        if (row.limit == "limits.sample_size") limits.sample_size = row.allowed;
+        if (row.limit == "limits.type_bytes") limits.type_bytes = row.allowed;
+    }
+    auto plan = ImportPlan::make(arguments, /*takes_secured=*/true, limits);
     if (!plan) return tl::unexpected(plan.error());
     return import_into({socket_path(arguments), domain->domain}, *plan, arguments.dry_run);
 }

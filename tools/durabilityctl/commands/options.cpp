@@ -2,6 +2,7 @@
 
 #include "durabilityctl/formats/moment.hpp"
 #include "durabilityctl/formats/since.hpp"
+#include "state/map/map_yaml.hpp"
 
 #include "base/clock.hpp"
 #include "base/text.hpp"
@@ -158,6 +159,12 @@ Status read_timeout_option(const std::string& value, Arguments& arguments) {
     return {};
 }
 
+Status read_mode_option(const std::string& value, Arguments& arguments) {
+    if (!state::parse_map_mode(value)) return bad_option("--mode is trinary, scale or raw");
+    arguments.map_mode = value;
+    return {};
+}
+
 Status read_topic_option(const std::string& value, Arguments& arguments) {
     arguments.topics.push_back(value);
     return {};
@@ -189,6 +196,7 @@ constexpr auto all_options = std::to_array<CommandOption>({
     {"at", "TIME", "take the state at 10:42, or 90s after the bag's start", read_at_option},
     {"bag", "DIR", "write a ROS 2 bag into the new folder DIR", copy_to<&Arguments::bag>},
     {"map", "NAME", "write a Nav2 map: NAME.yaml and NAME.pgm", copy_to<&Arguments::map>},
+    {"mode", "MODE", "for --map: trinary, raw, or scale (writes NAME.png)", read_mode_option},
     {"partial", "", "take the whole messages of a bag that is cut short",
      turn_on<&Arguments::partial>},
     {"version", "N", "select a version that `history` lists", read_version_option},
@@ -239,6 +247,8 @@ Status check_combinations(const Arguments& arguments) {
         return bad_option("--flush is for a topic on disk, and --until-... keeps it in memory");
     if (!arguments.socket.empty() && !arguments.state_dir.empty())
         return bad_option("--socket asks a daemon, --state-dir opens a store: give one of them");
+    if (!arguments.map_mode.empty() && arguments.map.empty())
+        return bad_option("--mode is for a Nav2 map, and needs --map NAME");
     if (arguments.json && (arguments.names || arguments.watch)) {
         return bad_option(fmt::format("--json and --{} are two forms of output: give one of them",
                                       arguments.names ? "names" : "watch"));

@@ -56,11 +56,37 @@ Result<std::unique_ptr<exchange::NewFile>> prepare_file(const std::string& path,
     return file;
 }
 
+// What has become of the values from 1 to 99; empty if there is nothing to say.
+std::string shades_text(const state::MapFiles& map, state::GridKind kind) {
+    if (map.shaded_cells == 0) return {};
+    const state::MapMode mode = map.settings.mode;
+    const std::string cells = counted(map.shaded_cells, "cell");
+    if (mode == state::MapMode::raw ||
+        (mode == state::MapMode::scale && kind == state::GridKind::mask)) {
+        return fmt::format(
+            "The mode is {}, which keeps the values of {} between free and occupied. By default a "
+            "costmap's static layer takes those for free space; for a map of walls, use --mode "
+            "trinary.\n",
+            mode == state::MapMode::raw ? "raw" : "scale",
+            cells);
+    }
+    return fmt::format(
+        "map_saver's thresholds apply to {} between free and occupied: up to {} is free, from {} "
+        "occupied, and the rest {}. --mode raw keeps the values.\n",
+        cells,
+        state::highest_free_cell,
+        state::lowest_occupied_cell,
+        mode == state::MapMode::scale ? "scaled" : "unknown");
+}
+
 }  // namespace
 
 Outcome export_map(const state::TopicState& topic, const Arguments& arguments) {
     std::filesystem::path name = arguments.map;
-    if (name.extension() == ".yaml" || name.extension() == ".pgm") name.replace_extension();
+    const std::optional<state::MapMode> mode = state::parse_map_mode(arguments.map_mode);
+    const std::string ending = mode == state::MapMode::scale ? ".png" : ".pgm";
+    if (name.extension() == ".yaml" || name.extension() == ".pgm" || name.extension() == ending)
+        name.replace_extension();
     if (!name.has_filename())
         return fail(Errc::invalid_argument, "--map names a folder; add the map's name");
     const auto grid = newest_grid(topic);
@@ -71,13 +97,15 @@ Outcome export_map(const state::TopicState& topic, const Arguments& arguments) {
                                 people_name(topic.topic),
                                 how_to_name(topic.topic)));
     }
-    auto map = state::map_of_grid(grid->message);
+    const bool is_map = topic.topic == "map" || topic.topic.ends_with("/map");
+    const auto kind = is_map ? state::GridKind::map : state::GridKind::mask;
+    auto map = state::map_of_grid(grid->message, kind, mode);
     if (!map)
-        return fail(Errc::corrupt,
+        return fail(map.error().code,
                     fmt::format("{}: {}", people_name(topic.topic), map.error().detail));
-    const std::string image_path = name.string() + ".pgm";
+    const std::string image_path = name.string() + ending;
     const std::string yaml_path = name.string() + ".yaml";
-    map->settings.image = name.filename().string() + ".pgm";
+    map->settings.image = name.filename().string() + ending;
     const std::string text = state::map_yaml_text(map->settings);
     const auto yaml = prepare_file(yaml_path, bytes_of(text), arguments.force, grid->is_protected);
     const auto image =
@@ -87,16 +115,13 @@ Outcome export_map(const state::TopicState& topic, const Arguments& arguments) {
     Status done = image ? (*image)->commit() : tl::unexpected(image.error());
     if (done) done = (*yaml)->commit();
     if (!done) return tl::unexpected(done.error());
-    print_text(
-        fmt::format("Exported {} ({} x {} cells) to {} and {}.{}\n",
-                    people_name(topic.topic),
-                    map->width,
-                    map->height,
-                    yaml_path,
-                    image_path,
-                    map->settings.mode == state::MapMode::raw
-                        ? " The map has values between free and occupied, so its mode is raw."
-                        : ""));
+    print_text(fmt::format("Exported {} ({} x {} cells) to {} and {}.\n{}",
+                           people_name(topic.topic),
+                           map->width,
+                           map->height,
+                           yaml_path,
+                           image_path,
+                           shades_text(*map, kind)));
     return 0;
 }
 

@@ -2,7 +2,9 @@
 
 #include "durabilityctl/formats/moment.hpp"
 #include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/sources/nav2_release.hpp"
 #include "durabilityctl/sources/source.hpp"
+#include "durabilityctl/transfer/command_topics.hpp"
 #include "durabilityctl/transfer/topic_choice.hpp"
 #include "durabilityctl/views/overview.hpp"
 #include "durabilityctl/views/transfer_progress.hpp"
@@ -32,11 +34,48 @@ std::string last_name_in(std::string path) {
 std::string why_left_out(const state::TopicSummary& topic, Chosen chosen) {
     if (!topic.obstacle.empty() || chosen == Chosen::by_name) return topic.obstacle;
     const std::string reason =
-        is_velocity_command(topic.topic) ? "it can move a robot" : topic.reservation;
+        is_command_topic(topic.topic, topic.types) ? "it can move a robot" : topic.reservation;
     return reason.empty() ? reason : reason + how_to_name(topic.topic);
 }
 
-state::RecordingOptions recording_options(const Arguments& arguments, ProgressLine& progress) {
+// Reports the topics without a message, and counts those that --topic does not select. `names` are
+// the topics with messages.
+void report_other_topics(std::vector<std::string> names,
+                         const std::vector<state::TopicSummary>& empty,
+                         const Arguments& arguments) {
+    const std::size_t first_empty = names.size();
+    for (const state::TopicSummary& topic : empty)
+        names.push_back(topic.topic);
+    const auto chosen = choose_topics(arguments.topics, names, "");
+    if (!chosen) return;
+    for (std::size_t i = 0; i < empty.size(); ++i) {
+        if ((*chosen)[first_empty + i] != Chosen::no)
+            print_error(
+                fmt::format("{} is left out: {}", people_name(empty[i].topic), empty[i].obstacle));
+    }
+    if (const auto others = std::ranges::count(*chosen, Chosen::no); others > 0) {
+        print_error(fmt::format("--topic leaves out {}",
+                                counted(static_cast<std::uint64_t>(others), "other topic")));
+    }
+}
+
+void report_omission(const state::TopicSummary& topic) {
+    if (!topic.omission.empty())
+        print_error(fmt::format("{}: {}", people_name(topic.topic), topic.omission));
+}
+
+void report_large_definitions(const TopicDescription& topic, std::uint64_t type_bytes) {
+    const auto is_too_large = [type_bytes](const GroupMeta& group) {
+        return group.definition.text.size() + group.definition.encoding.size() > type_bytes;
+    };
+    if (std::ranges::none_of(topic.groups, is_too_large)) return;
+    print_error(fmt::format("{}: its message definition is left out: it exceeds limits.type_bytes",
+                            people_name(topic.topic)));
+}
+
+state::RecordingOptions recording_options(const Arguments& arguments,
+                                          ImportLimits limits,
+                                          ProgressLine& progress) {
     state::RecordingOptions options{.now = system_now().wall};
     options.moment = [at = arguments.at](WallTime start) -> std::optional<WallTime> {
         const auto moment = parse_moment(at, start.time_since_epoch().count());
@@ -44,6 +83,14 @@ state::RecordingOptions recording_options(const Arguments& arguments, ProgressLi
     };
     options.time_text = [](WallTime time) { return local_time(time.time_since_epoch().count()); };
     options.progress = std::bind_front(&ProgressLine::show_bytes, &progress);
+    options.warn = [&progress](const std::string& file, const std::string& text) {
+        progress.clear();
+        print_error(fmt::format("{}: {}", printable(file, PATH_MAX), text));
+    };
+    const LoaderChoice choice = callers_map_loader();
+    options.map_loader = choice.loader;
+    options.map_loader_reason = choice.reason;
+    options.largest_map_message = limits.sample_size;
     // A map has no topic of its own, so --topic names it.
     if (arguments.topics.size() == 1) {
         const std::string& typed = arguments.topics.front();
@@ -55,10 +102,6 @@ state::RecordingOptions recording_options(const Arguments& arguments, ProgressLi
 }
 
 }  // namespace
-
-bool is_velocity_command(std::string_view topic) {
-    return topic.find("cmd_vel") != std::string_view::npos;
-}
 
 std::string content_text(const TopicDescription& topic) {
     return fmt::format("{}: {}, {}",
@@ -75,10 +118,13 @@ ImportPlan::ImportPlan(const Arguments& arguments)
                fmt::format("{} {}", command_, printable(last_name_in(path_), 100)),
                arguments.dry_run} {}
 
-Result<ImportPlan> ImportPlan::make(const Arguments& arguments, bool takes_secured) {
+Result<ImportPlan> ImportPlan::make(const Arguments& arguments,
+                                    bool takes_secured,
+                                    ImportLimits limits) {
     ImportPlan plan(arguments);
     ProgressLine progress("check", arguments.progress);
-    auto recording = state::open_recording(plan.path_, recording_options(arguments, progress));
+    auto recording =
+        state::open_recording(plan.path_, recording_options(arguments, limits, progress));
     progress.clear();
     if (!recording) return tl::unexpected(recording.error());
     plan.recording_ = std::move(*recording);
@@ -86,6 +132,8 @@ Result<ImportPlan> ImportPlan::make(const Arguments& arguments, bool takes_secur
     Status done = plan.select(arguments, takes_secured);
     if (done) done = plan.check_content();
     if (!done) return state::in_file(plan.path_, done.error());
+    for (const TopicDescription& topic : plan.topics_)
+        report_large_definitions(topic, limits.type_bytes);
     return plan;
 }
 
@@ -115,6 +163,7 @@ Status ImportPlan::select(const Arguments& arguments, bool takes_secured) {
     const std::vector<state::TopicSummary>& recorded = *listed;
     std::vector<std::string> names(recorded.size());
     std::ranges::transform(recorded, names.begin(), &state::TopicSummary::topic);
+    report_other_topics(names, recording_->empty_topics(), arguments);
     const auto chosen = choose_topics(
         arguments.topics, names, arguments.at.empty() ? "the recording" : "that moment");
     if (!chosen) return tl::unexpected(chosen.error());
@@ -126,6 +175,7 @@ Status ImportPlan::select(const Arguments& arguments, bool takes_secured) {
             if (!content) return tl::unexpected(content.error());
             if (takes_secured || !(*content)->description().is_protected()) {
                 topics_.push_back((*content)->description());
+                report_omission(recorded[i]);
                 continue;
             }
             reason = "it was recorded under DDS Security, and would be served without";

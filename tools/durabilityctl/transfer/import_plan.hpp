@@ -5,6 +5,7 @@
 #include "state/recording.hpp"
 
 #include "control/transfer_client.hpp"
+#include "store/api/store_options.hpp"
 
 #include <functional>
 #include <memory>
@@ -14,8 +15,11 @@
 
 namespace durability::ctl {
 
-// Whether a part of the name contains "cmd_vel". A replayed velocity moves a robot.
-[[nodiscard]] bool is_velocity_command(std::string_view topic);
+// The limits of the daemon that gets the topics, in bytes. The defaults are a private daemon's.
+struct ImportLimits {
+    std::uint64_t sample_size{store::largest_sample};
+    std::uint64_t type_bytes{Limits{}.type_bytes};
+};
 
 class ImportPlan {
   public:
@@ -23,7 +27,9 @@ class ImportPlan {
     // standard error what it leaves out. Errors: those of open_recording(); not_found (no topic is
     // left), unsupported (a named topic cannot be taken), corrupt (`import` without --partial of a
     // bag that is cut short).
-    [[nodiscard]] static Result<ImportPlan> make(const Arguments& arguments, bool takes_secured);
+    [[nodiscard]] static Result<ImportPlan> make(const Arguments& arguments,
+                                                 bool takes_secured,
+                                                 ImportLimits limits = {});
 
     [[nodiscard]] std::span<const TopicDescription> topics() const { return topics_; }
     [[nodiscard]] WallTime moment() const { return recording_->moment(); }
