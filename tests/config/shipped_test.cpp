@@ -2,6 +2,7 @@
 #include "config/loader.hpp"
 #include "config/schema.hpp"
 #include "durability/version.hpp"
+#include "model/map_topics.hpp"
 #include "support/file_content.hpp"
 #include "support/places.hpp"
 
@@ -212,6 +213,21 @@ TEST_CASE("the page of threads shows settings that builds with them take") {
                 text,
                 Contains(".It Ic " + std::string(option.path.substr(option.path.rfind('.') + 1))));
     }
+}
+
+TEST_CASE("the maps are the topics that the packaged rules serve to all hosts, except tf_static") {
+    const auto loaded = load_text("zz-ros2.yaml", read(source / "config/conf.d/zz-ros2.yaml"));
+    REQUIRE(loaded.has_value());
+    for (const TopicRule& rule : loaded->config.topics) {
+        if (rule.serve == ServeKind::never) continue;
+        std::string topic = rule.topic;
+        std::ranges::replace(topic, '*', 'x');
+        CAPTURE(topic, rule.type);
+        CHECK(is_map(topic, rule.type) ==
+              (rule.readers == ReaderHosts::all && !topic.ends_with("/tf_static")));
+    }
+    for (const char* topic : {"rt/save_map", "rt/map/enable", "rt/my_robot_description", "a/map"})
+        CHECK_FALSE(is_map(topic, "std_msgs::msg::dds_::String_"));
 }
 
 TEST_CASE("the packaged rules give crash cover, except to topics that are computed on demand") {
