@@ -99,6 +99,7 @@ class PublisherTable {
     [[nodiscard]] Changes settle();
     [[nodiscard]] bool is_unsettled() const { return !changed_topics_.empty(); }
 
+    [[nodiscard]] std::vector<Guid> sources_of(const GuidPrefix& participant) const;
     [[nodiscard]] bool has_samples_of(const GuidPrefix& participant) const;
     // Whether the source's node has started again and published since `last_heard`, although the
     // source's lease may last. min(): the source was not heard in this run.
@@ -133,7 +134,6 @@ class PublisherTable {
     // Has the store keep the state that these publishers left.
     void save_versions(const ServedGroup& group, const std::vector<Guid>& outdated);
     void end_cover_of_replaced(const ServedGroup& group);
-    [[nodiscard]] std::vector<Guid> sources_of(const GuidPrefix& participant) const;
 
     Context& context_;
     bool is_first_of_boot_;
