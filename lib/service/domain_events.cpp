@@ -53,8 +53,10 @@ void DomainService::settle_publishers(Now now) {
     const PublisherTable::Changes changes = publishers_->settle();
     for (const Guid& writer : changes.probes)
         participants_[Side::ingest]->probe_writer(writer, now.mono);
-    for (const std::string& topic : changes.topics)
+    for (const std::string& topic : changes.topics) {
+        launches_->on_publishers_changed(topic, now.mono);
         replay_->on_publishers_changed(topic, now);
+    }
 }
 
 void DomainService::set_fleet_topics(const FleetTopics& topics) {
@@ -206,7 +208,7 @@ void DomainService::on_ingest_event(const participant::ParticipantEvent& event, 
         ingest_->on_participant_changed(moved->data.guid.prefix, now);
     } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
         ingest_->on_participant_lost(*gone);
-        launches_->on_gone(gone->prefix, gone->heard, now.mono);
+        launches_->on_lost(*gone, now.mono);
         replay_->wake_waiting();
         graph_->on_participant_lost(gone->prefix);
     }

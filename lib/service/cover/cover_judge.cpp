@@ -35,7 +35,8 @@ std::string_view CoverJudge::why_withheld(const ServedGroup& group,
         return "the daemon did not see its publisher end";
     if (publisher.cover_end != Publisher::CoverEnd::none) return reason_of(publisher.cover_end);
     // Only the crash of a program that was started alone outlasts it.
-    if (publisher.end != Publisher::End::crash && !launches_.status_of(source.prefix))
+    if (publisher.end != Publisher::End::crash &&
+        !launches_.status_of(source.prefix).value_or(LaunchTable::Status{}).is_running)
         return launch_ended;
     if (publisher.outdated_for >=
         (reader.is_confined ? Publisher::Readers::all : Publisher::Readers::unconfined))
@@ -48,7 +49,7 @@ std::string_view CoverJudge::why_withheld(const ServedGroup& group,
 bool CoverJudge::awaits_launch(const Guid& source, MonoTime since) const {
     const auto launch = launches_.status_of(source.prefix);
     return launch && launch->heard <= since &&
-           (launch->has_several_processes || publishers_.of(source).end != Publisher::End::crash);
+           (launch->depends_on_others || publishers_.of(source).end != Publisher::End::crash);
 }
 
 std::string_view CoverJudge::why_withheld_now(const ServedGroup& group, const Guid& source) const {

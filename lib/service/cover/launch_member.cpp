@@ -3,7 +3,15 @@
 #include "base/byte_strings.hpp"
 #include "service/core/timing.hpp"
 
+#include <string_view>
+
 namespace durability::service {
+
+bool is_launcher(const LaunchMember& member) {
+    const std::string_view node = member.node;
+    const std::string_view stem = node.substr(0, node.find_last_not_of("0123456789") + 1);
+    return stem.size() < node.size() && stem.ends_with("/launch_ros_");
+}
 
 bool started_together(const LaunchMember& one, const LaunchMember& other) {
     if (one.process == other.process) return true;
@@ -27,6 +35,11 @@ Buffer encode(const LaunchMember& member) {
     out.u32(member.process_group);
     out.u8(member.is_gone ? 1 : 0);
     write_sized_text(out, member.node);
+    out.bytes(member.launcher.octets);
+    out.i64(member.covered_since.time_since_epoch().count());
+    out.i64(member.last_heard.time_since_epoch().count());
+    out.u8(member.has_said_goodbye ? 1 : 0);
+    out.u8(member.has_companions ? 1 : 0);
     return value;
 }
 
@@ -39,6 +52,13 @@ std::optional<LaunchMember> decode_launch_member(ByteView value) {
     member.process_group = in.u32();
     member.is_gone = in.u8() != 0;
     member.node = read_sized_text(in);
+    if (in.ok() && in.remaining() > 0) {
+        member.launcher.octets = in.octets<12>();
+        member.covered_since = MonoTime{Duration{in.i64()}};
+        member.last_heard = MonoTime{Duration{in.i64()}};
+        member.has_said_goodbye = in.u8() != 0;
+        member.has_companions = in.u8() != 0;
+    }
     if (!in.ok()) return std::nullopt;
     return member;
 }

@@ -13,15 +13,23 @@
 namespace durability::service {
 
 struct LaunchMember {
-    GuidPrefix launch;   // names the launch: the participant that it began with
+    // Names the launch: the participant that it began with. Of a launcher: its latest child.
+    GuidPrefix launch;
     GuidPrefix process;  // equal for the participants of one process
     MonoTime started{};
     std::uint32_t process_group{0};  // 0: not known
     bool is_gone{false};
-    std::string node;  // its first ROS 2 node; empty: it has none
+    std::string node;                         // its first ROS 2 node; empty: it has none
+    GuidPrefix launcher{};                    // that started it; unknown_prefix: none is known
+    MonoTime covered_since{MonoTime::max()};  // its first sample under cover; max(): it has none
+    MonoTime last_heard{MonoTime::min()};     // set when it is gone; min(): not known
+    bool has_said_goodbye{false};
+    bool has_companions{false};  // or has had; noted only while it is alone in its launch
     friend bool operator==(const LaunchMember&, const LaunchMember&) = default;
 };
 
+// Whether it is the node `launch_ros_PID` of `ros2 launch`, which is no member of its launch.
+[[nodiscard]] bool is_launcher(const LaunchMember& member);
 // By process group if both are known, and otherwise by the time of their starts.
 [[nodiscard]] bool started_together(const LaunchMember& one, const LaunchMember& other);
 // Whether `later` is the respawn of `earlier`, where no process group tells.

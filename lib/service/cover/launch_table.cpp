@@ -3,9 +3,11 @@
 #include "base/invariant.hpp"
 #include "discovery/peer_facts.hpp"
 #include "model/cover_rule.hpp"
+#include "model/map_topics.hpp"
 #include "service/peers/precedence.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace durability::service {
@@ -54,6 +56,9 @@ void LaunchTable::restore(const store::Record& record) {
     if (!stored) return;
     Member& member = members_[participant->prefix] = Member{*stored};
     member.is_gone = member.is_gone || parts_.options.is_first_of_boot;
+    if (parts_.options.is_first_of_boot) member.last_heard = MonoTime::min();
+    has_losses_ = true;
+    if (is_launcher(member)) return;
     launches_[member.launch].members.insert(participant->prefix);
     if (member.is_gone) asked_.emplace(member.launch, MonoTime::min());
 }
@@ -63,6 +68,17 @@ void LaunchTable::start(MonoTime now) {
     if (!members_.empty()) absent_due_ = after(now, context_.config.network_lease);
     for (const auto& [prefix, remote] : parts_.ingest.spdp().participants()) {
         if (!members_.contains(prefix)) on_found(prefix, now);
+    }
+    for (const auto& [key, group] : context_.groups.all())
+        note_covered(*group, now);
+    // Releases up to 0.8.3 stored a launcher as a member of its launch.
+    for (auto& [prefix, launcher] : members_) {
+        const auto launch = launches_.find(launcher.launch);
+        if (!is_launcher(launcher) || launcher.has_said_goodbye || launch == launches_.end())
+            continue;
+        for (const GuidPrefix& child : launch->second.members) {
+            if (members_.at(child).launcher == unknown_prefix) adopt(prefix, child);
+        }
     }
 }
 
@@ -75,6 +91,7 @@ void LaunchTable::on_found(const GuidPrefix& participant, MonoTime now) {
         // After a start the daemon finds the participants that it remembers, alive or not.
         if (!remote->confirmed || !std::exchange(known->second.is_gone, false)) return;
         known->second.found = now;
+        known->second.has_said_goodbye = false;
         save(participant);
     } else if (!service_announcement(remote->data) &&
                parts_.ingest.spdp().location_of(participant).is_on_this_machine()) {
@@ -112,19 +129,45 @@ void LaunchTable::admit(const discovery::RemoteParticipant& remote, Now now) {
     if (parts_.options.process_group_of && remote.user->is_on_this_host)
         member.process_group = parts_.options.process_group_of(remote.data);
     member.node = parts_.graph.first_node_of(prefix);
-    launches_[prefix].members.insert(prefix);
+    if (!is_launcher(member)) launches_[prefix].members.insert(prefix);
     save(prefix);
-    newcomers_[prefix] = after(now.mono, Timing::unreachable);
+    companions_until_ = newcomers_[prefix] = after(now.mono, Timing::unreachable);
     next_round_ = now.mono;
+    for (const Guid& source : parts_.publishers.sources_of(prefix))
+        on_publishers_changed(parts_.publishers.life_of(source).topic, now.mono);
 }
 
 void LaunchTable::on_gone(const GuidPrefix& participant, MonoTime last_heard, MonoTime now) {
     const auto found = members_.find(participant);
-    if (found == members_.end() || std::exchange(found->second.is_gone, true)) return;
+    if (found == members_.end() || found->second.is_gone) return;
     found->second.last_heard = last_heard;
+    on_loss(participant, now);
+}
+
+// A goodbye can be read after the closed port was noticed.
+void LaunchTable::on_lost(const discovery::ParticipantLost& lost, MonoTime now) {
+    const auto found = members_.find(lost.prefix);
+    if (found == members_.end() || lost.reason != discovery::LossReason::disposed)
+        return on_gone(lost.prefix, lost.heard, now);
+    found->second.has_said_goodbye = true;
+    if (!found->second.is_gone) found->second.last_heard = now;
+    on_loss(lost.prefix, now);
+}
+
+void LaunchTable::on_loss(const GuidPrefix& participant, MonoTime now) {
+    const auto is_concerned = [&](const GuidPrefix& one) {
+        return one == participant || members_.at(one).launcher == participant;
+    };
+    for (auto& [name, launch] : launches_) {
+        if (std::ranges::none_of(launch.members, is_concerned) &&
+            std::ranges::count(state_of(launch).witnesses, participant) == 0)
+            continue;
+        asked_[name] = launch.last_loss = next_round_ = now;
+    }
+    members_.at(participant).is_gone = has_losses_ = true;
+    find_companions();
+    if (is_launcher(members_.at(participant))) parts_.publishers.on_launch_ended(participant);
     save(participant);
-    launches_.at(found->second.launch).last_loss = now;
-    ask(participant, now);
 }
 
 void LaunchTable::on_port_closed(const Locator& locator, MonoTime now) {
@@ -158,6 +201,91 @@ void LaunchTable::erase(const GuidPrefix& participant) {
     members_.erase(participant);
 }
 
+// --- launchers and companions
+
+bool LaunchTable::may_have_launched(const GuidPrefix& launcher, const Member& child) const {
+    if (child.launcher != unknown_prefix || is_launcher(child)) return false;
+    return started_together(members_.at(launcher), child) ||
+           std::ranges::any_of(members_, [&](const auto& earlier) {
+               return earlier.second.launcher == launcher && earlier.second.is_gone &&
+                      is_respawn(earlier.second, child) && earlier.second.last_heard <= child.found;
+           });
+}
+
+// As in join(), each of the two must have been heard after the other was found.
+std::vector<GuidPrefix> LaunchTable::link_launcher(const GuidPrefix& newcomer) {
+    const Member& joining = members_.at(newcomer);
+    std::vector<GuidPrefix> awaited;
+    for (const auto& [prefix, other] : members_) {
+        if (is_launcher(other) == is_launcher(joining)) continue;
+        const GuidPrefix& launcher = is_launcher(other) ? prefix : newcomer;
+        const GuidPrefix& child = is_launcher(other) ? newcomer : prefix;
+        if (!may_have_launched(launcher, members_.at(child))) continue;
+        if (heard(prefix) <= joining.found) {
+            awaited.push_back(prefix);
+        } else if (heard(newcomer) <= other.found) {
+            awaited.push_back(newcomer);
+        } else {
+            adopt(launcher, child);
+        }
+    }
+    std::erase_if(awaited, [this](const GuidPrefix& one) { return members_.at(one).is_gone; });
+    return awaited;
+}
+
+void LaunchTable::adopt(const GuidPrefix& launcher, const GuidPrefix& child) {
+    members_.at(child).launcher = launcher;
+    members_.at(launcher).launch = child;
+    save(child);
+    save(launcher);
+}
+
+void LaunchTable::on_publishers_changed(const std::string& topic, MonoTime now) {
+    for (const ServedGroup* group : context_.groups.of_topic(topic))
+        note_covered(*group, now);
+}
+
+void LaunchTable::note_covered(const ServedGroup& group, MonoTime now) {
+    if (!group.policy.is_cover()) return;
+    for (const auto& [guid, writer] : group.writers) {
+        const auto found = members_.find(guid.prefix);
+        if (found == members_.end() || found->second.covered_since != MonoTime::max() ||
+            !group.authors.contains(writer.source))
+            continue;
+        found->second.covered_since = next_round_ = now;
+        companions_until_ = after(now, Timing::unreachable);
+        save(guid.prefix);
+    }
+}
+
+// The end of a program is noticed late, so only its answer shows that it still ran when another one
+// published. One without a covered topic needs no probe: it matters only if it publishes later.
+std::set<GuidPrefix> LaunchTable::find_companions() {
+    std::set<GuidPrefix> awaited;
+    for (auto& [prefix, program] : members_) {
+        const Launch* launch = launch_of(prefix);
+        if (launch == nullptr || has_several_processes(members_, launch->members)) continue;
+        const MonoTime ran_until =
+            program.covered_since == MonoTime::max() ? MonoTime::max() : heard(prefix);
+        for (const auto& [candidate, other] : members_) {
+            if (other.covered_since == MonoTime::max() || other.process == program.process)
+                continue;
+            if (ran_until <= other.covered_since) {
+                awaited.insert(prefix);
+            } else if (program.has_companions) {
+                continue;
+            } else if (heard(candidate) > std::max(program.found, program.started)) {
+                program.has_companions = true;
+                save(prefix);
+            } else {
+                awaited.insert(candidate);
+            }
+        }
+    }
+    std::erase_if(awaited, [this](const GuidPrefix& one) { return members_.at(one).is_gone; });
+    return awaited;
+}
+
 // --- launches
 
 // A process that had ended before another one started is not of its launch, whatever their times
@@ -165,9 +293,10 @@ void LaunchTable::erase(const GuidPrefix& participant) {
 std::vector<GuidPrefix> LaunchTable::join(const GuidPrefix& newcomer, bool is_last_round) {
     const Member& joining = members_.at(newcomer);
     std::vector<GuidPrefix> awaited;
+    if (is_launcher(joining)) return awaited;
     const std::map<GuidPrefix, bool> respawners = launches_of_namesakes(newcomer, awaited);
     for (const auto& [prefix, member] : members_) {
-        if (member.launch == joining.launch) continue;
+        if (member.launch == joining.launch || is_launcher(member)) continue;
         const auto respawner =
             member.node == joining.node ? respawners.end() : respawners.find(member.launch);
         const bool is_together = started_together(member, joining);
@@ -223,30 +352,34 @@ void LaunchTable::merge(GuidPrefix one, GuidPrefix other) {
 }
 
 void LaunchTable::ask(const GuidPrefix& participant, MonoTime now) {
-    const auto member = members_.find(participant);
-    if (member == members_.end()) return;
-    asked_[member->second.launch] = now;
+    if (launch_of(participant) == nullptr) return;
+    asked_[members_.at(participant).launch] = now;
     next_round_ = now;
 }
 
-std::vector<GuidPrefix> LaunchTable::present_in(const Launch& launch) const {
-    std::vector<GuidPrefix> present(launch.members.begin(), launch.members.end());
-    std::erase_if(present, [this](const GuidPrefix& one) { return members_.at(one).is_gone; });
-    return present;
+const LaunchTable::Launch* LaunchTable::launch_of(const GuidPrefix& participant) const {
+    const auto member = members_.find(participant);
+    if (member == members_.end() || is_launcher(member->second)) return nullptr;
+    return &launches_.at(member->second.launch);
 }
 
 void LaunchTable::probe_round(MonoTime now) {
     next_round_ = MonoTime::max();
     std::erase_if(newcomers_, [&](const auto& newcomer) {
         std::vector<GuidPrefix> awaited = join(newcomer.first, now >= newcomer.second);
+        std::ranges::copy(link_launcher(newcomer.first), std::back_inserter(awaited));
         if (awaited.empty() || now >= newcomer.second) return true;
         probe_some(std::move(awaited), now);
         return false;
     });
-    // A probe may reveal a loss, which changes the time of its launch and adds no other.
+    if (now < companions_until_) {
+        const std::set<GuidPrefix> awaited = find_companions();
+        if (!awaited.empty()) probe_some({awaited.begin(), awaited.end()}, now);
+    }
+    // A probe may reveal a loss, which can add launches and removes none.
     for (const auto& [launch, since] : asked_) {
         if (now < after(since, Timing::unreachable))
-            probe_some(present_in(launches_.at(launch)), now);
+            probe_some(state_of(launches_.at(launch)).witnesses, now);
     }
 }
 
@@ -271,32 +404,53 @@ void LaunchTable::probe_some(std::vector<GuidPrefix> candidates, MonoTime now) {
     }
 }
 
-void LaunchTable::settle_asked() {
-    for (auto at = asked_.begin(); at != asked_.end();) {
-        const auto [name, since] = *at++;
-        Launch& launch = launches_.at(name);
-        const std::vector<GuidPrefix> present = present_in(launch);
-        const auto is_joining = [this](const GuidPrefix& one) { return newcomers_.contains(one); };
-        const auto has_answered = [this, since = since](const GuidPrefix& one) {
-            return heard(one) > since;
-        };
-        if (present.empty() && std::ranges::none_of(launch.members, is_joining)) {
-            end(name);
-        } else if (std::ranges::any_of(present, has_answered)) {
-            asked_.erase(name);
-            prune(launch);
-            for (const GuidPrefix& participant : launch.members)
-                parts_.publishers.on_launch_changed(participant);
-        }
+void LaunchTable::settle(GuidPrefix name, MonoTime now) {
+    using Kind = LaunchState::Kind;
+    Launch& launch = launches_.at(name);
+    const bool is_joining = std::ranges::any_of(
+        launch.members, [this](const GuidPrefix& one) { return newcomers_.contains(one); });
+    if (!is_joining && state_of(launch).kind == Kind::launcher_exited) {
+        keep_only_maps(launch);
+        asked_[name] = next_round_ = now;
+    }
+    const LaunchState state = state_of(launch);
+    const auto has_answered = [&](const GuidPrefix& one) { return heard(one) > asked_.at(name); };
+    const bool awaits_goodbye =
+        state.kind == Kind::launcher_lost && now < after(launch.last_loss, Timing::unreachable);
+    if (state.witnesses.empty() && !is_joining && !awaits_goodbye) {
+        remove(name, state.kind != Kind::alone);
+    } else if (std::ranges::any_of(state.witnesses, has_answered)) {
+        asked_.erase(name);
+        prune(launch);
+        for (const GuidPrefix& participant : launch.members)
+            parts_.publishers.on_launch_changed(participant);
     }
 }
 
+// From now on the child counts as a program that was started alone.
+void LaunchTable::keep_only_maps(const Launch& launch) {
+    for (const GuidPrefix& participant : launch.members) {
+        for (const Guid& source : parts_.publishers.sources_of(participant)) {
+            const auto is_its_map = [&](const ServedGroup* group) {
+                return group->authors.contains(source) && is_map(group->meta.key);
+            };
+            const std::string& topic = parts_.publishers.life_of(source).topic;
+            if (std::ranges::none_of(context_.groups.of_topic(topic), is_its_map))
+                parts_.publishers.end_cover(source, Publisher::CoverEnd::launch_ended);
+        }
+    }
+    for (const GuidPrefix& participant : launch.members) {
+        members_.at(participant).launcher = unknown_prefix;
+        save(participant);
+    }
+    has_losses_ = true;
+}
+
 // The publishers' records go first: without its launch, a crashed one would count as started alone.
-void LaunchTable::end(GuidPrefix launch) {
+void LaunchTable::remove(GuidPrefix launch, bool ends_cover) {
     const std::set<GuidPrefix>& members = launches_.at(launch).members;
-    if (status_of(*members.begin()).value_or(Status{}).has_several_processes) {
-        for (const GuidPrefix& participant : members)
-            parts_.publishers.on_launch_ended(participant);
+    for (const GuidPrefix& participant : members) {
+        if (ends_cover) parts_.publishers.on_launch_ended(participant);
     }
     for (const GuidPrefix& participant : members) {
         parts_.publishers.on_launch_changed(participant);
@@ -304,6 +458,31 @@ void LaunchTable::end(GuidPrefix launch) {
     }
     asked_.erase(launch);
     launches_.erase(launch);
+    has_losses_ = true;
+}
+
+// Bounds what a program leaves behind that respawns in a loop. A launcher's latest child stays,
+// because its name identifies the respawn.
+void LaunchTable::remove_unneeded() {
+    const auto is_needed = [this](const GuidPrefix& one) {
+        const Member& member = members_.at(one);
+        const auto launcher = members_.find(member.launcher);
+        return !member.is_gone || newcomers_.contains(one) ||
+               parts_.publishers.has_samples_of(one) ||
+               (launcher != members_.end() && launcher->second.launch == one);
+    };
+    for (auto at = launches_.begin(); at != launches_.end();) {
+        const auto& [name, launch] = *at++;
+        if (std::ranges::none_of(launch.members, is_needed)) remove(name, false);
+    }
+    std::set<GuidPrefix> childless;
+    for (const auto& [prefix, member] : members_) {
+        if (member.is_gone && is_launcher(member)) childless.insert(prefix);
+    }
+    for (const auto& [prefix, member] : members_)
+        childless.erase(member.launcher);
+    for (const GuidPrefix& launcher : childless)
+        erase(launcher);
 }
 
 void LaunchTable::prune(Launch& launch) {
@@ -331,7 +510,9 @@ void LaunchTable::tick(Now now) {
         }
     }
     if (now.mono >= next_round_) probe_round(now.mono);
-    settle_asked();
+    for (auto at = asked_.begin(); at != asked_.end();)
+        settle(at++->first, now.mono);
+    if (std::exchange(has_losses_, false)) remove_unneeded();
 }
 
 MonoTime LaunchTable::next_deadline() const {
@@ -339,17 +520,35 @@ MonoTime LaunchTable::next_deadline() const {
 }
 
 std::optional<LaunchTable::Status> LaunchTable::status_of(const GuidPrefix& participant) const {
-    const auto own = members_.find(participant);
-    if (own == members_.end()) return std::nullopt;
-    const Launch& launch = launches_.at(own->second.launch);
+    using Kind = LaunchState::Kind;
+    const Launch* launch = launch_of(participant);
+    if (launch == nullptr) return std::nullopt;
+    const Member& own = members_.at(participant);
+    const LaunchState state = state_of(*launch);
     Status status;
-    for (const GuidPrefix& prefix : launch.members) {
-        const Member& member = members_.at(prefix);
-        if (member.process != own->second.process) status.has_several_processes = true;
-        if (!member.is_gone && heard(prefix) > launch.last_loss)
-            status.heard = std::max(status.heard, heard(prefix));
+    status.depends_on_others = has_several_processes(members_, launch->members) ||
+                               own.launcher != unknown_prefix || own.has_companions;
+    status.is_running = state.kind == Kind::running || state.kind == Kind::launcher_runs;
+    for (const GuidPrefix& witness : state.witnesses) {
+        if (heard(witness) > launch->last_loss)
+            status.heard = std::max(status.heard, heard(witness));
     }
     return status;
+}
+
+std::vector<std::pair<GuidPrefix, LaunchMember>> LaunchTable::members_with(
+    const GuidPrefix& participant) const {
+    std::vector<std::pair<GuidPrefix, LaunchMember>> found;
+    const Launch* launch = launch_of(participant);
+    if (launch == nullptr) return found;
+    const auto add = [&](const GuidPrefix& one) { found.emplace_back(one, members_.at(one)); };
+    std::ranges::for_each(launch->members, add);
+    if (const GuidPrefix& launcher = members_.at(participant).launcher; members_.contains(launcher))
+        add(launcher);
+    if (const LaunchState state = state_of(*launch);
+        state.kind == LaunchState::Kind::companions_run)
+        std::ranges::for_each(state.witnesses, add);
+    return found;
 }
 
 void LaunchTable::check_invariants() const {
@@ -360,7 +559,9 @@ void LaunchTable::check_invariants() const {
         for (const GuidPrefix& participant : launch.members)
             invariant(members_.at(participant).launch == name, "a member names its launch");
     }
-    invariant(listed == members_.size(), "each member is in one launch");
+    for (const auto& [prefix, member] : members_)
+        listed += is_launcher(member) ? 1U : 0U;
+    invariant(listed == members_.size(), "each member is in one launch, and a launcher in none");
 }
 
 }  // namespace durability::service

@@ -1,11 +1,12 @@
 // The launches of this machine: processes that were started together and then ran side by side,
-// tools and daemons aside. When none of a launch's processes is left, the cover of its publishers
-// ends. Keeps the records of the members in the store. No I/O.
+// tools, launchers and daemons aside. Probes the processes that a launch's cover depends on
+// (launch_state.hpp), and ends it when none is left. Keeps the records of the members in the store.
+// No I/O.
 #pragma once
 
 #include "participant/participant.hpp"
 #include "service/core/domain_options.hpp"
-#include "service/cover/launch_member.hpp"
+#include "service/cover/launch_state.hpp"
 #include "service/ros/publisher_table.hpp"
 #include "service/ros/ros_graph.hpp"
 
@@ -13,6 +14,8 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
+#include <utility>
 #include <vector>
 
 namespace durability::service {
@@ -34,33 +37,35 @@ class LaunchTable {
 
     void on_found(const GuidPrefix& participant, MonoTime now);
     void on_gone(const GuidPrefix& participant, MonoTime last_heard, MonoTime now);
+    void on_lost(const discovery::ParticipantLost& lost, MonoTime now);
+    void on_publishers_changed(const std::string& topic, MonoTime now);
     void on_port_closed(const Locator& locator, MonoTime now);
-    // Probes the participant's launch until one of its processes answers.
+    // Probes the participant's launch until one of its witnesses answers.
     void ask(const GuidPrefix& participant, MonoTime now);
     // Once per turn of the loop.
     void tick(Now now);
     [[nodiscard]] MonoTime next_deadline() const;
 
     struct Status {
-        bool has_several_processes{false};  // or has had
-        // When one of them was last heard. min(): not since another one has gone.
+        bool depends_on_others{false};  // false: a crash of the participant stays covered
+        bool is_running{false};         // one of its processes is left, or its launcher
+        // When a witness was last heard. min(): not since another one has gone.
         MonoTime heard{MonoTime::min()};
     };
     // Of the participant's launch, which may be that participant alone. Nothing: the launch has
     // ended, or is not known.
     [[nodiscard]] std::optional<Status> status_of(const GuidPrefix& participant) const;
+    // The members of the participant's launch, also those that have gone, then its launcher and the
+    // companions that its cover depends on. Empty as for status_of().
+    [[nodiscard]] std::vector<std::pair<GuidPrefix, LaunchMember>> members_with(
+        const GuidPrefix& participant) const;
     void check_invariants() const;
 
   private:
-    // min(): before this run of the daemon.
-    struct Member : LaunchMember {
-        MonoTime found{MonoTime::min()};
-        MonoTime last_heard{MonoTime::min()};  // set when it is gone
-        MonoTime probed{MonoTime::min()};
-    };
+    using Member = LocalParticipant;
     struct Launch {
         std::set<GuidPrefix> members;
-        MonoTime last_loss{MonoTime::min()};  // of a member
+        MonoTime last_loss{MonoTime::min()};  // of a witness
     };
 
     void admit_identified(Now now);
@@ -73,26 +78,42 @@ class LaunchTable {
     // Adds the namesakes that have not answered to `silent`.
     [[nodiscard]] std::map<GuidPrefix, bool> launches_of_namesakes(
         const GuidPrefix& newcomer, std::vector<GuidPrefix>& silent) const;
+    // Links the newcomer to its launcher, or to its children. Returns as join().
+    [[nodiscard]] std::vector<GuidPrefix> link_launcher(const GuidPrefix& newcomer);
+    [[nodiscard]] bool may_have_launched(const GuidPrefix& launcher, const Member& child) const;
+    void adopt(const GuidPrefix& launcher, const GuidPrefix& child);
+    void note_covered(const ServedGroup& group, MonoTime now);
+    // Sets LaunchMember::has_companions. Returns the participants whose answers are still needed.
+    std::set<GuidPrefix> find_companions();
     void merge(GuidPrefix one, GuidPrefix other);
     void probe_round(MonoTime now);
     void probe_some(std::vector<GuidPrefix> candidates, MonoTime now);
-    void settle_asked();
-    void end(GuidPrefix launch);
+    void on_loss(const GuidPrefix& participant, MonoTime now);
+    void settle(GuidPrefix name, MonoTime now);
+    void keep_only_maps(const Launch& launch);
+    void remove(GuidPrefix launch, bool ends_cover);
+    void remove_unneeded();
     void prune(Launch& launch);
     void save(const GuidPrefix& participant);
     void erase(const GuidPrefix& participant);
     [[nodiscard]] MonoTime heard(const GuidPrefix& participant) const;
-    [[nodiscard]] std::vector<GuidPrefix> present_in(const Launch& launch) const;
+    // Null for a launcher, and for an unknown participant.
+    [[nodiscard]] const Launch* launch_of(const GuidPrefix& participant) const;
+    [[nodiscard]] LaunchState state_of(const Launch& launch) const {
+        return state_of_launch(members_, launch.members);
+    }
 
     Context& context_;
     Parts parts_;
     bool is_needed_{false};                     // some rule asks for cover
-    std::map<GuidPrefix, Member> members_;      // by participant
+    bool has_losses_{false};                    // since remove_unneeded()
+    LocalParticipants members_;                 // and launchers
     std::map<GuidPrefix, Launch> launches_;     // by LaunchMember::launch
     std::set<GuidPrefix> unidentified_;         // participants that may still prove to be tools
     std::map<GuidPrefix, MonoTime> newcomers_;  // members that may belong to more: until when
     std::map<GuidPrefix, MonoTime> asked_;      // launches that owe an answer: since when
     MonoTime next_round_{MonoTime::max()};
+    MonoTime companions_until_{MonoTime::min()};  // the end of the probes for find_companions()
     MonoTime next_admission_{MonoTime::max()};
     MonoTime absent_due_{MonoTime::max()};  // restored members that are not back count as gone
 };
