@@ -48,16 +48,17 @@ std::optional<bool> holds_any(::pid_t process, const std::set<std::string>& sock
     return result;
 }
 
-// An id from a container's PID namespace may belong to something else here. That is most likely a
-// thread, or a system service, which leads its own session. Signal 0 only tests for existence.
+// An id from a container's PID namespace may belong to something else here, most likely to a thread
+// or to init. Signal 0 only tests for existence.
 bool may_be_application(::pid_t process) {
-    const bool is_main_thread = ::tgkill(process, process, 0) == 0 || errno == EPERM;
-    return is_main_thread && ::getsid(process) != process;
+    return process != 1 && (::tgkill(process, process, 0) == 0 || errno == EPERM);
 }
 
 ::pid_t group_of(const discovery::ParticipantData& participant) {
     std::optional<std::set<std::string>> sockets;
     std::vector<::pid_t> likely;
+    // The main process of a unit leads its session, but so does every other system service.
+    std::vector<::pid_t> session_leaders;
     for (const std::uint32_t id : discovery::possible_process_ids(participant)) {
         const auto process = static_cast<::pid_t>(id);
         const ::pid_t group = ::getpgid(process);
@@ -65,8 +66,10 @@ bool may_be_application(::pid_t process) {
         if (!sockets) sockets = sockets_of(participant);
         const std::optional<bool> is_owner = holds_any(process, *sockets);
         if (is_owner.value_or(false)) return group;
-        if (!is_owner && may_be_application(process)) likely.push_back(group);
+        if (!is_owner && may_be_application(process))
+            (::getsid(process) == process ? session_leaders : likely).push_back(group);
     }
+    if (likely.empty()) likely = session_leaders;
     return likely.size() == 1 ? likely.front() : 0;
 }
 

@@ -1,5 +1,5 @@
 // The process group of a participant on this host. A shell gives each command a group of its own,
-// and `ros2 launch` leaves its nodes in that group.
+// systemd each unit, and `ros2 launch` leaves its nodes in that group.
 #pragma once
 
 #include "discovery/participant_data.hpp"
