@@ -257,7 +257,7 @@ void DomainService::turn(Now now) {
         drain_events(side, now);
     }
     take_samples(now);
-    for (const discovery::EndpointData& stream : ingest_->take_streams())
+    for (const discovery::EndpointData& stream : ingest_->take_streams(now.mono))
         topics_->on_stream(stream.topic, now);
     topics_->on_writers_admitted(ingest_->admit_waiting(now), now);
     for (const auto& [group, writer] : ingest_->recorder().take_keyless())

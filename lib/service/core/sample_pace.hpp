@@ -10,11 +10,14 @@ namespace durability::service {
 
 class SamplePace {
   public:
+    static constexpr Duration interval = std::chrono::milliseconds{200};
+    static constexpr Duration window = std::chrono::seconds{2};
+
     // True once samples have arrived at more than 5 Hz for 2 s.
     [[nodiscard]] bool is_stream_after_sample(MonoTime now) {
-        if (now >= after(last_, std::chrono::milliseconds{200})) steady_since_ = now;
+        if (now >= after(last_, interval)) steady_since_ = now;
         last_ = now;
-        return now >= after(steady_since_, std::chrono::seconds{2});
+        return now >= after(steady_since_, window);
     }
 
   private:

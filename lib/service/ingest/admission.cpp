@@ -118,12 +118,12 @@ std::optional<Admission::Candidate> Admission::forget(const Guid& writer) {
     provisional_.erase(writer);
     auto refused = refused_.extract(writer);
     if (!refused) return std::nullopt;
-    if (const auto stream = streams_.find(refused.mapped().data.topic);
-        stream != streams_.end() && stream->second == writer) {
-        streams_.erase(stream);
-        invalidate();
-    }
     return std::move(refused.mapped());
+}
+
+void Admission::on_stream_ended(const Guid& writer) {
+    std::erase_if(streams_, [&](const auto& stream) { return stream.second == writer; });
+    invalidate();
 }
 
 void Admission::invalidate(const std::set<Guid>& writers) {

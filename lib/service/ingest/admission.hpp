@@ -36,8 +36,11 @@ class Admission {
     void refuse(const Candidate& writer);
     // Nothing: the writer was not refused.
     std::optional<Candidate> forget(const Guid& writer);
-    // Crash cover leaves the topic alone for as long as this writer stays.
-    void on_stream(const discovery::EndpointData& writer) { streams_[writer.topic] = writer.guid; }
+    // Between these two, crash cover leaves the writer's topic alone. See StreamWatch.
+    void on_stream(const discovery::EndpointData& writer) {
+        streams_.emplace(writer.topic, writer.guid);
+    }
+    void on_stream_ended(const Guid& writer);
     // The writers that crash cover refused may be judged otherwise now.
     void invalidate() { is_stale_ = true; }
     // So may those of these writers that are too weak, because their topic is kept now.
@@ -53,8 +56,8 @@ class Admission {
     const discovery::Spdp& spdp_;
     const RosGraph& graph_;
     std::map<Guid, Candidate> refused_;
-    std::set<Guid> provisional_;           // of these, the verdict can change without a reload
-    std::map<std::string, Guid> streams_;  // by topic
+    std::set<Guid> provisional_;                // of these, the verdict can change without a reload
+    std::multimap<std::string, Guid> streams_;  // by topic
     bool is_stale_{false};
 };
 

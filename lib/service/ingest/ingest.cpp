@@ -27,6 +27,7 @@ Ingest::Ingest(Context& context,
       admission_(context, participant.spdp(), graph),
       readers_(context, participant),
       standby_(participant, readers_),
+      streams_(context, participant, admission_, readers_),
       opener_(context, readers_),
       recorder_(context, participant, publishers, relayed_, losses_),
       writers_(context,
@@ -132,6 +133,7 @@ std::vector<discovery::EndpointData> Ingest::follow_rules(Now now) {
 }
 
 std::vector<discovery::EndpointData> Ingest::admit_waiting(Now now) {
+    streams_.tick(now.mono);
     std::vector<discovery::EndpointData> writers = admission_.review();
     for (const discovery::EndpointData& writer : writers)
         on_writer_found(writer, now);
@@ -183,11 +185,11 @@ void Ingest::begin_turn(Now now) {
     probe_covered(now);
 }
 
-std::vector<discovery::EndpointData> Ingest::take_streams() {
+std::vector<discovery::EndpointData> Ingest::take_streams(MonoTime now) {
     std::vector<discovery::EndpointData> streams;
     for (const Guid& writer : recorder_.take_streams()) {
         if (const ServedGroup* group = context_.groups.of_writer(writer))
-            admission_.on_stream(streams.emplace_back(group->writers.at(writer).data));
+            streams_.add(streams.emplace_back(group->writers.at(writer).data), now);
     }
     return streams;
 }
@@ -225,6 +227,7 @@ void Ingest::withdraw(ServedGroup& group, ServeVerdict verdict, Now now) {
 // --- samples, acknowledgements and backpressure
 
 void Ingest::take_samples(Now now) {
+    streams_.take_samples(now.mono);
     if (writers_.take_samples(now)) admission_.invalidate();
 }
 
@@ -321,6 +324,7 @@ void Ingest::report_full_buffers(Now now) {
 MonoTime Ingest::next_deadline() const {
     return std::min({opener_.next_deadline(),
                      gate_.next_deadline(),
+                     streams_.next_deadline(),
                      readers_.marks().next_deadline(),
                      probe_due_});
 }

@@ -4,6 +4,7 @@
 
 #include "service/ingest/admission.hpp"
 #include "service/ingest/group_opener.hpp"
+#include "service/ingest/stream_watch.hpp"
 #include "service/ingest/writer_table.hpp"
 
 #include <cstdint>
@@ -43,7 +44,7 @@ class Ingest {
     // At the start of each turn of the loop.
     void begin_turn(Now now);
     // The recorded writers that have turned out to be streams. Admission refuses their topics.
-    [[nodiscard]] std::vector<discovery::EndpointData> take_streams();
+    [[nodiscard]] std::vector<discovery::EndpointData> take_streams(MonoTime now);
     // Both judge refused writers again, and return those that are recorded now: all of them after
     // the rules have changed, or those that waited for a node name or a local publisher.
     std::vector<discovery::EndpointData> follow_rules(Now now);
@@ -76,6 +77,7 @@ class Ingest {
     [[nodiscard]] LossTable& losses() { return losses_; }
     [[nodiscard]] const LossTable& losses() const { return losses_; }
     [[nodiscard]] StandbyWriters& standby() { return standby_; }
+    [[nodiscard]] const StreamWatch& streams() const { return streams_; }
     [[nodiscard]] GroupOpener& opener() { return opener_; }
     [[nodiscard]] ReaderTable& readers() { return readers_; }
     [[nodiscard]] Recorder& recorder() { return recorder_; }
@@ -95,6 +97,7 @@ class Ingest {
     Admission admission_;
     ReaderTable readers_;
     StandbyWriters standby_;
+    StreamWatch streams_;
     GroupOpener opener_;
     Recorder recorder_;
     WriterTable writers_;

@@ -67,6 +67,25 @@ EntityId ReaderTable::claim(const ServedGroup& group, ReliabilityKind reliabilit
     return context_.claim(Side::ingest, name_reader(group, reliability).description, kind);
 }
 
+discovery::EndpointData ReaderTable::describe(const GroupKey& key,
+                                              EntityId id,
+                                              ReliabilityKind reliability) const {
+    discovery::EndpointData data;
+    data.guid = {participant_.spdp().own().guid.prefix, id};
+    data.participant = participant_.spdp().own().guid;
+    data.vendor = vendor::own;
+    data.topic = key.topic;
+    data.type = key.type;
+    data.qos.reliability = reliability;
+    data.qos.history = History{HistoryKind::keep_all, 1};
+    data.qos.partitions = partitions_to_read(key);
+    data.qos.ownership = key.ownership;
+    // A writer may hint at any delay: a reader that asks for none matches only those that do not.
+    data.qos.latency_budget = infinite_qos_duration;
+    data.qos.representations = {representation_xcdr1, representation_xcdr2};
+    return data;
+}
+
 EntityId ReaderTable::reader_for(const ServedGroup& group, ReliabilityKind reliability) {
     const GroupKey& key = group.meta.key;
     const auto [description, requests] = name_reader(group, reliability);
@@ -76,20 +95,8 @@ EntityId ReaderTable::reader_for(const ServedGroup& group, ReliabilityKind relia
     }
 
     const EntityId id = claim(group, reliability);
-    discovery::EndpointData data;
-    data.guid = {participant_.spdp().own().guid.prefix, id};
-    data.participant = participant_.spdp().own().guid;
-    data.vendor = vendor::own;
-    data.topic = key.topic;
-    data.type = key.type;
+    discovery::EndpointData data = describe(key, id, reliability);
     data.qos.durability = requests;
-    data.qos.reliability = reliability;
-    data.qos.history = History{HistoryKind::keep_all, 1};
-    data.qos.partitions = partitions_to_read(key);
-    data.qos.ownership = key.ownership;
-    // A writer may hint at any delay: a reader that asks for none matches only those that do not.
-    data.qos.latency_budget = infinite_qos_duration;
-    data.qos.representations = {representation_xcdr1, representation_xcdr2};
     if (ros_topic_of_dds(key.topic)) data.qos.user_data = own_user_data(group.meta);
     data.qos.user_data = marks_.user_data_of(data);
     participant_.add_reader(data, audience_of(key.topic));

@@ -32,6 +32,10 @@ class ReaderTable {
     void retract(const std::string& name, EntityId id);
     // At a stop: disposes the readers of crash cover, so that no publisher waits for them.
     void withdraw_cover();
+    // A reader that matches the writers of such a group, without durability and user data.
+    [[nodiscard]] discovery::EndpointData describe(const GroupKey& key,
+                                                   EntityId id,
+                                                   ReliabilityKind reliability) const;
 
   private:
     struct ReaderName {

@@ -69,6 +69,7 @@ void TopicManager::retract_unowned(Now now) {
         if (side == Side::ingest) {
             for (const auto& [writer, key] : ingest_.standby().all())
                 std::ranges::move(endpoint_names(side, key), std::inserter(owned, owned.end()));
+            std::ranges::move(ingest_.streams().reader_names(), std::inserter(owned, owned.end()));
             owned.insert(std::string(RosGraph::reader_name));
             owned.insert(std::string(RosGraph::writer_name));
         } else if (context_.config.diagnostics) {
