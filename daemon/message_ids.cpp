@@ -74,6 +74,7 @@ constexpr Row rows[] = {
     {EventKind::VersionSaved, "7b19e0d4c85a4f36a2d1f63e90b7c458"},
     {EventKind::VersionLost, "e6a3528f0d1b47c9b5847a2c3d9f01e7"},
     {EventKind::NewerStoreFormat, "7c41d09be2a84f6d93b5e8107af2c654"},
+    {EventKind::NoSocketTable, "0180b04b8853408e8a2c0c083a5c6bf1"},
 };
 static_assert(std::size(rows) == event_kind_count);
 

@@ -8,6 +8,10 @@ namespace {
 // Fast DDS drops what arrives between opening its ports and enabling the participant.
 constexpr Duration min_probe_interval = std::chrono::milliseconds{20};
 constexpr Duration max_probe_interval = std::chrono::seconds{3};
+// Guessed ports: a search outlasts the default `hold`, during which a publisher is expected.
+constexpr Duration search_length = std::chrono::seconds{11};
+constexpr Duration search_interval = std::chrono::milliseconds{100};
+constexpr Duration guess_interval = std::chrono::milliseconds{500};
 
 }  // namespace
 
@@ -22,13 +26,25 @@ void LocalProbes::set_sockets(std::span<const LocalSocket> sockets, MonoTime now
     }
 }
 
+void LocalProbes::search(MonoTime now) {
+    const bool is_running = now < after(last_search_, min_probe_interval);
+    for (Target& target : targets_) {
+        if (target.socket.is_guessed && !is_running)
+            last_search_ = target.opened = target.due = now;
+    }
+}
+
 std::vector<LocalProbes::Probe> LocalProbes::take_due(MonoTime now) {
+    const Duration for_guesses =
+        now < after(last_search_, search_length) ? search_interval : guess_interval;
     std::vector<Probe> probes;
     for (Target& target : targets_) {
         if (target.due > now) continue;
-        probes.push_back({target.socket.locator, target.opened});
-        target.due = after(
-            now, std::clamp<Duration>(now - target.opened, min_probe_interval, max_probe_interval));
+        const bool is_guessed = target.socket.is_guessed;
+        probes.push_back({target.socket.locator, is_guessed ? now : target.opened});
+        const Duration longest = is_guessed ? for_guesses : max_probe_interval;
+        target.due =
+            after(now, std::clamp<Duration>(now - target.opened, min_probe_interval, longest));
     }
     return probes;
 }

@@ -15,6 +15,8 @@ namespace durability::discovery {
 struct LocalSocket {
     Locator locator;
     std::uint64_t id{0};  // changes when another process takes the port
+    bool is_guessed{
+        false};  // without the socket table: the port may be closed, or change its owner
     friend bool operator==(const LocalSocket&, const LocalSocket&) = default;
 };
 
@@ -22,11 +24,16 @@ class LocalProbes {
   public:
     struct Probe {
         Locator to;
-        MonoTime opened{};  // when the socket was first seen
+        MonoTime opened{};  // when the socket was first seen; a guessed one may be new each time
     };
 
     // A new socket is due at once, and then at growing intervals.
     void set_sockets(std::span<const LocalSocket> sockets, MonoTime now);
+    // Probes the guessed ports at once, and often for a while: a reader is about to be served, and
+    // an undiscovered writer may have a newer value.
+    void search(MonoTime now);
+    // min(): never, as with the socket table.
+    [[nodiscard]] MonoTime last_search() const { return last_search_; }
     [[nodiscard]] std::vector<Probe> take_due(MonoTime now);
     [[nodiscard]] MonoTime next_deadline() const;
     // False only if no probe can have gone to that port.
@@ -40,6 +47,7 @@ class LocalProbes {
     };
     std::vector<Target> targets_;
     std::vector<std::uint32_t> ports_;  // of all targets so far
+    MonoTime last_search_{MonoTime::min()};
 };
 
 }  // namespace durability::discovery

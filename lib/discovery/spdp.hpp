@@ -275,6 +275,8 @@ class Spdp {
     void set_local_sockets(std::span<const LocalSocket> sockets, MonoTime now) {
         local_probes_.set_sockets(sockets, now);
     }
+    void search_local_ports(MonoTime now) { local_probes_.search(now); }
+    [[nodiscard]] MonoTime last_local_search() const { return local_probes_.last_search(); }
     // Other addresses are refused than before: whoever is at one of them is lost, as if its lease
     // had ended.
     void drop_refused();

@@ -74,6 +74,7 @@ constexpr Row rows[] = {
     {EventKind::VersionSaved, "VersionSaved", Severity::info},
     {EventKind::VersionLost, "VersionLost", Severity::warning},
     {EventKind::NewerStoreFormat, "NewerStoreFormat", Severity::error},
+    {EventKind::NoSocketTable, "NoSocketTable", Severity::warning},
 };
 static_assert(std::size(rows) == event_kind_count);
 

@@ -93,6 +93,7 @@ class Participant {
     void set_local_sockets(std::span<const discovery::LocalSocket> sockets, MonoTime now) {
         spdp_.set_local_sockets(sockets, now);
     }
+    void search_local_ports(MonoTime now) { spdp_.search_local_ports(now); }
     void set_announce_to(std::vector<Locator> locators, MonoTime now);
     // See Spdp::drop_refused().
     void drop_refused();

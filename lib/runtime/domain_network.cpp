@@ -65,6 +65,15 @@ constexpr std::string_view addresses_gone = "the addresses that its peers know n
 constexpr std::string_view other_machine =
     "the store was written on another machine: it may be a copy";
 
+Event no_socket_table(std::uint32_t domain) {
+    return service::make_event(
+        EventKind::NoSocketTable,
+        {{"domain", std::to_string(domain)},
+         {"reason", "the kernel's socket table, /proc/thread-self/net/udp, cannot be read"},
+         {"effect", "nodes without multicast are found later, by probing all their ports"},
+         {"cure", "mount /proc; under systemd-nspawn, add --capability=CAP_NET_ADMIN"}});
+}
+
 }  // namespace
 
 Status DomainRuntime::be_new(service::DomainOptions& options,
@@ -212,6 +221,8 @@ void DomainRuntime::watch_local_sockets() {
          },
          [this] { return sockets_.local_discovery_sockets(domain_); },
          [this](std::span<const discovery::LocalSocket> sockets) {
+             if (!sockets.empty() && sockets.front().is_guessed)
+                 shared_.events.report_always(no_socket_table(domain_), system_now());
              for (const service::Side side : {service::Side::ingest, service::Side::replay})
                  service_->participant_of(side).set_local_sockets(sockets, system_now().mono);
              turn();

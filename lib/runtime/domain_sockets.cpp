@@ -211,10 +211,11 @@ std::vector<discovery::LocalSocket> DomainSockets::local_discovery_sockets(
     const auto first_port = ports.unicast_metatraffic(domain, 0);
     if (interfaces.empty() || !first_port) return found;
     const auto bound = net::bound_udp_sockets();
-    if (!bound) {
+    // A real table has at least the daemon's own sockets.
+    if (!bound || bound->empty()) {
         for (std::uint32_t index = 0; index < first_own_index; ++index) {
             if (const auto port = ports.unicast_metatraffic(domain, index))
-                found.push_back({Locator::udp_v4(loopback, *port)});
+                found.push_back({.locator = Locator::udp_v4(loopback, *port), .is_guessed = true});
         }
         return found;
     }

@@ -216,6 +216,11 @@ void DomainService::on_ingest_event(const participant::ParticipantEvent& event, 
 
 void DomainService::on_replay_event(const participant::ParticipantEvent& event, Now now) {
     if (const auto* found = std::get_if<discovery::ReaderFound>(&event)) {
+        if (found->data.qos.durability != DurabilityKind::volatile_ &&
+            !groups_.of_topic(found->data.topic).empty()) {
+            for (const auto& participant : participants_)
+                participant->search_local_ports(now.mono);
+        }
         topics_->note_reader_type(found->data, now);
         diagnostics_->on_reader_found(found->data, now.mono);
     } else if (const auto* lost = std::get_if<discovery::ReaderLost>(&event)) {

@@ -81,9 +81,10 @@ enum class EventKind : std::uint8_t {
     VersionSaved,
     VersionLost,
     NewerStoreFormat,
+    NoSocketTable,
 };
 inline constexpr std::size_t event_kind_count =
-    static_cast<std::size_t>(EventKind::NewerStoreFormat) + 1;
+    static_cast<std::size_t>(EventKind::NoSocketTable) + 1;
 
 struct Event {
     EventKind kind{};
