@@ -225,6 +225,7 @@ void DomainRuntime::watch_local_sockets() {
                  shared_.events.report_always(no_socket_table(domain_), system_now());
              for (const service::Side side : {service::Side::ingest, service::Side::replay})
                  service_->participant_of(side).set_local_sockets(sockets, system_now().mono);
+             service_->look_for_crashes(system_now().mono);
              turn();
          }});
 }

@@ -204,6 +204,9 @@ void DomainService::on_ingest_event(const participant::ParticipantEvent& event, 
         ingest_->writers().on_numbering_restarted(restarted->writer, now);
     } else if (const auto* peer = std::get_if<discovery::ParticipantFound>(&event)) {
         launches_->on_found(peer->data.guid.prefix, now.mono);
+        // `ros2 topic echo` subscribes only if it sees a publisher, and the replay writer is not
+        // announced until a crash is known.
+        ingest_->look_for_crashes(now.mono);
     } else if (const auto* moved = std::get_if<discovery::ParticipantChanged>(&event)) {
         ingest_->on_participant_changed(moved->data.guid.prefix, now);
     } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {

@@ -196,6 +196,10 @@ void DomainService::probe_covered(Now now) {
     ingest_->probe_covered(now);
 }
 
+bool DomainService::look_for_crashes(MonoTime now) {
+    return announced() && ingest_->look_for_crashes(now);
+}
+
 void DomainService::end(Now now) {
     if (announced()) {
         // The last samples are handed over however much the store has to do.

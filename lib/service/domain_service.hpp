@@ -75,6 +75,8 @@ class DomainService {
     // Before end(): probes the publishers under crash cover. The next run cannot tell a crash that
     // this one has not noticed from a clean exit.
     void probe_covered(Now now);
+    // See Ingest::look_for_crashes().
+    bool look_for_crashes(MonoTime now);
     // The end of both participants: what was received is handed over, and how far late readers have
     // come is recorded. Commands and a good-bye can still be taken out; nothing else happens.
     void end(Now now);

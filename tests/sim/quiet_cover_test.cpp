@@ -44,6 +44,25 @@ TEST_CASE_METHOD(CoveredRobot, "the replay writer exists only while it serves", 
     CHECK(lines_of(EventKind::ReaderStalled).empty());
 }
 
+// Without its daemon, `ros2 topic echo` takes type and QoS from the graph after 500 ms.
+TEST_CASE_METHOD(CoveredRobot,
+                 "a tool sees a killed node's topic before it subscribes",
+                 "[cover]") {
+    start_daemon();
+    const RosProcess sibling = start("sibling", GENERATE(1U, 2U));
+    RosProcess slam = latch("slam", "/map", {1}, 1);
+    world.run(6s);
+    const RosProcess earlier = start("_ros2cli_6");
+    slam.crash();
+    world.run(GENERATE(0ms, 1'500ms));
+    RosProcess tool = start("_ros2cli_7");
+    world.run(400ms);
+    REQUIRE(publishers_for(tool, "/map") == 1);
+    const AppReader& reader = tool.subscribe("/map");
+    world.run(1s);
+    CHECK(heard_by(reader) == "1");
+}
+
 TEST_CASE_METHOD(CoveredRobot, "the replay writer goes when its samples expire", "[cover]") {
     for (TopicRule& rule : world.config.topics)
         rule.contract.max_age = 5min;

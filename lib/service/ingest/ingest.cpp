@@ -2,6 +2,7 @@
 
 #include "security/security.hpp"
 
+#include "model/map_topics.hpp"
 #include "service/peers/peer_services.hpp"
 
 #include <algorithm>
@@ -159,13 +160,30 @@ void Ingest::read_daemons(const std::string& topic, Now now) {
     }
 }
 
-void Ingest::probe_covered(Now now) {
+std::vector<Guid> Ingest::covered_writers() const {
+    std::vector<Guid> writers;
     for (const auto& [key, group] : context_.groups.all()) {
+        if (!group->policy.is_cover() && !is_map(key)) continue;
         for (const auto& [guid, writer] : group->writers) {
-            if (group->policy.is_cover() && writer.location.is_on_this_machine())
-                participant_.probe_writer(guid, now.mono);
+            if (writer.location.is_on_this_machine()) writers.push_back(guid);
         }
     }
+    return writers;
+}
+
+void Ingest::probe_covered(Now now) {
+    for (const Guid& writer : covered_writers())
+        participant_.probe_writer(writer, now.mono);
+}
+
+bool Ingest::look_for_crashes(MonoTime now) {
+    if (crash_check_due_ == MonoTime::max() && !covered_writers().empty()) {
+        // Well within the 500 ms for which the ros2 command looks at the graph.
+        constexpr Duration shortest_period = std::chrono::milliseconds{200};
+        crash_check_due_ = std::max(now, earliest_crash_check_);
+        earliest_crash_check_ = after(crash_check_due_, shortest_period);
+    }
+    return crash_check_due_ <= now;
 }
 
 // What is read in the next moments has waited in the socket, and may precede a dropped goodbye.
@@ -180,8 +198,9 @@ void Ingest::begin_turn(Now now) {
     if (now.mono > after(std::exchange(last_turn_, now.mono), Timing::longest_turn) ||
         (security != nullptr && security->unavailable()))
         on_deaf(now);
-    if (now.mono < probe_due_) return;
-    probe_due_ = MonoTime::max();
+    if (now.mono < std::min(probe_due_, crash_check_due_)) return;
+    if (now.mono >= probe_due_) probe_due_ = MonoTime::max();
+    crash_check_due_ = MonoTime::max();
     probe_covered(now);
 }
 
@@ -326,7 +345,8 @@ MonoTime Ingest::next_deadline() const {
                      gate_.next_deadline(),
                      streams_.next_deadline(),
                      readers_.marks().next_deadline(),
-                     probe_due_});
+                     probe_due_,
+                     crash_check_due_});
 }
 
 }  // namespace durability::service

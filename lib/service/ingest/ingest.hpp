@@ -36,8 +36,10 @@ class Ingest {
     // Nothing: the writer was not recorded.
     std::optional<EndedWriter> on_writer_lost(const discovery::WriterLost& lost, Now now);
     void on_participant_lost(const discovery::ParticipantLost& lost) { lost_[lost.prefix] = lost; }
-    // Probes the local writers under crash cover.
+    // Probes the local writers of maps and of covered topics.
     void probe_covered(Now now);
+    // Schedules probe_covered(), at a bounded rate. False: the next turn sends no probe for it.
+    bool look_for_crashes(MonoTime now);
     // The daemon may have missed goodbyes until now, so a process must be heard again before its
     // end counts as a crash.
     void on_deaf(Now now);
@@ -83,8 +85,10 @@ class Ingest {
     [[nodiscard]] Recorder& recorder() { return recorder_; }
     [[nodiscard]] const Recorder& recorder() const { return recorder_; }
     [[nodiscard]] WriterTable& writers() { return writers_; }
+    [[nodiscard]] const WriterTable& writers() const { return writers_; }
 
   private:
+    [[nodiscard]] std::vector<Guid> covered_writers() const;
     void read_daemon(const discovery::EndpointData& replay_writer, Now now);
     void read_daemons(const std::string& topic, Now now);
 
@@ -106,6 +110,8 @@ class Ingest {
     std::map<GuidPrefix, discovery::ParticipantLost> lost_;  // the losses of their writers follow
     MonoTime last_turn_{MonoTime::max()};
     MonoTime probe_due_{MonoTime::max()};  // of the covered writers, after on_deaf()
+    MonoTime crash_check_due_{MonoTime::max()};
+    MonoTime earliest_crash_check_{MonoTime::min()};
 };
 
 }  // namespace durability::service
