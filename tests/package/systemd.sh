@@ -111,6 +111,8 @@ late_subscribers() {
 # ---- The machine
 
 prepare_machine() {
+    # As on a real host. Without it, the sandbox of the unit hides the socket table.
+    nspawn_options=(--capability=CAP_NET_ADMIN)
     ip link set lo up multicast on
     ip route add 224.0.0.0/4 dev lo
     rm "$root/usr/sbin/policy-rc.d"
@@ -170,6 +172,35 @@ follow_the_readme() {
     late_subscribers /map
     type_in "${readme[3]}"
     expect '/map survives its node and a reboot; 1 message kept now'
+}
+
+explains() { [[ $(as_root durabilityctl explain "$1" 2>&1 | tr -s ' \n' ' ') == *"$2"* ]]; }
+
+# Two units start at once. In each, the main process is a node, as `ros2 launch` can be, and has two children.
+run_two_units() {
+    local node
+    cat >"$root/usr/local/bin/launch" <<END
+#!/bin/bash
+for node in map enable; do
+    peer_\$1 pub $node_options --topic rt/\$1/\$node --node \$1_\$node --count 1 --wait-matched 1 \\
+        < <(echo wait_acks; sleep 100) >~/\$1_\$node.log &
+    echo \$! >~/\$1_\$node.pid
+done
+exec peer_\$1 pub $node_options --topic rt/\$1/events --node \$2 --count 0 < <(sleep 100)
+END
+    chmod 755 "$root/usr/local/bin/launch"
+    as_root systemd-run -q --uid robot -u cyclone -p KillSignal=SIGKILL launch cyclone launch_ros_1
+    as_root systemd-run -q --uid robot -u fastdds -p KillSignal=SIGKILL launch fastdds supervisor
+    for node in {cyclone,fastdds}_{map,enable}; do await grep -qs ACKED "$home/$node.log"; done
+    await explains /cyclone/events /launch_ros_1
+    await explains /fastdds/events /supervisor
+    as_root systemctl stop cyclone
+    robot "peer_cyclone sub $node_options --topic rt/cyclone/enable --expect 1 --timeout 2" </dev/null >"$logs/subscriber" 2>&1 || true
+    ! grep -q SAMPLE "$logs/subscriber" || fail "another unit keeps a stopped unit's command covered"
+    await explains /cyclone/enable 'its launch has ended'
+    as_root kill -KILL "$(cat "$home/fastdds_map.pid")"
+    late_subscribers /fastdds/map
+    as_root systemctl stop fastdds
 }
 
 is_clock_verified() { [[ $(as_root durabilityctl status --wide) == *'clock synchronized'* ]]; }
@@ -292,6 +323,7 @@ upgrade_from_a_conffile() {
 prepare_machine
 boot
 follow_the_readme
+run_two_units
 synchronize_with_chrony
 use_the_workspace_through_sudo
 put_off_a_restart
