@@ -24,6 +24,17 @@ struct Robot : CoveredRobot {
     }
     // Long enough for the next process to count as started separately.
     void separate() { world.run(evidence == Evidence::process_group ? 10ms : 5000ms); }
+    RosProcess start_slam(std::uint32_t value, std::uint32_t launch) {
+        RosProcess slam = latch("slam", "/map", {value}, launch);
+        slam.publish(slam.advertise("/enable"), {value});
+        world.run(1s);
+        return slam;
+    }
+    void restart_daemon() {
+        world.daemon().service().check_invariants();
+        world.end_daemon(Ending::killed);
+        start_daemon();
+    }
 };
 
 TEST_CASE_METHOD(Robot, "the next launch gets nothing of one that was hung up", "[launch]") {
@@ -111,6 +122,83 @@ TEST_CASE_METHOD(Robot, "a program that was started alone stays covered", "[laun
     world.end_daemon(Ending::killed);
     start_daemon();
     CHECK(echo("/map") == "1");
+}
+
+TEST_CASE_METHOD(Robot, "a launcher that follows its only child leaves the map", "[launch]") {
+    start_daemon();
+    RosProcess launcher = start("launch_ros_41", 1);
+    if (GENERATE(false, true)) {
+        start_slam(1, 1).crash();
+        CHECK(echo("/enable") == "1");
+        restart_daemon();
+    }
+    start_slam(2, 1).crash();
+    world.run(100ms);
+    launcher.exit();
+    if (place.is_in_container) world.run(25s);
+    for (int run = 0; run < 2; ++run) {
+        CHECK(echo("/map") == "2");
+        CHECK(echo("/enable").empty());
+        restart_daemon();
+    }
+}
+
+TEST_CASE_METHOD(Robot, "any other end of a launcher leaves nothing", "[launch]") {
+    start_daemon();
+    RosProcess launcher = start("launch_ros_41", 1);
+    RosProcess slam = start_slam(1, 1);
+    SECTION("it dies with its child") {
+        slam.crash();
+        launcher.crash();
+    }
+    SECTION("the child crashes while it shuts down") {
+        launcher.exit();
+        world.run(20ms);
+        slam.crash();
+    }
+    SECTION("it had two children") {
+        start("planner", 1).crash();
+        slam.crash();
+        world.run(100ms);
+        launcher.exit();
+    }
+    SECTION("it has respawned the child") {
+        slam.crash();
+        start("slam", 1).exit();
+        launcher.exit();
+    }
+    SECTION("the daemon is down") {
+        slam.crash();
+        CHECK(echo("/map") == "1");
+        world.end_daemon(Ending::killed);
+        launcher.crash();
+        world.start_daemon();
+    }
+    CHECK(echo("/map").empty());
+    world.run(40s);
+    CHECK(why_withheld("/map") == "its launch has ended");
+    world.daemon().service().check_invariants();
+}
+
+TEST_CASE_METHOD(Robot, "a lone program is covered until its companions have gone", "[launch]") {
+    start_daemon();
+    start("rviz").subscribe("/map");
+    separate();
+    RosProcess slam = start_slam(1, 0);
+    separate();
+    RosProcess driver = latch("driver", "/mode", {1});
+    separate();
+    if (GENERATE(false, true)) restart_daemon();
+    slam.crash();
+    latch("latecomer", "/goal", {1});
+    world.run(25s);
+    if (GENERATE(false, true)) restart_daemon();
+    CHECK(echo("/enable") == "1");
+    driver.crash();
+    CHECK(echo("/enable").empty());
+    world.run(25s);
+    CHECK(why_withheld("/map") == "its launch has ended");
+    CHECK(echo("/mode") == "1");
 }
 
 TEST_CASE_METHOD(Robot, "a respawned node belongs to its launch", "[launch]") {
@@ -201,6 +289,7 @@ TEST_CASE_METHOD(CoveredRobot, "a reboot ends a launch whose cover is on disk", 
 
 TEST_CASE_METHOD(CoveredRobot, "an end during a stall of the daemon is no crash", "[launch]") {
     start_daemon();
+    latch("companion", "/mode", {1});
     RosProcess guard = latch("guard", "/enable", {1});
     RosProcess server = latch("server", "/map", {1});
     world.turn_interval = GENERATE(6s, 30s);

@@ -150,9 +150,10 @@ TEST_CASE_METHOD(CoveredRobot, "withheld samples give way to live ones", "[cover
 TEST_CASE_METHOD(CoveredRobot, "a purged withheld value uncovers no older one", "[cover]") {
     world.config.limits.total_samples = 2;
     start_daemon();
-    RosProcess guard = latch("guard", "/enable", {1});
+    start("planner", 1);
+    RosProcess guard = latch("guard", "/enable", {1}, 1);
     latch("panel", "/enable", {2}).exit();
-    latch("server", "/map", {3}).crash();
+    latch("server", "/map", {3}, 1).crash();
     guard.crash();
     CHECK(echo("/map") == "3");
     CHECK(echo("/enable").empty());
@@ -185,6 +186,34 @@ TEST_CASE_METHOD(CoveredRobot,
     CHECK(echo("/odom") == "7");
 }
 
+TEST_CASE_METHOD(CoveredRobot, "a stream is covered again once it is slow", "[cover]") {
+    start_daemon();
+    RosProcess slam = start("slam");
+    ModelWriter& map = slam.advertise("/map");
+    std::uint32_t value = 0;
+    const auto publish = [&](int count, Duration interval) {
+        for (int sent = 0; sent < count; ++sent) {
+            slam.publish(map, {++value});
+            world.run(interval);
+        }
+    };
+    publish(300, 100ms);
+    CHECK(world.daemon().explain("rt/map").groups.empty());
+    CHECK(world.daemon().events_of(EventKind::ServedFromDiscovery) == 1);
+    SECTION("slow") {
+        publish(80, 250ms);
+    }
+    SECTION("silent, for the second time") {
+        world.run(20s);
+        publish(30, 100ms);
+        CHECK(map.matched() == 0);
+        world.run(5s);
+    }
+    CHECK(map.matched() == 1);
+    slam.crash();
+    CHECK(echo("/map") == std::to_string(value));
+}
+
 TEST_CASE_METHOD(CoveredRobot, "a crash is reported although the node is back first", "[cover]") {
     start_daemon();
     latch("slam", "/map", {1}).crash();
@@ -195,6 +224,7 @@ TEST_CASE_METHOD(CoveredRobot, "a crash is reported although the node is back fi
 
 TEST_CASE_METHOD(CoveredRobot, "each topic's event says which node ended, and how", "[cover]") {
     start_daemon();
+    latch("companion", "/mode", {1});
     std::vector nodes{latch("a", "/x", {1}), latch("b", "/y", {1}), latch("c", "/z", {1})};
     latch("d", "/w", {1}).exit();
     for (RosProcess& node : nodes)

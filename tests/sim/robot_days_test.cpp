@@ -97,6 +97,8 @@ Config keeping_config() {
     return config;
 }
 
+constexpr std::uint64_t days_with_launchers = 200;
+
 struct Tally {
     std::size_t played{0};
     std::map<std::string_view, std::size_t> situations;
@@ -104,11 +106,13 @@ struct Tally {
 };
 
 // Fails for every fault but the known limits.
-Tally play_days(std::uint64_t usual, const Config& config, Rules rules) {
+Tally play_days(std::uint64_t usual,
+                const Config& config,
+                Rules rules,
+                Plan (*generate)(std::uint64_t)) {
     Tally tally;
     run_schedules(usual, [&](std::uint64_t seed) {
-        const Plan plan =
-            rules == Rules::keep ? generate_day(seed) : generate_day_with_launches(seed);
+        const Plan plan = generate(seed);
         const Trace without = play_without_daemons(plan);
         const Trace with = play_with_daemons(plan, config);
         std::vector<Finding> findings = judge(plan, without, with, rules);
@@ -132,22 +136,42 @@ Tally play_days(std::uint64_t usual, const Config& config, Rules rules) {
     return tally;
 }
 
-}  // namespace
-
-TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[days]") {
-    auto [played, situations, seeds_by_fault] =
-        play_days(1'000, packaged_config(), Rules::crash_cover);
-    // The known limits must stay as rare as they are.
+// The known limits must stay as rare as they are.
+void check_known_limits(std::size_t played, decltype(Tally::seeds_by_fault)& seeds_by_fault) {
     CHECK(seeds_by_fault["across_outage"].size() <= 1 + played / 300);
     CHECK(seeds_by_fault["unseen_newer"].size() <= 1 + played / 750);
     CHECK(seeds_by_fault["unseen_end"].size() <= 1 + played / 750);
     CHECK(seeds_by_fault["resent"].size() <= 1 + played / 2'000);
     CHECK(seeds_by_fault["followed_up"].size() <= 1 + played / 25);
+}
+
+}  // namespace
+
+TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[days]") {
+    auto [played, situations, seeds_by_fault] =
+        play_days(1'000, packaged_config(), Rules::crash_cover, generate_day_with_launches);
+    check_known_limits(played, seeds_by_fault);
     // The rarest situation occurs on about one day in 30.
     for (const auto& [situation, count] : situations) {
         INFO(situation);
         CHECK(count >= played / 300);
     }
+}
+
+TEST_CASE("robot days: launchers, units and sessions, with and without process groups", "[days]") {
+    auto [played, situations, seeds_by_fault] = play_days(
+        days_with_launchers, packaged_config(), Rules::crash_cover, generate_day_with_launchers);
+    check_known_limits(played, seeds_by_fault);
+}
+
+TEST_CASE("robot days: each way of starting decides a cover, in both settings", "[days]") {
+    std::map<bool, std::set<std::string_view>> found;
+    for (std::uint64_t seed = 1; seed <= days_with_launchers; ++seed) {
+        const Plan plan = generate_day_with_launchers(seed);
+        found[plan.reveals_process_groups].merge(lone_situations(plan));
+    }
+    CHECK(found[true].size() == lone_situation_count);
+    CHECK(found[false] == found[true]);
 }
 
 TEST_CASE("robot days: repeats under crash cover repair only what was replayed", "[days]") {
@@ -160,7 +184,8 @@ TEST_CASE("robot days: repeats under crash cover repair only what was replayed",
 }
 
 TEST_CASE("robot days: kept topics outlast every end, and the newest value comes last", "[days]") {
-    auto [played, situations, seeds_by_fault] = play_days(500, keeping_config(), Rules::keep);
+    auto [played, situations, seeds_by_fault] =
+        play_days(500, keeping_config(), Rules::keep, generate_day);
     CHECK(seeds_by_fault["unseen_newer"].size() <= 1 + played / 25);
     CHECK(seeds_by_fault["unseen_end"].size() <= 1 + played / 50);
     CHECK(seeds_by_fault["unverified_order"].size() <= 1 + played / 200);
@@ -340,6 +365,36 @@ TEST_CASE_METHOD(Script, "day oracle: cover ends with the launch or the node's r
     SECTION("a command for another host") {
         topic = "/estop";
         CHECK(serve_late(end(latch()), {1}) == "to_other_host");
+    }
+}
+
+TEST_CASE_METHOD(Script, "day oracle: a launcher's goodbye leaves only its child's map", "[days]") {
+    const std::size_t launcher = plan.start({.name = "launch_ros_7", .launch = 1});
+    topic = GENERATE("/map", "/estop");
+    const Action action = GENERATE(Action::exit, Action::crash);
+    const bool ends_first = GENERATE(false, true);
+    const std::size_t message = latch({.name = "slam", .launch = 1});
+    if (!ends_first) end(message);
+    plan.add(action, launcher);
+    plan.wait(1s);
+    if (ends_first) end(message);
+    if (topic == "/map" && action == Action::exit && !ends_first) {
+        CHECK(serve_nothing() == "missing");
+    } else {
+        CHECK(serve_late(message) == "of_ended_launch");
+    }
+}
+
+TEST_CASE_METHOD(Script, "day oracle: cover ends with the last companion", "[days]") {
+    const std::size_t companion = latch({"slam"});
+    topic = "/estop";
+    const std::size_t message = end(latch({"guard"}));
+    SECTION("it runs") {
+        CHECK(serve_nothing() == "missing");
+    }
+    SECTION("it has gone") {
+        end(companion, GENERATE(Action::crash, Action::exit));
+        CHECK(serve_late(message) == "of_ended_launch");
     }
 }
 

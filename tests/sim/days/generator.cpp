@@ -14,12 +14,20 @@ std::vector<Endpoint> of_node(std::vector<Endpoint> endpoints, std::size_t node)
     return endpoints;
 }
 
+enum class Starts : std::uint8_t {
+    alone,
+    launches,
+    launchers
+};
+
 // A day is a sequence of episodes with pauses between them. No function call has two arguments
 // that draw random numbers, because their order of evaluation is unspecified.
 class DayGenerator {
   public:
-    DayGenerator(std::uint64_t seed, bool has_launches)
-        : random_(seed), has_launches_(has_launches) {}
+    DayGenerator(std::uint64_t seed, Starts starts)
+        : random_(seed),
+          has_launches_(starts != Starts::alone),
+          has_launchers_(starts == Starts::launchers) {}
 
     Plan generate() && {
         choose_setting();
@@ -27,7 +35,11 @@ class DayGenerator {
         start_publisher();
         for (std::size_t left = 6 + below(8); left > 0; --left) {
             pause();
-            if (has_launches_ && percent(30)) {
+            if (has_launchers_ && percent(25)) {
+                run_launcher();
+            } else if (has_launchers_ && percent(20)) {
+                run_session();
+            } else if (has_launches_ && percent(30)) {
                 launch_episode();
             } else {
                 episode();
@@ -76,6 +88,10 @@ class DayGenerator {
                                                  "/tf_static",
                                                  "/r1/tf_static"}));
         plan_.has_bridge = has_launches_ && percent(40);
+        if (!has_launchers_) return;
+        plan_.reveals_process_groups = percent(50);
+        topics_ = {pick(std::array{"/map", "/map", "/robot_description"}),
+                   pick(std::array{"/estop", "/tf_static"})};
     }
 
     void episode() {
@@ -258,13 +274,13 @@ class DayGenerator {
         for (std::size_t left = 2 + below(3); left > 0; --left) {
             // Only a name tells the daemon which container has respawned a node.
             const std::string name =
-                fmt::format("node{}_{}", left, where.is_in_container ? launch : 0);
+                fmt::format("node{}_{}", left, hides_groups(where) ? launch : 0);
             const std::size_t node = running_.emplace_back(
                 start_process({name, pick(both_vendors), where, release_, launch}));
             if (percent(25)) subscribe(node, pick(topics_), true);
             if (left == 1 || percent(50)) publish(plan_.advertise(node, pick(topics_)));
             if (percent(50)) short_pause();
-            if (!where.is_in_container && percent(10)) plan_.wait(6s);
+            if (!hides_groups(where) && percent(10)) plan_.wait(6s);
         }
     }
 
@@ -278,7 +294,7 @@ class DayGenerator {
         plan_.wait(up_to(pick(std::array{50ms, 2000ms, 12000ms, 25000ms})));
         const std::uint32_t launch = ++last_launch_;
         const Placement where = plan_.nodes[nodes.front()].placement;
-        const std::string name = fmt::format("listener_{}", where.is_in_container ? launch : 0);
+        const std::string name = fmt::format("listener_{}", hides_groups(where) ? launch : 0);
         const std::size_t listener = running_.emplace_back(
             start_process({name, pick(both_vendors), where, release_, launch}));
         for (const std::string& topic : topics_)
@@ -303,17 +319,108 @@ class DayGenerator {
         return nodes;
     }
 
-    // A container hides its process groups, so only time tells what is started separately.
+    [[nodiscard]] bool hides_groups(const Placement& where) const {
+        return where.is_in_container || !plan_.reveals_process_groups;
+    }
+
+    // Without process groups, only time tells what is started separately.
     std::size_t start_process(const RosNodeChoice& node) {
         for (const Step& step : plan_.steps) {
             if (step.action != Action::start || node.is_tool()) continue;
             const RosNodeChoice& other = plan_.nodes[step.subject];
             const bool is_apart = node.launch == 0 || node.launch != other.launch;
             if (is_apart && !other.is_tool() &&
-                (node.placement.is_in_container || other.placement.is_in_container))
+                (hides_groups(node.placement) || hides_groups(other.placement)))
                 plan_.length = std::max(plan_.length, step.at + 4500ms);
         }
         return plan_.start(node);
+    }
+
+    // --- episodes with launchers and sessions, whose processes all end within the episode
+
+    // `ros2 launch` with lifecycle nodes, at times beside another unit.
+    void run_launcher() {
+        make_way();
+        if (percent(25)) start_launch();
+        const std::uint32_t launch = ++last_launch_;
+        const Placement where = placement();
+        const auto node = [&](std::string_view name) {
+            return RosNodeChoice{
+                fmt::format("{}_{}", name, launch), pick(both_vendors), where, release_, launch};
+        };
+        std::vector<std::size_t> children;
+        if (percent(40)) children.push_back(latch(node("slam"), topics_));
+        const std::size_t launcher = start_process(node("launch_ros"));
+        short_pause();
+        if (children.empty()) children.push_back(latch(node("slam"), topics_));
+        if (percent(25)) children.push_back(start_process(node("navigator")));
+        pause();
+        if (percent(20)) {
+            plan_.wait(300ms);
+            end(children.front(), Action::crash);
+            pause();
+            children.front() = latch(node("slam"), topics_);
+            pause();
+        }
+        end_launcher(launcher, children);
+        view(where);
+    }
+
+    // On Ctrl-C the launcher exits first. Otherwise it follows its children, or dies with them.
+    void end_launcher(std::size_t launcher, const std::vector<std::size_t>& children) {
+        const bool is_interrupted = percent(20);
+        if (is_interrupted) end(launcher, Action::exit);
+        short_pause();
+        for (const std::size_t child : children)
+            end(child, Action::crash);
+        if (is_interrupted) return;
+        if (percent(20)) view(plan_.nodes[launcher].placement);
+        if (percent(30)) return end(launcher, Action::crash);
+        short_pause();
+        end(launcher, Action::exit);
+    }
+
+    // A tmux session, or one unit for each program.
+    void run_session() {
+        make_way();
+        const Placement where = placement();
+        std::vector<std::size_t> programs;
+        for (const std::string& topic : topics_) {
+            const std::string name = fmt::format("pane{}", programs.size());
+            programs.push_back(latch({name, pick(both_vendors), where, release_}, {topic}));
+            pause();
+        }
+        const std::size_t first = pick(programs);
+        std::erase(programs, first);
+        end(first, Action::crash);
+        if (percent(50)) view(where);
+        end(programs.front(), percent(70) ? Action::crash : Action::exit);
+        view(where);
+    }
+
+    // Live publishers would hide what the daemon serves.
+    void make_way() {
+        if (percent(25)) return;
+        for (const Endpoint& publisher : plan_.publishers) {
+            if (is_running(publisher.node)) end(publisher.node, Action::exit);
+        }
+        short_pause();
+    }
+
+    std::size_t latch(const RosNodeChoice& choice, const std::vector<std::string>& topics) {
+        const std::size_t node = start_process(choice);
+        for (const std::string& topic : topics)
+            publish(plan_.advertise(node, topic));
+        return node;
+    }
+
+    void view(Placement where) {
+        pause();
+        const std::size_t viewer = start("viewer", where);
+        for (const std::string& topic : topics_)
+            subscribe(viewer, topic, true);
+        plan_.wait(4100ms);
+        end(viewer, Action::exit);
     }
 
     // --- parts of episodes
@@ -339,7 +446,7 @@ class DayGenerator {
     // `launch`: 0 for a respawn in the node's own one, if that still runs.
     void start_again(std::size_t ended, std::uint32_t launch = 0) {
         RosNodeChoice choice = plan_.nodes[ended];
-        if (launch != 0 || (choice.placement.is_in_container && nodes_of(choice.launch).empty()))
+        if (launch != 0 || (hides_groups(choice.placement) && nodes_of(choice.launch).empty()))
             choice.launch = launch;
         const std::size_t node = running_.emplace_back(start_process(choice));
         for (const Endpoint& old : of_node(plan_.subscribers, ended))
@@ -394,6 +501,7 @@ class DayGenerator {
 
     std::mt19937_64 random_;
     bool has_launches_;
+    bool has_launchers_;
     std::uint32_t last_launch_{0};
     Plan plan_;
     bool has_crashes_{false};
@@ -409,11 +517,15 @@ class DayGenerator {
 }  // namespace
 
 Plan generate_day(std::uint64_t seed) {
-    return DayGenerator(seed, false).generate();
+    return DayGenerator(seed, Starts::alone).generate();
 }
 
 Plan generate_day_with_launches(std::uint64_t seed) {
-    return DayGenerator(seed, true).generate();
+    return DayGenerator(seed, Starts::launches).generate();
+}
+
+Plan generate_day_with_launchers(std::uint64_t seed) {
+    return DayGenerator(seed, Starts::launchers).generate();
 }
 
 }  // namespace durability::test::days

@@ -10,5 +10,8 @@ namespace durability::test::days {
 [[nodiscard]] Plan generate_day(std::uint64_t seed);
 // Also has launches, untidy stops and containers.
 [[nodiscard]] Plan generate_day_with_launches(std::uint64_t seed);
+// Also has launchers that join DDS, units that start at once, and sessions of separate programs. On
+// half of these days the daemons see no process groups.
+[[nodiscard]] Plan generate_day_with_launchers(std::uint64_t seed);
 
 }  // namespace durability::test::days

@@ -6,14 +6,17 @@ namespace durability::test::days {
 
 bool Launches::ran_together(std::size_t one, std::size_t other, bool is_seen) const {
     const RosNodeChoice& node = plan_.nodes[one];
-    if (node.launch == 0 || node.launch != plan_.nodes[other].launch) return false;
-    const Period& first = timeline_.processes[one];
-    const Period& second = timeline_.processes[other];
-    const Period both{std::max(first.from, second.from), std::min(first.to, second.to)};
+    return node.launch != 0 && node.launch == plan_.nodes[other].launch &&
+           ran_during(one, timeline_.processes[other], is_seen);
+}
+
+bool Launches::ran_during(std::size_t node, const Period& period, bool is_seen) const {
+    const Period& life = timeline_.processes[node];
+    const Period both{std::max(life.from, period.from), std::min(life.to, period.to)};
     if (!is_seen) return both.from <= both.to + 1ms;
     // A daemon that was down needs 4 s to hear every periodic announcement.
     Duration seen = both.from + 200ms;
-    for (const Period& down : timeline_.daemon_down[node.placement.host]) {
+    for (const Period& down : timeline_.daemon_down[plan_.nodes[node].placement.host]) {
         if (Period{down.from, down.to + 4s}.overlaps({both.from, seen})) seen = down.to + 4200ms;
     }
     return seen <= both.to;
@@ -26,24 +29,72 @@ std::set<std::size_t> Launches::members(std::size_t node, bool is_seen) const {
         const std::size_t member = open.back();
         open.pop_back();
         for (std::size_t other = 0; other < plan_.nodes.size(); ++other) {
-            if (ran_together(member, other, is_seen) && found.insert(other).second)
+            if (!plan_.nodes[other].is_launcher() && ran_together(member, other, is_seen) &&
+                found.insert(other).second)
                 open.push_back(other);
         }
     }
     return found;
 }
 
-bool Launches::has_ended(std::size_t node, Duration time) const {
-    return members(node, true).size() > 1 &&
-           std::ranges::all_of(members(node, false), [&](std::size_t member) {
-               return timeline_.processes[member].to < time;
-           });
+std::optional<std::size_t> Launches::launcher(std::size_t node, bool is_seen) const {
+    for (std::size_t other = 0; other < plan_.nodes.size(); ++other) {
+        if (plan_.nodes[other].is_launcher() && ran_together(node, other, is_seen)) return other;
+    }
+    return std::nullopt;
 }
 
-bool Launches::lasts(std::size_t node, const Period& period) const {
-    return is_alone(node) || std::ranges::any_of(members(node, true), [&](std::size_t member) {
-               return timeline_.processes[member].contains({period.from - 200ms, period.to});
-           });
+std::set<std::size_t> Launches::companions(std::size_t node, bool is_seen) const {
+    std::set<std::size_t> found;
+    for (const EndpointLife& other : timeline_.publishers) {
+        if (other.process == node || other.messages.empty() || !other.qos.is_latched ||
+            other.node.is_tool() || other.node.placement.host != plan_.nodes[node].placement.host)
+            continue;
+        if (ran_during(node, {timeline_.published[other.messages.front()], other.life.to}, is_seen))
+            found.insert(other.process);
+    }
+    return found;
+}
+
+bool Launches::has_crashed(std::size_t node) const {
+    return std::ranges::count(plan_.steps,
+                              Step{timeline_.processes[node].to, Action::crash, node}) > 0;
+}
+
+bool Launches::spares(std::size_t parent, const EndpointLife& publisher, bool is_seen) const {
+    for (std::size_t later = publisher.process + 1; later < plan_.nodes.size(); ++later) {
+        if (later != parent && ran_together(later, parent, is_seen)) return false;
+    }
+    // The daemon needs a round trip to see that the child has outlived the goodbye.
+    const Duration round_trip = is_seen ? 2ms : 0ms;
+    return (publisher.topic == "/map" || publisher.topic == "/robot_description") &&
+           !has_crashed(parent) && publisher.life.to < timeline_.processes[parent].to + round_trip;
+}
+
+bool Launches::has_ended(const EndpointLife& publisher, Duration time) const {
+    const std::size_t node = publisher.process;
+    const auto is_left = [&](std::size_t one) { return timeline_.processes[one].to >= time; };
+    if (std::ranges::any_of(members(node, false), is_left)) return false;
+    if (members(node, true).size() > 1) return true;
+    if (const auto parent = launcher(node, false)) {
+        if (is_left(*parent)) return false;
+        if (launcher(node, true) && !spares(*parent, publisher, true)) return true;
+    }
+    return !companions(node, true).empty() &&
+           std::ranges::none_of(companions(node, false), is_left);
+}
+
+bool Launches::lasts(const EndpointLife& publisher, const Period& period) const {
+    const std::size_t node = publisher.process;
+    const auto stays = [&](std::size_t one) {
+        return timeline_.processes[one].contains({period.from - 200ms, period.to});
+    };
+    if (!is_alone(node)) return std::ranges::any_of(members(node, true), stays);
+    if (const auto parent = launcher(node, false)) {
+        if (launcher(node, true) && stays(*parent)) return true;
+        if (!spares(*parent, publisher, false)) return false;
+    }
+    return companions(node, false).empty() || std::ranges::any_of(companions(node, true), stays);
 }
 
 }  // namespace durability::test::days

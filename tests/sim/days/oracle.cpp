@@ -170,8 +170,7 @@ class DayRules {
         if (!publisher.crashed || time < publisher.life.to) return Fault::without_crash;
         if (!publisher.qos.is_latched || !plan_.has_daemon[publisher.node.placement.host])
             return Fault::not_covered;
-        if (launches_.has_ended(publisher.process, time - time_to_send))
-            return Fault::of_ended_launch;
+        if (launches_.has_ended(publisher, time - time_to_send)) return Fault::of_ended_launch;
         const auto is_seen_back = [&](const EndpointLife& other) {
             const Duration seen = other.life.from + time_to_record;
             return is_return(publisher, other) && other.qos.is_latched &&
@@ -195,7 +194,7 @@ class DayRules {
         if (publisher.node.placement.is_in_container && launches_.is_alone(publisher.process) &&
             wait.from < publisher.life.to + default_lease(publisher.node.vendor))
             return false;
-        return launches_.lasts(publisher.process, wait) &&
+        return launches_.lasts(publisher, wait) &&
                std::ranges::none_of(timeline_.publishers, [&](const EndpointLife& other) {
                    return is_return(publisher, other) && other.life.from <= wait.to;
                });

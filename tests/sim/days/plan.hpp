@@ -54,8 +54,9 @@ struct Step {
 struct Plan {
     std::array<bool, host_count> has_daemon{true, false};
     Duration link_delay{500us};
-    bool has_bridge{false};            // on host 0, for containers
-    std::vector<RosNodeChoice> nodes;  // one for each process: a respawned node has a new entry
+    bool has_bridge{false};             // on host 0, for containers
+    bool reveals_process_groups{true};  // false: the daemons cannot see other processes
+    std::vector<RosNodeChoice> nodes;   // one for each process: a respawned node has a new entry
     std::vector<Endpoint> publishers;
     std::vector<Endpoint> subscribers;
     std::vector<Message> messages;

@@ -14,6 +14,7 @@ class DayPlayer {
         : plan_(plan), has_daemons_(config != nullptr) {
         world_.use_hosts(host_count);
         if (plan.has_bridge) world_.use_bridge();
+        world_.reveals_process_groups = plan.reveals_process_groups;
         world_.network.host_link.delay = plan.link_delay;
         if (config != nullptr) world_.config = *config;
         for (std::size_t host = 0; host < host_count; ++host) {

@@ -156,6 +156,7 @@ std::string report(const Plan& plan,
                                    plan.has_daemon[0],
                                    plan.has_daemon[1],
                                    in_seconds(plan.link_delay));
+    if (!plan.reveals_process_groups) text += "the daemons see no process groups\n";
     for (const Step& step : with.steps)
         text += fmt::format("{:7.3f} {}\n", in_seconds(step.at), step_text(plan, step));
     std::map<std::size_t, std::string> by_subscriber;

@@ -47,6 +47,7 @@ struct RosNodeChoice {
     RosRelease release{RosRelease::iron};
     std::uint32_t launch{0};  // see World::start_application()
     [[nodiscard]] bool is_tool() const { return name.starts_with("_ros2cli_"); }
+    [[nodiscard]] bool is_launcher() const { return name.starts_with("launch_ros_"); }
 };
 
 struct RosQos {

@@ -98,7 +98,7 @@ Situations launch_situations(const Plan& plan, const Timeline& timeline) {
             if (late.topic != ended.topic || !late.qos.is_latched ||
                 late.life.from <= ended.life.to || late.node.placement != ended.node.placement)
                 continue;
-            if (!launches.has_ended(ended.process, late.life.from)) {
+            if (!launches.has_ended(ended, late.life.from)) {
                 found["late subscriber while the launch runs"] = true;
             } else if (ended.node.placement.is_in_container) {
                 found["late subscriber after an untidy stop in a container"] = true;
@@ -110,7 +110,47 @@ Situations launch_situations(const Plan& plan, const Timeline& timeline) {
     return found;
 }
 
+// What decides the cover of a process that had no other one in its launch.
+std::string_view situation_of_lone(const Launches& launches,
+                                   const Timeline& timeline,
+                                   const EndpointLife& ended,
+                                   Duration time) {
+    const bool has_ended = launches.has_ended(ended, time);
+    const auto launcher = launches.launcher(ended.process, true);
+    if (!launcher) {
+        if (has_ended) return "no companion is left";
+        return launches.companions(ended.process, false).empty() ? "no companions"
+                                                                 : "a companion runs";
+    }
+    const Duration launcher_end = timeline.processes[*launcher].to;
+    if (launcher_end > time) return "the launcher runs";
+    if (launches.has_crashed(*launcher)) return "the launcher has died";
+    if (launcher_end < ended.life.to) return "the launcher has exited first";
+    return has_ended ? "the launcher's exit ends a cover" : "the launcher's exit leaves a map";
+}
+
 }  // namespace
+
+std::set<std::string_view> lone_situations(const Plan& plan) {
+    const Timeline timeline(plan, plan.steps);
+    const Launches launches(plan, timeline);
+    const std::vector<DueValue> due = due_values(plan, timeline);
+    std::set<std::string_view> found;
+    for (const EndpointLife& ended : timeline.publishers) {
+        if (!ended.crashed || ended.messages.empty() || !launches.is_alone(ended.process)) continue;
+        const auto late = std::ranges::find_if(timeline.subscribers, [&](const EndpointLife& one) {
+            return one.topic == ended.topic && one.qos.is_latched &&
+                   one.life.from > ended.life.to && one.node.placement == ended.node.placement;
+        });
+        if (late == timeline.subscribers.end()) continue;
+        const bool is_due = std::ranges::any_of(due, [&](const DueValue& value) {
+            return value.message.value == ended.messages.back();
+        });
+        if (is_due || launches.has_ended(ended, late->life.from))
+            found.insert(situation_of_lone(launches, timeline, ended, late->life.from));
+    }
+    return found;
+}
 
 Situations situations_of(const Plan& plan, const Trace& without) {
     const Timeline timeline(plan, without.steps);
