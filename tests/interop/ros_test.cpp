@@ -96,6 +96,7 @@ TEST_CASE("latched topics of a ROS 2 robot outlive their nodes by the rules that
     World world;
     use_packaged_rules(world);
     world.start_daemon();
+    const auto companion = node(world, Vendor::cyclone, {"rt/mode", newest_only[0].type}, 1);
     int round = 0;
     for (const Vendor vendor : both_vendors) {
         ++round;

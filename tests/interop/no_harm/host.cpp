@@ -141,6 +141,20 @@ void Host::start_daemon(std::string_view rules, std::string_view more) {
     world_.start_daemon();
 }
 
+// The sanitizers need the files of their own process.
+void Host::hide_proc() {
+    Words words = entry();
+    words.insert(words.end(),
+                 {"unshare",
+                  "--mount",
+                  "sh",
+                  "-ec",
+                  R"(mkdir -p "$0"; mount --rbind /proc "$0"; mount -t tmpfs none /proc
+                     ln -s "$0/self" "$0/$$" /proc; exec "$@")",
+                  (world_.directory() / "proc").string()});
+    world_.start_daemon_with(words);
+}
+
 void Host::reboot() {
     world_.stop_daemon();
     std::filesystem::remove_all(world_.directory() / "run");

@@ -32,6 +32,8 @@ class Host {
 
     // `rules` precede the packaged rules; `more` is other sections of the configuration.
     void start_daemon(std::string_view rules = "", std::string_view more = "");
+    // From its next start on, the daemon sees no other process in /proc, and no socket table.
+    void hide_proc();
     // Restarts the daemon with an empty runtime directory.
     void reboot();
     [[nodiscard]] World& world() { return world_; }

@@ -53,6 +53,79 @@ TEST_CASE("a closed terminal ends the cover of its launch, although a viewer sta
     });
 }
 
+// Returns when the daemon has stored a map and a command of the node.
+void latch_map_and_command(const Host& robot, Node& node, const std::string& value) {
+    for (const char* topic : {"/map", "/enable"}) {
+        node.latch(topic, value);
+        robot.await_stored(topic, value);
+    }
+}
+
+void crash_under_launcher(Site& site, Vendor vendor) {
+    site.robot.start_daemon();
+    for (const Fate fate : {Fate::ended, Fate::killed}) {
+        const std::string value = fate == Fate::ended ? "first" : "second";
+        Node launcher(site.robot, vendor, "launch_ros_4711", long_lease());
+        launcher.subscribe("/slam/transition_event", "volatile");
+        site.robot.await_output({"explain", "/slam/transition_event"}, "/launch_ros_4711");
+        Node slam(site.robot, vendor, "slam", long_lease(), &launcher);
+        latch_map_and_command(site.robot, slam, value);
+        slam.end(Fate::killed);
+        launcher.end(fate);
+        expect_late_subscribers(
+            site.robot, {{"/map", fate == Fate::ended ? Words{value} : Words{}}, {"/enable", {}}});
+    }
+}
+
+TEST_CASE("a map outlasts a launcher that exits after its only child", "[launch]") {
+    for_each_vendor(crash_under_launcher);
+}
+
+TEST_CASE("a map outlasts such a launcher also without /proc", "[launch]") {
+    for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.hide_proc();
+        crash_under_launcher(site, vendor);
+    });
+}
+
+TEST_CASE("a closed session of separate programs leaves nothing for the next run", "[launch]") {
+    for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.start_daemon();
+        Node viewer(site.robot, vendor, "rviz");
+        viewer.subscribe("/map");
+        Node driver(site.robot, vendor, "driver", long_lease());
+        driver.latch_acknowledged("/mode", "auto");
+        Node slam(site.robot, vendor, "slam", long_lease());
+        latch_map_and_command(site.robot, slam, "old");
+        slam.end(Fate::killed);
+        expect_late_subscribers(site.robot, {{"/map", {"old"}}, {"/enable", {"old"}}});
+        driver.end(Fate::killed);
+        expect_late_subscribers(site.robot, {{"/map", {}}, {"/enable", {}}, {"/mode", {}}});
+    });
+}
+
+TEST_CASE("without the socket table no old value follows that of a respawned node", "[launch]") {
+    for_each_vendor_and_confinement([](Site& site, Vendor vendor, const Words& confined) {
+        site.robot.hide_proc();
+        site.robot.start_daemon();
+        Node planner(site.robot, vendor, "planner", confined);
+        latch_and_end(site.robot,
+                      {site.robot, vendor, "slam", confined, &planner},
+                      "/map",
+                      "old",
+                      Fate::killed);
+        site.robot.await_live_writers("/map", 0);
+        Node slam(site.robot, vendor, "slam", confined, &planner);
+        slam.latch("/map", "new");
+        planner.subscribe("/map");
+        planner.await_value("/map", "new");
+        site.robot.await_stored("/map", "new");
+        watch();
+        planner.expect_received("/map", {"new"});
+        site.robot.await_output({"events", "--json"}, "NoSocketTable");
+    });
+}
+
 TEST_CASE("keep --until-launch-ends serves after a clean exit while the launch runs", "[launch]") {
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon();
@@ -131,7 +204,7 @@ TEST_CASE("a node does not wait for the acknowledgement of a stopped daemon", "[
     });
 }
 
-TEST_CASE("the daemon lets go of a stream", "[launch]") {
+TEST_CASE("the daemon lets go of a stream until it is slow", "[launch]") {
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon();
         Node controller(site.robot, vendor, "controller");
@@ -142,6 +215,10 @@ TEST_CASE("the daemon lets go of a stream", "[launch]") {
         };
         await(is_unmatched, "the daemon's reader is gone");
         site.robot.await_output({"explain", "/odom"}, "does not record a stream");
+        controller.publish("/odom", "parked");
+        site.robot.await_stored("/odom", "parked");
+        controller.end(Fate::killed);
+        expect_late_subscribers(site.robot, {{"/odom", {"parked"}}});
     });
 }
 

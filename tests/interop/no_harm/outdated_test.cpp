@@ -163,6 +163,8 @@ TEST_CASE("a request from a short-lived publisher on another host arrives once",
 void namesakes(std::string_view rules) {
     for_each_vendor([&](Site& site, Vendor vendor) {
         site.robot.start_daemon(rules);
+        Node companion(site.robot, vendor, "companion");
+        companion.latch_acknowledged("/mode", "auto");
         Node older(site.robot, vendor, "broadcaster");
         older.latch("/tf_static", "camera=1");
         site.robot.await_stored("/tf_static", "camera");

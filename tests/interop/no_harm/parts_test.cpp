@@ -144,6 +144,8 @@ void two_broadcasters(std::string_view rules) {
     run_once([&](Site& site) {
         Host& robot = site.robot;
         robot.start_daemon(rules);
+        Node companion(robot, Vendor::cyclone, "companion");
+        companion.latch_acknowledged("/mode", "auto");
         std::array nodes{Node(robot, Vendor::cyclone, "head"),
                          Node(robot, Vendor::fastdds, "base")};
         nodes[0].latch_acknowledged("/tf_static", "camera=1");

@@ -64,8 +64,9 @@ TEST_CASE("a stored ROS 2 message is withheld from a subscriber with another typ
 
 TEST_CASE("a subscriber with the announced depth holds the parts of five crashed nodes") {
     const Words markers = ros_type("visualization_msgs::msg::dds_::Marker_");
-    World world("  - {topic: /markers, after: crash, each_node: true}\n");
+    World world("  - {topic: '/*', after: crash, each_node: true}\n");
     world.start_daemon();
+    const Peer companion = latch(world, "rt/other_markers", 1, markers);
     const Values all{1, 2, 3, 4, 5};
     std::vector<Peer> nodes;
     for (const std::uint32_t value : all) {
