@@ -274,7 +274,7 @@ MonoTime DomainFacts::returning_until(const ServedGroup& group) const {
 }
 
 MonoTime DomainFacts::last_newcomer(const LateReader& reader) const {
-    MonoTime found = MonoTime::min();
+    MonoTime found = from_.writers.participants().last_local_search();
     for (const auto& [prefix, remote] : from_.writers.participants().participants()) {
         if (prefix != reader.data.guid.prefix) found = std::max(found, remote.found);
     }
