@@ -19,9 +19,10 @@ namespace {
 using Action = AskVersions::Action;
 using Values = std::vector<int>;
 
-// The topic "t" keeps one value, which is a number from 1 to 999.
+// The topic keeps one value, which is a number from 1 to 999.
 struct MapStore {
-    explicit MapStore(Duration interval = {}) : flush(interval) {
+    explicit MapStore(Duration interval = {}, const std::string& topic = "t")
+        : meta(unkeyed_topic(topic, keep_last(1))), flush(interval) {
         world.options.segment_bytes = 4'096;
         world.options.versions = 3;
         REQUIRE(world.open());
@@ -30,19 +31,20 @@ struct MapStore {
     void open_group() {
         world.store->execute(OpenGroup{1, meta, flush, limit}, world.out);
         world.work();
-        group = world.opened("t").handle;
+        group = world.opened(meta.key.topic).handle;
     }
     void restart(PowerCut cut, std::uint64_t seed = 1) {
         world.drop();
         files.restart(cut, seed);
         world.out.clear();
-        REQUIRE(world.open());
+        REQUIRE(world.open(now));
         open_group();
     }
 
     [[nodiscard]] Buffer payload(int value) const { return payload_of(value, size); }
     void update(int value) {
-        world.append(group, writer_guid(writer), ++number, payload(value));
+        world.append(
+            group, writer_guid(writer), ++number, payload(value), {}, Lifecycle::data, now);
         world.work();
     }
     void publish_anew(int value) {
@@ -55,7 +57,7 @@ struct MapStore {
     }
 
     Result<TopicHistory> ask(Action action = Action::list, std::uint64_t version = 0) {
-        world.store->execute(AskVersions{1, "t", action, version}, world.out);
+        world.store->execute(AskVersions{1, meta.key.topic, action, version}, world.out);
         world.work();
         return last_result<VersionsAnswered>(world);
     }
@@ -69,7 +71,7 @@ struct MapStore {
     }
     // 0 if the topic is empty, and -1 if the content is not one value.
     int value_of(std::uint64_t version) {
-        world.store->execute(ReadContent{1, "t", nullptr, version}, world.out);
+        world.store->execute(ReadContent{1, meta.key.topic, nullptr, version}, world.out);
         const auto first = last_result<ContentRead>(world);
         REQUIRE(first);
         if (!first->snapshot) return 0;
@@ -99,7 +101,7 @@ struct MapStore {
 
     FaultyFileSystem files;
     StoreWorld world{files};
-    GroupMeta meta = unkeyed_topic("t", keep_last(1));
+    GroupMeta meta;
     Duration flush;
     std::uint64_t limit{3};
     std::size_t size{600};
@@ -107,6 +109,7 @@ struct MapStore {
     std::uint8_t writer{0};
     std::int64_t number{0};
     std::uint64_t puts{0};
+    WallTime now{wall_at(1'800'000'000)};
 };
 
 struct Plain : MapStore {};
@@ -190,6 +193,66 @@ TEST_CASE_METHOD(Plain, "a pinned state outlasts a node that respawns in a loop"
     CHECK(ask(Action::pin, 77).error().code == Errc::not_found);
     CHECK(ask(Action::unpin).value().changed.size() == 1);
     CHECK(values() == Values{9, 8, 7, 6});
+}
+
+TEST_CASE_METHOD(Plain, "short-lived states displace each other, not one that stood for long") {
+    // The states 1, 2, ... stand for so many seconds.
+    const auto [lifetimes, expected] = GENERATE(table<Values, Values>({
+        {{20, 2, 2, 2, 2, 2}, {7, 6, 5, 1}},
+        {{3'600, 90, 80, 95, 85}, {6, 5, 4, 1}},
+        {{900, 900, 900, 2, 2, 2}, {7, 6, 3, 2, 1}},
+        {{900, 900, 900, 60, 2, 2, 2}, {8, 7, 4, 3, 2, 1}},
+        {{90'000, 2, 400, 400, 400}, {6, 5, 4, 3}},
+        {{4, 1, 1, 1}, {5, 4, 3, 2}},
+    }));
+    CAPTURE(lifetimes);
+    int value = 1;
+    publish_anew(value);
+    for (const int seconds : lifetimes) {
+        now += std::chrono::seconds{seconds};
+        // Neither an update nor a successor with the same value begins a new state.
+        update(value);
+        publish_anew(value);
+        publish_anew(++value);
+    }
+    CHECK(values() == expected);
+    restart(PowerCut::drop_unsynced);
+    CHECK(values() == expected);
+}
+
+TEST_CASE("a crash at any point of a reset loses no map") {
+    const PowerCut cut = GENERATE(PowerCut::drop_unsynced, PowerCut::keep_everything);
+    const Duration flush = std::chrono::seconds{GENERATE(0, 60)};
+    bool was_complete = false;
+    for (std::uint64_t call = 1; !was_complete; ++call) {
+        CAPTURE(cut, flush.count(), call);
+        MapStore map(flush, "rt/map");
+        map.publish_anew(1);
+        const std::uint64_t end = map.files.calls() + call;
+        map.files.power_off_at(end);
+        const std::size_t whole = std::exchange(map.size, 299);
+        map.update(2);
+        map.size = whole;
+        was_complete = map.files.calls() < end;
+        map.restart(cut, call);
+        REQUIRE(map.values().back() == 1);
+    }
+}
+
+TEST_CASE(
+    "only a map that shrinks to under half makes a version, and within a flush interval once") {
+    const auto [topic, flush, small, versions] =
+        GENERATE(table<std::string, int, int, std::size_t>({{"rt/map", 0, 299, 3},
+                                                            {"rt/map", 0, 300, 0},
+                                                            {"rt/map", 60, 299, 1},
+                                                            {"rt/plan", 0, 9, 0}}));
+    MapStore map(std::chrono::seconds{flush}, topic);
+    map.publish_anew(1);
+    for (int value = 2; value <= 6; ++value) {
+        map.size = static_cast<std::size_t>(value % 2 == 0 ? small : 600);
+        map.update(value);
+    }
+    CHECK(map.ask().value().versions.size() == versions);
 }
 
 TEST_CASE_METHOD(Plain, "going back and forth between two states flushes no other version") {

@@ -61,6 +61,7 @@ Buffer encode_version_front(const VersionSummary& summary, const TopicDescriptio
     out.u32(static_cast<std::uint32_t>(summary.sources.size()));
     for (const std::string& source : summary.sources)
         write_sized_text(out, source);
+    out.i64(summary.lifetime.count());
     encode_frame(FrameKind::version, 0, body, front);
     body.clear();
     encode_description(description, body);
@@ -143,6 +144,7 @@ Status VersionReader::read_front() {
                 in.octets<16>()};
     for (std::uint32_t left = in.u32(); left > 0 && in.ok(); --left)
         summary_.sources.push_back(read_sized_text(in));
+    if (in.remaining() >= sizeof(std::int64_t)) summary_.lifetime = Duration{in.i64()};
     if (!in.ok()) return damaged(file_header_size);
 
     const std::uint64_t description_at = offset_;

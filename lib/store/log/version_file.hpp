@@ -38,6 +38,8 @@ struct VersionSummary {
     GuidPrefix put{};
     Digest put_digest{};
     std::vector<std::string> sources{};
+    // For how long the state stood, with the updates of its publisher. Infinite: not known.
+    Duration lifetime{infinite_duration};
 };
 
 [[nodiscard]] Buffer encode_version_front(const VersionSummary& summary,

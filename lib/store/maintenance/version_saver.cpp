@@ -1,5 +1,7 @@
 #include "store/maintenance/version_saver.hpp"
 
+#include "model/put_writer.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -57,7 +59,10 @@ void VersionSaver::save_takeovers(Out& out) {
                 return segments_[entry.log].group != handle && entry.arrival < takeover.arrival;
             });
             state.insert(state.end(), takeover.state.begin(), takeover.state.end());
-            enqueue(topic, std::move(state), std::make_shared<Save>(), out);
+            enqueue(topic,
+                    std::move(state),
+                    std::make_shared<Save>(Save{.since = takeover.since}),
+                    out);
         }
         // Behind this checkpoint, recovery does not see the takeover again.
         buffer_.flush(group, out);
@@ -79,9 +84,11 @@ void VersionSaver::save_succeeded(const SaveVersion& command, Out& out) {
                 writer.guid.prefix != source->guid.prefix);
     };
     const auto save = std::make_shared<Save>();
+    save->since = source->state_since;
     if (const auto successors = snapshot_of(topic, entries_of(topic, is_successor))) {
         save->successor.emplace(options_, **successors);
         save->replaced = {command.source};
+        save->heirs = command.successors;
     }
     enqueue(topic, entries_of(topic, std::not_fn(is_successor)), save, out);
 }
@@ -144,6 +151,12 @@ void VersionSaver::enqueue(const std::string& topic,
     const Date now = clock_.date_of(reporter_.now());
     save->summary.saved_in = now.arrival;
     save->summary.saved = now.wall;
+    if (!save->since) {
+        for (const SourceWriter* const writer : writers_of(topic, save->version->writers))
+            save->since = std::max(save->since.value_or(WallTime{}), writer->state_since);
+    }
+    // A step of the clock in either direction makes the state count as old.
+    save->summary.lifetime = std::chrono::abs(now.wall - save->since.value_or(WallTime{}));
     save->summary.sources = source_names(records_.table(), save->version->writers);
     copying_.push_back(std::move(save));
     while (copying_.size() > most_waiting_saves)
@@ -166,6 +179,8 @@ void VersionSaver::do_slice(Out& out) {
     } else if (save->values && !save->values->is_complete()) {
         done = save->values->step();
     } else if (is_repeated(*save)) {
+        for (SourceWriter* const heir : writers_of(save->version->topic, save->heirs))
+            heir->state_since = std::min(heir->state_since, save->since.value_or(WallTime::max()));
         copying_.pop_front();
         changed_.insert(save->version->topic);
         std::ignore = versions_.remove(*save->version);
@@ -212,10 +227,42 @@ void VersionSaver::save_written(const StoredVersion& version,
                                                    .file = std::move(file)}));
 }
 
+std::vector<SourceWriter*> VersionSaver::writers_of(const std::string& topic,
+                                                    const std::set<Guid>& guids) const {
+    std::vector<SourceWriter*> writers;
+    for (Group* const group : groups_of_topic(groups_, topic)) {
+        for (const Guid& guid : guids) {
+            if (SourceWriter* const writer = find_writer(*group, guid)) writers.push_back(writer);
+        }
+    }
+    return writers;
+}
+
+void VersionSaver::inherit_summary(Save& save) const {
+    const bool is_brought_back = std::ranges::all_of(save.version->writers, is_put_writer);
+    for (const StoredVersion& older : versions_.of(save.version->topic)) {
+        if (older.name.number == 0 || older.is_damaged ||
+            older.summary.digest != save.summary.digest)
+            continue;
+        save.summary.lifetime = std::max(save.summary.lifetime, older.summary.lifetime);
+        if (!is_brought_back) continue;
+        save.summary.written = older.summary.written;
+        save.summary.sources = older.summary.sources;
+    }
+}
+
+void VersionSaver::count_wear(const StoredVersion& version) {
+    const std::vector<Group*> groups = groups_of_topic(groups_, version.topic);
+    const auto group = std::ranges::find_if(groups, &Group::on_disk);
+    if (group != groups.end())
+        (*group)->wear.add(version.file_size + 2 * WearMeter::bytes_per_sync, reporter_.mono());
+}
+
 Status VersionSaver::begin_file(Save& save) {
     if (save.values) {
         save.summary.written = save.values->last_received();
         save.summary.digest = save.values->digest();
+        inherit_summary(save);
     }
     if (save.successor) save.summary.put_digest = save.successor->digest();
     save.values.reset();
@@ -257,6 +304,7 @@ void VersionSaver::finish(Save& save, const Status& outcome, Out& out) {
         return;
     }
     versions_.set_saved(version, save.summary, save.file.size());
+    count_wear(version);
     reporter_.report(out,
                      EventKind::VersionSaved,
                      {{"topic", version.topic},

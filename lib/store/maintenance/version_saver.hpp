@@ -77,6 +77,9 @@ class VersionSaver : private VersionSaverParts {
         // What replaces the samples of `replaced`. Empty: the state is saved in any case.
         std::optional<Fingerprint> successor{};
         std::set<Guid> replaced{};
+        std::set<Guid> heirs{};  // the writers of `successor`, unless that is a put
+        // See SourceWriter::state_since. Empty: that of the youngest writer.
+        std::optional<WallTime> since{};
         VersionSummary summary{};
         bool is_pinned{false};
         Done done{};
@@ -95,6 +98,11 @@ class VersionSaver : private VersionSaverParts {
     [[nodiscard]] bool needs_version(const Group& group, const SourceWriter& writer) const;
     void enqueue(const std::string& topic, Entries state, std::shared_ptr<Save> save, Out& out);
     [[nodiscard]] static bool is_repeated(const Save& save);
+    [[nodiscard]] std::vector<SourceWriter*> writers_of(const std::string& topic,
+                                                        const std::set<Guid>& guids) const;
+    // A new version takes the place of older ones with its values, and keeps what they knew.
+    void inherit_summary(Save& save) const;
+    void count_wear(const StoredVersion& version);
     [[nodiscard]] Status begin_file(Save& save);
     [[nodiscard]] std::string temporary_path(const StoredVersion& version) const;
     void finish(Save& save, const Status& outcome, Out& out);

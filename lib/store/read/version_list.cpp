@@ -1,5 +1,7 @@
 #include "store/read/version_list.hpp"
 
+#include "store/tables/version_rotation.hpp"
+
 #include <algorithm>
 
 namespace durability::store {
@@ -51,6 +53,23 @@ WallTime time_of_reception(SegmentTable& segments,
     return {};
 }
 
+// `rotating`: those of `list.kept` that need a place, newest first.
+void apply_rotation(std::vector<const StoredVersion*> rotating,
+                    std::uint64_t places,
+                    VersionList& list) {
+    std::ranges::reverse(rotating);
+    std::vector<Duration> lifetimes;
+    lifetimes.reserve(rotating.size());
+    for (const StoredVersion* const version : rotating)
+        lifetimes.push_back(version->summary.lifetime);
+    const std::vector<bool> is_out = rotated_out(lifetimes, places);
+    for (std::size_t at = 0; at < rotating.size(); ++at) {
+        if (!is_out[at]) continue;
+        std::erase(list.kept, rotating[at]);
+        list.surplus.push_back(rotating[at]);
+    }
+}
+
 }  // namespace
 
 VersionList list_versions(const StoreContext& store,
@@ -59,8 +78,7 @@ VersionList list_versions(const StoreContext& store,
     const std::vector<Group*> groups = groups_of_topic(store.groups_, topic);
     const Revision revision = state_of_topic(store, topic).revision;
     const std::set<Guid> writers = retained_writers(groups);
-    const std::uint64_t places = limit_of_topic(versions, groups);
-    std::uint64_t places_taken = 0;
+    std::vector<const StoredVersion*> rotating;
     VersionList list;
     std::set<Digest> newer;
     std::optional<Digest> current_digest;
@@ -77,13 +95,15 @@ VersionList list_versions(const StoreContext& store,
         // A file that could not be read may be whole: of a newer format, or behind an I/O error.
         bool is_kept = version.name.is_pinned || !is_whole;
         if (!is_kept && !is_not_replaced && !is_repeated) {
-            is_kept = is_restored || places_taken++ < places;
+            is_kept = true;
+            if (!is_restored) rotating.push_back(&version);
         }
         // A version that goes does not stand in for an older one with its content.
         if (!is_kept && is_not_replaced && !is_repeated) newer.erase(version.summary.digest);
         (is_kept ? list.kept : list.surplus).push_back(&version);
         if (is_kept && (is_not_replaced || is_restored)) list.current.push_back(&version);
     }
+    apply_rotation(std::move(rotating), limit_of_topic(versions, groups), list);
     return list;
 }
 

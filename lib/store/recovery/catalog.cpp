@@ -534,7 +534,8 @@ void GroupLoader::feed(std::size_t at) {
     arrivals_.note_recovered(entry.arrival);
     Segment& log = segments_[entry.log];
     History& history = history_of(group_, group_.writers[log.writer]);
-    group_.writers[log.writer].note_arrival(entry.arrival);
+    group_.writers[log.writer].note_arrival(entry.arrival,
+                                            recovered_start(group_, entry, received));
     const bool keyed = group_.meta.key.keyed;
     const InstanceKey* const key = keyed ? usable(history.index, collected_.keys[at]) : nullptr;
     const bool is_listed = take_listed(entry.arrival);
@@ -547,7 +548,7 @@ void GroupLoader::feed(std::size_t at) {
     if (is_listed && !checkpoint_.is_partial) {
         history.index.append(entry, key);
     } else {
-        if (!is_listed) takeovers_.note(group_, entry, key, std::nullopt);
+        if (!is_listed) takeovers_.note(group_, entry, received, key, std::nullopt);
         if (keyed && !collected_.evicted.empty() && entry.arrival > collected_.evicted.back())
             make_room();
         retain_in(group_,
@@ -589,8 +590,10 @@ bool GroupLoader::feed_together(std::size_t begin, std::size_t end) {
     }
     History& history = history_of(group_, group_.writers[log.writer]);
     if (!has_room_for(history.index, contract, row.size(), payload)) return false;
-    group_.writers[log.writer].note_arrival(row.front().arrival);
-    takeovers_.note(group_, row.front(), nullptr, std::nullopt);
+    const WallTime first = collected_.received[begin];
+    group_.writers[log.writer].note_arrival(row.front().arrival,
+                                            recovered_start(group_, row.front(), first));
+    takeovers_.note(group_, row.front(), first, nullptr, std::nullopt);
     history.index.append(row);
     const auto received = std::span(collected_.received).subspan(begin, end - begin);
     history.note_received(last, received.back(), contract.max_age);

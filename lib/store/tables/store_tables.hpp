@@ -84,6 +84,10 @@ struct SourceWriter {
     WriterPolicies policies;
     std::uint64_t rejected{0};   // samples, since the store was opened
     bool is_overwritten{false};  // see SamplesListed::overwritten
+    // When the state that it holds began: with its first sample, with that of a predecessor whose
+    // values it repeats, or when its map last shrank. See VersionSummary::lifetime.
+    WallTime state_since{};
+    std::uint64_t shrunk_from{0};  // the payload size of its map before that; written by Takeovers
 
     [[nodiscard]] ExpiryFrame expiry() const { return {retired, expires, delay, ended_in}; }
     // What a marks frame on disk may say.
@@ -91,8 +95,10 @@ struct SourceWriter {
         return first_buffered ? known.below(*first_buffered) : known;
     }
 
-    void note_arrival(Arrival arrival) {
-        if (first_arrival == 0) first_arrival = arrival;
+    void note_arrival(Arrival arrival, WallTime received) {
+        if (first_arrival != 0) return;
+        first_arrival = arrival;
+        state_since = received;
     }
     // Makes the sample's number known.
     void note_number(const SampleIndex::Entry& sample) {

@@ -1,15 +1,17 @@
 #include "store/tables/takeovers.hpp"
 
+#include "store/tables/version_rotation.hpp"
+
 #include <algorithm>
 
 namespace durability::store {
 
-void Takeovers::compare(const Group& group,
+void Takeovers::compare(Group& group,
                         const SampleIndex::Entry& entry,
                         const InstanceKey* key,
                         std::optional<ByteView> payload) {
     if (!holds_value(entry.flags) && !disposes(entry.flags)) return;
-    const SourceWriter& writer = group.writers[segments_[entry.log].writer];
+    SourceWriter& writer = group.writers[segments_[entry.log].writer];
     const SampleIndex& index = group.histories[writer.history]->index;
     // A writer that has outlasted all older samples replaces none.
     if (index.size() == 0 || index.at(index.begin_position()).arrival >= writer.first_arrival)
@@ -20,17 +22,44 @@ void Takeovers::compare(const Group& group,
     const SampleIndex::Entry& old = index.at(index.instance(instance).newest_value);
     if (old.arrival >= writer.first_arrival) return;
     const SourceWriter& author = group.writers[segments_[old.log].writer];
-    const auto has_it = [&](const Takeover& one) {
-        return one.group == group.handle && old.arrival < one.arrival;
-    };
-    if (!versions_.is_versioned(group, author) || std::ranges::any_of(pending_, has_it) ||
-        versions_.covers(group.meta.key.topic, author.guid, old.arrival))
+    if (!is_unsaved(group, old)) return;
+    const auto digest = disposes(entry.flags) ? std::nullopt : digest_of(group, entry, payload);
+    if (!digest || digest != digest_of(group, old, std::nullopt))
+        return add(group, author, entry.arrival);
+    writer.state_since = std::min(writer.state_since, author.state_since);
+}
+
+void Takeovers::compare_size(Group& group, const SampleIndex::Entry& entry, WallTime received) {
+    SourceWriter& writer = group.writers[segments_[entry.log].writer];
+    const SampleIndex& index = group.histories[writer.history]->index;
+    if (!holds_value(entry.flags) || index.values_of(SampleIndex::unkeyed) == 0) return;
+    const SampleIndex::Entry& old = index.at(index.instance(SampleIndex::unkeyed).newest_value);
+    if (2 * std::uint64_t{entry.payload_size} >= old.payload_size || !is_unsaved(group, old))
         return;
-    if (!disposes(entry.flags)) {
-        const auto digest = digest_of(group, entry, payload);
-        if (digest && digest == digest_of(group, old, std::nullopt)) return;
-    }
-    Takeover& takeover = pending_.emplace_back(Takeover{group.handle, entry.arrival});
+    // A map whose size keeps changing must not defeat the flush interval.
+    if (group.is_buffered() && old.payload_size <= writer.shrunk_from &&
+        std::chrono::abs(received - writer.state_since) <
+            std::min(group.flush.interval, long_lifetime))
+        return;
+    add(group, group.writers[segments_[old.log].writer], entry.arrival);
+    writer.shrunk_from = old.payload_size;
+    writer.state_since = received;
+}
+
+bool Takeovers::is_unsaved(const Group& group, const SampleIndex::Entry& old) const {
+    const SourceWriter& author = group.writers[segments_[old.log].writer];
+    const auto has_it = [&](const Takeover& one) {
+        return one.group == group.handle && old.arrival < one.arrival &&
+               one.generations.contains(old.log);
+    };
+    return versions_.is_versioned(group, author) && std::ranges::none_of(pending_, has_it) &&
+           !versions_.covers(group.meta.key.topic, author.guid, old.arrival);
+}
+
+void Takeovers::add(const Group& group, const SourceWriter& author, Arrival arrival) {
+    Takeover& takeover = pending_.emplace_back(
+        Takeover{.group = group.handle, .arrival = arrival, .since = author.state_since});
+    const SampleIndex& index = group.histories[author.history]->index;
     index.for_each([&](const SampleIndex::Entry& retained) {
         takeover.state.push_back(retained);
         takeover.generations.try_emplace(retained.log, segments_[retained.log].generation);

@@ -1,8 +1,10 @@
-// Notices when a new writer overwrites an older writer's value in a history that both share, and
-// remembers which samples the group had just before. Recovery passes the same samples through here
-// again, so a version that a crash has interrupted is made after all.
+// Notices when a new writer overwrites an older writer's value in a history that both share, or a
+// writer's map shrinks to under half, and remembers which samples the history had just before.
+// Recovery passes the same samples through here again, so a version that a crash has interrupted is
+// made after all.
 #pragma once
 
+#include "model/map_topics.hpp"
 #include "store/tables/segment_table.hpp"
 #include "store/tables/version_table.hpp"
 
@@ -17,7 +19,16 @@ struct Takeover {
     Arrival arrival{0};                            // of the new writer's sample
     std::vector<SampleIndex::Entry> state{};       // what the group retained before that
     std::map<LogId, std::uint64_t> generations{};  // of the segments of `state`
+    WallTime since{};                              // see SourceWriter::state_since
 };
+
+// SourceWriter::state_since by the writer's oldest frame. Compaction removes the early maps of a
+// SLAM run, which then counts as old.
+[[nodiscard]] inline WallTime recovered_start(const Group& group,
+                                              const SampleIndex::Entry& oldest,
+                                              WallTime received) {
+    return oldest.number.value > 1 && is_map(group.meta.key) ? WallTime{} : received;
+}
 
 class Takeovers {
   public:
@@ -26,12 +37,14 @@ class Takeovers {
 
     // Call it before `entry` is retained. `key` may be null. Without `payload`, the frame of
     // `entry` is read if necessary.
-    void note(const Group& group,
+    void note(Group& group,
               const SampleIndex::Entry& entry,
+              WallTime received,
               const InstanceKey* key,
               std::optional<ByteView> payload) {
         if (group.by_guid.size() > 1 && group.meta.contract.scope == ContractScope::topic)
             compare(group, entry, key, payload);
+        if (is_map(group.meta.key)) compare_size(group, entry, received);
     }
     [[nodiscard]] const std::vector<Takeover>& pending() const { return pending_; }
     [[nodiscard]] bool has_any(GroupHandle group) const;
@@ -39,7 +52,11 @@ class Takeovers {
     std::vector<Takeover> take(GroupHandle group);
 
   private:
-    void compare(const Group& group,
+    void compare_size(Group& group, const SampleIndex::Entry& entry, WallTime received);
+    // Whether the state with the sample `old` becomes a version, and is none yet.
+    [[nodiscard]] bool is_unsaved(const Group& group, const SampleIndex::Entry& old) const;
+    void add(const Group& group, const SourceWriter& author, Arrival arrival);
+    void compare(Group& group,
                  const SampleIndex::Entry& entry,
                  const InstanceKey* key,
                  std::optional<ByteView> payload);

@@ -4,6 +4,7 @@
 #include "base/text.hpp"
 #include "model/pins.hpp"
 #include "store/log/folders.hpp"
+#include "store/tables/version_rotation.hpp"
 
 #include <fmt/format.h>
 
@@ -265,8 +266,11 @@ bool VersionTable::give_way(std::uint64_t bytes, std::string_view limit) {
         }
     }
     if (available < bytes) return false;
-    std::ranges::sort(
-        candidates, {}, [](const StoredVersion* version) { return version->summary.saved_in; });
+    std::ranges::sort(candidates, {}, [](const StoredVersion* version) {
+        const VersionSummary& summary = version->summary;
+        return std::pair(std::clamp(summary.lifetime, brief_lifetime, long_lifetime),
+                         summary.saved_in);
+    });
     for (const StoredVersion* const version : candidates) {
         const StoredVersion gone = *version;
         if (!remove(*version)) continue;

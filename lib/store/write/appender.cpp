@@ -381,8 +381,8 @@ void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
     sample.indexed.offset8 = static_cast<std::uint32_t>(segment.file.end() / 8);
     if (is_exclusive(group))
         Arbiter(group, segments_.slots()).record(sample.candidate(group), sample.ruling);
-    writer.note_arrival(sample.indexed.arrival);
-    takeovers_.note(group, sample.indexed, key, sample.entry->payload);
+    writer.note_arrival(sample.indexed.arrival, sample.entry->received);
+    takeovers_.note(group, sample.indexed, sample.entry->received, key, sample.entry->payload);
     const Displaced displaced = retain_in(
         group, history.index, sample.contract(group), {&sample.indexed, key}, evictor_.pending());
 

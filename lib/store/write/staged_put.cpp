@@ -34,6 +34,7 @@ StagedPut::StagedPut(const StagedPutParts& parts, BeginPut command)
         if (given.qos) writer.policies.set(*given.qos, {});
         writer.retired = true;
         writer.ended_in = first_arrival_;
+        writer.state_since = request_.now;
         writer.delay = delay_after_writer(group.meta.contract);
         const bool has_date = writer.delay < WallTime::max() - std::max(request_.now, WallTime{});
         writer.expires = has_date ? request_.now + writer.delay : WallTime::max();
