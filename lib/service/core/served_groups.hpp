@@ -14,6 +14,7 @@
 #include "service/core/coherent_sets.hpp"
 #include "service/core/missed_samples.hpp"
 #include "service/core/relayed_samples.hpp"
+#include "service/core/restart_loop.hpp"
 #include "service/core/sample_pace.hpp"
 #include "service/core/serve_policy.hpp"
 #include "store/api/commands.hpp"
@@ -149,6 +150,7 @@ struct ServedGroup {
     };
     std::map<Guid, Oversized> oversized;
     MissedSamples missed;
+    RestartLoop restarts;  // written by PublisherTable
     // Late readers wait until then, because samples wait for their ruling. Set by OwnerWatch.
     MonoTime undecided_until{MonoTime::min()};
 

@@ -30,6 +30,9 @@ std::string parts_remark(const ServedGroup& group, const PublisherTable& publish
         return competes_with_other_node(publishers.life_of(source), all);
     };
     if (!keeps_one_value(group) || std::ranges::none_of(group.authors, competes)) return {};
+    if (is_kept_map(group))
+        return "a map is one value: a live node's map outranks an ended node's, else the newest "
+               "wins";
     const std::string& topic = group.meta.key.topic;
     return fmt::format(
         "the topic is one value, so a node's newer message outdates that of an ended node; if each "

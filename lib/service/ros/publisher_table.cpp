@@ -3,9 +3,12 @@
 #include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
 #include "discovery/peer_facts.hpp"
+#include "model/map_topics.hpp"
 #include "model/put_writer.hpp"
 #include "service/core/identity.hpp"
+#include "service/ros/map_succession.hpp"
 #include "service/rules/contract_resolver.hpp"
+#include "service/rules/observed_groups.hpp"
 #include "service/rules/static_transforms.hpp"
 
 #include <algorithm>
@@ -185,6 +188,21 @@ void PublisherTable::on_first_write(ServedGroup& group,
         update(writer.source, [&](Publisher& publisher) { publisher.endpoint = writer.data.guid; });
     // One node's transforms or part say nothing about those of the others.
     if (has_frames(group) || (has_parts(group) && restart_replaces(group))) return;
+    end_holds(group);
+}
+
+void PublisherTable::release_imported_map(const ServedGroup& group,
+                                          const store::OpenedGroup& stored) {
+    const auto is_published = [this](const store::KnownWriter& writer) {
+        return writer.newest_value != 0 && !is_put_writer(writer.source_writer) &&
+               !of(writer.source_writer).is_imported;
+    };
+    if (is_map(group.meta.key) && std::ranges::none_of(stored.writers, is_published))
+        end_holds(group);
+}
+
+void PublisherTable::end_holds(const ServedGroup& group) {
+    changed_topics_.insert(group.meta.key.topic);
     for (const Guid& source : group.authors) {
         if (of(source).is_of_earlier_boot)
             update(source, [](Publisher& old) { old.held_since = MonoTime::min(); });
@@ -207,10 +225,11 @@ void PublisherTable::on_copy(ServedGroup& group,
         publisher.program = is_daemon ? another_daemon : a_router;
     });
     lives_.at(source).first_write = now;
+    lives_.at(source).end_order = ++last_order_;
 }
 
 void PublisherTable::on_put(const Guid& source, const Publisher& publisher, MonoTime now) {
-    lives_[source] = {.publisher = publisher, .first_write = now};
+    lives_[source] = {.publisher = publisher, .first_write = now, .end_order = ++last_order_};
 }
 
 bool PublisherTable::on_imported(const Guid& source, Arrival through) {
@@ -316,6 +335,12 @@ void PublisherTable::on_end(const ServedGroup& group,
     if (!life->second.publisher.is_live() && end != Publisher::End::exit) return;
     changed_topics_.insert(group.meta.key.topic);
     life->second.ended = last_heard;
+    life->second.end_order = ++last_order_;
+    if (ServedGroup* const own = context_.groups.find(group.meta.key)) {
+        const Publisher& ended = life->second.publisher;
+        own->restarts.note_run(
+            ended.node.empty() ? ended.program : ended.node, life->second.appeared, last_heard);
+    }
     const bool may_have_exited = end == Publisher::End::crash && last_heard < deaf_until_ &&
                                  of(source).location.is_on_this_machine();
     update(source, [&](Publisher& publisher) {
@@ -327,8 +352,12 @@ void PublisherTable::on_end(const ServedGroup& group,
         end_cover(source, Publisher::CoverEnd::node_returned);
 }
 
-// Late subscribers got a broadcaster's frames also after a tool had published others.
 void PublisherTable::on_answered(const ServedGroup& group, const Guid& source) {
+    if (is_kept_map(group) && must_prove_life(life_of(source), lives_on(group.meta.key))) {
+        lives_.at(source).answer_order = ++last_order_;
+        changed_topics_.insert(group.meta.key.topic);
+    }
+    // Late subscribers got a broadcaster's frames also after a tool had published others.
     if (!has_frames(group) || of(source).outdated_for == Publisher::Readers::none) return;
     update(source, [](Publisher& publisher) { publisher.outdated_for = Publisher::Readers::none; });
 }
@@ -506,6 +535,7 @@ PublisherTable::Changes PublisherTable::settle() {
 }
 
 void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
+    if (is_kept_map(group)) settle_map(group, probes);
     const GroupKey& key = group.meta.key;
     const std::vector<const PublisherLife*> lives = lives_on(key);
     const bool has_one_value = has_one_series(group);
@@ -523,11 +553,11 @@ void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
         const PublisherLife& life = found->second;
         const auto& others =
             changed.contains(&life) || !life.publisher.frames.empty() ? lives : news;
-        const auto is_namesake = [&](const PublisherLife* other) {
+        const auto may_succeed = [&](const PublisherLife* other) {
             return other->appeared > life.appeared &&
-                   has_same_identity(life.publisher, other->publisher);
+                   (is_kept_map(group) || has_same_identity(life.publisher, other->publisher));
         };
-        if (life.publisher.is_live() && std::ranges::any_of(news, is_namesake))
+        if (life.publisher.is_live() && std::ranges::any_of(news, may_succeed))
             probes.push_back(source);
         if (group.is_relayed(source)) continue;
         const bool is_replaced = has_parts(group) ? is_part_replaced(life, lives)
@@ -542,6 +572,48 @@ void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
     for (const Guid& source : succeeded)
         purge_succeeded(group, source);
     if (!succeeded.empty()) record_frames(group);
+}
+
+void PublisherTable::settle_map(ServedGroup& group, std::vector<Guid>& probes) {
+    std::set<Guid> others = map_sources(group);
+    const std::vector<const PublisherLife*> rivals = lives_of(others);
+    std::vector<Guid> replaced;
+    for (const Guid& source : group.authors) {
+        if (!lives_.contains(source) || group.is_relayed(source)) continue;
+        const PublisherLife& life = life_of(source);
+        if (must_prove_life(life, rivals)) probes.push_back(source);
+        if (is_map_replaced(life, rivals) || is_succeeded(life, rivals, true))
+            replaced.push_back(source);
+    }
+    std::ranges::stable_sort(
+        replaced, {}, [this](const Guid& one) { return life_of(one).first_write; });
+    // One after the other, so that each version has one map.
+    for (const Guid& source : replaced) {
+        others.erase(source);
+        if (!of(source).is_displaced)
+            context_.commands.emplace_back(store::SaveVersion{group.handle, source, others, true});
+        purge_succeeded(group, source);
+    }
+}
+
+std::set<Guid> PublisherTable::map_sources(const ServedGroup& group) const {
+    std::set<Guid> sources;
+    const GroupKey& key = group.meta.key;
+    for (const ServedGroup* other : context_.groups.of_topic(key.topic)) {
+        if (other->meta.key.type == key.type && other->meta.key.partitions == key.partitions &&
+            other->meta.storage == group.meta.storage && is_kept_map(*other) &&
+            !is_observed(*other))
+            sources.insert(other->authors.begin(), other->authors.end());
+    }
+    return sources;
+}
+
+std::vector<const PublisherLife*> PublisherTable::lives_of(const std::set<Guid>& sources) const {
+    std::vector<const PublisherLife*> lives;
+    for (const Guid& source : sources) {
+        if (lives_.contains(source)) lives.push_back(&life_of(source));
+    }
+    return lives;
 }
 
 void PublisherTable::purge_succeeded(ServedGroup& group, const Guid& source) {
@@ -562,6 +634,7 @@ bool PublisherTable::stays_for_confined(const ServedGroup& group, const Publishe
     std::vector<const PublisherLife*> local = lives_on(group.meta.key);
     std::erase_if(local,
                   [](const PublisherLife* other) { return !other->publisher.location.is_local; });
+    if (is_kept_map(group) && is_map_replaced(life, local)) return false;
     return !(has_parts(group) ? is_part_replaced(life, local)
                               : is_succeeded(life, local, has_one_series(group)));
 }

@@ -80,6 +80,10 @@ class PublisherTable {
     // A writer at `location`, whose samples were not recorded, has left the topic.
     void on_unrecorded_writer(const std::string& topic, const discovery::Location& location);
     void start_hold(const Guid& source, MonoTime now);
+    // The group's samples of an earlier boot no longer wait for a publisher.
+    void end_holds(const ServedGroup& group);
+    // The same, if all that is stored is a map that a put has brought.
+    void release_imported_map(const ServedGroup& group, const store::OpenedGroup& stored);
 
     // The caller purges the source's samples, which must not uncover older ones of other sources.
     void give_up(ServedGroup& group, const Guid& source);
@@ -119,6 +123,11 @@ class PublisherTable {
     void update(const Guid& source, const Change& change);
     void restore(const Guid& source, Publisher stored, bool is_of_earlier_boot);
     void settle(ServedGroup& group, std::vector<Guid>& probes);
+    // Makes a version of each replaced map, and purges it.
+    void settle_map(ServedGroup& group, std::vector<Guid>& probes);
+    // The sources whose maps can take the place of those in `group`.
+    [[nodiscard]] std::set<Guid> map_sources(const ServedGroup& group) const;
+    [[nodiscard]] std::vector<const PublisherLife*> lives_of(const std::set<Guid>& sources) const;
     void purge_succeeded(ServedGroup& group, const Guid& source);
     // Whether confined readers would be left without a state that the fleet has delivered.
     [[nodiscard]] bool stays_for_confined(const ServedGroup& group,
@@ -148,6 +157,7 @@ class PublisherTable {
     std::function<bool(const std::string&)> is_delivered_;
     MonoTime deaf_until_{MonoTime::min()};
     std::uint64_t last_received_{0};  // the greatest WriteOrder::received of any frame
+    std::uint64_t last_order_{0};     // see PublisherLife::end_order
     // Forgotten sources on other hosts whose clocks were synchronized, oldest first. After an
     // outage one may return with delayed samples, which only its clock can order.
     static constexpr std::size_t most_synchronized = 1'024;

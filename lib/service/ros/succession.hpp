@@ -25,6 +25,9 @@ struct PublisherLife {
     // When a writer of the same node last appeared on the topic.
     MonoTime namesake_appeared{MonoTime::min()};
     std::uint64_t imported_through{0};  // the last arrival that Publisher::is_imported covers
+    // The order in which the daemon learned of ends and of answers to probes. 0: not in this run.
+    std::uint64_t end_order{0};
+    std::uint64_t answer_order{0};  // only on a kept map
 };
 
 // Whether both are the same node, or else the same program, on the same host.

@@ -1,5 +1,6 @@
 #include "service/rules/topic_kind.hpp"
 
+#include "model/map_topics.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
 #include "service/rules/static_transforms.hpp"
@@ -31,6 +32,11 @@ bool has_one_series(const ServedGroup& group) {
 
 bool keeps_one_value(const ServedGroup& group) {
     return has_one_series(group) && !is_history(group);
+}
+
+bool is_kept_map(const ServedGroup& group) {
+    return is_map(group.meta.key) && keeps_one_value(group) && !group.policy.is_cover() &&
+           group.meta.key.ownership == OwnershipKind::shared;
 }
 
 bool restart_replaces(const ServedGroup& group) {

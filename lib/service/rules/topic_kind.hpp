@@ -23,6 +23,10 @@ namespace durability::service {
 // Whether that series is no history, so any new sample outdates the old ones.
 [[nodiscard]] bool keeps_one_value(const ServedGroup& group);
 
+// Whether that value is a map with requested durability. A reader gets one map, and a live
+// publisher's outranks an ended one's.
+[[nodiscard]] bool is_kept_map(const ServedGroup& group);
+
 // Whether the samples of a restarted node replace those of its earlier run (rule H6).
 [[nodiscard]] bool restart_replaces(const ServedGroup& group);
 

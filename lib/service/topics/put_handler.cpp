@@ -4,6 +4,7 @@
 #include "base/byte_strings.hpp"
 #include "base/byte_writer.hpp"
 #include "model/fleet_names.hpp"
+#include "model/map_topics.hpp"
 #include "model/put_writer.hpp"
 #include "service/core/endpoint_names.hpp"
 #include "service/replay/replay.hpp"
@@ -116,6 +117,11 @@ PutOutcome PutHandler::on_answer(const PendingPut& put, const store::PutResult& 
     PutOutcome outcome{result.kind, result.revision};
     if (result.has_changed && phase_ != Phase::ended) on_stored(put, result, now);
     if (phase_ != Phase::ended) on_equal(put, result);
+    if (phase_ != Phase::ended && (result.has_changed || !result.equal_writers.empty())) {
+        for (const ServedGroup* const group : context_.groups.of_topic(put.description.topic)) {
+            if (is_map(group->meta.key)) publishers_.end_holds(*group);
+        }
+    }
     for (const Guid& source : live_sources(put.description.topic)) {
         const std::string& node = publishers_.of(source).node;
         // Of the broadcasters on tf_static, an exact put concerns only those with its frames.
