@@ -138,6 +138,10 @@ struct TopicStatus {
     // For a new reader on this machine, and for one that is confined to localhost.
     Availability availability{Availability::unknown};
     Availability confined_availability{Availability::unknown};
+    std::chrono::nanoseconds hold_left{0};  // for which such a reader would wait for a publisher
+    // How often a publisher restarts in a loop, else 0; and its node or program, if known.
+    std::chrono::nanoseconds restart_period{0};
+    std::string restarting{};
     StorageMedia media{};
 };
 

@@ -26,6 +26,13 @@ TEST_CASE("above 1 GB a day the overview names a command that brings the topic b
     CHECK_THAT(concerns()[0].cure, Contains("--flush 5min /map"));
     map.flush = 5min;
     CHECK_THAT(concerns()[0].cure, Contains("--flush 15min /map"));
+    map.restarting = "/slam";
+    map.restart_period = 2'100ms;
+    CHECK_THAT(concerns()[0].text, Contains("/slam restarts in a loop, about every 2s"));
+    CHECK_THAT(concerns()[0].cure, Contains("respawn") && !Contains("--flush"));
+    map.restart_period = 4min;
+    map.retained_bytes = 100;
+    CHECK_THAT(concerns()[0].cure, Contains("--flush"));
     map.contract.history = ContractHistory::keep_all;
     CHECK_THAT(concerns()[0].cure, Contains("keep --until-reboot /map"));
 }

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <filesystem>
 
@@ -14,19 +15,26 @@ namespace durability::ctl {
 namespace {
 
 constexpr std::uint64_t tolerated_per_day = 1'000'000'000;
+// A flush writes what is retained, and syncs a few files.
+constexpr std::uint64_t flush_overhead = 128U << 10U;
 
 // The shortest usual interval that is longer than the present one, and enough.
 std::optional<std::chrono::minutes> sufficient_flush(const TopicStatus& topic) {
-    // A flush writes what is retained, and syncs a few files.
-    constexpr std::uint64_t overhead = 128U << 10U;
     for (const int minutes : {1, 5, 15, 60, 360, 1'440}) {
         const std::chrono::minutes interval{minutes};
         const auto flushes = static_cast<std::uint64_t>(std::chrono::hours{24} / interval);
         if (interval > topic.flush &&
-            flushes * (topic.retained_bytes + overhead) <= tolerated_per_day)
+            flushes * (topic.retained_bytes + flush_overhead) <= tolerated_per_day)
             return interval;
     }
     return std::nullopt;
+}
+
+// Each restart writes the last state and its version, whatever the flush interval is.
+bool wears_by_restarts(const TopicStatus& topic) {
+    if (topic.restart_period.count() <= 0) return false;
+    const auto restarts = static_cast<std::uint64_t>(std::chrono::hours{24} / topic.restart_period);
+    return restarts * 2 * (topic.retained_bytes + flush_overhead) > tolerated_per_day;
 }
 
 bool wears_by_runtime_directory(const TopicStatus& topic) {
@@ -52,6 +60,8 @@ std::string wear_cure(const TopicStatus& topic) {
     if (wears_by_runtime_directory(topic))
         return to_tmpfs + "; for a container, mount a directory of the host's /run there";
     const std::string first = topic.media.is_runtime_on_disk ? to_tmpfs + "; then, " : "";
+    if (wears_by_restarts(topic))
+        return first + "find out why it ends, or give it a longer respawn delay";
     const auto flush = sufficient_flush(topic);
     if (topic.contract.history == ContractHistory::keep_all || !flush)
         return first + "if it need not survive a reboot, " +
@@ -61,6 +71,15 @@ std::string wear_cure(const TopicStatus& topic) {
                        first,
                        interval,
                        rule_change(topic, "--flush " + interval, "flush: " + interval));
+}
+
+std::string loop_text(const TopicStatus& topic) {
+    if (!wears_by_restarts(topic)) return {};
+    return fmt::format(
+        ": {} restarts in a loop, about every {}",
+        topic.restarting.empty() ? "its publisher" : printable(topic.restarting),
+        format_duration(std::max(std::chrono::round<std::chrono::seconds>(topic.restart_period),
+                                 std::chrono::seconds{1})));
 }
 
 }  // namespace
@@ -79,9 +98,10 @@ std::string disk_writes_text(const TopicStatus& topic) {
 std::optional<Concern> wear_concern(const TopicStatus& topic, std::string name) {
     if (topic.disk_written_per_day <= tolerated_per_day) return std::nullopt;
     return Concern{std::move(name),
-                   fmt::format("writes {}{} a day to the disk, which wears out flash memory",
+                   fmt::format("writes {}{} a day to the disk, which wears out flash memory{}",
                                wears_by_runtime_directory(topic) ? "up to " : "",
-                               rounded_size(topic.disk_written_per_day)),
+                               rounded_size(topic.disk_written_per_day),
+                               loop_text(topic)),
                    wear_cure(topic)};
 }
 
