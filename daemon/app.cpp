@@ -357,6 +357,10 @@ void App::on_request(const control::Request& request, ControlServer::Answer answ
                        ? runtime_->adopt(request.domain, request.topic, count)
                        : runtime_->dismiss(request.domain, request.topic, count);
         }
+        case Command::hold: {
+            const Status started = runtime_->start_hold(request.domain, request.topic);
+            return answer(started ? encode_reply("{}") : encode_reply(started.error()));
+        }
         case Command::history:
         case Command::pin:
         case Command::unpin:

@@ -107,6 +107,9 @@ TopicStatus read_topic(const Json& json) {
     topic.disk_written = json.value("disk_written_bytes", topic.disk_written);
     topic.disk_written_per_day = json.value("disk_written_bytes_per_day", std::uint64_t{0});
     topic.flush = std::chrono::nanoseconds(json.value("flush_ns", std::int64_t{0}));
+    topic.hold_left = Duration(json.value("hold_left_ns", std::int64_t{0}));
+    topic.restart_period = Duration(json.value("restart_period_ns", std::int64_t{0}));
+    topic.restarting = get_name(json, "restarting");
     topic.compacting = json.value("compacting", topic.compacting);
     topic.writers = json.value("writers", topic.writers);
     topic.readers = json.value("readers", topic.readers);

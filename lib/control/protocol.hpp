@@ -51,6 +51,7 @@ enum class Command : std::uint8_t {
     rules,      // that hold for a topic, whether it is there or not
     adopt,      // serves samples that are withheld for their protection
     dismiss,    // accepts the losses of a topic
+    hold,       // starts the `hold` of a topic, as its first reader would
     pending,    // the options that wait for a restart
     history,    // a topic's versions; this and the rest: transfer_client.hpp
     pin,

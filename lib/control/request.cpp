@@ -60,6 +60,7 @@ constexpr std::array command_rules{
     Rule{"rules", topic, topic},
     Rule{"adopt", topic | domain, topic},
     Rule{"dismiss", topic | domain, topic},
+    Rule{"hold", topic | domain, topic},
     Rule{"pending"},
     Rule{"history", topic | domain, topic},
     Rule{"pin", topic | domain | version_number, topic},

@@ -82,6 +82,7 @@ std::string encode_data(const std::vector<RuleForTopic>& rules) {
         row["local_readers"] = rule.local_readers;
         row["flush_ns"] = rule.flush.count();
         row["each_node"] = rule.each_node;
+        if (rule.hold) row["hold_ns"] = rule.hold->count();
         put_name(row, "options", rule.options);
         rows.push_back(std::move(row));
     }
@@ -106,6 +107,8 @@ std::vector<RuleForTopic> read_rules(const Json& data) {
         rule.local_readers = row.value("local_readers", false);
         rule.flush = std::chrono::nanoseconds(row.value("flush_ns", std::int64_t{0}));
         rule.each_node = row.value("each_node", false);
+        if (row.contains("hold_ns"))
+            rule.hold = std::chrono::nanoseconds(row.value("hold_ns", std::int64_t{0}));
         rule.options = get_name(row, "options");
     }
     return rules;

@@ -78,6 +78,9 @@ Json topic_json(std::uint32_t domain, const TopicStatus& topic) {
     json["disk_written_bytes"] = topic.disk_written;
     json["disk_written_bytes_per_day"] = topic.disk_written_per_day;
     if (topic.flush.count() > 0) json["flush_ns"] = topic.flush.count();
+    if (topic.hold_left.count() > 0) json["hold_left_ns"] = topic.hold_left.count();
+    if (topic.restart_period.count() > 0) json["restart_period_ns"] = topic.restart_period.count();
+    put_if_any(json, "restarting", topic.restarting);
     json["compacting"] = topic.compacting;
     json["writers"] = topic.writers;
     json["readers"] = topic.readers;

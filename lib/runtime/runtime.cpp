@@ -461,6 +461,14 @@ void Runtime::dismiss(std::optional<std::uint32_t> domain,
         one->transfers().dismiss(topic, add);
 }
 
+Status Runtime::start_hold(std::optional<std::uint32_t> domain, const std::string& topic) {
+    const auto domains = impl_->chosen(domain);
+    if (!domains) return tl::unexpected(domains.error());
+    for (DomainRuntime* const one : *domains)
+        one->transfers().start_hold(topic);
+    return {};
+}
+
 void Runtime::explain(std::optional<std::uint32_t> domain,
                       const std::string& topic,
                       std::function<void(Result<Explanation>)> done) {

@@ -102,6 +102,8 @@ class Runtime {
     void dismiss(std::optional<std::uint32_t> domain,
                  const std::string& topic,
                  std::function<void(Result<std::uint64_t>)> done);
+    // See DomainService::start_hold().
+    [[nodiscard]] Status start_hold(std::optional<std::uint32_t> domain, const std::string& topic);
     // Answers with the number of groups. Errors: not_found (nothing is withheld), permission.
     void adopt(std::optional<std::uint32_t> domain,
                const std::string& topic,

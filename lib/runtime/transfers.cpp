@@ -148,6 +148,11 @@ void Transfers::dismiss(const std::string& topic, std::function<void(Result<std:
     answer_synced(service_->dismiss(topic), std::move(done));
 }
 
+void Transfers::start_hold(const std::string& topic) {
+    service_->start_hold(topic, system_now());
+    turn_();
+}
+
 void Transfers::answer_synced(Result<std::uint64_t> changed,
                               std::function<void(Result<std::uint64_t>)> done) {
     turn_();

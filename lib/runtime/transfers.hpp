@@ -52,6 +52,7 @@ class Transfers {
 
     // Answers with the number of groups that were withheld. Error: permission.
     void dismiss(const std::string& topic, std::function<void(Result<std::uint64_t>)> done);
+    void start_hold(const std::string& topic);
     void adopt(const std::string& topic, std::function<void(Result<std::uint64_t>)> done);
 
   private:

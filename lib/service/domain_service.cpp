@@ -4,6 +4,7 @@
 #include "service/ingest/ingest.hpp"
 #include "service/peers/deaf_peers.hpp"
 #include "service/replay/replay.hpp"
+#include "service/report/holds.hpp"
 #include "service/ros/diagnostics_writer.hpp"
 #include "service/topics/match_healer.hpp"
 #include "service/topics/put_handler.hpp"
@@ -190,6 +191,14 @@ Result<std::uint64_t> DomainService::dismiss(const std::string& topic) {
     if (phase_ == Phase::ended)
         return fail(Errc::unavailable, "the domain is restarting; try again");
     return ingest_->losses().dismiss(topic);
+}
+
+void DomainService::start_hold(const std::string& topic, Now now) {
+    if (!announced()) return;
+    for (const ServedGroup* const group : groups_.of_topic(topic)) {
+        for (const Guid& source : sources_with_hold(view(), *group))
+            publishers_->start_hold(source, now.mono);
+    }
 }
 
 void DomainService::probe_covered(Now now) {

@@ -131,6 +131,8 @@ class DomainService {
     void set_fleet_topics(const FleetTopics& topics);
     // See LossTable::dismiss().
     [[nodiscard]] Result<std::uint64_t> dismiss(const std::string& topic);
+    // Starts the rule's `hold`, unless a reader has done so.
+    void start_hold(const std::string& topic, Now now);
     // See TopicManager::adopt().
     [[nodiscard]] Result<std::uint64_t> adopt(const std::string& topic, Now now);
 

@@ -187,6 +187,25 @@ TEST_CASE("keep --flush changes nothing where it cannot apply, and says why") {
     CHECK_FALSE(robot.has_rule("map"));
 }
 
+TEST_CASE("keep --hold sets the hold, which stays until it is set again") {
+    const Robot robot;
+    const auto rule = [&] { return content_of(robot.path("conf.d/keep-map.yaml")); };
+    for (const char* wrong : {"5", "-1s", "2h", "infinite", ""})
+        CHECK(robot.run({"keep", std::string("--hold=") + wrong, "/map"}).status == 64);
+    CHECK(robot.run({"keep", "--hold", "1s", "--until-reboot", "/map"}).status == 64);
+    CHECK_THAT(robot.run({"keep", "--hold", "30s", "/map"}).output, Contains("waits up to 30s"));
+    REQUIRE(robot.run({"keep", "/map"}).status == 0);
+    CHECK_THAT(rule(), Contains("    hold: 30s\n"));
+    REQUIRE(robot.run({"keep", "--hold", "0s", "/map"}).status == 0);
+    CHECK_THAT(rule(), Contains("    hold: 0s\n") && !Contains("30s"));
+
+    REQUIRE(robot.run({"forget", "/map"}).status == 0);
+    robot.write("conf.d/own.yaml", "topics: [{topic: /map, storage: disk}]\n");
+    const Ran keep = robot.run({"keep", "--hold", "0s", "/map"});
+    CHECK(keep.status == 78);
+    CHECK_THAT(keep.output, Contains("write hold: 0s there"));
+}
+
 TEST_CASE("keep says when a topic has no room where it is to be kept") {
     const Robot robot;
     const Ran keep = robot.run({"keep", "--until-reboot", "/large"});

@@ -40,7 +40,7 @@ _durabilityctl() {
                 ((i++))
                 ;;
             --socket=* | --state-dir=* | --domain=*) where+=("$(dequote "${words[i]}" 2>/dev/null)") ;;
-            --writer | --instance | --related | --payload | --since | --event | --topic | --format | --listen | --config | -c | --at | --bag | --flush | --map | --mode | --timeout | --version)
+            --writer | --instance | --related | --payload | --since | --event | --topic | --format | --listen | --config | -c | --at | --bag | --flush | --hold | --map | --mode | --timeout | --version)
                 # A word of its own in COMP_WORDS where "=" stands between.
                 [[ ${words[i + 1]-} == = ]] && ((i++))
                 ((i++))
@@ -93,7 +93,7 @@ _durabilityctl() {
             mapfile -t COMPREPLY < <(compgen -W "$(_durabilityctl_help "$program" events | sed -n '/^Events:/,/^$/s/^  //p')" -- "$cur")
             return
             ;;
-        --domain | -d | --since | --listen | --at | --flush | --timeout) return ;;
+        --domain | -d | --since | --listen | --at | --flush | --hold | --timeout) return ;;
     esac
     $split && return
     if [[ $cur == -* && -z $options_ended ]]; then

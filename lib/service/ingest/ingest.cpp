@@ -221,6 +221,7 @@ ServedGroup* Ingest::on_group_opened(const store::GroupOpened& opened, Now now) 
     if (group == nullptr) return nullptr;
     publishers_.check_imports(*opened.result);
     publishers_.on_group_opened(*group);
+    publishers_.release_imported_map(*group, *opened.result);
     writers_.owners().add_group(*group, now);
     if (!group->authors.empty()) group->last_written = now.wall;
     for (auto& [guid, writer] : group->writers) {

@@ -108,7 +108,7 @@ bool may_come_first(const store::ListedSample& sample,
     if (share != claim.living.end() && share->second.history.contains(sample.id.number) &&
         sample.lifecycle == Lifecycle::data)
         return true;
-    return sample.arrival > source.heard_after;
+    return claim.rule.is_one_map || sample.arrival > source.heard_after;
 }
 
 bool replaces_kept(const store::ListedSample& sample, const Claim& claim) {
@@ -214,8 +214,7 @@ void note_owed(const store::ListedSample& sample, Claim& claim, Decision& decisi
 
 void note_living(const store::ListedSample& sample, const Claim& claim, Decision& decision) {
     const Guid& sender = *living_sender(sample, claim);
-    const auto share = claim.living.find(sender);
-    if (share != claim.living.end() && share->second.is_sent) return;
+    if (claim.living.contains(sender) && claim.living.at(sender).is_sent) return;
     append(decision.promised[sender], sample.arrival);
     decision.promised_octets += sample.payload_size;
 }
@@ -304,7 +303,7 @@ bool Claim::depends_on_later() const {
     if (!doubts.order.empty() || !held.empty() || !missed.empty() || !moved.empty() ||
         unheard_after != 0 || needs_holders)
         return true;
-    return rule.drops_older() && (sources.size() > 1 || has_other_input);
+    return rule.drops_older() && (sources.size() > 1 || has_other_input || rule.is_one_map);
 }
 
 bool Claim::judges_runs_alike(ArrivalRange range) const {

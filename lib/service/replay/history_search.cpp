@@ -82,8 +82,8 @@ bool goes_by_frames(const ServedGroup& group) {
 OrderingRule ordering_rule(const ServedGroup& group, const LateReader& reader) {
     using Kind = OrderingRule::Kind;
     const bool is_keep_last = group.meta.contract.history == ContractHistory::keep_last;
-    OrderingRule rule;
-    rule.live_overrides = group.policy.defers_to_live_writers;
+    OrderingRule rule{.is_one_map = is_kept_map(group) && !reader.is_daemon()};
+    rule.live_overrides = group.policy.defers_to_live_writers || rule.is_one_map;
     rule.is_per_writer = has_frames(group) || has_parts(group);
     rule.by_source_timestamp =
         reader.data.qos.destination_order == DestinationOrderKind::by_source_timestamp;

@@ -37,7 +37,8 @@ struct OrderingRule {
     };
     Kind kind{Kind::log};
     bool is_per_writer{false};        // the values of different writers are independent
-    bool live_overrides{false};       // crash cover: a live writer's value wins, however old it is
+    bool live_overrides{false};       // a live writer's value wins, however old it is
+    bool is_one_map{false};           // a value is not even sent ahead of a newer one
     bool by_source_timestamp{false};  // the reader's DESTINATION_ORDER
     // Another daemon orders copies itself, and needs the whole history of each writer.
     bool is_for_daemon{false};

@@ -4,6 +4,7 @@
 #include "service/peers/discovery_servers.hpp"
 #include "service/replay/replay.hpp"
 #include "service/report/forecast.hpp"
+#include "service/report/holds.hpp"
 #include "service/report/report.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
@@ -185,6 +186,10 @@ TopicStatus status_of(const DomainSnapshot& domain,
     topic.rule = origin_of(group.rule);
     topic.replayed = group.replayed;
     topic.resent = group.resent;
+    if (forecast.group.availability == Availability::served)
+        topic.hold_left = remaining_hold(domain, group);
+    topic.restart_period = group.restarts.period(domain.now.mono);
+    if (topic.restart_period > Duration{}) topic.restarting = group.restarts.name();
     topic.crash_cover = group.policy.is_cover();
     topic.until_launch_ends = group.policy.outlives == ServePolicy::Outlives::any_end_in_launch;
     topic.local_readers = group.policy.is_for_local_readers;

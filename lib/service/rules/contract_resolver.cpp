@@ -197,6 +197,7 @@ std::vector<RuleForTopic> rules_for(const Config& config, const std::string& top
         found.local_readers = rule.readers == ReaderHosts::local;
         found.flush = rule.flush;
         found.each_node = rule.each_node;
+        found.hold = rule.hold;
         found.is_partial = rule.type != "*" || rule.partition != "*";
         found.options = config::other_options(config, rule, topic);
         if (!found.is_partial) break;

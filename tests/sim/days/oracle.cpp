@@ -91,6 +91,8 @@ class DayRules {
         if (!subscriber.qos.is_latched) return Fault::to_volatile;
         if (!could_discover(subscriber, publisher)) return Fault::bridged;
         if (is_kept_) {
+            if (is_kept_map(publisher) && is_outranked(subscriber, publisher, extra))
+                return Fault::superseded;
             return publisher.qos.is_latched ? check_order(subscriber, publisher, received, index)
                                             : Fault::not_covered;
         }
@@ -130,6 +132,7 @@ class DayRules {
             for (const Reception& earlier : received.first(index)) {
                 const std::uint32_t value = earlier.message.value;
                 if (!concerns(earlier) || published(value) <= published(part.value)) continue;
+                if (has_outlived(extra, value)) continue;
                 if (is_unverified(extra, value)) return Fault::unverified_order;
                 if (are_concurrent(part.value, value)) return Fault::concurrent;
                 return could_see(extra.daemon.value_or(0), value, end) ? Fault::stale_end
@@ -164,6 +167,37 @@ class DayRules {
     }
 
   private:
+    [[nodiscard]] bool is_kept_map(const EndpointLife& publisher) const {
+        return is_kept_ && is_descriptive(publisher.topic) && !has_frames(publisher.topic);
+    }
+
+    // A live node's map outranks the newer one of an ended node.
+    [[nodiscard]] bool has_outlived(const Reception& older, std::size_t newer) const {
+        const EndpointLife& survivor =
+            timeline_.publishers[plan_.messages[older.message.value].publisher];
+        const EndpointLife& ended = timeline_.publishers[plan_.messages[newer].publisher];
+        return is_kept_map(survivor) && ended.life.to < std::min(survivor.life.to, older.at);
+    }
+
+    // Whether the subscriber came after the end of `ended`, and after a node beside both had shown
+    // the daemon a map that is still live, or that it began after that end.
+    [[nodiscard]] bool is_outranked(const EndpointLife& subscriber,
+                                    const EndpointLife& ended,
+                                    const Reception& extra) const {
+        const Placement& here = subscriber.node.placement;
+        if (ended.life.to + time_to_record > subscriber.life.from || ended.node.placement != here ||
+            extra.daemon != here.host)
+            return false;
+        return std::ranges::any_of(timeline_.publishers, [&](const EndpointLife& other) {
+            return other.topic == ended.topic && other.node.placement == here &&
+                   is_latched_node(other) && !other.messages.empty() &&
+                   daemon_watched(other, extra.at) &&
+                   published(other.messages.front()) + time_to_record <=
+                       std::min(other.life.to, subscriber.life.from) &&
+                   (other.life.to > extra.at || other.life.from > ended.life.to);
+        });
+    }
+
     // Whether the daemon may stand in for the publisher at that time.
     [[nodiscard]] std::optional<Fault> check_cover(const EndpointLife& publisher,
                                                    Duration time) const {
@@ -334,7 +368,9 @@ class DayRules {
                     return Fault::duplicate;
                 fault = Fault::resent;
             }
-            if (other >= index || published(message.value) <= written) continue;
+            if (other >= index || published(message.value) <= written ||
+                has_outlived(received[index], message.value))
+                continue;
             if (!could_see(received[index].daemon.value_or(0), message.value, received[index].at)) {
                 fault = Fault::unseen_newer;
             } else if (is_unverified(received[index], message.value)) {
@@ -379,6 +415,8 @@ class DayRules {
         // Any other publisher may have written for as long as it appeared to be alive.
         if (!is_recorded) return apparent_life(other, crashed.node.placement.host).overlaps(later);
 
+        if (is_kept_map(crashed) && !other.messages.empty() && other.life.to > crashed.life.to)
+            return true;
         const auto competes = [&](std::size_t message) {
             return other.node.name == crashed.node.name ||
                    concern_the_same(part, plan_.messages[message].content);

@@ -54,6 +54,7 @@ struct Arguments {
     bool until_launch_ends{false};
     bool each_node{false};
     std::optional<std::chrono::nanoseconds> flush;
+    std::optional<std::chrono::nanoseconds> hold;
     bool full_length{false};
     std::uint64_t kept_version{0};  // of a topic; 0: its current state
     std::string map;                // empty: not given

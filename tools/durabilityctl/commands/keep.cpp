@@ -56,16 +56,30 @@ std::string undo_note(const TopicSelector& typed) {
     return fmt::format("`{}` removes it.", typed.command("forget"));
 }
 
+// RuleForTopic::options with another hold.
+std::string with_hold(std::string options, Duration hold) {
+    if (const std::size_t at = ("\n" + options).find("\n    hold: "); at != std::string::npos)
+        options.erase(at, options.find('\n', at) + 1 - at);
+    return options + fmt::format("    hold: {}\n", format_duration(hold));
+}
+
+// The command without its topic.
+std::string keep_command(const Arguments& arguments) {
+    std::string command = arguments.until_reboot ? "keep --until-reboot" : "keep";
+    if (arguments.until_launch_ends) command += " --until-launch-ends";
+    if (arguments.flush) command += " --flush " + format_duration(*arguments.flush);
+    if (arguments.each_node) command += " --each-node";
+    if (arguments.hold) command += " --hold " + format_duration(*arguments.hold);
+    return command;
+}
+
 // The rules that decide for the topic now, with another storage and duration. `typed` is the
 // topic of the command.
 std::string rule_text(const TopicSelector& topic,
                       const TopicSelector& typed,
                       const Arguments& arguments,
                       std::vector<RuleForTopic> rules) {
-    std::string command = arguments.until_reboot ? "keep --until-reboot" : "keep";
-    if (arguments.until_launch_ends) command += " --until-launch-ends";
-    if (arguments.flush) command += " --flush " + format_duration(*arguments.flush);
-    if (arguments.each_node) command += " --each-node";
+    const std::string command = keep_command(arguments);
     std::string text =
         fmt::format("# Made by `{}`; {}\ntopics:\n", typed.command(command), undo_note(typed));
     if (general_rule(rules).where.empty()) rules.emplace_back();
@@ -79,7 +93,7 @@ std::string rule_text(const TopicSelector& topic,
             "{}",
             topic.yaml(),
             name(storage_of(arguments)),
-            rule.options);
+            arguments.hold ? with_hold(rule.options, *arguments.hold) : rule.options);
         const std::chrono::nanoseconds flush = arguments.flush.value_or(rule.flush);
         if (flush.count() > 0 && storage_of(arguments) == StorageKind::disk)
             text += fmt::format("    flush: {}\n", format_duration(flush));
@@ -406,6 +420,13 @@ std::string parts_text(const RuleForTopic& rule) {
     return rule.each_node ? "; each node has its own part" : "";
 }
 
+std::string hold_text(const Arguments& arguments) {
+    if (!arguments.hold) return {};
+    if (*arguments.hold == Duration{}) return "; subscribers do not wait for a publisher";
+    return fmt::format("; the first subscriber waits up to {} for a publisher",
+                       format_duration(*arguments.hold));
+}
+
 // What has become of a topic that is to be kept there.
 Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
     const StorageKind wanted = storage_of(arguments);
@@ -418,8 +439,11 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
         return decided_by(general, rule.topic);
     if (arguments.each_node && !general.each_node)
         return lacks_option(general, rule.topic, "each_node: true");
+    if (arguments.hold && general.hold && general.hold != arguments.hold)
+        return lacks_option(general, rule.topic, "hold: " + format_duration(*arguments.hold));
     const bool lacks_disk = wanted == StorageKind::disk && has_store_in_memory(*status);
-    std::string by = parts_text(general) + (lacks_disk ? "" : flush_text(general));
+    std::string by =
+        parts_text(general) + hold_text(arguments) + (lacks_disk ? "" : flush_text(general));
     if (!rule.is_at(general.where)) by += fmt::format("; the rule at {} says so", general.where);
     if (lacks_disk) {
         const Concern concern = store_in_memory_concern(*status);

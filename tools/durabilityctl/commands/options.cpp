@@ -109,6 +109,16 @@ Status read_flush_option(const std::string& value, Arguments& arguments) {
     return {};
 }
 
+Status read_hold_option(const std::string& value, Arguments& arguments) {
+    const auto duration = config::read_duration(value);
+    if (!duration || *duration > std::chrono::hours{1}) {
+        return bad_option(fmt::format("--hold {} is no duration of up to 1h, such as 0s or 30s",
+                                      quote_if_needed(value)));
+    }
+    arguments.hold = *duration;
+    return {};
+}
+
 Status read_since_option(const std::string& value, Arguments& arguments) {
     arguments.since_ns = parse_since(value, system_now().wall.time_since_epoch().count());
     if (arguments.since_ns) return {};
@@ -211,6 +221,7 @@ constexpr auto all_options = std::to_array<CommandOption>({
     {"until-launch-ends", "", "serve the topic only while its node's launch runs",
      turn_on<&Arguments::until_launch_ends>},
     {"flush", "DURATION", "write to the disk at most this often, such as 60s", read_flush_option},
+    {"hold", "DURATION", "after a reboot, wait this long for a publisher", read_hold_option},
     {"each-node", "", "keep each node's message; nodes do not outdate each other",
      turn_on<&Arguments::each_node>},
     {"full-length", "", "do not shorten long arrays and strings (-f)",
@@ -245,6 +256,9 @@ Status check_combinations(const Arguments& arguments) {
         return bad_option("give either --until-reboot or --until-launch-ends");
     if (arguments.flush && (arguments.until_reboot || arguments.until_launch_ends))
         return bad_option("--flush is for a topic on disk, and --until-... keeps it in memory");
+    if (arguments.hold && arguments.until_reboot)
+        return bad_option(
+            "--hold applies after a reboot, and --until-reboot keeps nothing that long");
     if (!arguments.socket.empty() && !arguments.state_dir.empty())
         return bad_option("--socket asks a daemon, --state-dir opens a store: give one of them");
     if (!arguments.map_mode.empty() && arguments.map.empty())

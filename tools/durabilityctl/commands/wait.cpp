@@ -34,10 +34,25 @@ Availability availability_of(const TopicStatus& group, bool is_confined) {
     return has_samples ? Availability::served : Availability::empty;
 }
 
-// `served` if any group of the topic is.
-Result<Availability> ask_availability(const control::DaemonAddress& daemon,
-                                      const std::string& typed,
-                                      bool is_confined) {
+struct Prospect {
+    Availability availability{Availability::empty};  // `served` if any group of the topic is
+    Duration hold_left{infinite_duration};           // the least of those groups
+};
+
+Status start_hold(const control::DaemonAddress& daemon,
+                  std::uint32_t domain,
+                  const TopicStatus& group) {
+    if (group.hold_left == Duration{}) return {};
+    const control::Request request{
+        .command = control::Command::hold, .topic = group.topic, .domain = domain};
+    const auto reply = control::ask(daemon.socket_path, request, daemon.timeout);
+    return reply ? Status{} : tl::unexpected(reply.error());
+}
+
+// Starts the hold as a reader would, so that the caller's nodes need not wait for it again.
+Result<Prospect> ask_availability(const control::DaemonAddress& daemon,
+                                  const std::string& typed,
+                                  bool is_confined) {
     auto reply = control::ask(
         daemon.socket_path, control::Request{control::Command::topics}, daemon.timeout);
     if (!reply) return tl::unexpected(reply.error());
@@ -49,20 +64,26 @@ Result<Availability> ask_availability(const control::DaemonAddress& daemon,
                         fmt::format("the daemon does not serve domain {}", *wanted));
     }
     const std::vector<std::string> names = possible_topics(typed);
-    Availability result = Availability::empty;
+    Prospect result;
     for (const DomainStatus& domain : domains) {
         for (const TopicStatus& group : domain.topics) {
             if (std::ranges::count(names, group.topic) == 0) continue;
             const Availability found = availability_of(group, is_confined);
-            if (found == Availability::served || result == Availability::empty) result = found;
+            if (found == Availability::served || result.availability == Availability::empty)
+                result.availability = found;
+            if (found != Availability::served) continue;
+            result.hold_left = std::min(result.hold_left, group.hold_left);
+            if (auto started = start_hold(daemon, domain.domain, group); !started)
+                return tl::unexpected(started.error());
         }
     }
     return result;
 }
 
-std::string timeout_cause(const Result<Availability>& found) {
+std::string timeout_cause(const Result<Prospect>& found) {
     if (!found) return ": " + found.error().text();
-    return *found == Availability::empty ? "" : fmt::format(": {}", why_unavailable(*found));
+    if (found->availability == Availability::empty) return "";
+    return fmt::format(": {}", why_unavailable(found->availability));
 }
 
 }  // namespace
@@ -77,13 +98,21 @@ Outcome run_wait(const Arguments& arguments) {
     const bool is_confined = is_caller_confined();
     for (bool is_first = true;; is_first = false) {
         const auto found = ask_availability(daemon, typed, is_confined);
-        if (found && *found == Availability::served) return 0;
+        const bool has_value = found && found->availability == Availability::served;
+        if (has_value && found->hold_left == Duration{}) return 0;
         // A launch file may start before the daemon does.
         const bool is_away =
             !found && (found.error().code == Errc::unavailable || found.error().code == Errc::io);
         if (!found && !is_away) return with_advice(arguments, found.error());
         if (is_away && is_first) print_error("waiting for the daemon: " + found.error().text());
         const MonoTime now = system_now().mono;
+        if (now >= deadline && has_value) {
+            print_error(fmt::format(
+                "{} has a value, but the rule's hold delays it for another {}",
+                quote_if_needed(typed),
+                format_duration(std::chrono::ceil<std::chrono::seconds>(found->hold_left))));
+            return 0;
+        }
         if (now >= deadline) {
             return fail(Errc::in_use,
                         fmt::format("{} has no value after {}{}",
