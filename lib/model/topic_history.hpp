@@ -2,8 +2,10 @@
 #pragma once
 
 #include "base/time.hpp"
+#include "model/guid.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,7 +21,20 @@ struct TopicVersion {
     bool is_pinned{false};
     bool is_current{false};  // the topic has this content now
     bool is_damaged{false};
+    bool is_in_memory{false};  // a version that a reboot deletes
+    bool is_of_crash{false};   // the publisher of its newest sample had crashed
     friend bool operator==(const TopicVersion&, const TopicVersion&) = default;
+};
+
+// A version of a map, as the status lists it.
+struct MapVersion {
+    std::string topic;
+    std::string type;
+    TopicVersion version;
+    WallTime replaced{};
+    std::optional<Guid> writer{};    // nothing: it has several
+    Duration age{};                  // since `replaced`; the service sets it
+    bool is_replaced_by_put{false};  // by an import, a restore or a rollback
 };
 
 struct TopicHistory {

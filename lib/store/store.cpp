@@ -1,5 +1,6 @@
 #include "store/store.hpp"
 
+#include "model/map_topics.hpp"
 #include "store/maintenance/expiry.hpp"
 #include "store/operations/pin_imports.hpp"
 #include "store/operations/put_table.hpp"
@@ -7,6 +8,7 @@
 #include "store/operations/write_retry.hpp"
 #include "store/operations/writer_clone.hpp"
 #include "store/read/describe.hpp"
+#include "store/read/map_versions.hpp"
 #include "store/read/topics.hpp"
 #include "store/recovery/loaded_store.hpp"
 #include "store/recovery/record_salvage.hpp"
@@ -44,8 +46,9 @@ struct Store::Impl : LoadedStore {
     Expiry expiry{{context, clock, queue, evictor, buffer, writers}};
     Migration migration{{context, lock, quota, health, writer, compactor}};
     VersionSaver saver{{context, records, lock, clock, versions, takeovers, quota, buffer}};
+    VersionMover mover{{context, lock, versions, quota}};
     UnpinLog unpins{records, versions, committer};
-    VersionKeeper keeper{{context, records, lock, clock, versions, saver, unpins}};
+    VersionKeeper keeper{{context, records, lock, clock, versions, saver, mover, unpins}};
     PinImports pin_imports{{context, clock, versions, saver, unpins}};
     GroupLifecycle lifecycle{{context,
                               records,
@@ -174,6 +177,7 @@ struct Store::Impl : LoadedStore {
     void review_limits(Out& out) {
         compactor.reset_thresholds();
         migration.consider_all();
+        mover.retry_failed();
         quota.offer_space(out);
     }
     [[nodiscard]] Inventory inventory() const {
@@ -185,7 +189,9 @@ struct Store::Impl : LoadedStore {
     [[nodiscard]] StoreStatus status(bool totals_only) const {
         StoreStatus result = status_of(context, queue, committer.is_disk_stuck(), totals_only);
         result.highest_use.raise_to(quota.highest_use());
-        result.disk_bytes += records.size() + recent.size() + versions.bytes();
+        result.disk_bytes += records.size() + recent.size() + versions.bytes(StorageKind::disk);
+        result.memory_bytes += versions.bytes(StorageKind::memory);
+        if (!totals_only) result.map_versions = list_map_versions(context, versions);
         result.failed_syncs = committer.failed_syncs();
         result.compactions = compactor.compactions();
         return result;
@@ -208,7 +214,9 @@ struct Store::Impl : LoadedStore {
             compactor.bound_dead_frames(StorageKind::memory);
         }
         health.report_failures(out);
-        chores.run_memory_work(out);
+        chores.run_memory_work(
+            [this](const Group& group) { return is_map(group.meta.key) && saver.holds(group); },
+            out);
         quota.end_backlog(out);
         groups.report_empty(out);
 
@@ -227,6 +235,8 @@ struct Store::Impl : LoadedStore {
         puts.add_work(job, out);
         add_group_work(job, out);
         saver.add_work(job);
+        mover.add_work(job);
+        keeper.resume_waiting(out);  // a move that lacks space holds up no request
         keeper.add_work(job);
         compactor.add_slice_sync(job);
         add_migration_step(job);

@@ -90,6 +90,7 @@ struct StoreStatus {
     std::uint64_t memory_bytes{0};  // files in the memory folder
     std::uint64_t failed_syncs{0};  // since start
     std::uint64_t compactions{0};
+    std::vector<MapVersion> map_versions{};
 };
 
 // What the store alone knows of a topic and of a writer, in the form that status, topics and

@@ -61,10 +61,10 @@ bool GroupFiles::run_now(Group& group, Out& out) {
     return outcome.has_value();
 }
 
-void GroupFiles::run_memory_work(Out& out) {
+void GroupFiles::run_memory_work(const std::function<bool(const Group&)>& is_held, Out& out) {
     for (const GroupHandle handle : groups_.with_work()) {
         Group& group = *groups_[handle];
-        if (!group.on_disk() && !group.is_degraded() && !group.is_being_replaced)
+        if (!group.on_disk() && !group.is_degraded() && !group.is_being_replaced && !is_held(group))
             std::ignore = run_now(group, out);
     }
 }

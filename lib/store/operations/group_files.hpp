@@ -4,6 +4,7 @@
 
 #include "store/operations/group_lifecycle.hpp"
 
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -26,7 +27,8 @@ class GroupFiles : private GroupFilesParts {
     [[nodiscard]] Chore plan(Group& group);
     // For a memory group, which needs no sync job. False after an I/O error.
     [[nodiscard]] bool run_now(Group& group, Out& out);
-    void run_memory_work(Out& out);
+    // Skips the groups whose files must stay as they are.
+    void run_memory_work(const std::function<bool(const Group&)>& is_held, Out& out);
     // Releases up to 0.8.3 recover the samples behind a checkpoint with
     // EvictionOrder::oldest_first. Schedules a checkpoint for each group in which they would evict
     // other samples.

@@ -15,6 +15,7 @@ const StoredVersion& pin_or_first(const std::vector<const StoredVersion*>& versi
 }  // namespace
 
 bool VersionKeeper::must_wait(const std::string& topic) const {
+    if (mover_.is_moving(topic)) return true;
     return std::ranges::any_of(groups_of_topic(groups_, topic), [this](const Group* group) {
         return !group->is_loaded() || saver_.holds(*group);
     });
@@ -117,7 +118,7 @@ bool VersionKeeper::is_purged(const StoredVersion& version, const AskVersions& c
     if (version.is_damaged) return !version.is_newer;
     if (command.writer && !version.writers.contains(*command.writer)) return false;
     if (!command.instance) return true;
-    SnapshotContent content(VersionReader::open(files_, versions_.path_of(version.name)));
+    SnapshotContent content(VersionReader::open(files_, versions_.path_of(version)));
     for (;;) {
         const auto sample = content.next();
         if (!sample || *sample == nullptr) return !sample;
@@ -131,7 +132,7 @@ bool VersionKeeper::is_purged(const StoredVersion& version, const AskVersions& c
 }
 
 void VersionKeeper::conclude(const AskVersions& command, Changed changed, Out& out) {
-    if (!changed || changed->empty() || command.dry_run)
+    if (!changed || std::ranges::all_of(*changed, &TopicVersion::is_in_memory) || command.dry_run)
         return answer(command, std::move(changed), out);
     unsynced_.push_back({command, std::move(changed)});
 }
@@ -156,6 +157,7 @@ void VersionKeeper::add_work(SyncWork& job) {
 
 void VersionKeeper::rotate() {
     to_review_.merge(saver_.take_changed());
+    to_review_.merge(mover_.take_moved());
     if (lock_.is_lost()) return;
     const auto is_unsettled = [this](const Group* group) {
         return group->is_degraded() || groups_.has_work(*group);

@@ -1,6 +1,7 @@
 // Decides how long saved versions stay, and carries out the operator's requests about them.
 #pragma once
 
+#include "store/maintenance/version_mover.hpp"
 #include "store/maintenance/version_saver.hpp"
 #include "store/operations/unpin_log.hpp"
 
@@ -16,6 +17,7 @@ struct VersionKeeperParts : StoreContext {
     const StoreClock& clock_;
     VersionTable& versions_;
     VersionSaver& saver_;
+    VersionMover& mover_;
     UnpinLog& unpins_;
 };
 

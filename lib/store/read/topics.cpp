@@ -289,7 +289,7 @@ Result<std::shared_ptr<ContentStream>> open_content(const StoreContext& store,
     if (version == 0) return take_snapshot(store, records, topic);
     const StoredVersion* const stored = versions.find(topic, version);
     if (stored == nullptr) return no_such_version(version);
-    return VersionReader::open(store.files_, versions.path_of(stored->name));
+    return VersionReader::open(store.files_, versions.path_of(*stored));
 }
 
 std::optional<Publisher> find_publisher(const RecordFile::Table& records, const Guid& writer) {

@@ -15,6 +15,7 @@ namespace {
 std::vector<SampleIndex::Entry> versioned_entries(LoadedStore& store, const std::string& topic) {
     std::vector<SampleIndex::Entry> entries;
     for (const Group* const group : groups_of_topic(store.groups, topic)) {
+        if (!group->on_disk()) continue;
         visit_retained(*group, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
             if (store.versions.is_versioned(*group,
                                             group->writers[store.segments[entry.log].writer]))
@@ -43,7 +44,7 @@ Status save_withheld_version(LoadedStore& store,
     summary.sources = source_names(records, version.writers);
     store.versions.begin(version, summary, 0);
 
-    const std::string path = store.versions.path_of(version.name);
+    const std::string path = store.versions.path_of(version);
     const std::string temporary = path + std::string(layout::temporary_suffix);
     if (auto made = store.files.make_directory(store.versions.folder()); !made) return made;
     auto file = VersionWriter::create(

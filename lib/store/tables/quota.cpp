@@ -14,6 +14,9 @@ namespace {
 // Topics that keep the last value stay current in a full store, also with values that grow.
 constexpr std::uint64_t part_of_growth = 8;
 
+constexpr ByStorage<std::string_view> reserve_names{
+    .disk = "limits.reserve_disk", .memory = "the size of store.runtime_directory"};
+
 std::uint64_t space_below(std::uint64_t limit, std::uint64_t used) {
     return limit - std::min(limit, used);
 }
@@ -52,43 +55,71 @@ std::string_view Quota::exceeded_limit_after_move(const Group& group) {
 bool Quota::reserve_space(const Group& group, std::uint64_t size) {
     std::uint64_t& room = budget_[group.place()];
     if (size > room) poll(group.place());
-    if (size > room && group.on_disk() && versions_.bytes() > 0 &&
-        versions_.give_way(excess_over_reserve(size), "limits.reserve_disk"))
-        poll(group.place());
+    if (size > room) evict_versions(group.place(), size);
     if (size > room) return false;
     room -= size;
     return true;
 }
 
-std::string_view Quota::reserve_version(std::uint64_t size) {
-    const std::uint64_t over_limit = excess_over_limit(size);
-    const std::uint64_t over_reserve = excess_over_reserve(size);
+void Quota::evict_versions(StorageKind storage, std::uint64_t size) {
+    if (versions_.bytes(storage) > 0 &&
+        versions_.give_way(storage, excess_over_reserve(storage, size), reserve_names[storage]))
+        poll(storage);
+}
+
+std::string_view Quota::reserve_version(StorageKind storage, std::uint64_t size) {
+    if (storage == StorageKind::memory) poll(storage);
+    const std::uint64_t over_limit = excess_over_limit(storage, size);
+    const std::uint64_t over_reserve = excess_over_reserve(storage, size);
     const std::string_view limit =
-        over_limit >= over_reserve ? "limits.total_bytes_disk" : "limits.reserve_disk";
-    if (!versions_.give_way(std::max(over_limit, over_reserve), limit)) return limit;
-    poll(StorageKind::disk);
-    budget_.disk = std::min(budget_.disk, space_below(free_space(StorageKind::disk), size));
+        over_limit >= over_reserve ? limit_of_versions(storage) : reserve_names[storage];
+    if (!versions_.give_way(storage, std::max(over_limit, over_reserve), limit)) return limit;
+    poll(storage);
+    budget_[storage] = std::min(budget_[storage], space_below(free_space(storage), size));
     return "";
 }
 
 void Quota::bound_versions() {
-    if (versions_.bytes() == 0) return;
-    const std::uint64_t excess = excess_over_limit(0);
-    if (excess == 0) return;
-    std::ignore =
-        versions_.give_way(std::min(excess, versions_.spare_bytes()), "limits.total_bytes_disk");
+    for (const StorageKind storage : {StorageKind::disk, StorageKind::memory}) {
+        const std::uint64_t excess = excess_over_limit(storage, 0);
+        if (excess == 0 || versions_.bytes(storage) == 0) continue;
+        std::ignore = versions_.give_way(
+            storage, std::min(excess, versions_.spare_bytes(storage)), limit_of_versions(storage));
+    }
 }
 
-std::uint64_t Quota::excess_over_limit(std::uint64_t size) const {
-    return space_below(segments_.usage().disk.live + versions_.bytes() + size,
-                       byte_limit(StorageKind::disk));
+std::string_view Quota::limit_of_versions(StorageKind storage) const {
+    if (storage == StorageKind::disk) return "limits.total_bytes_disk";
+    return quota_.memory < byte_limit(storage) ? reserve_names.memory : "limits.total_bytes_memory";
 }
 
-std::uint64_t Quota::excess_over_reserve(std::uint64_t size) const {
-    const auto free = files_.free_bytes(options_.disk_directory);
+// In memory, versions take at most half of the limit.
+std::uint64_t Quota::excess_over_limit(StorageKind storage, std::uint64_t size) const {
+    const std::uint64_t versions = versions_.bytes(storage) + size;
+    const std::uint64_t live = segments_.usage()[storage].live;
+    if (storage == StorageKind::disk) return space_below(live + versions, byte_limit(storage));
+    const std::uint64_t limit = effective_limit(storage);
+    return space_below(versions, std::min(limit / 2, space_below(limit, live)));
+}
+
+std::uint64_t Quota::excess_over_reserve(StorageKind storage, std::uint64_t size) const {
+    const auto free = files_.free_bytes(directory_of(options_, storage));
     if (!free) return 0;
-    const std::uint64_t reserve = std::min(options_.limits.reserve_disk, unlimited - size);
-    return space_below(reserve + size, *free);
+    return space_below(std::min(reserve_of(storage, *free), unlimited - size) + size, *free);
+}
+
+// A memory file system is small: a part of it is left to others.
+std::uint64_t Quota::reserve_of(StorageKind storage, std::uint64_t free) const {
+    constexpr std::uint64_t part = 16;
+    const std::uint64_t reserve = options_.limits.reserve_disk;
+    return storage == StorageKind::disk
+               ? reserve
+               : std::min(reserve, (free + reusable_bytes(storage)) / part);
+}
+
+std::uint64_t Quota::reusable_bytes(StorageKind storage) const {
+    return segments_.usage()[storage].files +
+           (storage == StorageKind::memory ? versions_.bytes(storage) : 0);
 }
 
 bool Quota::reserve_buffer(std::uint64_t size) {
@@ -117,19 +148,14 @@ void Quota::poll(StorageKind storage) {
     const std::uint64_t free = free_space(storage);
     budget_[storage] = std::min(free, std::max(least, 2 * options_.limits.sample_size));
     // The rest is for samples that replace others: these go when the new ones are there.
-    quota_[storage] = free / 3 * 2 + segments_.usage()[storage].files / 3 * 2;
+    quota_[storage] = free / 3 * 2 + reusable_bytes(storage) / 3 * 2;
 }
 
 std::uint64_t Quota::free_space(StorageKind storage) const {
     const auto free = files_.free_bytes(directory_of(options_, storage));
     // What is not to be had is left to the writes to find out.
     if (!free) return unlimited;
-    std::uint64_t reserve = options_.limits.reserve_disk;
-    // A memory file system is small: a part of it is left to others.
-    constexpr std::uint64_t part = 16;
-    if (storage == StorageKind::memory)
-        reserve = std::min(reserve, (*free + segments_.usage().memory.files) / part);
-    return space_below(*free, reserve);
+    return space_below(*free, reserve_of(storage, *free));
 }
 
 bool Quota::pause(Group& group,
@@ -203,6 +229,9 @@ bool Quota::fits_in_memory(const Cost& cost) {
     };
     if (has_room()) return true;
     poll(StorageKind::memory);
+    if (cost.written > budget_.memory &&
+        fits_below(quota_.memory, segments_.usage().memory.live, cost))
+        evict_versions(StorageKind::memory, cost.written);
     return has_room();
 }
 

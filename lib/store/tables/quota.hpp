@@ -48,9 +48,8 @@ class Quota {
     [[nodiscard]] bool reserve_buffer(std::uint64_t size);
     // Makes space for a new version at the cost of older, unpinned ones. Returns the name of the
     // limit that prevents this; empty on success.
-    [[nodiscard]] std::string_view reserve_version(std::uint64_t size);
-    // Removes unpinned versions until all fit into what the samples leave of
-    // limits.total_bytes_disk.
+    [[nodiscard]] std::string_view reserve_version(StorageKind storage, std::uint64_t size);
+    // Removes unpinned versions until all fit into what the samples leave of limits.total_bytes_*.
     void bound_versions();
     [[nodiscard]] Error no_space_error(const Group& group) const;
     // Asks the file system how much is free.
@@ -90,9 +89,15 @@ class Quota {
     void check_invariants() const;
 
   private:
-    // By how much `size` more bytes would exceed the limit of the disk, and eat into its reserve.
-    [[nodiscard]] std::uint64_t excess_over_limit(std::uint64_t size) const;
-    [[nodiscard]] std::uint64_t excess_over_reserve(std::uint64_t size) const;
+    // By how much `size` more bytes would exceed the limit of versions, and eat into the reserve.
+    [[nodiscard]] std::uint64_t excess_over_limit(StorageKind storage, std::uint64_t size) const;
+    [[nodiscard]] std::uint64_t excess_over_reserve(StorageKind storage, std::uint64_t size) const;
+    [[nodiscard]] std::string_view limit_of_versions(StorageKind storage) const;
+    // Removes unpinned versions, if the file system then has space for `size` more bytes.
+    void evict_versions(StorageKind storage, std::uint64_t size);
+    [[nodiscard]] std::uint64_t reserve_of(StorageKind storage, std::uint64_t free) const;
+    // The bytes of the store's files that count as available to samples.
+    [[nodiscard]] std::uint64_t reusable_bytes(StorageKind storage) const;
     struct Paused {
         Cost cost;
         bool was_told{false};  // that its sample fits now

@@ -2,6 +2,7 @@
 
 #include "base/invariant.hpp"
 #include "base/text.hpp"
+#include "model/map_topics.hpp"
 #include "model/pins.hpp"
 #include "store/log/folders.hpp"
 #include "store/tables/version_rotation.hpp"
@@ -20,44 +21,78 @@ void StoredVersion::describe(const TopicDescription& description) {
     for (const ContentWriter& writer : description.writers)
         writers.insert(writer.guid);
     for (const GroupMeta& group : description.groups) {
+        if (is_map(group.key)) map_type = group.key.type;
         max_age = std::min(max_age, group.contract.max_age);
         cleanup_delay = std::min(cleanup_delay, delay_after_writer(group.contract));
     }
 }
 
 void VersionTable::load(bool is_read_only, Out& out) {
-    if (options_.disk_directory.empty()) return;
-    const auto entries = files_.list(folder());
+    load_folder(StorageKind::disk, is_read_only, out);
+    load_folder(StorageKind::memory, is_read_only, out);
+    for (auto& [topic, versions] : topics_) {
+        resolve_clashes(versions, is_read_only);
+        versions.sort([](const auto& a, const auto& b) { return a.name.number < b.name.number; });
+    }
+}
+
+// A crash during a move leaves two copies. A run that did not see the memory folder may have given
+// the number to another state.
+void VersionTable::resolve_clashes(Versions& versions, bool is_read_only) {
+    for (auto next = versions.begin(); next != versions.end();) {
+        const auto at = next++;
+        if (at->storage == StorageKind::disk) continue;
+        const auto twin = std::find_if(versions.begin(), at, [&](const StoredVersion& one) {
+            return one.name.number == at->name.number;
+        });
+        if (twin == at) continue;
+        if (!is_read_only && twin->summary.digest != at->summary.digest) {
+            const VersionName name{at->name.topic, take_number(at->name.topic)};
+            if (files_.rename(path_of(*at), path_of(name, at->storage))) {
+                at->name = name;
+                continue;
+            }
+        } else if (!is_read_only && files_.sync_directory(folder()) &&
+                   files_.sync_directory(options_.disk_directory)) {
+            std::ignore = files_.remove(path_of(*at));
+        }
+        set_size(*at, 0);
+        versions.erase(at);
+    }
+}
+
+void VersionTable::load_folder(StorageKind storage, bool is_read_only, Out& out) {
+    if (directory_of(options_, storage).empty()) return;
+    const std::string path = folder(storage);
+    const auto entries = files_.list(path);
     if (!entries) {
         if (entries.error().code == Errc::not_found) return;
         is_unlisted_ = true;
         return reporter_.report(
-            out, EventKind::CorruptLog, {{"file", folder()}, {"reason", entries.error().text()}});
+            out, EventKind::CorruptLog, {{"file", path}, {"reason", entries.error().text()}});
     }
     for (const auto& [file, kind] : *entries) {
         const auto name = kind == FileKind::regular ? parse_version_name(file) : std::nullopt;
         if (name) {
-            load_file(*name, out);
+            load_file(*name, storage, out);
         } else if (!is_unfinished_version(file)) {
-            reporter_.report(out, EventKind::ForeignFile, {{"file", join(folder(), file)}});
+            reporter_.report(out, EventKind::ForeignFile, {{"file", join(path, file)}});
         } else if (!is_read_only) {
-            std::ignore = files_.remove(join(folder(), file));
+            std::ignore = files_.remove(join(path, file));
         }
     }
-    for (auto& [topic, versions] : topics_)
-        versions.sort([](const auto& a, const auto& b) { return a.name.number < b.name.number; });
 }
 
-void VersionTable::load_file(const VersionName& name, Out& out) {
-    StoredVersion version{.name = name, .is_saved = true};
-    const auto reader = VersionReader::open(files_, path_of(name));
+void VersionTable::load_file(const VersionName& name, StorageKind storage, Out& out) {
+    StoredVersion version{.name = name, .is_saved = true, .storage = storage};
+    const auto reader = VersionReader::open(files_, path_of(version));
     // Beside a daemon a file may go between listing and opening.
     if (!reader && reader.error().code == Errc::not_found) return;
     if (reader && hash_of_topic((*reader)->description().topic) != name.topic) {
         return reporter_.report(
             out,
             EventKind::ForeignFile,
-            {{"file", path_of(name)}, {"reason", "the file is a version of another topic"}});
+            {{"file", path_of(version)}, {"reason", "the file is a version of another topic"}});
     }
     if (reader) {
         version.describe((*reader)->description());
@@ -67,26 +102,26 @@ void VersionTable::load_file(const VersionName& name, Out& out) {
         version.is_damaged = version.is_newer = true;  // NewerFormats has reported it
     } else {
         version.is_damaged = true;
-        if (const auto file = files_.open(path_of(name), OpenMode::read_only))
+        if (const auto file = files_.open(path_of(version), OpenMode::read_only))
             version.file_size = (*file)->size().value_or(0);
         reporter_.report(out,
                          EventKind::CorruptLog,
-                         {{"file", path_of(name)},
+                         {{"file", path_of(version)},
                           {"reason", reader.error().text()},
                           {"action", "the version cannot be used, and may be deleted"}});
     }
-    bytes_ += version.file_size;
+    bytes_[storage] += version.file_size;
     if (name.is_pinned) pinned_bytes_ += version.file_size;
     last_numbers_[name.topic] = std::max(last_numbers_[name.topic], name.number);
     topics_[name.topic].push_back(std::move(version));
 }
 
-std::string VersionTable::folder() const {
-    return join(options_.disk_directory, layout::versions);
+std::string VersionTable::folder(StorageKind storage) const {
+    return join(directory_of(options_, storage), layout::versions);
 }
 
-std::string VersionTable::path_of(const VersionName& name) const {
-    return join(folder(), version_file_name(name));
+std::string VersionTable::path_of(const VersionName& name, StorageKind storage) const {
+    return join(folder(storage), version_file_name(name));
 }
 
 const VersionTable::Versions& VersionTable::of(const std::string& topic) const {
@@ -116,7 +151,8 @@ std::optional<std::uint64_t> VersionTable::limit_of(const Group& group) const {
 }
 
 bool VersionTable::is_versioned(const Group& group, const SourceWriter& writer) const {
-    return group.on_disk() && limit_of(group).value_or(options_.versions) > 0 &&
+    return (group.on_disk() || is_map(group.meta.key)) &&
+           limit_of(group).value_or(options_.versions) > 0 &&
            writer.policies.contract(group.meta).history == ContractHistory::keep_last;
 }
 
@@ -149,10 +185,14 @@ Status VersionTable::check_new_pin(const TopicHash& topic, std::uint64_t size) c
                     rounded_size(pinned_bytes_ + size)));
 }
 
-const StoredVersion& VersionTable::plan(const TopicDescription& description, bool is_pinned) {
+const StoredVersion& VersionTable::plan(const TopicDescription& description,
+                                        bool is_pinned,
+                                        StorageKind storage) {
+    invariant(!is_pinned || storage == StorageKind::disk, "a pin is on disk");
     const TopicHash topic = hash_of_topic(description.topic);
     StoredVersion& version = topics_[topic].emplace_back();
     version.name = {topic, 0, is_pinned};
+    version.storage = storage;
     version.describe(description);
     unsaved_.insert(version.topic);
     return version;
@@ -166,14 +206,16 @@ VersionTable::Versions::iterator VersionTable::locate(const StoredVersion& versi
 
 void VersionTable::set_size(StoredVersion& version, std::uint64_t size) {
     if (version.name.is_pinned) pinned_bytes_ += size - version.file_size;
-    bytes_ += size - std::exchange(version.file_size, size);
+    bytes_[version.storage] += size - std::exchange(version.file_size, size);
 }
 
 // A new file must not replace one that load() could not list.
 std::uint64_t VersionTable::take_number(const TopicHash& topic) {
     std::uint64_t& number = last_numbers_[topic];
     const auto exists = [&](bool is_pinned) {
-        return files_.open(path_of({topic, number, is_pinned}), OpenMode::read_only).has_value();
+        return files_
+            .open(path_of({topic, number, is_pinned}, StorageKind::disk), OpenMode::read_only)
+            .has_value();
     };
     ++number;
     while (is_unlisted_ && (exists(true) || exists(false)))
@@ -208,11 +250,23 @@ void VersionTable::set_saved(const StoredVersion& version,
     end_saving(row.topic);
 }
 
+void VersionTable::set_on_disk(const StoredVersion& version) {
+    invariant(version.is_saved && version.storage == StorageKind::memory, "a version moves once");
+    // The next start removes a file that stays.
+    std::ignore = files_.remove(path_of(version));
+    bytes_.memory -= version.file_size;
+    bytes_.disk += version.file_size;
+    locate(version)->storage = StorageKind::disk;
+}
+
 Status VersionTable::set_pinned(const StoredVersion& version, bool is_pinned) {
     const VersionName next{version.name.topic, version.name.number, is_pinned};
     if (version.name.is_pinned == is_pinned) return {};
+    if (version.storage == StorageKind::memory)
+        return fail(Errc::configuration,
+                    "the version is in memory; run 'sudo durabilityctl keep TOPIC' first");
     Status done = is_pinned ? check_new_pin(next.topic, version.file_size) : Status{};
-    if (done) done = files_.rename(path_of(version.name), path_of(next));
+    if (done) done = files_.rename(path_of(version), path_of(next, version.storage));
     if (!done) return done;
     locate(version)->name = next;
     pinned_bytes_ =
@@ -221,7 +275,7 @@ Status VersionTable::set_pinned(const StoredVersion& version, bool is_pinned) {
 }
 
 Status VersionTable::remove(const StoredVersion& version) {
-    const std::string path = path_of(version.name);
+    const std::string path = path_of(version);
     if (version.is_saved) {
         if (auto removed = remove_if_present(files_, path); !removed) return removed;
     } else {
@@ -245,22 +299,22 @@ void VersionTable::note_lost(const std::string& topic, Arrival newest, Fields fi
     reporter_.report(events_, EventKind::VersionLost, std::move(fields));
 }
 
-std::uint64_t VersionTable::spare_bytes() const {
+std::uint64_t VersionTable::spare_bytes(StorageKind storage) const {
     std::uint64_t sum = 0;
     for (const auto& [topic, versions] : topics_) {
         for (const StoredVersion& version : versions)
-            sum += version.is_saved && !version.name.is_pinned ? version.file_size : 0;
+            sum += version.is_spare_in(storage) ? version.file_size : 0;
     }
     return sum;
 }
 
-bool VersionTable::give_way(std::uint64_t bytes, std::string_view limit) {
+bool VersionTable::give_way(StorageKind storage, std::uint64_t bytes, std::string_view limit) {
     if (bytes == 0) return true;
     std::vector<const StoredVersion*> candidates;
     std::uint64_t available = 0;
     for (const auto& [topic, versions] : topics_) {
         for (const StoredVersion& version : versions) {
-            if (!version.is_saved || version.name.is_pinned) continue;
+            if (!version.is_spare_in(storage)) continue;
             candidates.push_back(&version);
             available += version.file_size;
         }
@@ -291,17 +345,18 @@ void VersionTable::report(Out& out) {
 }
 
 void VersionTable::check_invariants() const {
-    std::uint64_t sum = 0;
+    ByStorage<std::uint64_t> sum;
     std::uint64_t pinned = 0;
     std::size_t unsaved = 0;
     for (const auto& [topic, versions] : topics_) {
         for (const StoredVersion& version : versions) {
-            sum += version.file_size;
+            sum[version.storage] += version.file_size;
             pinned += version.name.is_pinned ? version.file_size : 0;
             unsaved += version.is_saved ? 0U : 1U;
         }
     }
-    invariant(sum == bytes_ && pinned == pinned_bytes_ && unsaved == unsaved_.size(),
+    invariant(sum.disk == bytes_.disk && sum.memory == bytes_.memory && pinned == pinned_bytes_ &&
+                  unsaved == unsaved_.size(),
               "the totals are those of the versions");
 }
 

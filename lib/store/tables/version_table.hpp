@@ -4,6 +4,7 @@
 
 #include "store/api/reporter.hpp"
 #include "store/log/version_file.hpp"
+#include "store/tables/segment_table.hpp"
 #include "store/tables/store_tables.hpp"
 
 #include <list>
@@ -19,9 +20,14 @@ struct StoredVersion {
     // Takes over what the table needs of the version's content.
     void describe(const TopicDescription& description);
     [[nodiscard]] bool is_readable_pin() const { return name.is_pinned && is_saved && !is_damaged; }
+    // Whether it may give way when that storage lacks space.
+    [[nodiscard]] bool is_spare_in(StorageKind place) const {
+        return is_saved && !name.is_pinned && storage == place;
+    }
 
     VersionName name{};  // the number is 0 until the file is begun
     std::string topic{};
+    std::string map_type{};  // empty: the topic is no map
     VersionSummary summary{};
     Revision revision{};
     std::uint64_t payload_bytes{0};
@@ -30,9 +36,10 @@ struct StoredVersion {
     Duration max_age{infinite_duration};
     Duration cleanup_delay{infinite_duration};
     std::uint64_t file_size{0};  // an upper bound until the file is saved
-    bool is_saved{false};        // a power cut cannot take the file
+    bool is_saved{false};        // the file is complete, and on disk also durable
     bool is_damaged{false};      // only `name` and `file_size` are known
     bool is_newer{false};        // not damaged in fact, but of a newer format; never removed
+    StorageKind storage{StorageKind::disk};
 };
 
 class VersionTable {
@@ -45,13 +52,16 @@ class VersionTable {
     // Reads the front of each file. Unless `is_read_only`, removes unfinished files.
     void load(bool is_read_only, Out& out);
 
-    [[nodiscard]] std::string folder() const;
-    [[nodiscard]] std::string path_of(const VersionName& name) const;
+    [[nodiscard]] std::string folder(StorageKind storage = StorageKind::disk) const;
+    [[nodiscard]] std::string path_of(const VersionName& name, StorageKind storage) const;
+    [[nodiscard]] std::string path_of(const StoredVersion& version) const {
+        return path_of(version.name, version.storage);
+    }
     [[nodiscard]] const std::map<TopicHash, Versions>& all() const { return topics_; }
     [[nodiscard]] const Versions& of(const std::string& topic) const;
     // Null unless that version is saved.
     [[nodiscard]] const StoredVersion* find(const std::string& topic, std::uint64_t number) const;
-    [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
+    [[nodiscard]] std::uint64_t bytes(StorageKind storage) const { return bytes_[storage]; }
     [[nodiscard]] std::uint64_t pinned_bytes() const { return pinned_bytes_; }
     // Pins never give way, so they leave half of the disk's limit to current data.
     [[nodiscard]] std::uint64_t most_pinned_bytes() const {
@@ -71,13 +81,18 @@ class VersionTable {
     void forget_group(GroupHandle group) { limits_.erase(group); }
     // Nothing: no command has said how many versions the group keeps.
     [[nodiscard]] std::optional<std::uint64_t> limit_of(const Group& group) const;
-    // Whether the samples of that writer become a version when they are replaced.
+    // Whether the samples of that writer become a version when they are replaced. In memory only
+    // maps do.
     [[nodiscard]] bool is_versioned(const Group& group, const SourceWriter& writer) const;
 
     // A version is planned, gets its number, and is saved. The reference is valid until remove().
-    [[nodiscard]] const StoredVersion& plan(const TopicDescription& description, bool is_pinned);
+    [[nodiscard]] const StoredVersion& plan(const TopicDescription& description,
+                                            bool is_pinned,
+                                            StorageKind storage = StorageKind::disk);
     void begin(const StoredVersion& version, VersionSummary summary, std::uint64_t size);
     void set_saved(const StoredVersion& version, VersionSummary summary, std::uint64_t size);
+    // The version has a durable copy on disk now. Removes its file in memory.
+    void set_on_disk(const StoredVersion& version);
     // These two leave the folder to be synced.
     [[nodiscard]] Status set_pinned(const StoredVersion& version, bool is_pinned);
     [[nodiscard]] Status remove(const StoredVersion& version);
@@ -86,14 +101,17 @@ class VersionTable {
 
     // Removes the oldest unpinned versions until they have freed `bytes`. False if they are too
     // small for that; none is removed then.
-    [[nodiscard]] bool give_way(std::uint64_t bytes, std::string_view limit);
+    [[nodiscard]] bool give_way(StorageKind storage, std::uint64_t bytes, std::string_view limit);
     // The bytes of the versions that can give way.
-    [[nodiscard]] std::uint64_t spare_bytes() const;
+    [[nodiscard]] std::uint64_t spare_bytes(StorageKind storage) const;
     void report(Out& out);
     void check_invariants() const;
 
   private:
-    void load_file(const VersionName& name, Out& out);
+    void load_folder(StorageKind storage, bool is_read_only, Out& out);
+    void load_file(const VersionName& name, StorageKind storage, Out& out);
+    // Leaves no number to both a version on disk and one in memory.
+    void resolve_clashes(Versions& versions, bool is_read_only);
     [[nodiscard]] Versions::iterator locate(const StoredVersion& version);
     void end_saving(const std::string& topic);
     void set_size(StoredVersion& version, std::uint64_t size);
@@ -107,7 +125,7 @@ class VersionTable {
     std::multiset<std::string> unsaved_;  // a topic for each version that is not saved
     std::map<std::string, Arrival> lost_through_;
     std::map<GroupHandle, std::uint64_t> limits_;
-    std::uint64_t bytes_{0};
+    ByStorage<std::uint64_t> bytes_;
     std::uint64_t pinned_bytes_{0};
     bool is_unlisted_{false};  // the folder may have files that the table lacks
     Out events_;
