@@ -68,6 +68,27 @@ Json reader_explanation_json(std::uint32_t domain, const ReaderExplanation& read
     return json;
 }
 
+Json launch_json(const LaunchExplanation& launch) {
+    Json json;
+    put_name(json, "publisher", launch.publisher);
+    for (const LaunchProcess& process : launch.processes) {
+        Json one;
+        put_name(one, "name", process.name);
+        one["role"] = process.role;
+        one["running"] = process.is_running;
+        json["processes"].push_back(std::move(one));
+    }
+    return json;
+}
+
+LaunchExplanation read_launch(const Json& json) {
+    LaunchExplanation launch{get_name(json, "publisher")};
+    for (const Json& row : json.value("processes", Json::array()))
+        launch.processes.push_back(
+            {get_name(row, "name"), get_name(row, "role"), row.value("running", false)});
+    return launch;
+}
+
 Json topic_explanation_json(const TopicExplanation& topic) {
     Json json;
     json["domain"] = topic.domain;
@@ -85,6 +106,8 @@ Json topic_explanation_json(const TopicExplanation& topic) {
         readers.push_back(reader_explanation_json(topic.domain, reader));
     json["readers"] = std::move(readers);
     json["remarks"] = topic.remarks;
+    for (const LaunchExplanation& launch : topic.launches)
+        json["launches"].push_back(launch_json(launch));
     return json;
 }
 
@@ -142,6 +165,8 @@ TopicExplanation read_topic_explanation(const Json& json) {
     }
     for (const Json& remark : json.value("remarks", Json::array()))
         topic.remarks.push_back(remark.is_string() ? remark.get<std::string>() : std::string());
+    for (const Json& row : json.value("launches", Json::array()))
+        topic.launches.push_back(read_launch(row));
     return topic;
 }
 

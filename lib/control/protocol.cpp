@@ -258,6 +258,7 @@ ServiceStatus read_status(const Json& data) {
         domain.datagrams_dropped = row.value("datagrams_dropped", std::uint64_t{0});
         domain.media = read_media(row);
         domain.clock = get_name(row, "clock");
+        domain.host = get_name(row, "host");
         for (const Json& server : row.value("discovery_servers", Json::array())) {
             domain.discovery_servers.push_back({get_name(server, "address"),
                                                 server.value("connected", false),
@@ -269,6 +270,8 @@ ServiceStatus read_status(const Json& data) {
     }
     for (const Json& row : data.value("not_kept", Json::array()))
         domain_of(status, row).not_kept.push_back(read_topic(row));
+    for (const Json& row : data.value("map_versions", Json::array()))
+        domain_of(status, row).map_versions.push_back(read_map_version(row));
     for (const Json& row : data.value("limits", Json::array()))
         domain_of(status, row).limits.push_back(read_limit(row));
     for (const Json& row : data.value("writers", Json::array())) {

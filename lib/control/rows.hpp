@@ -17,6 +17,12 @@ void put_owner(Json& json, const EndpointOwner& owner);
 [[nodiscard]] Json topic_json(std::uint32_t domain, const TopicStatus& topic);
 [[nodiscard]] Json writer_json(std::uint32_t domain, const WriterStatus& writer);
 [[nodiscard]] Json reader_json(std::uint32_t domain, const ReaderStatus& reader);
+[[nodiscard]] Json version_json(const TopicVersion& version);
+[[nodiscard]] Json map_version_json(std::uint32_t domain, const MapVersion& map);
+
+// These two throw if a member of the version is missing.
+[[nodiscard]] TopicVersion read_version(const Json& json);
+[[nodiscard]] MapVersion read_map_version(const Json& json);
 
 // A member that is missing or of another type leaves the default.
 [[nodiscard]] DurabilityKind read_durability(const Json& json);

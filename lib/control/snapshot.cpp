@@ -206,6 +206,7 @@ Json domain_json(const DomainStatus& domain) {
     json["datagrams_dropped"] = domain.datagrams_dropped;
     put_media(json, domain.media);
     put_if_any(json, "clock", domain.clock);
+    put_if_any(json, "host", domain.host);
     Json servers = Json::array();
     for (const DiscoveryServerStatus& server : domain.discovery_servers) {
         Json one;
@@ -256,6 +257,7 @@ std::string encode_data(Command command, const ServiceStatus& status) {
     Json readers = Json::array();
     Json not_kept = Json::array();
     Json limits = Json::array();
+    Json map_versions = Json::array();
     const bool all = command == Command::status;
     for (const DomainStatus& domain : status.domains) {
         domains.push_back(domain_json(domain));
@@ -268,6 +270,7 @@ std::string encode_data(Command command, const ServiceStatus& status) {
         if (all || command == Command::readers)
             append_rows(readers, domain.domain, domain.readers, reader_json);
         append_rows(limits, domain.domain, domain.limits, limit_json);
+        append_rows(map_versions, domain.domain, domain.map_versions, map_version_json);
     }
     data["domains"] = std::move(domains);
     if (all || command == Command::topics) {
@@ -277,6 +280,7 @@ std::string encode_data(Command command, const ServiceStatus& status) {
     if (all || command == Command::writers) data["writers"] = std::move(writers);
     if (all || command == Command::readers) data["readers"] = std::move(readers);
     if (command == Command::limits) data["limits"] = std::move(limits);
+    if (all && !map_versions.empty()) data["map_versions"] = std::move(map_versions);
     return to_text(data);
 }
 

@@ -2,6 +2,7 @@
 
 #include "control/json.hpp"
 #include "control/protocol.hpp"
+#include "control/rows.hpp"
 
 #include <fmt/format.h>
 
@@ -93,36 +94,11 @@ Result<PieceHeader> read_piece_header(const Json& data) {
     return PieceHeader{bytes, data.at("more")};
 }
 
-Json version_json(const TopicVersion& version) {
-    Json json;
-    json["number"] = version.number;
-    json["written_ns"] = version.written.time_since_epoch().count();
-    json["sources"] = version.sources;
-    json["samples"] = version.samples;
-    json["bytes"] = version.payload_bytes;
-    json["pinned"] = version.is_pinned;
-    json["current"] = version.is_current;
-    json["damaged"] = version.is_damaged;
-    return json;
-}
-
 Json versions_json(const std::vector<TopicVersion>& versions) {
     Json rows = Json::array();
     for (const TopicVersion& version : versions)
         rows.push_back(version_json(version));
     return rows;
-}
-
-TopicVersion read_version(const Json& json) {
-    const Json& written = json.at("written_ns");
-    return {whole_number(json, "number"),
-            WallTime{Duration{written.is_number_integer() ? written.get<std::int64_t>() : 0}},
-            json.at("sources").get<std::vector<std::string>>(),
-            whole_number(json, "samples"),
-            whole_number(json, "bytes"),
-            json.at("pinned"),
-            json.at("current"),
-            json.at("damaged")};
 }
 
 Result<Histories> read_histories(const Json& data) {
@@ -142,6 +118,55 @@ Result<Histories> read_histories(const Json& data) {
 }
 
 }  // namespace
+
+Json version_json(const TopicVersion& version) {
+    Json json;
+    json["number"] = version.number;
+    json["written_ns"] = version.written.time_since_epoch().count();
+    json["sources"] = version.sources;
+    json["samples"] = version.samples;
+    json["bytes"] = version.payload_bytes;
+    json["pinned"] = version.is_pinned;
+    json["current"] = version.is_current;
+    json["damaged"] = version.is_damaged;
+    if (version.is_in_memory) json["in_memory"] = true;
+    if (version.is_of_crash) json["crashed"] = true;
+    return json;
+}
+
+TopicVersion read_version(const Json& json) {
+    const Json& written = json.at("written_ns");
+    return {whole_number(json, "number"),
+            WallTime{Duration{written.is_number_integer() ? written.get<std::int64_t>() : 0}},
+            json.at("sources").get<std::vector<std::string>>(),
+            whole_number(json, "samples"),
+            whole_number(json, "bytes"),
+            json.at("pinned"),
+            json.at("current"),
+            json.at("damaged"),
+            json.value("in_memory", false),
+            json.value("crashed", false)};
+}
+
+Json map_version_json(std::uint32_t domain, const MapVersion& map) {
+    Json json = version_json(map.version);
+    json["domain"] = domain;
+    put_name(json, "topic", map.topic);
+    put_name(json, "type", map.type);
+    json["age_ns"] = map.age.count();
+    if (map.is_replaced_by_put) json["replaced_by_put"] = true;
+    if (map.writer) json["writer"] = to_string(*map.writer);
+    return json;
+}
+
+MapVersion read_map_version(const Json& json) {
+    return {.topic = get_name(json, "topic"),
+            .type = get_name(json, "type"),
+            .version = read_version(json),
+            .writer = parse_guid(json.value("writer", std::string())),
+            .age = Duration{json.value("age_ns", std::int64_t{0})},
+            .is_replaced_by_put = json.value("replaced_by_put", false)};
+}
 
 std::string encode_data(const Feed& feed) {
     Json topics = Json::array();

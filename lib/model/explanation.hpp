@@ -18,8 +18,8 @@ namespace durability {
 
 struct GroupExplanation {
     TopicStatus topic;
-    std::string type_description;  // "known", "asked", "untold" or "unavailable"
-    std::string key;               // what its instances are known by
+    std::string type_description;               // "known", "asked", "untold" or "unavailable"
+    std::string key;                            // what its instances are known by
     std::vector<WriterStatus> ended_writers{};  // with retained samples; the latest few
 };
 
@@ -54,6 +54,19 @@ struct ReaderExplanation : EndpointExplanation {
     std::vector<ReaderMatch> groups;
 };
 
+// A process on which the crash cover of a publisher depends.
+struct LaunchProcess {
+    std::string name;  // its first node, else its program, else its participant's GUID prefix
+    std::string role;  // "member", "launcher" or "companion"
+    bool is_running{false};
+    friend bool operator==(const LaunchProcess&, const LaunchProcess&) = default;
+};
+
+struct LaunchExplanation {
+    std::string publisher;  // of the topic
+    std::vector<LaunchProcess> processes{};
+};
+
 struct TopicExplanation {
     std::uint32_t domain{0};
     std::string topic;
@@ -61,6 +74,7 @@ struct TopicExplanation {
     std::vector<WriterExplanation> writers;
     std::vector<ReaderExplanation> readers;
     std::vector<std::string> remarks;  // on the domain: what may hide endpoints
+    std::vector<LaunchExplanation> launches{};
     // Nobody writes, reads or keeps it.
     [[nodiscard]] bool is_unknown() const {
         return groups.empty() && writers.empty() && readers.empty();

@@ -4,6 +4,7 @@
 #include "base/clock.hpp"
 #include "runtime/domain_runtime.hpp"
 #include "runtime/host_facts.hpp"
+#include "service/core/timing.hpp"
 #include "service/rules/key_finders.hpp"
 
 #include <utility>
@@ -38,8 +39,21 @@ void DomainRuntime::with_store_status(std::function<void()> done) {
     });
 }
 
+void DomainRuntime::with_probed_status(std::function<void()> done) {
+    if (stopped_) return with_store_status(std::move(done));
+    const bool is_probing = service_->look_for_crashes(system_now().mono);
+    arm_timer();
+    if (!is_probing) return with_store_status(std::move(done));
+    const auto timer =
+        std::make_shared<boost::asio::steady_timer>(shared_.context, service::Timing::probe_answer);
+    timer->async_wait([this, timer, alive = alive_, done = std::move(done)](
+                          const boost::system::error_code& /*error*/) {
+        if (*alive) with_store_status(done);
+    });
+}
+
 void DomainRuntime::status(std::function<void(DomainStatus)> done) {
-    with_store_status([this, done = std::move(done)] {
+    with_probed_status([this, done = std::move(done)] {
         DomainStatus status =
             service::domain_status({service_->view(), last_status_, system_now()});
         if (transports_) {
@@ -65,7 +79,7 @@ void DomainRuntime::show(std::string topic, std::function<void(Result<Shown>)> d
 }
 
 void DomainRuntime::explain(std::string topic, std::function<void(Result<Explanation>)> done) {
-    with_store_status([this, topic = std::move(topic), done = std::move(done)] {
+    with_probed_status([this, topic = std::move(topic), done = std::move(done)] {
         Explanation explanation;
         explanation.topics.push_back(
             service::explain_topic({service_->view(), last_status_, system_now()}, topic));

@@ -106,6 +106,8 @@ class DomainRuntime {
     // Calls when the store has said how it is, or after a second: last_status_ is as new as it can
     // be then.
     void with_store_status(std::function<void()> done);
+    // The same after a probe, so that a report shows a crash before the lease does.
+    void with_probed_status(std::function<void()> done);
     // Binds the sockets, and stores the identity.
     Status connect(service::DomainOptions& options, store::Store& store);
     void listen();

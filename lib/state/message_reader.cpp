@@ -1,10 +1,12 @@
 #include "state/message_reader.hpp"
 
+#include "state/schema/grid_definition.hpp"
 #include "state/schema/message_files.hpp"
 #include "state/schema/ros_schema.hpp"
 #include "types/topic_keys.hpp"
 
 #include "model/ros_names.hpp"
+#include "wire/occupancy_grid.hpp"
 
 #include <fmt/format.h>
 
@@ -27,6 +29,11 @@ MessageReader::MessageReader(const GroupMeta& meta, const std::vector<std::strin
         }
         const auto find = [&](const std::string& name) { return find_definition(packages, name); };
         add(types::ValuePlan::from_messages(*type, find), "the definition installed here");
+        if (plans_.empty() && meta.key.type == wire::occupancy_grid_type) {
+            add(types::ValuePlan::from_messages(*type,
+                                                definitions_in(*type, grid_definition().text)),
+                "the built-in definition");
+        }
     }
     if (described && !has_names) add_described();
     if (!described) {

@@ -20,6 +20,7 @@
 #include <arpa/inet.h>
 #include <signal.h>
 #include <sys/socket.h>
+#include <sys/utsname.h>
 
 namespace durability::interop::web_test {
 namespace {
@@ -44,7 +45,7 @@ std::string occupancy_grid(std::uint32_t aisle) {
     return message;
 }
 
-// The server of the page, with the definitions of messages that are in the tests.
+// The server of the page, on a machine without ROS 2.
 class Web {
   public:
     explicit Web(const World& world)
@@ -54,7 +55,7 @@ class Web {
                      "127.0.0.1:0",
                      "--socket",
                      (world.directory() / "run/control.sock").string()},
-                    {"AMENT_PREFIX_PATH=" + test::source_path("tests/tools/workspace")}}) {
+                    {"AMENT_PREFIX_PATH=" + world.directory().string()}}) {
         const auto line = process_.wait_line("http://127.0.0.1:", patience);
         REQUIRE(line);
         address_ = *line;
@@ -290,13 +291,18 @@ TEST_CASE("a browser shows the topics, and one of them with its map", "[web]") {
     const std::string topics = browse(world, web, "", {"--dump-dom"});
     CHECK_THAT(
         topics,
-        Contains("<h1 aria-live=\"polite\" tabindex=\"-1\">1 latched topic: 1 survives a reboot") &&
+        Contains("<h1 tabindex=\"-1\">/map_server crashed ") &&
+            Contains(
+                "<h2 aria-live=\"polite\" tabindex=\"-1\">1 latched topic: 1 survives a reboot") &&
             Contains("<a href=\"#/topic/" + id + "\">/map</a>"));
+    utsname machine{};
+    REQUIRE(::uname(&machine) == 0);
     const std::string topic = browse(world, web, "#/topic/" + id, {"--dump-dom"});
-    CHECK_THAT(topic,
-               Contains("<title>/map · What is kept</title>") &&
-                   Contains("<canvas width=\"40\" height=\"40\"") &&
-                   Contains("<strong>/map_server</strong>") && Contains("got 1 of 1 message"));
+    CHECK_THAT(
+        topic,
+        Contains(fmt::format("<title>/map · What is kept on {}</title>", machine.nodename)) &&
+            Contains("<canvas width=\"40\" height=\"40\"") &&
+            Contains("<strong>/map_server</strong>") && Contains("got 1 of 1 message"));
 
     for (const std::string& drawn : {topics, topic})
         CHECK_THAT(layout_at_400_px(world, drawn), Contains("<title>400 px: fits</title>"));

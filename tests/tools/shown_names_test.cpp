@@ -18,6 +18,7 @@ ServiceStatus status_with(const std::string& name) {
     ServiceStatus status;
     TopicStatus& topic = status.domains.emplace_back().topics.emplace_back();
     topic.topic = name;
+    topic.type = "nav_msgs::msg::dds_::OccupancyGrid_";
     topic.retained_samples = 1;
     topic.storage = StorageKind::memory;
     topic.state = TopicState::gone;
@@ -75,9 +76,13 @@ TEST_CASE("a shell reads the topic of a suggested command as one word") {
     if (name.starts_with('/'))
         CHECK(split_by_shell(printed(status, {}), "across reboots:", "\n") == "<keep>" + operand);
     status.domains[0].topics[0].withheld = true;
-    CHECK(split_by_shell(printed(status, {}), "anyway:", "\n") == "<keep>" + operand);
-    CHECK(split_by_shell(printed(status, {"explain", "--", name}), "To do: run", " to serve") ==
-          "<keep>" + operand);
+    if (name.starts_with('/')) {
+        CHECK(split_by_shell(printed(status, {}), "anyway:", "\n") == "<keep>" + operand);
+        CHECK(split_by_shell(printed(status, {"explain", "--", name}), "To do: run", " to serve") ==
+              "<keep>" + operand);
+    } else {
+        CHECK_THAT(printed(status, {}), !Contains("durabilityctl keep"));
+    }
     CHECK(split_by_shell(printed(status, {"readers", "--", name}), "served topic; ", " says why") ==
           "<explain>" + operand);
 }

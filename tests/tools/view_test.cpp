@@ -292,7 +292,8 @@ TEST_CASE("a topic without a publisher is shown as kept, or as withheld with the
     CHECK_THAT(top(), Contains("withheld"));
     CHECK_THAT(advice_for(topic), Contains("durabilityctl keep /map"));
 
-    topic.topic = GENERATE("rt/robot_description", "rt/r1/robot_description");
+    topic.topic = GENERATE(
+        "rt/robot_description", "rt/r1/robot_description", "rt/emergency_stop", "rt/tf_static");
     topic.withheld = GENERATE(false, true);
     CHECK_THAT(screen() + advice_for(topic), !Contains("durabilityctl keep"));
 }

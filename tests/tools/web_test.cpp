@@ -160,6 +160,7 @@ TEST_CASE("the page suggests a command that is quoted once, for the shell") {
     TopicStatus& topic = reply.status.domains.front().topics.front();
     topic.state = TopicState::gone;
     topic.crash_cover = topic.withheld = true;
+    topic.type = "nav_msgs::msg::dds_::OccupancyGrid_";
     Site site(true);
     site.learn(reply, {}, noon);
     const std::string in_json = R"(sudo durabilityctl keep '/it'\\''s;date')";

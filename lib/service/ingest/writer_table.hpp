@@ -53,6 +53,10 @@ class WriterTable {
     void on_described(const Guid& writer);
     // The writer's port is closed. Its lease runs on. Nothing: the writer is not recorded.
     std::optional<EndedWriter> on_port_closed(const Guid& writer);
+    // Whether the source is known to be dead, although its lease still runs.
+    [[nodiscard]] bool has_crashed(const Guid& source) const {
+        return closed_.contains(source) && !parts_.publishers.of(source).is_live();
+    }
     std::optional<EndedWriter> remove(const Guid& writer,
                                       Publisher::End end,
                                       MonoTime last_heard,

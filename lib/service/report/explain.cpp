@@ -335,6 +335,7 @@ TopicExplanation explain_topic(const DomainSnapshot& domain, const std::string& 
     explain_groups(domain, result);
     explain_writers(domain, result);
     explain_readers(domain, result);
+    result.launches = explain_launches(domain, topic);
     remark_hidden(domain, result);
     for (const ServedGroup* group : domain.groups.of_topic(topic)) {
         std::string remark = parts_remark(*group, domain.publishers);

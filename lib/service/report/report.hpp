@@ -20,6 +20,7 @@ class CoverJudge;
 class DeafPeers;
 class DomainFacts;
 class Ingest;
+class LaunchTable;
 class PeerServices;
 class DiscoveryServers;
 class PublisherTable;
@@ -51,6 +52,7 @@ struct DomainView {
     const TopicAccess& access;
     const CoverJudge& cover;
     const DomainFacts& facts;
+    const LaunchTable& launches;
 };
 
 // The domain at one time, with the figures that the store gave.
@@ -120,6 +122,11 @@ inline constexpr std::string_view cure_of_autodispose =
 // What tells the instances of a group apart, in words.
 [[nodiscard]] std::string key_source(const ServedGroup& group);
 [[nodiscard]] std::string key_source(const GroupMeta& meta, bool has_key_plan);
+
+// --- launches.cpp
+// The launches of the topic's covered publishers, each once, unless they have ended.
+[[nodiscard]] std::vector<LaunchExplanation> explain_launches(const DomainSnapshot& domain,
+                                                              const std::string& topic);
 
 // --- show.cpp
 // The effective contract of the topic's groups, and where each value comes from.

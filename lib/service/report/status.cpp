@@ -193,8 +193,9 @@ TopicStatus status_of(const DomainSnapshot& domain,
     topic.crash_cover = group.policy.is_cover();
     topic.until_launch_ends = group.policy.outlives == ServePolicy::Outlives::any_end_in_launch;
     topic.local_readers = group.policy.is_for_local_readers;
-    topic.publishers = group.writers.size();
-    if (topic.publishers == 0 && group.unpublished_since)
+    for (const auto& [guid, writer] : group.writers)
+        topic.publishers += domain.ingest.writers().has_crashed(writer.source) ? 0U : 1U;
+    if (group.writers.empty() && group.unpublished_since)
         topic.unpublished = domain.now.mono - *group.unpublished_since;
     judge_state(domain, group, topic);
     apply_forecast(forecast, topic);
@@ -457,6 +458,10 @@ DomainStatus domain_status(const DomainSnapshot& domain) {
     result.hidden = hidden_processes(domain);
     result.addresses = addresses(domain);
     result.discovery_servers = domain.servers.status();
+    result.host = domain.options.host_name;
+    result.map_versions = store.map_versions;
+    for (MapVersion& map : result.map_versions)
+        map.age = domain.now.wall - map.replaced;
     result.media = store.media;
     result.disk_bytes = store.disk_bytes;
     result.memory_bytes = store.memory_bytes;

@@ -5,5 +5,5 @@ durabilityd_add_test(status_test
     LABELS interop
     BY_CASE
     SOURCES ${status_sources} ../no_harm/host.cpp ../no_harm/node.cpp ../no_harm/scenario.cpp ../harness.cpp ../networks.cpp
-    LIBS durability::base)
+    LIBS durability::wire)
 add_dependencies(status_test durabilityd durabilityctl ros_node_cyclone ros_node_fastdds peer_cyclone peer_fastdds)

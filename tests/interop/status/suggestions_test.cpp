@@ -51,18 +51,20 @@ TEST_CASE("the commands in the warnings about wear end them") {
     });
 }
 
-TEST_CASE("the commands for a withheld and for a covered topic keep them") {
+TEST_CASE("the commands for a withheld and for a covered map keep them") {
     run_once([](Site& site) {
         const Console console(site.robot);
         latch_and_end(
             site.robot, {site.robot, Vendor::cyclone, "slam"}, "/map", "floor", Fate::ended);
         Node planner(site.robot, Vendor::cyclone, "planner");
         planner.latch_acknowledged("/goal", "go");
+        planner.latch_acknowledged("/upstairs/map", "attic");
         console.await_text("durabilityctl", "Withheld");
         follow(console, console.run("durabilityctl").output, 2);
         planner.end(Fate::ended);
         site.robot.reboot();
-        expect_late_subscribers(site.robot, {{"/map", {"floor"}}, {"/goal", {"go"}}});
+        expect_late_subscribers(site.robot,
+                                {{"/map", {"floor"}}, {"/upstairs/map", {"attic"}}, {"/goal", {}}});
     });
 }
 

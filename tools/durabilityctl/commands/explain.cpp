@@ -168,11 +168,28 @@ std::string reader_text(const ReaderExplanation& reader) {
     return text;
 }
 
+std::string launch_text(const LaunchExplanation& launch) {
+    std::string text = fmt::format("Launch of {}\n", printable(launch.publisher));
+    for (const auto& [role, label] : {std::pair{"member", "Members"},
+                                      {"launcher", "Started by"},
+                                      {"companion", "Covered while one of these runs"}}) {
+        std::vector<std::string> names;
+        for (const LaunchProcess& process : launch.processes) {
+            if (process.role == role)
+                names.push_back(printable(process.name) + (process.is_running ? "" : " (ended)"));
+        }
+        if (!names.empty()) text += fmt::format("  {}: {}\n", label, fmt::join(names, ", "));
+    }
+    return text;
+}
+
 std::string topic_text(const TopicExplanation& topic) {
     std::string text = fmt::format("{} in domain {}\n", people_name(topic.topic), topic.domain);
     text += topic.groups.empty() ? "The topic is not served.\n" : "Groups\n";
     for (std::size_t i = 0; i < topic.groups.size(); ++i)
         text += group_text(i + 1, topic.groups[i]);
+    for (const LaunchExplanation& launch : topic.launches)
+        text += launch_text(launch);
     text += topic.writers.empty() ? "No writer is running.\n" : "Writers\n";
     for (const WriterExplanation& writer : topic.writers)
         text += writer_text(writer);

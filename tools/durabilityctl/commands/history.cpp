@@ -8,6 +8,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace durability::ctl {
 
 Outcome run_history(const Arguments& arguments) {
@@ -25,10 +27,13 @@ Outcome run_history(const Arguments& arguments) {
     for (const TopicHistory& history : all.domains) {
         if (all.domains.size() > 1) print(fmt::format("Domain {}:\n", history.domain));
         print(history_text(history, screen_width));
+        if (std::ranges::any_of(history.versions, &TopicVersion::is_in_memory))
+            print_text(fmt::format("To keep the topic and its versions on disk: {}\n",
+                                   command_for("keep", history.topic)));
         if (!history.versions.empty()) continue;
         print_text(
-            "No version yet. A KEEP_LAST topic on disk gets one when another source replaces its "
-            "content.\n");
+            "No version yet. A map, or a KEEP_LAST topic on disk, gets one when another source "
+            "replaces its content.\n");
     }
     return 0;
 }

@@ -24,6 +24,7 @@ std::string screen_text(const Arguments& arguments,
                         const ServiceStatus& now,
                         const std::vector<control::Reply::EventText>& events) {
     Overview overview = overview_of(now);
+    if (arguments.domain >= 0) overview.rescues = rescues_of(now, true);
     std::ranges::move(concerns_of(look_around(callers_variable("ROS_DOMAIN_ID")), now),
                       std::back_inserter(overview.concerns));
     if (arguments.domain < 0)

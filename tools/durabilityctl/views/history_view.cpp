@@ -39,6 +39,8 @@ std::string marks_text(const TopicVersion& version) {
     std::vector<std::string_view> marks;
     if (version.is_pinned) marks.emplace_back("pinned");
     if (version.is_current && version.number != 0) marks.emplace_back("same as current");
+    if (version.is_of_crash) marks.emplace_back("its node crashed");
+    if (version.is_in_memory) marks.emplace_back("until the reboot");
     if (version.is_damaged) marks.emplace_back("damaged");
     return fmt::format("{}", fmt::join(marks, ", "));
 }

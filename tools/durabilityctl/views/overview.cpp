@@ -6,6 +6,7 @@
 #include "base/invariant.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
+#include "model/map_topics.hpp"
 #include "model/ros_names.hpp"
 
 #include <fmt/format.h>
@@ -61,6 +62,7 @@ TopicLine line_of(const TopicStatus& topic, std::uint32_t domain, std::string na
     line.reason = printable(topic.reason, 400);
     line.why_withheld = withholding_reason(topic);
     line.is_released_by_keep = is_released_by_keep(topic);
+    line.keep_command = keep_suggestion(topic.topic, topic.type);
     return line;
 }
 
@@ -210,8 +212,8 @@ std::string_view state_label(TopicState state, bool withheld) {
     return withheld ? "withheld" : "kept, no publisher";
 }
 
-std::string keep_suggestion(const std::string& topic) {
-    if (topic.find("/robot_description") != std::string::npos) return {};
+std::string keep_suggestion(const std::string& topic, const std::string& type) {
+    if (!is_map(topic, type) || topic.find("robot_description") != std::string::npos) return {};
     return TopicSelector::exactly(topic).command("keep");
 }
 
@@ -220,7 +222,7 @@ std::string advice_for(const TopicStatus& topic) {
         return "if the clock is wrong, set it; 'sudo durabilityctl status --wide' shows whether it "
                "is synchronized";
     if (!is_released_by_keep(topic)) return topic.cure;
-    const std::string command = keep_suggestion(topic.topic);
+    const std::string command = keep_suggestion(topic.topic, topic.type);
     return command.empty() ? "" : fmt::format("run {} to serve it anyway", cited(command));
 }
 
@@ -293,6 +295,7 @@ Overview overview_of(const ServiceStatus& status) {
     }
     std::ranges::stable_sort(overview.topics, {}, &TopicLine::name);
     overview.headline = headline_of(overview.topics);
+    overview.rescues = rescues_of(status);
     return overview;
 }
 

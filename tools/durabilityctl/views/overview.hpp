@@ -2,6 +2,8 @@
 // each topic. The screen of `durabilityctl` and the page of `durabilityctl web` show it. Pure.
 #pragma once
 
+#include "durabilityctl/views/rescues.hpp"
+
 #include "model/status.hpp"
 
 #include <chrono>
@@ -47,6 +49,7 @@ struct TopicLine {
     std::string reason;
     std::string why_withheld{};  // see withholding_reason()
     bool is_released_by_keep{false};
+    std::string keep_command{};  // see keep_suggestion()
 };
 
 struct Overview {
@@ -55,6 +58,7 @@ struct Overview {
     std::vector<TopicLine> topics;
     std::vector<std::string> notes;  // sentences that need no action
     bool is_store_in_memory{false};
+    std::vector<Rescue> rescues{};
 };
 
 [[nodiscard]] Overview overview_of(const ServiceStatus& status);
@@ -70,9 +74,9 @@ struct Overview {
 [[nodiscard]] bool is_withheld(const TopicStatus& topic);
 // The state for people: "kept, no publisher" or "withheld" where programs read "gone".
 [[nodiscard]] std::string_view state_label(TopicState state, bool withheld);
-// "sudo durabilityctl keep /map" for "rt/map". Empty for a robot's description: an outdated one
-// does harm.
-[[nodiscard]] std::string keep_suggestion(const std::string& topic);
+// "sudo durabilityctl keep /map" for "rt/map". Empty unless the topic is a map: an outdated command
+// or robot description does harm.
+[[nodiscard]] std::string keep_suggestion(const std::string& topic, const std::string& type);
 // What the operator can do about the topic's state; may be empty.
 [[nodiscard]] std::string advice_for(const TopicStatus& topic);
 // "/map" for "rt/map"; every other name as it is, made safe.

@@ -123,20 +123,19 @@ const DomainStatus* find(const ServiceStatus* status, std::uint32_t domain) {
 // One paragraph for each reason, because a robot that was shut down has all its topics withheld.
 std::string withheld_text(const std::vector<TopicLine>& topics) {
     std::map<std::string, std::set<std::string>> topics_by_reason;
-    std::set<std::string> ended_by_keep;
+    std::map<std::string, std::string> command_by_reason;
     for (const TopicLine& line : topics) {
         if (line.withheld || !line.why_withheld.empty())
             topics_by_reason[line.why_withheld].insert(line.topic);
-        if (line.is_released_by_keep) ended_by_keep.insert(line.why_withheld);
+        if (line.is_released_by_keep && !line.keep_command.empty())
+            command_by_reason.emplace(line.why_withheld, line.keep_command);
     }
     std::string text;
     for (const auto& [reason, names] : topics_by_reason) {
         std::vector<std::string> shown;
-        std::string command;
-        for (const std::string& topic : names) {
+        const std::string& command = command_by_reason[reason];
+        for (const std::string& topic : names)
             shown.push_back(people_name(topic));
-            if (command.empty() && ended_by_keep.contains(reason)) command = keep_suggestion(topic);
-        }
         text += "\n" + wrapped(fmt::format("Withheld ({}): {}", fmt::join(shown, ", "), reason), 0);
         if (!command.empty()) text += wrapped("To serve a topic anyway: " + command);
     }
@@ -179,7 +178,7 @@ std::string topics_text(const std::vector<TopicLine>& topics) {
 }
 
 std::string overview_text(const Overview& overview) {
-    std::string text;
+    std::string text = rescues_text(overview.rescues);
     for (const std::string& line : lines_of(wrapped(overview.headline)))
         text += coloured(line, Colour::bold) + "\n";
     const std::size_t shown = std::min(most_concerns, overview.concerns.size());
@@ -199,11 +198,10 @@ std::string overview_text(const Overview& overview) {
     const auto at_risk = std::ranges::find_if(overview.topics, [](const TopicLine& line) {
         return line.name.starts_with('/') &&
                (line.survives == Survival::node || line.survives == Survival::crash) &&
-               !line.withheld && !is_trouble(line.state) && !keep_suggestion(line.topic).empty();
+               !line.withheld && !is_trouble(line.state) && !line.keep_command.empty();
     });
     if (at_risk == overview.topics.end() || overview.is_store_in_memory) return text;
-    return text + "\n" +
-           wrapped("To keep a topic across reboots: " + keep_suggestion(at_risk->topic));
+    return text + "\n" + wrapped("To keep a topic across reboots: " + at_risk->keep_command);
 }
 
 std::string details_text(const ServiceStatus* before,

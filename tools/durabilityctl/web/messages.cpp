@@ -116,6 +116,7 @@ class MessagesView {
         if (!version.is_current && !version.is_damaged)
             json["command"] =
                 valid_utf8(fmt::format("{} {}", command_for("rollback", topic_), version.number));
+        if (version.is_in_memory) json["keep"] = valid_utf8(command_for("keep", topic_));
         Arrival newest = 0;
         const auto walked = walk(version.number, 1, [&](const auto& one, const auto& reader) {
             if (one.sample.arrival < newest) return;

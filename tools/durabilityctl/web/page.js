@@ -47,6 +47,17 @@ function clock(ms) {
 const quiet = (...texts) => make('p', {class: 'quiet small'}, texts.filter((text) => text).join(' · '));
 const cure = (text) => text && make('p', {class: 'cure'}, text);
 
+// What has crashed
+
+function rescues(all, heading) {
+  const step = ({purpose, command}) => [make('dt', {}, purpose), make('dd', {}, make('code', {}, command))];
+  const rescued = ({name, path, text, steps}) => make('li', {},
+    make('p', {}, make('a', {href: '#/topic/' + path}, name), ' ', text), make('dl', {}, steps.flatMap(step)));
+  const rescue = ({headline, topics}, i) => make('div', {},
+    make(i ? 'h2' : heading, {tabindex: -1}, headline), make('ul', {}, topics.map(rescued)));
+  return all.length ? make('section', {id: 'rescues'}, all.map(rescue)) : '';
+}
+
 // All topics
 
 function topic_row(topic) {
@@ -69,7 +80,8 @@ function overview(said) {
   const concern = ({about, text, cure: what}) =>
     make('li', {}, make('p', {}, about && make('strong', {}, about + ': '), text), cure(what));
   show(
-    make('h1', {'aria-live': 'polite', tabindex: -1}, said.headline),
+    rescues(said.rescues, 'h1'),
+    make(said.rescues.length ? 'h2' : 'h1', {'aria-live': 'polite', tabindex: -1}, said.headline),
     said.concerns.length ? make('section', {class: 'concerns', id: 'concerns'},
       make('h2', {}, 'Needs attention'), make('ul', {}, said.concerns.map(concern))) : '',
     said.topics.length ? make('table', {role: 'table', id: 'topics'},
@@ -113,7 +125,7 @@ let messages = {version: '', list: []};
 
 // Reading the store costs time: only when something changed, and the less often the longer it takes.
 async function look_at_messages(path, said) {
-  const version = path + ' ' + said.groups.map((group) => group.changes).join();
+  const version = path + ' ' + said.groups.map((group) => group.changes).join() + ' ' + said.versions_key;
   const is_other = !messages.version.startsWith(path + ' ');
   if (messages.version === version || (!is_other && Date.now() < messages.next)) return;
   if (is_other) messages = {version: path + ' ', list: []};
@@ -141,7 +153,9 @@ function version_card(one) {
     make('p', {}, make('strong', {}, one.name), one.marks && make('span', {class: 'quiet small'}, ' ' + one.marks)),
     one.grid ? drawing(one.grid) : '',
     quiet(one.source, one.written_ms && clock(one.written_ms), one.size),
-    one.command ? make('p', {class: 'small'}, 'To restore it: ', make('code', {}, one.command)) : '');
+    one.keep ? make('p', {class: 'small'}, 'To save it: ', make('code', {}, one.keep)) : '',
+    one.command ? make('p', {class: 'small'}, one.keep ? 'Then, to restore it: ' : 'To restore it: ',
+      make('code', {}, one.command)) : '');
 }
 
 function versions_section() {
@@ -248,6 +262,7 @@ function topic(said) {
   show(
     make('a', {class: 'back', href: '#/'}, '← All topics'),
     make('h1', {tabindex: -1}, said.name),
+    rescues(said.rescues, 'h2'),
     said.groups.map(facts),
     latest_messages(said.publishers),
     versions_section(),
@@ -291,7 +306,9 @@ async function look() {
     if (path !== topic_path()) return;
     if (path) look_at_messages(path, said).catch((error) => report(error.message, 'offline'));
     if (path) topic(said); else overview(said);
-    document.title = (path ? said.name + ' · ' : '') + 'What is kept';
+    const site = 'What is kept' + (said.robot && ' on ' + said.robot);
+    document.title = (path ? said.name + ' · ' : '') + site;
+    patch(document.getElementById('robot'), make('span', {id: 'robot'}, site));
     report_daemon(said);
   } catch (error) {
     report(error.message, 'offline');

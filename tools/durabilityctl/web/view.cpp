@@ -1,5 +1,6 @@
 #include "durabilityctl/web/view.hpp"
 
+#include "durabilityctl/views/history_view.hpp"
 #include "durabilityctl/views/overview.hpp"
 #include "durabilityctl/views/wear.hpp"
 #include "durabilityctl/web/json.hpp"
@@ -28,7 +29,8 @@ std::string what_survives(const TopicStatus& topic, const ServiceStatus& status)
         return "The end of its node. Not a reboot: the store is in memory.";
     if (survival == Survival::node && topic.storage == StorageKind::disk)
         return "The end of its node. Not a reboot: writing it to the disk has failed.";
-    const std::string command = topic.media.is_store_in_memory ? "" : keep_suggestion(topic.topic);
+    const std::string command =
+        topic.media.is_store_in_memory ? "" : keep_suggestion(topic.topic, topic.type);
     const std::string hint = command.empty() ? "" : " To keep it across reboots: " + command;
     if (survival == Survival::crash)
         return "A crash of its node. Not a clean exit, nor the end of its launch." + hint;
@@ -135,11 +137,46 @@ Json late_reader_json(const Guid& guid, const Visit& visit) {
     return json;
 }
 
+// With `only`, just what concerns that topic.
+Json rescues_json(const std::vector<Rescue>& rescues, const TopicId* only = nullptr) {
+    Json json = Json::array();
+    for (const Rescue& rescue : rescues) {
+        Json topics = Json::array();
+        for (const RescuedTopic& topic : rescue.topics) {
+            if (only != nullptr && (only->domain != rescue.domain || only->topic != topic.topic))
+                continue;
+            Json steps = Json::array();
+            for (const auto& [purpose, command] : topic.steps)
+                steps.push_back({{"purpose", purpose}, {"command", valid_utf8(command)}});
+            topics.push_back({{"name", people_name(topic.topic)},
+                              {"path", path_of({rescue.domain, topic.topic})},
+                              {"text", topic.text},
+                              {"steps", std::move(steps)}});
+        }
+        if (!topics.empty())
+            json.push_back({{"headline", rescue.headline}, {"topics", std::move(topics)}});
+    }
+    return json;
+}
+
+// Changes whenever the page must read a map's versions again.
+std::string versions_key(const ServiceStatus& status, const TopicId& id) {
+    std::string key;
+    for (const DomainStatus& domain : status.domains) {
+        for (const MapVersion& map : domain.map_versions) {
+            if (domain.domain == id.domain && map.topic == id.topic)
+                key += fmt::format("{} {};", map.version.number, marks_text(map.version));
+        }
+    }
+    return key;
+}
+
 // Whether the daemon answers, and since when what is shown is old.
 Json daemon_json(const Seen& seen) {
     Json json;
     json["trouble"] = printable(seen.trouble, 400);
     json["at_ms"] = time_json(seen.at);
+    json["robot"] = seen.status.domains.empty() ? "" : printable(seen.status.domains.front().host);
     if (seen.status.version.empty()) return json;
     json["daemon"] = fmt::format("durabilityd {}, up {}",
                                  printable(seen.status.version),
@@ -184,6 +221,7 @@ std::string overview_json(const Seen& seen) {
     const Overview overview = overview_of(seen.status);
     Json json = daemon_json(seen);
     const bool is_met = !seen.status.version.empty();
+    json["rescues"] = rescues_json(overview.rescues);
     json["headline"] = is_met ? overview.headline : "The daemon has not answered yet.";
     json["concerns"] = Json::array();
     for (const Concern& concern : overview.concerns)
@@ -212,6 +250,8 @@ std::string topic_json(const Seen& seen, const TopicId& id, WallTime now) {
     Json json = daemon_json(seen);
     const bool several = seen.status.domains.size() > 1;
     json["name"] = people_name(id.topic) + (several ? fmt::format(" (domain {})", id.domain) : "");
+    json["rescues"] = rescues_json(rescues_of(seen.status), &id);
+    json["versions_key"] = versions_key(seen.status, id);
     json["now_ms"] = time_json(now);
     json["groups"] = std::move(groups);
     json["publishers"] = Json::array();
