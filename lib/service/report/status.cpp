@@ -434,6 +434,7 @@ std::map<Guid, SequenceNumber> latched(const DomainView& domain, const std::stri
     std::map<Guid, SequenceNumber> result;
     for (const ServedGroup* group : domain.groups.of_topic(topic)) {
         for (const auto& [guid, source] : group->writers) {
+            if (domain.ingest.writers().has_crashed(source.source)) continue;
             const auto live = domain.ingest_side.writer_status(guid);
             if (live && live->heartbeat_seen) result.emplace(source.source, live->announced_first);
         }
