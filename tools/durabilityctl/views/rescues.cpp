@@ -1,7 +1,7 @@
 #include "durabilityctl/views/rescues.hpp"
 
 #include "durabilityctl/formats/output.hpp"
-#include "durabilityctl/sources/topic_sources.hpp"
+#include "durabilityctl/formats/topic_selector.hpp"
 #include "durabilityctl/views/history_view.hpp"
 #include "durabilityctl/views/overview.hpp"
 #include "durabilityctl/views/terminal.hpp"
@@ -158,8 +158,8 @@ class RescueFinder {
     }
 
     [[nodiscard]] std::string command(const std::string& words, const std::string& topic) const {
-        return command_for(
-            names_domain_ ? fmt::format("--domain {} {}", domain_.domain, words) : words, topic);
+        return TopicSelector::exactly(topic).command(
+            names_domain_ ? fmt::format("--domain {} {}", domain_.domain, words) : words);
     }
 
     const DomainStatus& domain_;
