@@ -256,6 +256,8 @@ struct DomainStatus {
     std::vector<ReaderStatus> readers;
     std::vector<LimitStatus> limits;
     std::vector<DiscoveryServerStatus> discovery_servers;
+    std::vector<MapVersion> map_versions{};
+    std::string host{};  // the name of the daemon's machine; empty: not reported
 };
 
 struct ServiceStatus {

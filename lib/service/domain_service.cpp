@@ -293,7 +293,8 @@ DomainView DomainService::view() const {
             *deaf_,
             context_.access,
             *cover_,
-            replay_->facts()};
+            replay_->facts(),
+            *launches_};
 }
 
 }  // namespace durability::service

@@ -526,7 +526,9 @@ PublisherTable::Changes PublisherTable::settle() {
         for (ServedGroup* group : context_.groups.of_topic(topic)) {
             check_frames(group->meta.key);
             if (restart_replaces(*group)) settle(*group, changes.probes);
-            if (group->policy.is_cover() && keeps_one_value(*group)) end_cover_of_replaced(*group);
+            if (!group->policy.is_cover() || !keeps_one_value(*group)) continue;
+            end_cover_of_replaced(*group);
+            if (is_map(group->meta.key)) purge_uncovered_maps(*group);
         }
     }
     changed_topics_.clear();  // of the same topics
@@ -640,7 +642,8 @@ bool PublisherTable::stays_for_confined(const ServedGroup& group, const Publishe
 }
 
 void PublisherTable::save_versions(const ServedGroup& group, const std::vector<Guid>& outdated) {
-    if (outdated.empty() || group.meta.storage != StorageKind::disk) return;
+    if (outdated.empty() || (group.meta.storage != StorageKind::disk && !is_map(group.meta.key)))
+        return;
     const bool has_one_value = has_one_series(group);
     std::set<Guid> successors;
     for (const ServedGroup* const other : context_.groups.of_topic(group.meta.key.topic)) {
@@ -675,6 +678,23 @@ void PublisherTable::end_cover_of_replaced(const ServedGroup& group) {
             reaches_readers_of(newest->publisher, life.publisher))
             end_cover(source, Publisher::CoverEnd::replaced);
     }
+}
+
+// Otherwise a node with a new name in each run would fill the memory, and its versions give way.
+void PublisherTable::purge_uncovered_maps(ServedGroup& group) {
+    std::vector<Guid> outdated;
+    for (const Guid& source : group.authors) {
+        const auto is_newer = [&](const Guid& other) {
+            return follows(life_of(source), life_of(other)) &&
+                   reaches_readers_of(of(other), of(source));
+        };
+        if (of(source).cover_end != Publisher::CoverEnd::none &&
+            std::ranges::any_of(group.authors, is_newer))
+            outdated.push_back(source);
+    }
+    save_versions(group, outdated);
+    for (const Guid& source : outdated)
+        purge_succeeded(group, source);
 }
 
 // A purged transform still outdates the older ones of other publishers, which must not be served

@@ -143,6 +143,7 @@ class PublisherTable {
     // Has the store keep the state that these publishers left.
     void save_versions(const ServedGroup& group, const std::vector<Guid>& outdated);
     void end_cover_of_replaced(const ServedGroup& group);
+    void purge_uncovered_maps(ServedGroup& group);
 
     Context& context_;
     bool is_first_of_boot_;

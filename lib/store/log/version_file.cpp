@@ -15,6 +15,7 @@ namespace {
 constexpr std::uint64_t version_end_size = frame_size(16);
 // A description that a get can carry.
 constexpr std::uint32_t largest_version_frame = 16U << 20U;
+constexpr std::uint32_t version_of_crash_flag = 1;
 
 }  // namespace
 
@@ -47,6 +48,7 @@ bool is_unfinished_version(std::string_view name) {
 Buffer encode_version_front(const VersionSummary& summary, const TopicDescription& description) {
     Buffer front;
     encode_file_header({.type = FileType::version,
+                        .compatible_flags = summary.is_of_crash ? version_of_crash_flag : 0,
                         .incompatible_flags = description.is_protected() ? protected_flag : 0,
                         .group = hash_of_topic(description.topic)},
                        front);
@@ -146,6 +148,7 @@ Status VersionReader::read_front() {
         summary_.sources.push_back(read_sized_text(in));
     if (in.remaining() >= sizeof(std::int64_t)) summary_.lifetime = Duration{in.i64()};
     if (!in.ok()) return damaged(file_header_size);
+    summary_.is_of_crash = (front->header.compatible_flags & version_of_crash_flag) != 0;
 
     const std::uint64_t description_at = offset_;
     if (auto done = read_frame(offset_, FrameKind::content, body); !done) return done;

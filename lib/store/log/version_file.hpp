@@ -40,6 +40,7 @@ struct VersionSummary {
     std::vector<std::string> sources{};
     // For how long the state stood, with the updates of its publisher. Infinite: not known.
     Duration lifetime{infinite_duration};
+    bool is_of_crash{false};  // see TopicVersion; stored as a compatible flag
 };
 
 [[nodiscard]] Buffer encode_version_front(const VersionSummary& summary,

@@ -1,5 +1,6 @@
 #include "store/maintenance/version_saver.hpp"
 
+#include "model/map_topics.hpp"
 #include "model/put_writer.hpp"
 
 #include <fmt/format.h>
@@ -20,7 +21,7 @@ VersionSaver::Entries VersionSaver::entries_of(const std::string& topic,
                                                const Wanted& is_wanted) const {
     Entries entries;
     for (const Group* const group : groups_of_topic(groups_, topic)) {
-        if (!group->on_disk() || !group->is_loaded()) continue;
+        if ((!group->on_disk() && !is_map(group->meta.key)) || !group->is_loaded()) continue;
         visit_retained(*group, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
             if (is_wanted(group->writers[segments_[entry.log].writer], entry))
                 entries.push_back(entry);
@@ -127,11 +128,26 @@ void VersionSaver::save_before_merge(const Group& group, const Contract& next, O
 
 void VersionSaver::save_pinned(const std::string& topic, Done done, Out& out) {
     Entries state = entries_of(topic, [](const auto&, const auto&) { return true; });
-    if (state.empty()) return done(fail(Errc::not_found, "nothing of it is kept on disk"), out);
+    if (storage_of(state) != StorageKind::disk)
+        return done(fail(Errc::not_found, "nothing of it is kept on disk"), out);
     const auto save = std::make_shared<Save>();
     save->is_pinned = true;
     save->done = std::move(done);
     enqueue(topic, std::move(state), save, out);
+}
+
+StorageKind VersionSaver::storage_of(const Entries& state) const {
+    const auto is_on_disk = [this](const SampleIndex::Entry& entry) {
+        return groups_[segments_[entry.log].group]->on_disk();
+    };
+    return std::ranges::any_of(state, is_on_disk) ? StorageKind::disk : StorageKind::memory;
+}
+
+bool VersionSaver::is_of_crash(const SampleIndex::Entry& entry) const {
+    const Segment& segment = segments_[entry.log];
+    const auto publisher =
+        find_publisher(records_.table(), groups_[segment.group]->writers[segment.writer].guid);
+    return publisher && name_of_end(*publisher) == "crash" && !publisher->is_of_earlier_boot;
 }
 
 void VersionSaver::enqueue(const std::string& topic,
@@ -139,15 +155,17 @@ void VersionSaver::enqueue(const std::string& topic,
                            std::shared_ptr<Save> save,
                            Out& out) {
     if (state.empty()) return;
-    const Arrival newest = std::ranges::max(state, {}, &SampleIndex::Entry::arrival).arrival;
+    const SampleIndex::Entry newest = std::ranges::max(state, {}, &SampleIndex::Entry::arrival);
+    const StorageKind storage = storage_of(state);
+    save->summary.is_of_crash = is_of_crash(newest);
     auto snapshot = snapshot_of(topic, std::move(state));
     if (!snapshot) {
         if (save->done) return save->done(tl::unexpected(snapshot.error()), out);
-        return versions_.note_lost(topic, newest, {{"reason", snapshot.error().text()}});
+        return versions_.note_lost(topic, newest.arrival, {{"reason", snapshot.error().text()}});
     }
     save->state = *std::move(snapshot);
     save->values.emplace(options_, *save->state);
-    save->version = &versions_.plan(save->state->description(), save->is_pinned);
+    save->version = &versions_.plan(save->state->description(), save->is_pinned, storage);
     const Date now = clock_.date_of(reporter_.now());
     save->summary.saved_in = now.arrival;
     save->summary.saved = now.wall;
@@ -192,7 +210,9 @@ void VersionSaver::do_slice(Out& out) {
     }
     if (done && save->state) return;
     copying_.pop_front();
-    if (done) return written_.push_back(save);
+    if (done && save->version->storage == StorageKind::disk) return written_.push_back(save);
+    if (done)
+        done = files_.rename(temporary_path(*save->version), versions_.path_of(*save->version));
     finish(*save, done, out);
 }
 
@@ -209,10 +229,11 @@ Result<VersionWriter> VersionSaver::create_file(const StoredVersion& version,
         if (auto fits = versions_.check_new_pin(version.name.topic, size); !fits)
             return tl::unexpected(fits.error());
     }
-    if (const std::string_view limit = quota_.reserve_version(size); !limit.empty())
+    if (const std::string_view limit = quota_.reserve_version(version.storage, size);
+        !limit.empty())
         return fail(Errc::resource_limit, fmt::format("{} leaves no space for the version", limit));
     versions_.begin(version, summary, size);
-    if (auto made = files_.make_directory(versions_.folder()); !made)
+    if (auto made = files_.make_directory(versions_.folder(version.storage)); !made)
         return tl::unexpected(made.error());
     return VersionWriter::create(files_, temporary_path(version), front);
 }
@@ -248,6 +269,7 @@ void VersionSaver::inherit_summary(Save& save) const {
         if (!is_brought_back) continue;
         save.summary.written = older.summary.written;
         save.summary.sources = older.summary.sources;
+        save.summary.is_of_crash = older.summary.is_of_crash;
     }
 }
 
@@ -274,14 +296,14 @@ Status VersionSaver::begin_file(Save& save) {
 }
 
 std::string VersionSaver::temporary_path(const StoredVersion& version) const {
-    return versions_.path_of(version.name) + std::string(layout::temporary_suffix);
+    return versions_.path_of(version) + std::string(layout::temporary_suffix);
 }
 
 void VersionSaver::add_work(SyncWork& job) {
     for (const std::shared_ptr<Save>& save : std::exchange(written_, {})) {
         Chore& chore = job.chores.emplace_back();
         chore.steps.emplace_back([from = temporary_path(*save->version),
-                                  to = versions_.path_of(save->version->name)](FileSystem& files) {
+                                  to = versions_.path_of(*save->version)](FileSystem& files) {
             const Status synced = sync_file(files, from);
             return synced ? files.rename(from, to) : synced;
         });

@@ -90,12 +90,16 @@ class VersionSaver : private VersionSaverParts {
     };
     using Wanted = std::function<bool(const SourceWriter&, const SampleIndex::Entry&)>;
 
-    // The wanted samples of the topic's loaded groups on disk.
+    // The wanted samples of the topic's loaded groups on disk, and of its maps in memory.
     [[nodiscard]] Entries entries_of(const std::string& topic, const Wanted& is_wanted) const;
     [[nodiscard]] Result<std::shared_ptr<Snapshot>> snapshot_of(const std::string& topic,
                                                                 Entries entries) const;
     // Whether the writer has samples that become a version, and that no version has yet.
     [[nodiscard]] bool needs_version(const Group& group, const SourceWriter& writer) const;
+    // Memory if all of the samples are there.
+    [[nodiscard]] StorageKind storage_of(const Entries& state) const;
+    // Whether the sample's publisher has crashed on this machine since the boot.
+    [[nodiscard]] bool is_of_crash(const SampleIndex::Entry& entry) const;
     void enqueue(const std::string& topic, Entries state, std::shared_ptr<Save> save, Out& out);
     [[nodiscard]] static bool is_repeated(const Save& save);
     [[nodiscard]] std::vector<SourceWriter*> writers_of(const std::string& topic,

@@ -78,9 +78,10 @@ VersionList list_versions(const StoreContext& store,
     const std::vector<Group*> groups = groups_of_topic(store.groups_, topic);
     const Revision revision = state_of_topic(store, topic).revision;
     const std::set<Guid> writers = retained_writers(groups);
-    std::vector<const StoredVersion*> rotating;
+    // A version that a reboot deletes displaces none on disk.
+    ByStorage<std::vector<const StoredVersion*>> rotating;
     VersionList list;
-    std::set<Digest> newer;
+    ByStorage<std::set<Digest>> newer;
     std::optional<Digest> current_digest;
     const VersionTable::Versions& all = versions.of(topic);
     for (auto at = all.rbegin(); at != all.rend(); ++at) {
@@ -91,19 +92,22 @@ VersionList list_versions(const StoreContext& store,
         const bool is_not_replaced = is_whole && version.revision == revision;
         // The version that a rollback has brought back takes no other version's place.
         const bool is_restored = is_whole && current_digest == version.summary.digest;
-        const bool is_repeated = is_whole && !newer.insert(version.summary.digest).second;
+        const bool is_repeated =
+            is_whole && !newer[version.storage].insert(version.summary.digest).second;
         // A file that could not be read may be whole: of a newer format, or behind an I/O error.
         bool is_kept = version.name.is_pinned || !is_whole;
         if (!is_kept && !is_not_replaced && !is_repeated) {
             is_kept = true;
-            if (!is_restored) rotating.push_back(&version);
+            if (!is_restored) rotating[version.storage].push_back(&version);
         }
         // A version that goes does not stand in for an older one with its content.
-        if (!is_kept && is_not_replaced && !is_repeated) newer.erase(version.summary.digest);
+        if (!is_kept && is_not_replaced && !is_repeated)
+            newer[version.storage].erase(version.summary.digest);
         (is_kept ? list.kept : list.surplus).push_back(&version);
         if (is_kept && (is_not_replaced || is_restored)) list.current.push_back(&version);
     }
-    apply_rotation(std::move(rotating), limit_of_topic(versions, groups), list);
+    apply_rotation(std::move(rotating.disk), limit_of_topic(versions, groups), list);
+    apply_rotation(std::move(rotating.memory), limit_of_topic(versions, groups), list);
     return list;
 }
 
@@ -114,7 +118,9 @@ TopicVersion shown_version(const StoredVersion& version) {
             .samples = version.revision.samples,
             .payload_bytes = version.payload_bytes,
             .is_pinned = version.name.is_pinned,
-            .is_damaged = version.is_damaged};
+            .is_damaged = version.is_damaged,
+            .is_in_memory = version.storage == StorageKind::memory,
+            .is_of_crash = version.summary.is_of_crash};
 }
 
 TopicHistory history_of_topic(const StoreContext& store,

@@ -1,6 +1,7 @@
 // durabilityctl keep TOPIC, forget TOPIC: rules for people who do not write YAML. Each has a file
 // of its own among the rules of the daemon.
 #include "durabilityctl/commands/keep_hints.hpp"
+#include "durabilityctl/commands/keep_versions.hpp"
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/formats/topic_selector.hpp"
 #include "durabilityctl/sources/source.hpp"
@@ -517,6 +518,10 @@ Outcome keep_topic(const Arguments& arguments, const Rule& rule) {
     const auto outcome = outcome_of(arguments, rule);
     if (outcome) {
         print_text(*outcome + "\n");
+        if (storage_of(arguments) != StorageKind::disk) return 0;
+        const auto versions = await_versions(arguments, topic);
+        if (!versions) return tl::unexpected(versions.error());
+        print_text(*versions);
         return 0;
     }
     // The rule does nothing.
