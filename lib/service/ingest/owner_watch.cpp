@@ -23,6 +23,15 @@ bool may_outrank_another(const ServedGroup& group, const SourceWriter& writer) {
     });
 }
 
+// A restarted program has the persistence GUID of its crashed run, whose lease may not have ended.
+const SourceWriter* next_run_of(const ServedGroup& group, const SourceWriter& writer) {
+    for (const auto& [guid, other] : group.writers) {
+        if (other.source == writer.source && other.appeared > writer.appeared && other.samples > 0)
+            return &other;
+    }
+    return nullptr;
+}
+
 }  // namespace
 
 void OwnerWatch::restore(const store::Record& record) {
@@ -106,8 +115,7 @@ void OwnerWatch::remove_writer(ServedGroup& group, SourceWriter& writer, bool ha
     const auto watched = found->second.writers.extract(writer.data.guid);
     if (!watched) return;
     participant_.liveliness().forget(writer.data.guid);
-    if (!has_exited && may_have_claims(group, writer))
-        lapse(found->second, writer, watched.mapped(), now);
+    if (!has_exited && may_have_claims(group, writer)) lapse(group, writer, watched.mapped(), now);
     update(group, found->second, now);
 }
 
@@ -124,15 +132,23 @@ void OwnerWatch::follow_backlog(const Guid& guid, Writer& writer, MonoTime now) 
     if (writer.lease) writer.lease->distrust(now);
 }
 
-void OwnerWatch::lapse(Contest& contest, SourceWriter& writer, const Writer& watched, Now now) {
+void OwnerWatch::lapse(const ServedGroup& group,
+                       SourceWriter& writer,
+                       const Writer& watched,
+                       Now now) {
     if (!watched.lease) return;
     writer.samples_at_lapse = writer.samples;
-    contest.lapses.push_back(
-        {writer.source, now.wall, watched.lease->certain_for(), watched.seen_alive});
+    store::UpdateOwners::Lapse ended{
+        writer.source, now.wall, watched.lease->certain_for(), watched.seen_alive};
+    if (const SourceWriter* const next = next_run_of(group, writer)) {
+        constexpr Duration rounding = std::chrono::milliseconds{1};
+        ended = {writer.source, now.wall - (now.mono - next->first_written) - rounding};
+    }
+    contests_.at(group.handle).lapses.push_back(ended);
     // Recovery would give the writer its claims back.
-    lapsed_[writer.source] = now.wall;
+    lapsed_[writer.source] = ended.noticed;
     Buffer value;
-    ByteWriter(value).i64(now.wall.time_since_epoch().count());
+    ByteWriter(value).i64(ended.noticed.time_since_epoch().count());
     context_.save(store::RecordKind::identity,
                   source_key(SourceRecord::lapse, writer.source),
                   std::move(value));
@@ -156,7 +172,7 @@ void OwnerWatch::update(ServedGroup& group, Contest& contest, Now now) {
         due_ = std::min(due_, lease->next_deadline());
         SourceWriter& source = group.writers.at(guid);
         if (!may_have_claims(group, source)) continue;
-        if (has_expired) lapse(contest, source, writer, now);
+        if (has_expired) lapse(group, source, writer, now);
         if (lease->is_awaited(now.mono) && may_outrank_another(group, source)) awaited.insert(guid);
     }
     submit(group, contest, std::move(awaited), now.mono);

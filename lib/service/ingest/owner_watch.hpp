@@ -59,7 +59,7 @@ class OwnerWatch {
     };
     [[nodiscard]] std::optional<OwnerLease> watch(const SourceWriter& writer, MonoTime now);
     void follow_backlog(const Guid& guid, Writer& writer, MonoTime now);
-    void lapse(Contest& contest, SourceWriter& writer, const Writer& watched, Now now);
+    void lapse(const ServedGroup& group, SourceWriter& writer, const Writer& watched, Now now);
     void update(ServedGroup& group, Contest& contest, Now now);
     void submit(ServedGroup& group, Contest& contest, std::set<Guid> awaited, MonoTime now);
     void update_all(Now now);
