@@ -41,6 +41,11 @@ struct Covered {
 
     [[nodiscard]] bool is_there() const { return until == store::max_arrival; }
     [[nodiscard]] bool is_everything() const { return is_there() && missing.empty(); }
+    // Of a reader that has left: it may have the later arrivals from their writers, because go()
+    // counts unconfirmed samples as missing. A range from the first arrival is a history it lacks.
+    [[nodiscard]] Arrival in_doubt_after() const {
+        return missing.empty() || missing.back().first == 1 ? until : missing.back().first - 1;
+    }
     // Nothing: `unconfirmed` does not concern the source.
     [[nodiscard]] std::optional<Arrival> unconfirmed_after(const Guid& source) const;
     // The reader is there from now on. Unless it was already, it misses what arrived meanwhile.

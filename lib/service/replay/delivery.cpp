@@ -146,7 +146,7 @@ void Delivery::recognize(LateReader& reader, MonoTime now) {
     if (known != nullptr) {
         reader.entry = known->is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
         reader.has_replay = true;
-        if (!known->is_there()) reader.claim.left_at = known->until;
+        if (!known->is_there()) reader.claim.left_at = known->in_doubt_after();
         // A reader that stayed matched sends no new ACKNACK to show that its type fits. A replay to
         // an unmatched Cyclone DDS reader would affect its siblings, so it must have made progress.
         if (!reader.shares_position() || known->is_begun || known->missing.empty() ||

@@ -103,7 +103,7 @@ struct Claim {
     // A writer that ended unseen may have replaced the values up to this arrival at the reader.
     Arrival unheard_after{0};
     ArrivalRange backlog{};               // see ArrivalClock
-    Arrival left_at{store::max_arrival};  // the last arrival before the reader's lease expired
+    Arrival left_at{store::max_arrival};  // see Covered::in_doubt_after()
     // Of sources that have moved between groups, the first arrival of each sample that both have.
     std::map<Guid, std::map<std::pair<SequenceNumber, Timestamp>, Arrival>> moved;
     // Writers whose samples behind that arrival were withheld, and are served now.
