@@ -38,6 +38,8 @@ constexpr auto excuses = std::to_array<Excuse>({
     {Flaw::stale, Cause::live_owner, {15, 139}},
     {Flaw::stale, Cause::missed_newer, {3, 31}},
     {Flaw::stale, Cause::seemed_confined, {0, 7}},
+    {Flaw::stale, Cause::awaited_owner, {0, 2}},
+    {Flaw::absent, Cause::awaited_owner, {0, 2}},
     {Flaw::absent, Cause::never_received, {35, 398}},
     {Flaw::absent, Cause::received_in_that_order, {0, 2}},
     {Flaw::absent, Cause::missed_newer, {2, 53}},
@@ -65,6 +67,7 @@ constexpr auto excuses = std::to_array<Excuse>({
     {Flaw::duplicate, Cause::newest_again, {1063, 11152}},
     {Flaw::duplicate, Cause::outage, {5, 14}},
     {Flaw::not_stored, Cause::received_in_that_order, {2, 19}},
+    {Flaw::not_stored, Cause::awaited_owner, {0, 2}},
     {Flaw::surplus, Cause::seemed_confined, {8, 70}},
 });
 

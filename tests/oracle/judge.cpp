@@ -10,6 +10,12 @@ Findings judge(const Scenario& scenario, const Outcome& outcome) {
         judge_duplicates(model, reader, findings);
     }
     judge_store(model, findings);
+    for (Finding& finding : findings) {
+        const bool lacks = finding.flaw == Flaw::stale || finding.flaw == Flaw::absent ||
+                           finding.flaw == Flaw::not_stored;
+        if (lacks && finding.is_fault() && model.may_be_lost_waiting(finding.operation))
+            finding.cause = Cause::awaited_owner;
+    }
     return findings;
 }
 

@@ -40,7 +40,8 @@ enum class Cause : std::uint8_t {
     ended_in_discovery,
     newest_again,
     outage,
-    unacknowledged
+    unacknowledged,
+    awaited_owner
 };
 
 struct Finding {

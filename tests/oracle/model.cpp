@@ -135,6 +135,23 @@ Answer Model::is_of_owner(std::size_t operation) const {
     return answer;
 }
 
+bool Model::may_be_lost_waiting(std::size_t operation) const {
+    const std::vector<Period>& outages = outcome.daemon_down;
+    const auto second = std::ranges::upper_bound(outages, written(operation), {}, &Period::from);
+    if (!scenario.topic.is_exclusive || second == outages.begin() || second == outages.end())
+        return false;
+    const Period first = *std::prev(second);
+    if (second->from > first.to + longest_lease ||
+        record_of_writer(operation).life.to > second->to + time_to_rediscover)
+        return false;
+    for (std::size_t earlier = 0; earlier < operation; ++earlier) {
+        if (written(earlier) < first.from && record_of_writer(earlier).life.to < first.to &&
+            !is_gone(scenario.operations[earlier].writer, first.from))
+            return true;
+    }
+    return false;
+}
+
 Answer Model::is_autodisposed(std::size_t value) const {
     const Operation& own = scenario.operations[value];
     const Writer& writer = writer_of(value);

@@ -246,6 +246,9 @@ class ReaderJudge {
         // The order of a log's values is judged by its inversions.
         if (!is_due(newer) || (is_disposed == model_.disposes(newer) && (is_disposed || is_log())))
             return;
+        // Without the daemon, the end of the newer value's writer has disposed the instance too.
+        if (is_disposed && is_log() && model_.may_dispose_at_end(index_, newer, state.last->at))
+            return;
         Cause cause = Cause::none;
         if (model_.received(newer) == never) {
             const Time noticed = notice_deadline(model_, newer);

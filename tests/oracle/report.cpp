@@ -126,27 +126,29 @@ std::string_view name(Flaw flaw) {
 }
 
 std::string_view name(Cause cause) {
-    return pick(cause,
-                "FAULT",
-                "the daemon never received the sample",
-                "the writer sent it to the matched reader, and gave up before a repair",
-                "the reader was present, and got both samples from their writers",
-                "the daemon received two writers' samples in that order",
-                "a live writer owns the instance at the reader",
-                "the reader may have a newer sample that the daemon could not get",
-                "not known to come from the daemon",
-                "the daemon could not tell yet that the writer was not confined",
-                "the daemon sent it for a writer that had just ended or unregistered",
-                "the daemon could not know yet that the reader had the newer one",
-                "the reader need not understand another vendor's dispose, so both are sent",
-                "a history is sent behind live samples",
-                "the newer value's writer ended before the daemon could hear of that value",
-                "the writer dropped it with an unregister, which looks like a replacement",
-                "the writer may have dropped it before it discovered the reader",
-                "the writer ended before it need have discovered the reader",
-                "the newest value is repeated, because an older one may have followed it",
-                "the daemon or the link was down",
-                "an outage came before the reader's acknowledgement");
+    return pick(
+        cause,
+        "FAULT",
+        "the daemon never received the sample",
+        "the writer sent it to the matched reader, and gave up before a repair",
+        "the reader was present, and got both samples from their writers",
+        "the daemon received two writers' samples in that order",
+        "a live writer owns the instance at the reader",
+        "the reader may have a newer sample that the daemon could not get",
+        "not known to come from the daemon",
+        "the daemon could not tell yet that the writer was not confined",
+        "the daemon sent it for a writer that had just ended or unregistered",
+        "the daemon could not know yet that the reader had the newer one",
+        "the reader need not understand another vendor's dispose, so both are sent",
+        "a history is sent behind live samples",
+        "the newer value's writer ended before the daemon could hear of that value",
+        "the writer dropped it with an unregister, which looks like a replacement",
+        "the writer may have dropped it before it discovered the reader",
+        "the writer ended before it need have discovered the reader",
+        "the newest value is repeated, because an older one may have followed it",
+        "the daemon or the link was down",
+        "an outage came before the reader's acknowledgement",
+        "a second outage came while the sample waited, unacknowledged, for an earlier owner");
 }
 
 std::string faults(const Findings& findings) {
