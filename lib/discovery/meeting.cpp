@@ -2,17 +2,9 @@
 
 #include "discovery/peer_facts.hpp"
 
-#include <algorithm>
-#include <string_view>
 #include <utility>
 
 namespace durability::discovery {
-
-bool relies_on_service(const EndpointData& writer) {
-    constexpr std::string_view mark = "durabilityd=relies;";
-    const Buffer& data = writer.qos.user_data;
-    return std::search(data.begin(), data.end(), mark.begin(), mark.end()) != data.end();
-}
 
 // A participant answers a new one at once, but a new Fast DDS participant may not be listening yet.
 bool match_at_once(const Spdp& spdp,

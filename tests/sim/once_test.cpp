@@ -142,6 +142,26 @@ TEST_CASE("a reader that waited for the daemon gets the value of a writer that e
     CHECK(world.daemon().events_of(EventKind::OrderUnverified) == 1);
 }
 
+TEST_CASE("after an unseen end, only a reader that ignores older values gets a doubtful one") {
+    const bool is_marked = GENERATE(false, true);
+    CAPTURE(is_marked);
+    OneHost world(1);
+    const AppReader& reader = world.create_reader(
+        world.start(vendor::eprosima), {.user_data = is_marked ? "a=b;durabilityd=orders;" : ""});
+    world.run(5s);
+    Application& talker = world.start(vendor::eclipse);
+    ModelWriter& writer = world.create_writer(
+        talker, {.durability = DurabilityKind::persistent, .user_data = "durabilityd=relies;"});
+    world.run(50ms);
+    world.change(talker, writer, {.value = 1});
+    world.run(50ms);
+    world.end_daemon(Ending::stopped);
+    world.end_application(talker, Ending::farewell);
+    world.start_daemon();
+    world.run(40s);
+    CHECK(std::ranges::count(reader.received, true, &Delivered::replayed) == (is_marked ? 1 : 0));
+}
+
 TEST_CASE("a reader that met a writer during an outage gets no older value of it") {
     OneHost world(1);
     Application& talker = world.start(vendor::eclipse);

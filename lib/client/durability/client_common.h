@@ -16,6 +16,8 @@
 
 // In a writer's USER_DATA: it may exit before it has discovered its readers.
 #define DURABILITY_WRITER_MARK "durabilityd=relies;"
+// In a reader's USER_DATA: the program takes values only from DURABILITY_NEW samples.
+#define DURABILITY_READER_MARK "durabilityd=orders;"
 
 static inline bool durability_detail_contains(const void* data, size_t size, const char* text) {
     const size_t length = strlen(text);

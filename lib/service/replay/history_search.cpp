@@ -1,5 +1,6 @@
 #include "service/replay/history_search.hpp"
 
+#include "discovery/client_marks.hpp"
 #include "discovery/peer_facts.hpp"
 #include "service/rules/topic_kind.hpp"
 
@@ -36,7 +37,7 @@ void add_sources(const ServedGroup& group, LateReader& reader, const Settling::S
             scope.facts.standing(group, source, reader);
         if (standing.ended_unseen && reader.was_served_before() &&
             (newest_value_wins(scope.group) || claim.rule.drops_older()) &&
-            !claim.rule.is_per_writer)
+            !claim.rule.is_per_writer && !discovery::ignores_older_values(reader.data))
             claim.unheard_after =
                 std::max(claim.unheard_after, scope.progress.arrival_at(*standing.ended_unseen));
         if (!standing.is_heard) continue;

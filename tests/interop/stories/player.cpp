@@ -91,8 +91,7 @@ class Player {
             case Action::crash_writer:
                 return meet(peers_.writer(subject), interop::Fate::killed);
             case Action::start_reader:
-                ++running_readers_;
-                return peers_.start_reader(common_options());
+                return start_reader();
             case Action::exit_reader:
                 --running_readers_;
                 return meet(peers_.reader(subject), interop::Fate::ended);
@@ -131,6 +130,13 @@ class Player {
         if (story_.is_log()) options.insert(options.end(), {"--durability-service", "keep_all"});
         peers_.start_writer(options);
         if (story_.has_daemon) tell(writer, "wait_service");
+    }
+
+    void start_reader() {
+        Words options = common_options();
+        options.insert(options.end(), {"--user-data", "durabilityd=orders;"});
+        ++running_readers_;
+        peers_.start_reader(options);
     }
 
     void meet_readers(std::size_t writer) const {
