@@ -262,6 +262,7 @@ std::string sample_answer(const control::Request& request) {
         case Command::compact:
         case Command::adopt:
         case Command::dismiss:
+        case Command::hold:
             return reply("{}");
         case Command::feed:
         case Command::get:
