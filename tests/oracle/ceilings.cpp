@@ -25,7 +25,7 @@ struct Excuse {
 constexpr Ceiling present_with_duplicates{233, 2226};
 constexpr Ceiling late_with_duplicates{1946, 20341};
 constexpr auto excuses = std::to_array<Excuse>({
-    {Flaw::harm, Cause::received_in_that_order, {12, 104}},
+    {Flaw::harm, Cause::received_in_that_order, {11, 95}},
     {Flaw::harm, Cause::seemed_confined, {0, 3}},
     {Flaw::harm, Cause::in_flight, {3, 7}},
     {Flaw::harm, Cause::log_behind_live, {0, 6}},
@@ -34,7 +34,7 @@ constexpr auto excuses = std::to_array<Excuse>({
     {Flaw::stale, Cause::never_received, {286, 2722}},
     {Flaw::stale, Cause::lost_by_writer, {3, 13}},
     {Flaw::stale, Cause::writers_crossed, {2, 21}},
-    {Flaw::stale, Cause::received_in_that_order, {34, 331}},
+    {Flaw::stale, Cause::received_in_that_order, {28, 295}},
     {Flaw::stale, Cause::live_owner, {15, 139}},
     {Flaw::stale, Cause::missed_newer, {3, 31}},
     {Flaw::stale, Cause::seemed_confined, {0, 7}},

@@ -38,8 +38,11 @@ TEST_CASE("the rules that decide for a topic say what they do with latched messa
         rules[i].origin = std::to_string(i);
     const auto asked = [&](const std::string& topic) {
         std::vector<RuleForTopic> found = rules_for(config, topic);
-        for (RuleForTopic& one : found)
+        for (RuleForTopic& one : found) {
             one.options.clear();
+            CHECK(one.hold == TopicRule{}.hold);
+            one.hold.reset();
+        }
         return found;
     };
     using Rules = std::vector<RuleForTopic>;

@@ -13,7 +13,14 @@ std::optional<Arrival> Covered::unconfirmed_after(const Guid& source) const {
     return first;
 }
 
+// After a restart, only a range from the first arrival is taken for a history that it lacks.
+Arrival Covered::in_doubt_after() const {
+    if (lacked_through) return *lacked_through;
+    return missing.empty() || missing.back().first == 1 ? until : missing.back().first - 1;
+}
+
 void Covered::come(Arrival last) {
+    lacked_through.reset();
     if (is_there()) return;
     if (last > until) missing.push_back({until + 1, last});
     miss_only(std::exchange(missing, {}));
@@ -29,7 +36,7 @@ void Covered::go(Arrival last) {
     is_begun = false;
     if (!is_there()) return;
     for (const auto& [source, after] : std::exchange(unconfirmed, {})) {
-        if (after < last) missing.push_back({after + 1, last});
+        if (after < last) add_missing({after + 1, last});
     }
     miss_only(std::exchange(missing, {}));
     until = missing.empty() ? last : std::max(last, missing.back().last);
@@ -52,6 +59,7 @@ void Covered::miss_only(std::vector<ArrivalRange> ranges) {
 
 void Covered::add_missing(ArrivalRange range) {
     if (!is_there() || range.first > range.last) return;
+    if (!lacked_through) lacked_through = missing.empty() ? 0 : missing.back().last;
     missing.push_back(range);
     miss_only(std::exchange(missing, {}));
 }

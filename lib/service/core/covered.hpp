@@ -38,14 +38,13 @@ struct Covered {
     // The writers whose end makes the reader dispose their instances. The reader may have their
     // samples after that arrival from the writers themselves.
     std::map<Guid, Arrival> autodisposing{};
+    // The end of `missing` before the reader's departure added mere doubts to it. Not stored.
+    std::optional<Arrival> lacked_through{};
 
     [[nodiscard]] bool is_there() const { return until == store::max_arrival; }
     [[nodiscard]] bool is_everything() const { return is_there() && missing.empty(); }
-    // Of a reader that has left: it may have the later arrivals from their writers, because go()
-    // counts unconfirmed samples as missing. A range from the first arrival is a history it lacks.
-    [[nodiscard]] Arrival in_doubt_after() const {
-        return missing.empty() || missing.back().first == 1 ? until : missing.back().first - 1;
-    }
+    // Of a reader that has left: it may have the later arrivals from their writers.
+    [[nodiscard]] Arrival in_doubt_after() const;
     // Nothing: `unconfirmed` does not concern the source.
     [[nodiscard]] std::optional<Arrival> unconfirmed_after(const Guid& source) const;
     // The reader is there from now on. Unless it was already, it misses what arrived meanwhile.
@@ -57,7 +56,7 @@ struct Covered {
     // With more ranges than most_missing the last one holds more than is missing: what lies there
     // is decided on anew.
     void miss_only(std::vector<ArrivalRange> ranges);
-    // Does nothing for an empty range, or for a reader that is not there.
+    // For a doubt, just before go(). Does nothing for an empty range, or if the reader has left.
     void add_missing(ArrivalRange range);
     // The ranges, which are ascending, are sent now. Their samples must be in `missing`.
     void send(const std::vector<ArrivalRange>& ranges);
