@@ -23,7 +23,8 @@ typedef struct durability_service {
 } durability_service;
 
 // DDS_RETCODE_BAD_PARAMETER: the writer is BEST_EFFORT or VOLATILE. The waits repeat any error.
-// With the C++ binding, pass writer->get_ddsc_entity(). Empty USER_DATA gets DURABILITY_WRITER_MARK.
+// With the C++ binding, pass writer->get_ddsc_entity(). Empty USER_DATA gets
+// DURABILITY_WRITER_MARK.
 static inline dds_return_t durability_service_init(durability_service* service,
                                                    dds_entity_t writer) {
     memset(service, 0, sizeof *service);
