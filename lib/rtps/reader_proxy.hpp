@@ -60,6 +60,8 @@ class ReaderProxy {
     // acknowledgement does not go unnoticed.
     bool confirmation_due{false};
     bool gets_alternative{false};  // see Change::alternative_payload
+    // The writer's last number at the match, or the last change with news for this reader.
+    SequenceNumber last_news;
 
   private:
     struct Counted {

@@ -34,6 +34,9 @@ SequenceNumber StatefulWriter::add(Change change) {
         }
     }
     if (change.dispose) ++disposes_;
+    for (auto& [guid, reader] : readers_) {
+        if (is_news(change, reader)) reader.last_news = last_;
+    }
     history_.emplace_hint(history_.end(), last_, std::move(change));
     while (history_.size() > std::max<std::size_t>(options_.max_changes, 1)) {
         remove(history_.begin());
@@ -71,8 +74,9 @@ void StatefulWriter::forget_acknowledged() {
     }
     if (disposes_ == 0) return;
     SequenceNumber by_all = last_;
-    for (const auto& [guid, reader] : readers_)
-        by_all = std::min(by_all, reader.acked());
+    for (const auto& [guid, reader] : readers_) {
+        if (reader.acked() < reader.last_news) by_all = std::min(by_all, reader.acked());
+    }
     for (auto at = history_.begin(); at != history_.end() && at->first <= by_all;) {
         const auto behind = std::next(at);
         if (at->second.dispose) remove(at);
@@ -98,9 +102,7 @@ ByteView StatefulWriter::payload_for(const Change& change, const ReaderProxy& re
 }
 
 SequenceNumber StatefulWriter::owed_through(const ReaderProxy& reader) const {
-    if (!options_.volatile_history) return last_;
-    // Numbers that others are owed mean nothing to it until something of its own comes behind them;
-    // with many readers they would be most of the traffic.
+    if (!options_.volatile_history) return reader.last_news;
     for (auto change = history_.rbegin(); change != history_.rend(); ++change) {
         if (relevant(change->second, reader)) return change->first;
     }
@@ -127,6 +129,7 @@ void StatefulWriter::match(const Guid& reader,
     ReaderProxy& added =
         readers_.try_emplace(reader, reader, std::move(destination), before).first->second;
     added.matched_at = now;
+    added.last_news = last_;
     added.gets_alternative = gets_alternative;
     added.heartbeat_delay = options_.heartbeat_interval;
     added.set_sent(push(added, next(before), push_bytes(added), outbox));

@@ -40,6 +40,10 @@ std::size_t max_submessage(const ReaderProxy& reader, const Outbox& outbox) {
 
 }  // namespace
 
+bool StatefulWriter::is_news(const Change& change, const ReaderProxy& reader) const {
+    return relevant(change, reader) && !has_contents(change, reader);
+}
+
 std::size_t StatefulWriter::push_bytes(const ReaderProxy& reader) const {
     const DestinationPtr& to = reader.destination();
     return to != nullptr && to->is_stranger ? 0 : options_.push_bytes;
@@ -58,8 +62,7 @@ SequenceNumber StatefulWriter::push(const ReaderProxy& reader,
             send(gaps.finish(), reader, outbox);
             return previous(at);
         }
-        const bool wanted =
-            relevant(change->second, reader) && !has_contents(change->second, reader);
+        const bool wanted = is_news(change->second, reader);
         const SequenceNumber hole_end = wanted ? previous(change->first) : change->first;
         send(gaps.add({at, hole_end}), reader, outbox);
         at = next(change->first);
@@ -184,7 +187,11 @@ void StatefulWriter::send_heartbeat(const ReaderProxy& reader, bool final, Outbo
     const SequenceNumber first = first_for(reader);
     // In front of this one too: whatever came before it may be lost.
     if (first <= last_) send_introduction(reader, outbox);
-    send_heartbeat(reader, {first, last_}, final, outbox);
+    // The reader would ask for the numbers whose GAP is held.
+    const SequenceNumber last = options_.volatile_history
+                                    ? last_
+                                    : std::max({reader.last_news, reader.sent(), reader.acked()});
+    send_heartbeat(reader, {first, last}, final, outbox);
 }
 
 // Says "nothing yet" to a reader of a VOLATILE writer that may never have seen a HEARTBEAT.

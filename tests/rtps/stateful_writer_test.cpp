@@ -297,7 +297,7 @@ TEST_CASE("counts of HEARTBEATs go on above where they are told to begin") {
     CHECK(sent.heartbeats.at(1).count == 5'001);
 }
 
-TEST_CASE("a change for one participant is irrelevant to the others") {
+TEST_CASE("a change for one participant costs the others nothing until their next one") {
     WriterUnderTest w;
     w.match(1);
     w.match(2);
@@ -309,11 +309,16 @@ TEST_CASE("a change for one participant is irrelevant to the others") {
     w.writer.tick(w.now, w.out);
     const Sent sent = w.sent();
     REQUIRE(sent.data.size() == 1);
-    REQUIRE(sent.gaps.size() == 1);
-    for (std::size_t i = 0; i < sent.order.size(); ++i) {
-        if (sent.order[i] == 'D') CHECK(sent.destinations[i] == prefix(2));
-        if (sent.order[i] == 'G') CHECK(sent.destinations[i] == prefix(1));
-    }
+    CHECK(std::ranges::count(sent.destinations, prefix(1)) == 0);
+
+    Change for_all;
+    for_all.payload = bytes(8);
+    w.writer.add(std::move(for_all));
+    w.writer.tick(w.now, w.out);
+    const Sent later = w.sent();
+    CHECK(later.data.size() == 2);
+    REQUIRE(later.gaps.size() == 1);
+    CHECK(later.destinations.at(later.order.find('G')) == prefix(1));
 }
 
 TEST_CASE("a vendor can get a payload of its own") {
