@@ -37,6 +37,20 @@ struct Robot : CoveredRobot {
     }
 };
 
+TEST_CASE_METHOD(CoveredRobot, "repeated launches leave a bounded number of writers", "[launch]") {
+    const bool crashes = GENERATE(false, true);
+    CAPTURE(crashes);
+    start_daemon();
+    for (std::uint32_t launch = 1; launch <= 12; ++launch) {
+        RosProcess node = latch("guard", "/enable", {launch}, launch);
+        crashes ? node.crash() : node.exit();
+        world.run(1s);
+    }
+    world.run(90s);
+    CHECK(world.daemon().status().writers.size() <= 5);
+    CHECK(echo("/enable") == (crashes ? "12" : ""));
+}
+
 TEST_CASE_METHOD(Robot, "the next launch gets nothing of one that was hung up", "[launch]") {
     const int daemon_event = GENERATE(0, 1, 2, 3);
     const Duration pause = GENERATE(Duration{100ms}, Duration{12s});

@@ -310,7 +310,7 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     if (ended.disposes_after)
         parts_.publishers.on_autodisposed(ended.source, *ended.disposes_after);
     for (const Guid& one : sources)
-        retire(*group, one, now, one == ended.source ? ended.disposes_after : std::nullopt);
+        retire(*group, one, now, one == ended.source ? &ended : nullptr);
     return ended;
 }
 
@@ -412,14 +412,18 @@ WriterTable::Ending WriterTable::ending_of(const Guid& source) const {
 void WriterTable::retire(const ServedGroup& group,
                          const Guid& source,
                          Now now,
-                         std::optional<SequenceNumber> disposes_after) {
+                         const EndedWriter* ended) {
     if (group.has_writer_of(source)) return;
     const auto closed = closed_.extract(source);
     if (group.state != ServedGroup::State::open || group.is_relayed(source)) return;
     Ending ending = ending_of(source);
     if (ending.how.empty() && closed) ending = closed.mapped();
-    context_.commands.emplace_back(store::WriterGone{
-        group.handle, source, now.wall, disposes_after, std::move(ending.node), ending.how});
+    store::WriterGone gone{group.handle, source, now.wall, {}, std::move(ending.node), ending.how};
+    if (ended != nullptr) {
+        gone.disposes_after = ended->disposes_after;
+        gone.is_final = ended->writer == source && (ended->has_exited || closed);
+    }
+    context_.commands.emplace_back(std::move(gone));
 }
 
 void WriterTable::discard(ServedGroup& group, Now now) {

@@ -71,11 +71,11 @@ class WriterTable {
     bool take_samples(Now now);
 
     // Starts the cleanup delay of the source, unless a writer or a router still sends its samples.
-    // `disposes_after`: see store::WriterGone.
+    // `ended` is null unless the source has just ended as a matched writer.
     void retire(const ServedGroup& group,
                 const Guid& source,
                 Now now,
-                std::optional<SequenceNumber> disposes_after = {});
+                const EndedWriter* ended = nullptr);
     // Retires the writers that lived when the daemon stopped, and have not come back.
     void retire_absent(ServedGroup& group, Now now);
     void on_forgotten(const store::WriterForgotten& forgotten);

@@ -7,6 +7,20 @@ namespace durability::store {
 
 namespace {
 
+// The numbers of a writer that cannot return matter only while another daemon or a router may still
+// relay a sample that has been replaced here. So a KEEP_LAST group keeps those of its latest ones.
+constexpr std::size_t kept_empty_writers = 4;
+
+void add_surplus_writers(const Group& group,
+                         std::vector<WriterIndex> empty,
+                         std::vector<WriterIndex>& due) {
+    if (group.meta.contract.history != ContractHistory::keep_last ||
+        empty.size() <= kept_empty_writers)
+        return;
+    std::ranges::sort(empty, {}, [&](WriterIndex one) { return group.writers[one].first_arrival; });
+    due.insert(due.end(), empty.begin(), empty.end() - kept_empty_writers);
+}
+
 bool has_overdue_samples(const Group& group) {
     const auto is_overdue = [](const SourceWriter& writer) {
         return writer.is_overdue && writer.retained > 0;
@@ -68,6 +82,7 @@ void Expiry::sweep_group(Group& group, WallTime now) {
 
 void Expiry::expire_due_writers(Group& group) {
     std::vector<WriterIndex> due;
+    std::vector<WriterIndex> empty;
     for (WriterIndex index = 0; index < group.writers.size(); ++index) {
         SourceWriter& writer = group.writers[index];
         writer.is_overdue = false;
@@ -82,11 +97,17 @@ void Expiry::expire_due_writers(Group& group) {
             }
         }
         if (writer.retained > 0) continue;
+        // Until a flush, the disk needs the samples that buffered ones have replaced.
+        if (writer.cannot_return && !group.unread.has_segment_of(writer.guid) &&
+            std::ranges::all_of(writer.logs,
+                                [this](LogId id) { return segments_[id].replaced.empty(); }))
+            empty.push_back(index);
         // Only its numbers stay.
         for (const LogId id : writer.logs) {
             if (segments_[id].dead_bytes() > 0) queue_.want(id);
         }
     }
+    add_surplus_writers(group, std::move(empty), due);
     if (!due.empty()) writers_.expire_writers(group, due);
 }
 

@@ -230,6 +230,7 @@ void WriterLifecycle::retire(Group& group, const WriterGone& command, Out& out) 
     // Nothing below is refused. The marker is written before the writer leaves any table, which it
     // does when its date has come; that it is retired is said when the marker is on disk.
     groups_.set_retired(writer, true);
+    writer.cannot_return = command.is_final;
     writer.ended_in = clock_.date_of(command.now).arrival;
     writer.delay = delay;
     writer.expires = saturating_add(command.now, delay);
