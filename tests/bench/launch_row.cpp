@@ -1,4 +1,4 @@
-// R6: what the daemon adds to a large launch.
+// R6 and R7: what the daemon adds to a large launch, and what many launches leave in the daemon.
 #include "numbers.hpp"
 #include "rows.hpp"
 #include "world.hpp"
@@ -7,13 +7,18 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <fstream>
+#include <sstream>
 #include <stdexcept>
 #include <thread>
 
 namespace durability::bench {
 namespace {
 
-constexpr double launch_target = 1.05;
+constexpr double launch_target = 1.03;
+constexpr double datagram_target = 1.15;
+constexpr double churn_target = 1.5;
 // Each node has so many publishers, and as many subscriptions to other nodes.
 constexpr unsigned topics_of_node = 10;
 constexpr unsigned latched_topics = 2;
@@ -72,45 +77,136 @@ class LaunchedNode {
     std::size_t lines_read_{0};
 };
 
-double launch_seconds(const Settings& settings, unsigned count, bool with_daemon) {
-    World world(settings.directory, {.has_packaged_rules = true});
-    if (with_daemon) world.start_daemon();
-    const auto started = Clock::now();
+std::vector<LaunchedNode> launch(const World& world, unsigned count) {
     std::vector<LaunchedNode> nodes;
     for (unsigned number = 0; number < count; ++number)
         nodes.emplace_back(world, number, count);
     for (LaunchedNode& node : nodes)
         node.await_matches();
-    const double seconds = std::chrono::duration<double>(Clock::now() - started).count();
-    if (settings.verbose) {
-        say(with_daemon ? fmt::format("  ours {:.2f} s, of which the daemon computes {:.2f} s",
-                                      seconds,
-                                      world.daemon().cpu_seconds().value_or(0))
-                        : fmt::format("  {:.2f} s", seconds));
+    return nodes;
+}
+
+// By all processes in the benchmark's network namespace.
+double sent_datagrams() {
+    std::ifstream table("/proc/net/snmp");
+    for (std::string line; std::getline(table, line);) {
+        std::istringstream columns(line);
+        std::string protocol;
+        double skipped = 0;
+        double sent = 0;
+        if (columns >> protocol >> skipped >> skipped >> skipped >> sent && protocol == "Udp:")
+            return sent;
     }
-    return seconds;
+    throw std::runtime_error("/proc/net/snmp has no count of UDP datagrams");
+}
+
+struct LaunchCost {
+    double seconds{};
+    double datagrams{};  // including those of the two seconds that follow
+};
+
+// The daemon is two participants, so the reference has two idle ones.
+LaunchCost launch_cost(const Settings& settings, unsigned count, bool with_daemon) {
+    World world(settings.directory, {.has_packaged_rules = true});
+    std::vector<std::unique_ptr<test::Process>> idle;
+    if (with_daemon) world.start_daemon();
+    while (!with_daemon && idle.size() < 2)
+        idle.push_back(world.start(test::program_path("ros_node_cyclone"),
+                                   {fmt::format("idle_{}", idle.size())}));
+    std::this_thread::sleep_for(1s);
+    const double before = sent_datagrams();
+    const auto started = Clock::now();
+    const std::vector<LaunchedNode> nodes = launch(world, count);
+    const double seconds = std::chrono::duration<double>(Clock::now() - started).count();
+    std::this_thread::sleep_for(2s);
+    const LaunchCost cost{seconds, sent_datagrams() - before};
+    if (settings.verbose)
+        say(fmt::format("  {} {:.2f} s, {:.0f} datagrams",
+                        with_daemon ? "ours" : "reference",
+                        cost.seconds,
+                        cost.datagrams));
+    return cost;
+}
+
+struct Comparison {
+    std::string_view reference;
+    double theirs{};
+    double ours{};
+};
+
+Comparison compare_launches(const Settings& settings, unsigned count, double LaunchCost::*figure) {
+    std::vector<double> theirs;
+    std::vector<double> ours;
+    for (std::size_t run = 0; run < settings.runs; ++run) {
+        theirs.push_back(launch_cost(settings, count, false).*figure);
+        ours.push_back(launch_cost(settings, count, true).*figure);
+    }
+    return {"beside two idle participants", median(theirs), median(ours)};
+}
+
+Lines::value_type growth_line(const char* row,
+                              const std::string& workload,
+                              const Comparison& result,
+                              double target) {
+    const double growth = result.ours / result.theirs;
+    return {row,
+            workload,
+            fmt::format("{} {:.5g}", result.reference, result.theirs),
+            fmt::format("{:.5g}, {:.2f} times", result.ours, growth),
+            fmt::format("{:.2f}", 1 / growth),
+            fmt::format("{:.2f} times at most", target),
+            at_most(growth, target)};
+}
+
+struct Footprint {
+    double resident_mib{};
+    double files{};
+};
+
+// Each launch is killed. The pause at the end outlasts the leases and a cleanup.
+Footprint footprint_after(World& world, unsigned launches) {
+    for (unsigned done = 0; done < launches; ++done) {
+        const std::vector<LaunchedNode> nodes = launch(world, 3);
+        std::this_thread::sleep_for(200ms);
+    }
+    std::this_thread::sleep_for(45s);
+    const auto files =
+        std::ranges::count_if(std::filesystem::recursive_directory_iterator(world.directory()),
+                              [](const auto& entry) { return entry.is_regular_file(); });
+    return {need_resident_kib(world.daemon()) / 1024, static_cast<double>(files)};
 }
 
 }  // namespace
 
 Lines large_launch(const Settings& settings) {
     const unsigned count = std::max(settings.samples(60), topics_of_node + 1);
-    std::vector<double> theirs;
-    std::vector<double> ours;
-    for (std::size_t run = 0; run < settings.runs; ++run) {
-        theirs.push_back(launch_seconds(settings, count, false));
-        ours.push_back(launch_seconds(settings, count, true));
-    }
-    const double growth = median(ours) / median(theirs);
-    return {{"R6",
-             fmt::format("launch of {} Cyclone nodes with {} endpoints each, until all are matched",
-                         count,
-                         2 * topics_of_node),
-             fmt::format("without the daemon {:.2f} s", median(theirs)),
-             fmt::format("{:.2f} s, {:.2f} times as long", median(ours), growth),
-             fmt::format("{:.2f}", 1 / growth),
-             fmt::format("{:.2f} times as long at most", launch_target),
-             at_most(growth, launch_target)}};
+    return {
+        growth_line("R6",
+                    "datagrams of a launch of 18 Cyclone nodes",
+                    compare_launches(settings, 18, &LaunchCost::datagrams),
+                    datagram_target),
+        growth_line("R6",
+                    fmt::format("seconds until {} Cyclone nodes with {} endpoints each are matched",
+                                count,
+                                2 * topics_of_node),
+                    compare_launches(settings, count, &LaunchCost::seconds),
+                    launch_target)};
+}
+
+Lines repeated_launches(const Settings& settings) {
+    constexpr unsigned few = 10;
+    const unsigned count = std::max(settings.samples(1'000), 2 * few);
+    World world(settings.directory, {.has_packaged_rules = true});
+    world.start_daemon();
+    const Footprint first = footprint_after(world, few);
+    const Footprint last = footprint_after(world, count - few);
+    const std::string workload = fmt::format("after {} launches of the same 3 nodes", count);
+    return {growth_line("R7",
+                        "resident MiB " + workload,
+                        {"after 10", first.resident_mib, last.resident_mib},
+                        churn_target),
+            growth_line(
+                "R7", "files " + workload, {"after 10", first.files, last.files}, churn_target)};
 }
 
 }  // namespace durability::bench

@@ -40,6 +40,7 @@ const std::vector<Named<Lines>>& rows() {
                                                {"R4", late_join_over_tcp},
                                                {"R5", map_over_a_link},
                                                {"R6", large_launch},
+                                               {"R7", repeated_launches},
                                                {"S1", ingest_secured},
                                                {"W1", wear}};
     return all;

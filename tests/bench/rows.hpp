@@ -45,7 +45,9 @@ namespace durability::bench {
 [[nodiscard]] Lines live_map(const Settings& settings);
 // A 16 MB map to a late reader on another host, against the rate of the link.
 [[nodiscard]] Lines map_over_a_link(const Settings& settings);
-// 60 nodes until all are matched, against the same without the daemon.
+// The datagrams and the time of a launch, against the same beside two idle stock participants.
 [[nodiscard]] Lines large_launch(const Settings& settings);
+// The daemon's memory and files after 1,000 launches, against those after 10.
+[[nodiscard]] Lines repeated_launches(const Settings& settings);
 
 }  // namespace durability::bench
