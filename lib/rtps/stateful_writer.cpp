@@ -34,8 +34,10 @@ SequenceNumber StatefulWriter::add(Change change) {
         }
     }
     if (change.dispose) ++disposes_;
+    // Also if the reader has the contents: it may have dropped this writer, and must learn the
+    // number.
     for (auto& [guid, reader] : readers_) {
-        if (is_news(change, reader)) reader.last_news = last_;
+        if (relevant(change, reader)) reader.last_news = last_;
     }
     history_.emplace_hint(history_.end(), last_, std::move(change));
     while (history_.size() > std::max<std::size_t>(options_.max_changes, 1)) {
