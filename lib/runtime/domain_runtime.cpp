@@ -260,6 +260,7 @@ void DomainRuntime::turn() {
     }
     service_->turn(now);
     submit_commands();
+    transfers_.resume_gets(now.mono);
     transmit();
     if (service_->announced() && !listening_) listen();
     answer_twin();
@@ -326,7 +327,7 @@ void DomainRuntime::send(service::Side side, std::span<const rtps::Transmit> tra
 }
 
 void DomainRuntime::arm_timer() {
-    const MonoTime due = service_->next_deadline();
+    const MonoTime due = std::min(service_->next_deadline(), transfers_.next_deadline());
     if (due == MonoTime::max()) {
         timer_.cancel();
         return;

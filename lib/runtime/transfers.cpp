@@ -4,11 +4,14 @@
 #include "base/clock.hpp"
 #include "base/md5.hpp"
 #include "service/domain_service.hpp"
+#include "service/report/naming.hpp"
 #include "service/topics/put_handler.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <random>
+#include <utility>
 
 namespace durability::runtime {
 namespace {
@@ -66,8 +69,30 @@ void Transfers::get(const std::string& topic,
                     Authors authors,
                     const Piece& before,
                     std::function<void(Result<Piece>)> done) {
-    requests_.send<store::ContentRead>(
-        store::ReadContent{0, topic, before.snapshot, version, authors}, std::move(done));
+    store::ReadContent command{0, topic, before.snapshot, version, authors};
+    if (authors != Authors::own || version != 0 || before.snapshot)
+        return requests_.send<store::ContentRead>(std::move(command), std::move(done));
+    gets_.push_back({std::move(command),
+                     std::move(done),
+                     service::name_awaited_until(service_->view(), topic)});
+    if (gets_.back().until > system_now().mono) turn_();
+    resume_gets(system_now().mono);
+}
+
+void Transfers::resume_gets(MonoTime now) {
+    for (WaitingGet& get : std::exchange(gets_, {})) {
+        if (now <
+            std::min(get.until, service::name_awaited_until(service_->view(), get.command.topic))) {
+            gets_.push_back(std::move(get));
+        } else {
+            requests_.send<store::ContentRead>(std::move(get.command), std::move(get.done));
+        }
+    }
+}
+
+MonoTime Transfers::next_deadline() const {
+    return gets_.empty() ? MonoTime::max()
+                         : std::ranges::min_element(gets_, {}, &WaitingGet::until)->until;
 }
 
 Result<std::uint64_t> Transfers::begin_put(const TopicDescription& content,

@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace durability::service {
 class DomainService;
@@ -40,6 +41,11 @@ class Transfers {
              const Piece& before,
              std::function<void(Result<Piece>)> done);
 
+    // A get() of Authors::own waits for node names (service/report/naming.hpp). Call it once the
+    // service's commands are submitted.
+    void resume_gets(MonoTime now);
+    [[nodiscard]] MonoTime next_deadline() const;
+
     // Returns the put's id. The put lasts until an error, its commit, or abort().
     [[nodiscard]] Result<std::uint64_t> begin_put(const TopicDescription& content,
                                                   const PutOptions& options);
@@ -56,6 +62,11 @@ class Transfers {
     void adopt(const std::string& topic, std::function<void(Result<std::uint64_t>)> done);
 
   private:
+    struct WaitingGet {
+        store::ReadContent command;
+        std::function<void(Result<Piece>)> done;
+        MonoTime until;
+    };
     // Answers when the records of the changed groups are durable.
     void answer_synced(Result<std::uint64_t> changed,
                        std::function<void(Result<std::uint64_t>)> done);
@@ -63,6 +74,7 @@ class Transfers {
     const std::unique_ptr<service::DomainService>& service_;
     std::function<void()> turn_;
     std::map<std::uint64_t, std::shared_ptr<service::PendingPut>> puts_;  // by id
+    std::vector<WaitingGet> gets_;
 };
 
 }  // namespace durability::runtime

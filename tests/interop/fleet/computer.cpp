@@ -156,7 +156,8 @@ std::string Computer::flaws_of(const Map& map, const std::string& topic, Vendor 
                                                 "1",
                                                 "--seed",
                                                 std::to_string(map.seed)});
-    return flaws(*subscriber, 1);
+    const std::string found = flaws(*subscriber, 1);
+    return found.empty() ? found : found + subscriber->output() + (link_ ? link_->output() : "");
 }
 
 nlohmann::json status_of(const NatsServers& servers, const std::string& name) {
