@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <cmath>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include <dds/dds.h>
@@ -202,6 +203,7 @@ class CycloneParticipant final : public Participant {
             "create topic");
     }
     ~CycloneParticipant() override {
+        if (namer_.joinable()) namer_.join();
         dds_delete(participant_);
     }
 
@@ -216,6 +218,7 @@ class CycloneParticipant final : public Participant {
     const CycloneType& type_;
     dds_entity_t participant_{};
     dds_entity_t topic_{};
+    std::thread namer_;
 };
 
 void listen_to_writer(dds_listener_t* listener) {
@@ -328,7 +331,14 @@ std::unique_ptr<Writer> CycloneParticipant::create_writer(Watcher& watcher) {
     listen_to_writer(listener.get());
     const dds_entity_t writer =
         need(dds_create_writer(publisher, topic_, qos.get(), listener.get()), "create writer");
-    if (!options_.node.empty()) name_node(writer);
+    if (options_.is_node_late) {
+        namer_ = std::thread([this, writer] {
+            dds_sleepfor(DDS_MSECS(700));
+            name_node(writer);
+        });
+    } else if (!options_.node.empty()) {
+        name_node(writer);
+    }
     return type_.make_writer(writer);
 }
 

@@ -44,7 +44,7 @@ both:  --domain N  --topic NAME  --type unkeyed|keyed|NAME (a type of keys.idl)
        --key-hashes yes|no (Cyclone DDS: whether writers send a key hash with each sample)
        --client (uses the application header: a reader prints DROPPED for a duplicate, and a
        writer takes the orders wait_service and wait_stored)
-pub:   --node NAME (of ROS 2; said in ros_discovery_info)
+pub:   --node NAME (of ROS 2; said in ros_discovery_info)  --late-node NAME (Cyclone: said after 0.7 s)
        --payload FILE (Fast DDS: every sample is these bytes, encapsulation header included)
        --count N  --size BYTES | --sizes A,B,C  --keys K  --first-key K  --rate HZ  --start-seq N
        --wait-matched N  --dispose-every N  --unregister-every N  --batch
@@ -273,6 +273,10 @@ void add_common(std::map<std::string_view, Setter>& table) {
 
 void add_publisher(std::map<std::string_view, Setter>& table) {
     table["--node"] = [](auto& o, auto, auto v) { o.node = v; };
+    table["--late-node"] = [](auto& o, auto, auto v) {
+        o.node = v;
+        o.is_node_late = true;
+    };
     table["--payload"] = [](auto& o, auto, auto v) { o.payload_file = v; };
     table["--count"] = [](auto& o, auto k, auto v) { o.count = number<std::uint32_t>(k, v); };
     const Setter sizes = [](auto& o, auto k, auto v) {

@@ -88,6 +88,7 @@ struct Options {
     std::string group_data;
     std::string payload_file;  // pub, Fast DDS only: every sample is what this file holds
     std::string node;          // pub: of ROS 2, in the root namespace; said in ros_discovery_info
+    bool is_node_late{false};
     std::optional<std::chrono::milliseconds> deadline;
     LivelinessKind liveliness{LivelinessKind::automatic};
     std::optional<std::chrono::milliseconds> liveliness_lease;

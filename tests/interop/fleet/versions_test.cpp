@@ -147,6 +147,34 @@ TEST_CASE("on a terminal, forget asks before it deletes a backup") {
     CHECK(status_of(servers, "r1").is_null());
 }
 
+TEST_CASE("a node whose name follows its first sample makes one new state") {
+    const NatsServers servers;
+    servers.set_up();
+    Computer site(servers, "site");
+    site.start_link();
+    send(site, {1}, "rt/site_map");
+    const auto restarted = site.world().publisher(Vendor::cyclone,
+                                                  {"--topic",
+                                                   "rt/site_map",
+                                                   "--durability",
+                                                   "transient_local",
+                                                   "--history",
+                                                   "keep_last:1",
+                                                   "--late-node",
+                                                   "map_server",
+                                                   "--count",
+                                                   "1",
+                                                   "--seed",
+                                                   "2",
+                                                   "--loopback",
+                                                   "no",
+                                                   "--wait-matched",
+                                                   "1"});
+    site.await("event=TopicSent");
+    CHECK(kept_samples(site.world(), "rt/site_map") == 1);
+    CHECK(version_numbers(servers, "site") == std::vector{1});
+}
+
 // Each archive has the server's storage, and the stores and ledgers of the site and of r1. The map
 // of r1 has seed 2, its version seed 1, and the site's map seed 3, or 5 after 3 and 4.
 TEST_CASE("the stream and the ledgers of each format open whole", "[servers]") {
