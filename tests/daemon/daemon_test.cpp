@@ -38,8 +38,8 @@ TEST_CASE("the daemon says when it serves and ends with 0 when asked to") {
     for (const int signal : {SIGTERM, SIGINT}) {
         const House house;
         const auto daemon = house.serving();
-        daemon->kill(signal);
-        CHECK(exit_of(*daemon) == 0);
+        const auto wait = [&](auto longest) { return daemon->wait(longest); };
+        CHECK(exit_status(after_signal(*daemon, signal, wait)) == 0);
         CHECK_THAT(daemon->output(), Contains("event=Stopping"));
     }
 }
