@@ -153,6 +153,10 @@ TEST_CASE("a node whose name follows its first sample makes one new state") {
     Computer site(servers, "site");
     site.start_link();
     send(site, {1}, "rt/site_map");
+    // A new link sends at once. The old one would wait for `every`, and by then the name is known.
+    site.kill_link();
+    site.start_link();
+    site.await("event=LinkUp");
     const auto restarted = site.world().publisher(Vendor::cyclone,
                                                   {"--topic",
                                                    "rt/site_map",
