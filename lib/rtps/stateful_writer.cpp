@@ -34,8 +34,8 @@ SequenceNumber StatefulWriter::add(Change change) {
         }
     }
     if (change.dispose) ++disposes_;
-    // Also if the reader has the contents: it may have dropped this writer, and must learn the
-    // number.
+    // A reader that has the contents learns the new number too, because it asks for the change
+    // again after a one-sided lease expiry.
     for (auto& [guid, reader] : readers_) {
         if (relevant(change, reader)) reader.last_news = last_;
     }

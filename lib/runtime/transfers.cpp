@@ -70,13 +70,13 @@ void Transfers::get(const std::string& topic,
                     const Piece& before,
                     std::function<void(Result<Piece>)> done) {
     store::ReadContent command{0, topic, before.snapshot, version, authors};
-    if (authors != Authors::own || version != 0 || before.snapshot)
+    const bool begins_upload = authors == Authors::own && version == 0 && !before.snapshot;
+    const MonoTime until =
+        begins_upload ? service::name_awaited_until(service_->view(), topic) : MonoTime::min();
+    if (until <= system_now().mono)
         return requests_.send<store::ContentRead>(std::move(command), std::move(done));
-    gets_.push_back({std::move(command),
-                     std::move(done),
-                     service::name_awaited_until(service_->view(), topic)});
-    if (gets_.back().until > system_now().mono) turn_();
-    resume_gets(system_now().mono);
+    gets_.push_back({std::move(command), std::move(done), until});
+    turn_();  // arms the timer
 }
 
 void Transfers::resume_gets(MonoTime now) {
