@@ -86,7 +86,7 @@ std::vector<LaunchedNode> launch(const World& world, unsigned count) {
     return nodes;
 }
 
-// By all processes in the benchmark's network namespace.
+// The UDP datagrams sent by all processes in the benchmark's network namespace.
 double sent_datagrams() {
     std::ifstream table("/proc/net/snmp");
     for (std::string line; std::getline(table, line);) {
@@ -125,6 +125,9 @@ LaunchCost launch_cost(const Settings& settings, unsigned count, bool with_daemo
                         with_daemon ? "ours" : "reference",
                         cost.seconds,
                         cost.datagrams));
+    if (settings.verbose && with_daemon)
+        say(fmt::format("  the daemon computes {:.2f} s",
+                        world.daemon().cpu_seconds().value_or(0)));
     return cost;
 }
 
