@@ -3,6 +3,7 @@
 // whole table is applied here. Pure functions.
 #pragma once
 
+#include "base/glob.hpp"
 #include "discovery/endpoint_data.hpp"
 
 #include <cstdint>
@@ -48,16 +49,5 @@ enum class MismatchReason : std::uint8_t {
 // pattern never matches a pattern.
 [[nodiscard]] bool partitions_match(std::span<const std::string> writer,
                                     std::span<const std::string> reader);
-
-// fnmatch(3) without escapes and without special treatment of dots and slashes. A pattern that
-// takes much more steps than both have characters matches nothing: foreign patterns are harmless.
-[[nodiscard]] bool glob_matches(std::string_view pattern, std::string_view text);
-
-// Whether glob_matches() would treat any character of `name` specially.
-[[nodiscard]] bool is_pattern(std::string_view name);
-
-// A name that the pattern matches. Without `has_sets`, brackets are plain characters, as in
-// Cyclone DDS.
-[[nodiscard]] std::string example_of(std::string_view pattern, bool has_sets);
 
 }  // namespace durability::discovery

@@ -484,7 +484,7 @@ const Config& Runtime::config() const {
 }
 
 std::vector<RuleForTopic> Runtime::rules(const std::string& topic) const {
-    return service::rules_for(impl_->config, topic);
+    return config::rules_for(impl_->config, topic);
 }
 
 std::vector<TopicEffect> Runtime::reload(const Config& config) {

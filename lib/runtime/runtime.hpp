@@ -125,7 +125,7 @@ class Runtime {
 
     // In force.
     [[nodiscard]] const Config& config() const;
-    // Of these, the rules for the topic; see service::rules_for().
+    // Of these, the rules for the topic; see config::rules_for().
     [[nodiscard]] std::vector<RuleForTopic> rules(const std::string& topic) const;
     // Another configuration, at any time: what needs a restart must be as before. Returns the
     // topics that are served otherwise than before.

@@ -136,7 +136,7 @@ Result<ServeChange> named_topic(const std::string& topic,
                                 KeyedChoice keyed,
                                 std::vector<std::string> layout,
                                 const ServeOptions& options) {
-    if (discovery::is_pattern(topic) || discovery::is_pattern(type)) {
+    if (is_pattern(topic) || is_pattern(type)) {
         return fail(Errc::invalid_argument,
                     fmt::format("serve {} of type {}: a pattern belongs into a rule of the "
                                 "configuration; here one topic is named",

@@ -37,7 +37,7 @@ TEST_CASE("the rules that decide for a topic say what they do with latched messa
     for (std::size_t i = 0; i < rules.size(); ++i)
         rules[i].origin = std::to_string(i);
     const auto asked = [&](const std::string& topic) {
-        std::vector<RuleForTopic> found = rules_for(config, topic);
+        std::vector<RuleForTopic> found = config::rules_for(config, topic);
         for (RuleForTopic& one : found) {
             one.options.clear();
             CHECK(one.hold == TopicRule{}.hold);

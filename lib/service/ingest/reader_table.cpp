@@ -17,7 +17,7 @@ std::vector<std::string> partitions_to_read(const GroupKey& key) {
     std::vector<std::string> names = key.partitions;
     for (const std::string& pattern : key.partitions) {
         for (const bool has_sets : {false, true}) {
-            std::string example = discovery::example_of(pattern, has_sets);
+            std::string example = example_of(pattern, has_sets);
             if (std::ranges::find(names, example) == names.end())
                 names.push_back(std::move(example));
         }

@@ -1,10 +1,9 @@
 #include "service/rules/contract_resolver.hpp"
 
 #include "base/exact_pattern.hpp"
+#include "base/glob.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
-#include "config/rule_text.hpp"
-#include "discovery/matching.hpp"
 #include "model/cover_rule.hpp"
 #include "model/ros_names.hpp"
 #include "model/rtps_time.hpp"
@@ -14,7 +13,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 namespace durability::service {
@@ -85,12 +83,10 @@ const TopicRule* find_rule(std::span<const TopicRule> rules,
                            std::string_view type,
                            std::span<const std::string> partitions) {
     const auto matches = [&](const TopicRule& rule) {
-        if (!discovery::glob_matches(rule.topic, topic) ||
-            !discovery::glob_matches(rule.type, type))
-            return false;
-        if (partitions.empty()) return discovery::glob_matches(rule.partition, "");
+        if (!glob_matches(rule.topic, topic) || !glob_matches(rule.type, type)) return false;
+        if (partitions.empty()) return glob_matches(rule.partition, "");
         return std::ranges::any_of(partitions, [&](const std::string& partition) {
-            return discovery::glob_matches(rule.partition, partition);
+            return glob_matches(rule.partition, partition);
         });
     };
     const auto found = std::ranges::find_if(rules, matches);
@@ -167,42 +163,10 @@ DurabilityKind weakest_served(const TopicRule* rule) {
 }
 
 ServeVerdict judge(const TopicRule* rule, std::string_view topic, DurabilityKind offered) {
-    const bool internal = internal_topic(topic) != InternalTopic::none;
-    if (internal && (rule == nullptr || !(names_internal_topic(rule->topic, topic) ||
-                                          exact_name(rule->topic) == topic)))
-        return ServeVerdict::internal_topic;
+    if (config::is_left_as_internal(rule, topic)) return ServeVerdict::internal_topic;
     if (rule != nullptr && rule->serve == ServeKind::never) return ServeVerdict::denied;
     if (offered == DurabilityKind::volatile_) return ServeVerdict::volatile_writer;
     return offered >= weakest_served(rule) ? ServeVerdict::serve : ServeVerdict::too_weak;
-}
-
-std::vector<RuleForTopic> rules_for(const Config& config, const std::string& topic) {
-    constexpr DurabilityKind latched = DurabilityKind::transient_local;
-    std::vector<RuleForTopic> result;
-    std::set<std::pair<std::string_view, std::string_view>> decided;  // types and partitions
-    const std::string name = exact_name(topic).value_or(topic);
-    for (const TopicRule& rule : config.topics) {
-        // Asked for a pattern, its own rule: [12] does not match "[12]".
-        const bool is_exact = rule.topic == topic;
-        if ((!is_exact && !discovery::glob_matches(rule.topic, name)) ||
-            !decided.emplace(rule.type, rule.partition).second)
-            continue;
-        RuleForTopic& found = result.emplace_back();
-        found.where = rule.origin;
-        found.is_exact = is_exact;
-        if (judge(&rule, name, latched) == ServeVerdict::serve)
-            found.storage = resolve_storage(&rule, latched);
-        found.crash_cover = asks_for_cover(rule);
-        found.until_launch_ends = rule.until == ServeUntil::launch_end;
-        found.local_readers = rule.readers == ReaderHosts::local;
-        found.flush = rule.flush;
-        found.each_node = rule.each_node;
-        found.hold = rule.hold;
-        found.is_partial = rule.type != "*" || rule.partition != "*";
-        found.options = config::other_options(config, rule, topic);
-        if (!found.is_partial) break;
-    }
-    return result;
 }
 
 Duration hold_of(const TopicRule* rule) {
@@ -243,12 +207,6 @@ ResolvedContract resolve_group(const TopicRule* rule,
         is_requested_history(rule, meta.key.durability, contract))
         contract.scope = ContractScope::topic;
     return result;
-}
-
-StorageKind resolve_storage(const TopicRule* rule, DurabilityKind offered) {
-    if (rule != nullptr && rule->storage == StorageChoice::disk) return StorageKind::disk;
-    if (rule != nullptr && rule->storage == StorageChoice::memory) return StorageKind::memory;
-    return offered == DurabilityKind::transient ? StorageKind::memory : StorageKind::disk;
 }
 
 StorageKind storage_of_stored(const TopicRule* rule, const GroupMeta& stored) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "base/time.hpp"
+#include "config/rule_lookup.hpp"
 #include "durability/config.hpp"
 #include "durability/contract.hpp"
 #include "model/group.hpp"
@@ -67,10 +68,6 @@ struct ServeReason {
 // exactly the writers that are served and no other waits for its acknowledgements.
 [[nodiscard]] DurabilityKind weakest_served(const TopicRule* rule);
 
-// Those that decide for the topic, in their order. The last one decides for every type and
-// partition that none before it is for.
-[[nodiscard]] std::vector<RuleForTopic> rules_for(const Config& config, const std::string& topic);
-
 // How long late readers of a topic wait for a publisher after a start of the machine. ROS 2 nodes
 // may take the first message that comes, and ignore the second.
 [[nodiscard]] Duration hold_of(const TopicRule* rule);
@@ -132,9 +129,7 @@ struct ResolvedContract {
     return rule != nullptr && (rule->each_node || rule->contract.scope == ContractScope::node);
 }
 
-// Disk for PERSISTENT, memory for TRANSIENT; TRANSIENT_LOCAL, served because an operator asked for
-// it to outlive its node, goes to disk; a rule may override.
-[[nodiscard]] StorageKind resolve_storage(const TopicRule* rule, DurabilityKind offered);
+using config::resolve_storage;
 
 // The same for a topic that has something stored. What is on disk goes to memory only by a rule
 // with its exact name: the one that had it there may be missing, as on another robot or after a new

@@ -18,7 +18,7 @@ namespace {
 
 bool is_exact(const TopicRule& rule) {
     return rule.keyed != KeyedChoice::automatic && rule.serve != ServeKind::never &&
-           !discovery::is_pattern(rule.topic) && !discovery::is_pattern(rule.type);
+           !is_pattern(rule.topic) && !is_pattern(rule.type);
 }
 
 // The group that such a rule names.
@@ -28,8 +28,7 @@ GroupKey key_of(const TopicRule& rule, const TopicAccess& access) {
     key.topic = rule.topic;
     key.type = rule.type;
     key.keyed = rule.keyed == KeyedChoice::yes;
-    if (!rule.partition.empty() && !discovery::is_pattern(rule.partition))
-        key.partitions = {rule.partition};
+    if (!rule.partition.empty() && !is_pattern(rule.partition)) key.partitions = {rule.partition};
     key.durability = weakest_served(&rule);
     return key;
 }

@@ -1,0 +1,55 @@
+#include "config/rule_lookup.hpp"
+
+#include "base/exact_pattern.hpp"
+#include "base/glob.hpp"
+#include "config/rule_text.hpp"
+#include "model/cover_rule.hpp"
+#include "model/ros_names.hpp"
+
+#include <set>
+#include <utility>
+
+namespace durability::config {
+
+bool is_left_as_internal(const TopicRule* rule, std::string_view topic) {
+    if (internal_topic(topic) == InternalTopic::none) return false;
+    return rule == nullptr ||
+           !(names_internal_topic(rule->topic, topic) || exact_name(rule->topic) == topic);
+}
+
+StorageKind resolve_storage(const TopicRule* rule, DurabilityKind offered) {
+    if (rule != nullptr && rule->storage == StorageChoice::disk) return StorageKind::disk;
+    if (rule != nullptr && rule->storage == StorageChoice::memory) return StorageKind::memory;
+    return offered == DurabilityKind::transient ? StorageKind::memory : StorageKind::disk;
+}
+
+std::vector<RuleForTopic> rules_for(const Config& config, const std::string& topic) {
+    constexpr DurabilityKind latched = DurabilityKind::transient_local;
+    std::vector<RuleForTopic> result;
+    std::set<std::pair<std::string_view, std::string_view>> decided;  // types and partitions
+    const std::string name = exact_name(topic).value_or(topic);
+    for (const TopicRule& rule : config.topics) {
+        // Asked for a pattern, its own rule: [12] does not match "[12]".
+        const bool is_exact = rule.topic == topic;
+        if ((!is_exact && !glob_matches(rule.topic, name)) ||
+            !decided.emplace(rule.type, rule.partition).second)
+            continue;
+        RuleForTopic& found = result.emplace_back();
+        found.where = rule.origin;
+        found.is_exact = is_exact;
+        if (rule.serve == ServeKind::transient_local && !is_left_as_internal(&rule, name))
+            found.storage = resolve_storage(&rule, latched);
+        found.crash_cover = asks_for_cover(rule);
+        found.until_launch_ends = rule.until == ServeUntil::launch_end;
+        found.local_readers = rule.readers == ReaderHosts::local;
+        found.flush = rule.flush;
+        found.each_node = rule.each_node;
+        found.hold = rule.hold;
+        found.is_partial = rule.type != "*" || rule.partition != "*";
+        found.options = other_options(config, rule, topic);
+        if (!found.is_partial) break;
+    }
+    return result;
+}
+
+}  // namespace durability::config
