@@ -2,7 +2,9 @@
 
 #include "base/act_as_owner.hpp"
 #include "base/clock.hpp"
+#include "base/replace_file.hpp"
 #include "config/deprecated.hpp"
+#include "config/installed_sources.hpp"
 #include "control/metrics.hpp"
 #include "daemon/control_server.hpp"
 #include "daemon/event_followers.hpp"
@@ -178,6 +180,9 @@ void App::write(EventKind kind,
 
 Status App::start() {
     if (auto acting = act_as_owner_of_store(loaded_.config.store); !acting) return acting;
+    if (auto claimed = config::claim_user_runtime_directory(loaded_.config.store.runtime_directory);
+        !claimed)
+        return claimed;
     runtime::RuntimeHooks hooks;
     hooks.on_event = [this](const Event& event) {
         sink_.write(event);
@@ -202,6 +207,9 @@ Status App::start() {
     auto started = runtime::Runtime::start(loaded_.config, std::move(hooks), options_.offline);
     if (!started) return tl::unexpected(started.error());
     runtime_ = *std::move(started);
+    // An empty volume has no folder for `keep` yet. That command reports it if this fails.
+    if (const config::Sources sources = sources_of(options_); !sources.more_rules.empty())
+        std::ignore = ::mkdir(sources.conf_d.c_str(), 0755) == 0 && sync_parent(sources.conf_d);
     signals_ =
         std::make_unique<boost::asio::signal_set>(runtime_->context(), SIGTERM, SIGINT, SIGHUP);
     wait_for_signal();

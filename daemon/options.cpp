@@ -1,11 +1,12 @@
 #include "daemon/options.hpp"
 
-#include "config/default_file.hpp"
+#include "config/installed_sources.hpp"
 #include "durability/version.hpp"
 
 #include <boost/program_options.hpp>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <sstream>
 
@@ -21,6 +22,8 @@ po::options_description described() {
     options.add_options()
         ("config,c", po::value<std::string>()->value_name("FILE"),
          "configuration file (default: the installed durabilityd.yaml, if it exists)")
+        ("rules-dir", po::value<Texts>()->value_name("DIR")->composing(),
+         "folder of rule files in place of conf.d, repeatable; durabilityctl keep writes to the first")
         ("state-dir", po::value<std::string>()->value_name("DIR"),
          "folder for topics on disk (overrides store.directory)")
         ("runtime-dir", po::value<std::string>()->value_name("DIR"),
@@ -79,6 +82,10 @@ Options collect(const po::variables_map& map) {
     options.quiet = map["quiet"].as<bool>();
     options.help = map["help"].as<bool>();
     options.version = map["version"].as<bool>();
+    if (map.count("rules-dir") > 0) {
+        for (const std::string& folder : map["rules-dir"].as<Texts>())
+            options.rule_folders.push_back(absolute(folder));
+    }
     add_path(map, "state-dir", "store.directory", options);
     add_path(map, "runtime-dir", "store.runtime_directory", options);
     add_list(map, "domain", "domains", false, options);
@@ -111,6 +118,8 @@ tl::expected<Options, std::string> parse_options(int argc, const char* const* ar
         Options parsed = collect(map);
         if (map.count("config") > 0 && parsed.config_file.empty())
             return tl::unexpected(std::string("--config names no file"));
+        if (std::ranges::count(parsed.rule_folders, "") > 0)
+            return tl::unexpected(std::string("--rules-dir names no folder"));
         if (parsed.quiet && !parsed.check_config)
             return tl::unexpected(std::string("--quiet goes with --check-config only"));
         return parsed;
@@ -122,20 +131,12 @@ tl::expected<Options, std::string> parse_options(int argc, const char* const* ar
 }
 
 config::Sources sources_of(const Options& options) {
-    namespace fs = std::filesystem;
-    config::Sources sources;
+    config::Sources sources = config::installed_sources(options.config_file);
     sources.settings = options.settings;
-    sources.file = options.config_file;
-    const std::string default_config_file = config::default_file();
-    std::error_code error;
-    // A default file that exists and cannot be read is a problem, not a reason for the defaults.
-    if (sources.file.empty() &&
-        fs::symlink_status(default_config_file, error).type() != fs::file_type::not_found) {
-        sources.file = default_config_file;
+    if (const Texts& folders = options.rule_folders; !folders.empty()) {
+        sources.conf_d = folders.front();
+        sources.more_rules.assign(folders.begin() + 1, folders.end());
     }
-    const fs::path beside =
-        sources.file.empty() ? fs::path(default_config_file) : fs::path(sources.file);
-    sources.conf_d = (beside.parent_path() / "conf.d").string();
     return sources;
 }
 

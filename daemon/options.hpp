@@ -13,6 +13,7 @@ namespace durability::daemon {
 struct Options {
     std::string config_file;  // empty: not given
     std::vector<config::Setting> settings;
+    std::vector<std::string> rule_folders;  // empty: the installed ones
     bool offline{false};
     bool check_config{false};
     bool quiet{false};

@@ -185,6 +185,19 @@ std::vector<std::string> rule_files(const std::string& folder, std::vector<Probl
     return {files.begin(), files.end()};
 }
 
+// The path of each rule file, by its name.
+std::map<std::string, std::string> merged_rule_files(const Sources& sources,
+                                                     std::vector<Problem>& problems) {
+    std::map<std::string, std::string> files;
+    const auto add = [&](const std::string& folder) {
+        for (const std::string& file : rule_files(folder, problems))
+            files.try_emplace(std::filesystem::path(file).filename(), file);
+    };
+    add(sources.conf_d);
+    std::ranges::for_each(sources.more_rules, add);
+    return files;
+}
+
 tl::expected<Loaded, std::vector<Problem>> finish(Loaded loaded, std::vector<Problem> problems) {
     translate_deprecated(loaded);
     if (!has_too_many_errors(problems)) check_consistency(loaded, problems);
@@ -282,12 +295,13 @@ std::string control_socket(const Config& config) {
 tl::expected<Loaded, std::vector<Problem>> load(const Sources& sources) {
     Loaded loaded;
     std::vector<Problem> problems;
+    if (sources.store) loaded.config.store = *sources.store;
     if (!sources.file.empty()) {
         load_file(sources.file, Contents::everything, loaded, problems, sources.may_be_pipe);
     }
     if (!sources.conf_d.empty()) {
         check_main_file_name(sources, problems);
-        for (const std::string& file : rule_files(sources.conf_d, problems)) {
+        for (const auto& [name, file] : merged_rule_files(sources, problems)) {
             if (has_too_many_errors(problems)) break;
             load_file(file, Contents::rules_only, loaded, problems);
         }

@@ -8,6 +8,7 @@
 #include <tl/expected.hpp>
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,6 +29,10 @@ struct Sources {
     std::vector<Setting> settings;
     // `file` may be a pipe. False for a reload, which must not block the event loop.
     bool may_be_pipe{false};
+    // More folders of rule files. All files are read in the order of their names, and of two with
+    // the same name only the one in the earlier folder.
+    std::vector<std::string> more_rules{};
+    std::optional<Config::Store> store{};  // in place of the built-in defaults
 };
 
 // "default", "command line", or a file and line.

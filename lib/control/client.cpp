@@ -162,4 +162,9 @@ Result<Reply> ask(const std::string& socket_path, const Request& request, Durati
     return decode_reply(*line);
 }
 
+bool has_no_listener(const std::string& path) {
+    const auto socket = connect_to(path);
+    return !socket && socket.error().code == Errc::unavailable && socket.error().sys_errno == 0;
+}
+
 }  // namespace durability::control

@@ -46,4 +46,7 @@ class Connection {
                                 const Request& request,
                                 Duration timeout = std::chrono::seconds{10});
 
+// False also for a daemon that is busy, or closed to this user.
+[[nodiscard]] bool has_no_listener(const std::string& path);
+
 }  // namespace durability::control

@@ -11,7 +11,7 @@ _durabilityd() {
             _filedir '@(yaml|yml)'
             return
             ;;
-        --state-dir | --runtime-dir)
+        --state-dir | --runtime-dir | --rules-dir)
             _filedir -d
             return
             ;;

@@ -47,6 +47,7 @@ struct Arguments {
     std::string listen;       // empty: not given
     std::string config_file;  // empty: not given
     bool watch{false};
+    bool check{false};
     bool wide{false};
     bool prometheus{false};
     bool utc{false};

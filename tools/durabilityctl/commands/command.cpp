@@ -27,7 +27,7 @@ constexpr std::array all_commands{
             "Show what is kept and what needs attention (the default).",
             0,
             0,
-            "socket json watch wide utc",
+            "socket json watch check wide utc",
             run_status},
     Command{"Monitoring",
             "topics",

@@ -1,6 +1,8 @@
 // durabilityctl keep TOPIC, forget TOPIC: rules for people who do not write YAML. Each has a file
 // of its own among the rules of the daemon.
 #include "durabilityctl/commands/keep_hints.hpp"
+#include "durabilityctl/commands/keep_offline.hpp"
+#include "durabilityctl/commands/keep_rule.hpp"
 #include "durabilityctl/commands/keep_versions.hpp"
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/formats/topic_selector.hpp"
@@ -9,14 +11,12 @@
 
 #include "base/exact_pattern.hpp"
 #include "base/quoting.hpp"
-#include "base/regular_file.hpp"
 #include "base/replace_file.hpp"
 #include "base/text.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <filesystem>
 #include <iterator>
 #include <optional>
@@ -27,114 +27,6 @@ namespace durability::ctl {
 namespace {
 
 namespace fs = std::filesystem;
-
-// The rule that decides for a topic whatever its type and partition.
-RuleForTopic general_rule(const std::vector<RuleForTopic>& rules) {
-    return rules.empty() || rules.back().is_partial ? RuleForTopic{} : rules.back();
-}
-
-bool is_packaged(const RuleForTopic& rule) {
-    return rule.where.find("/zz-ros2.yaml:") != std::string::npos;
-}
-
-// Whether the operator wrote a rule for this topic alone, which `keep` must not override. Crash
-// cover and the packaged exclusions are defaults, also where they have a topic's exact name.
-bool is_operators_choice(const RuleForTopic& rule) {
-    return rule.is_exact && !rule.crash_cover && !is_packaged(rule);
-}
-
-StorageKind storage_of(const Arguments& arguments) {
-    return arguments.until_reboot || arguments.until_launch_ends ? StorageKind::memory
-                                                                 : StorageKind::disk;
-}
-
-// Whether the rule serves its topic for as long as the arguments ask.
-bool lasts_as_asked(const RuleForTopic& rule, const Arguments& arguments) {
-    return arguments.until_launch_ends ? rule.until_launch_ends : !rule.crash_cover;
-}
-
-std::string undo_note(const TopicSelector& typed) {
-    return fmt::format("`{}` removes it.", typed.command("forget"));
-}
-
-// RuleForTopic::options with another hold.
-std::string with_hold(std::string options, Duration hold) {
-    if (const std::size_t at = ("\n" + options).find("\n    hold: "); at != std::string::npos)
-        options.erase(at, options.find('\n', at) + 1 - at);
-    return options + fmt::format("    hold: {}\n", format_duration(hold));
-}
-
-// The command without its topic.
-std::string keep_command(const Arguments& arguments) {
-    std::string command = arguments.until_reboot ? "keep --until-reboot" : "keep";
-    if (arguments.until_launch_ends) command += " --until-launch-ends";
-    if (arguments.flush) command += " --flush " + format_duration(*arguments.flush);
-    if (arguments.each_node) command += " --each-node";
-    if (arguments.hold) command += " --hold " + format_duration(*arguments.hold);
-    return command;
-}
-
-// The rules that decide for the topic now, with another storage and duration. `typed` is the
-// topic of the command.
-std::string rule_text(const TopicSelector& topic,
-                      const TopicSelector& typed,
-                      const Arguments& arguments,
-                      std::vector<RuleForTopic> rules) {
-    const std::string command = keep_command(arguments);
-    std::string text =
-        fmt::format("# Made by `{}`; {}\ntopics:\n", typed.command(command), undo_note(typed));
-    if (general_rule(rules).where.empty()) rules.emplace_back();
-    for (const RuleForTopic& rule : rules) {
-        // The packaged rules for single types only choose the readers, and a kept topic has all.
-        if (rule.is_partial && is_packaged(rule) && !arguments.until_launch_ends) continue;
-        text += fmt::format(
-            "  - topic: {}\n"
-            "    serve: transient_local\n"
-            "    storage: {}\n"
-            "{}",
-            topic.yaml(),
-            name(storage_of(arguments)),
-            arguments.hold ? with_hold(rule.options, *arguments.hold) : rule.options);
-        const std::chrono::nanoseconds flush = arguments.flush.value_or(rule.flush);
-        if (flush.count() > 0 && storage_of(arguments) == StorageKind::disk)
-            text += fmt::format("    flush: {}\n", format_duration(flush));
-        if (arguments.each_node || rule.each_node) text += "    each_node: true\n";
-        if (!arguments.until_launch_ends) continue;
-        text += "    until: launch_end\n";
-        if (rule.crash_cover && rule.local_readers) text += "    readers: local\n";
-    }
-    return text;
-}
-
-std::optional<std::string> read(const fs::path& file) {
-    constexpr std::size_t largest_rule_file = 1U << 20U;
-    auto text = read_regular(file.string(), largest_rule_file);
-    return text ? std::optional(*std::move(text)) : std::nullopt;
-}
-
-tl::unexpected<Error> not_permitted(const Error& error) {
-    return fail(
-        Errc::permission,
-        error.text() + (error.sys_errno == EROFS
-                            ? "; the file system has to be writable for this"
-                            : "; the rules of the daemon belong to root: sudo durabilityctl ..."));
-}
-
-Status write(const fs::path& file, const std::string& text) {
-    const Status written = replace_file_durably(file.string(), text);
-    if (written || written.error().code != Errc::permission) return written;
-    return not_permitted(written.error());
-}
-
-// As if nobody had written to it.
-void put_back(const fs::path& file, const std::optional<std::string>& text) {
-    std::error_code ignored;
-    if (text) {
-        std::ignore = write(file, *text);
-    } else if (fs::remove(file, ignored)) {
-        std::ignore = sync_parent(file.string());
-    }
-}
 
 // Neither a stalled endpoint nor an earlier loss keeps a topic from moving to its storage.
 bool is_store_trouble(TopicState state) {
@@ -238,16 +130,6 @@ std::optional<TopicSelector> existing_topic(const Arguments& arguments,
     return std::nullopt;
 }
 
-// One topic or pattern, or the plain DDS meaning of the operand followed by its ROS 2 meaning.
-using Meanings = std::vector<TopicSelector>;
-
-Result<Meanings> possible_meanings(const std::string& operand) {
-    const auto parsed = TopicSelector::parse(operand);
-    if (!parsed) return tl::unexpected(parsed.error());
-    const auto plain = TopicSelector::as_plain_dds(operand);
-    return plain ? Meanings{*plain, *parsed} : Meanings{*parsed};
-}
-
 fs::path rule_file(const ServiceStatus& status, const TopicSelector& topic) {
     return fs::path(status.rules_directory) / topic.file_name();
 }
@@ -256,7 +138,7 @@ fs::path rule_file(const ServiceStatus& status, const TopicSelector& topic) {
 bool are_kept_together(const ServiceStatus& status, const Result<Meanings>& meanings) {
     return meanings && meanings->size() > 1 &&
            std::ranges::all_of(*meanings, [&](const TopicSelector& topic) {
-               const std::string text = read(rule_file(status, topic)).value_or("");
+               const std::string text = read_rule_file(rule_file(status, topic)).value_or("");
                return text.find(undo_note(meanings->front())) != std::string::npos;
            });
 }
@@ -286,20 +168,10 @@ Result<Meanings> topics_to_forget(const Arguments& arguments, const ServiceStatu
     return meanings;
 }
 
-struct Rule {
-    TopicSelector topic;
-    fs::path file;
-    TopicSelector typed;  // the first meaning of the operand
-    bool is_last{true};   // of its meanings
-    [[nodiscard]] bool is_at(const std::string& where) const {
-        return where.starts_with(file.string() + ":");
-    }
-};
-
 // A rule of the operator's that decides for one meaning does not stop the other.
 Outcome for_each_meaning(const Arguments& arguments,
                          decltype(topics_to_keep)& select,
-                         Outcome (&act)(const Arguments&, const Rule&)) {
+                         Outcome (&act)(const Arguments&, const KeepRule&)) {
     const auto status = all_topics(arguments);
     if (!status) return tl::unexpected(status.error());
     const auto topics = select(arguments, *status);
@@ -325,23 +197,12 @@ bool is_served(const TopicStatus& row) {
     return row.state != TopicState::stored && row.state != TopicState::not_kept;
 }
 
-std::string_view place(StorageKind storage) {
-    return storage == StorageKind::disk ? "on disk" : "in memory";
-}
-
 // The rule in force for a row, as far as the row shows it.
 RuleForTopic rule_of(const TopicStatus& row) {
     return {.where = row.rule,
             .storage = is_served(row) ? std::optional(row.storage) : std::nullopt,
             .crash_cover = row.crash_cover,
             .until_launch_ends = row.until_launch_ends};
-}
-
-std::string effect_of(const RuleForTopic& rule) {
-    if (!rule.storage) return "does not keep it";
-    if (rule.until_launch_ends) return "serves it only while its launch runs";
-    if (rule.crash_cover) return "serves it only after a crash";
-    return fmt::format("keeps it {}", place(*rule.storage));
 }
 
 std::string_view survival_text(const RuleForTopic& rule) {
@@ -353,17 +214,8 @@ std::string_view survival_text(const RuleForTopic& rule) {
                             : "survives its node, until the next reboot";
 }
 
-tl::unexpected<Error> decided_by(const RuleForTopic& rule, const TopicSelector& topic) {
-    return fail(Errc::configuration,
-                fmt::format("the rule at {} decides for {}, and {}; change that rule, then run "
-                            "'sudo durabilityctl reload'",
-                            rule.where,
-                            topic.label(),
-                            effect_of(rule)));
-}
-
 // Why a topic is not where its rule wants it.
-tl::unexpected<Error> held_up(const TopicStatus& row, StorageKind wanted, const Rule& rule) {
+tl::unexpected<Error> held_up(const TopicStatus& row, StorageKind wanted, const KeepRule& rule) {
     const std::string topic = people_name(row.topic);
     if (!row.cure.empty())
         return fail(Errc::io, fmt::format("{}: {}; {}", topic, row.reason, row.cure));
@@ -379,29 +231,15 @@ tl::unexpected<Error> held_up(const TopicStatus& row, StorageKind wanted, const 
         fmt::format(
             "{} is still {}, and is being moved; 'sudo durabilityctl status' shows when it is {}",
             topic,
-            place(row.storage),
-            place(wanted)));
-}
-
-tl::unexpected<Error> lacks_option(const RuleForTopic& rule,
-                                   const TopicSelector& topic,
-                                   std::string_view option) {
-    return fail(Errc::configuration,
-                fmt::format("the rule at {} decides for {}; write {} there, then run "
-                            "'sudo durabilityctl reload'",
-                            rule.where,
-                            topic.label(),
-                            option));
+            place_text(row.storage),
+            place_text(wanted)));
 }
 
 // Whether the flush interval that was asked for is in force for one of the rows, if there are any.
 Status check_flush(const Arguments& arguments,
-                   const Rule& rule,
-                   const RuleForTopic& general,
+                   const KeepRule& rule,
                    const std::vector<TopicStatus>& rows) {
     if (!arguments.flush) return {};
-    if (general.flush != *arguments.flush)
-        return lacks_option(general, rule.topic, "flush: " + format_duration(*arguments.flush));
     const auto keeps_all = [](const TopicStatus& row) {
         return row.contract.history == ContractHistory::keep_all;
     };
@@ -429,19 +267,15 @@ std::string hold_text(const Arguments& arguments) {
 }
 
 // What has become of a topic that is to be kept there.
-Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
+Result<std::string> outcome_of(const Arguments& arguments, const KeepRule& rule) {
     const StorageKind wanted = storage_of(arguments);
     const auto rules = rules_for(arguments, rule.topic);
     if (!rules) return tl::unexpected(rules.error());
     const auto status = all_topics(arguments);
     if (!status) return tl::unexpected(status.error());
     const RuleForTopic general = general_rule(*rules);
-    if (general.storage != wanted || !lasts_as_asked(general, arguments))
-        return decided_by(general, rule.topic);
-    if (arguments.each_node && !general.each_node)
-        return lacks_option(general, rule.topic, "each_node: true");
-    if (arguments.hold && general.hold && general.hold != arguments.hold)
-        return lacks_option(general, rule.topic, "hold: " + format_duration(*arguments.hold));
+    if (auto checked = check_as_asked(general, arguments, rule.topic); !checked)
+        return tl::unexpected(checked.error());
     const bool lacks_disk = wanted == StorageKind::disk && has_store_in_memory(*status);
     std::string by =
         parts_text(general) + hold_text(arguments) + (lacks_disk ? "" : flush_text(general));
@@ -474,7 +308,7 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
         }
     }
     if (!is_kept) return decided_by(rule_of(*other), rule.topic);
-    if (auto checked = check_flush(arguments, rule, general, rows); !checked)
+    if (auto checked = check_flush(arguments, rule, rows); !checked)
         return tl::unexpected(checked.error());
     if (rows.empty()) {
         if (!rule.is_last) {
@@ -497,7 +331,7 @@ Result<std::string> outcome_of(const Arguments& arguments, const Rule& rule) {
                        by);
 }
 
-Outcome keep_topic(const Arguments& arguments, const Rule& rule) {
+Outcome keep_topic(const Arguments& arguments, const KeepRule& rule) {
     const TopicSelector& topic = rule.topic;
     const fs::path& file = rule.file;
     // Rules that somebody has written since count, too.
@@ -506,9 +340,10 @@ Outcome keep_topic(const Arguments& arguments, const Rule& rule) {
     if (!rules) return tl::unexpected(rules.error());
     const RuleForTopic general = general_rule(*rules);
     const bool has_rule = is_operators_choice(general) && !rule.is_at(general.where);
-    const auto before = read(file);
+    const auto before = read_rule_file(file);
     if (!has_rule) {
-        if (auto written = write(file, rule_text(topic, rule.typed, arguments, *rules)); !written)
+        if (auto written = write_rule_file(file, rule_text(topic, rule.typed, arguments, *rules));
+            !written)
             return tl::unexpected(written.error());
         if (auto loaded = reload(arguments, topic); !loaded) {
             put_back(file, before);
@@ -532,10 +367,10 @@ Outcome keep_topic(const Arguments& arguments, const Rule& rule) {
     return tl::unexpected(outcome.error());
 }
 
-Outcome forget_topic(const Arguments& arguments, const Rule& rule) {
+Outcome forget_topic(const Arguments& arguments, const KeepRule& rule) {
     const TopicSelector& topic = rule.topic;
     const fs::path& file = rule.file;
-    const auto before = read(file);
+    const auto before = read_rule_file(file);
     std::error_code error;
     const bool was_there = fs::remove(file, error);
     if (error) {
@@ -580,10 +415,12 @@ Outcome forget_topic(const Arguments& arguments, const Rule& rule) {
 }  // namespace
 
 Outcome run_keep(const Arguments& arguments) {
+    if (edits_rules_offline(arguments)) return keep_offline(arguments);
     return for_each_meaning(arguments, topics_to_keep, keep_topic);
 }
 
 Outcome run_forget(const Arguments& arguments) {
+    if (edits_rules_offline(arguments)) return forget_offline(arguments);
     return for_each_meaning(arguments, topics_to_forget, forget_topic);
 }
 

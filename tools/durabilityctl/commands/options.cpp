@@ -213,6 +213,7 @@ constexpr auto all_options = std::to_array<CommandOption>({
     {"timeout", "DURATION", "give up after this time, such as 30s", read_timeout_option},
     {"force", "", "replace FILE if it exists", turn_on<&Arguments::force>},
     {"watch", "", "refresh every second, until q is pressed", turn_on<&Arguments::watch>},
+    {"check", "", "health check: fail if the daemon cannot record", turn_on<&Arguments::check>},
     {"format", "KIND", "openmetrics (default) or prometheus", read_format_option},
     {"wide", "", "show all details, in long lines", turn_on<&Arguments::wide>},
     {"utc", "", "print times in UTC", turn_on<&Arguments::utc>},
@@ -261,6 +262,8 @@ Status check_combinations(const Arguments& arguments) {
             "--hold applies after a reboot, and --until-reboot keeps nothing that long");
     if (!arguments.socket.empty() && !arguments.state_dir.empty())
         return bad_option("--socket asks a daemon, --state-dir opens a store: give one of them");
+    if (arguments.check && (arguments.watch || arguments.wide))
+        return bad_option("--check prints one line, and goes with neither --watch nor --wide");
     if (!arguments.map_mode.empty() && arguments.map.empty())
         return bad_option("--mode is for a Nav2 map, and needs --map NAME");
     if (arguments.json && (arguments.names || arguments.watch)) {

@@ -1,12 +1,15 @@
-// durabilityctl [status] [--wide] [--watch]
+// durabilityctl [status] [--wide] [--watch] [--check]
 #include "durabilityctl/commands/other_domains.hpp"
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/ros_environment.hpp"
 #include "durabilityctl/sources/source.hpp"
+#include "durabilityctl/views/container_network.hpp"
 #include "durabilityctl/views/refresh.hpp"
 #include "durabilityctl/views/status_view.hpp"
 #include "durabilityctl/views/surroundings.hpp"
 #include "durabilityctl/views/terminal.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <iterator>
@@ -29,6 +32,8 @@ std::string screen_text(const Arguments& arguments,
                       std::back_inserter(overview.concerns));
     if (arguments.domain < 0)
         std::ranges::move(other_domain_notes(now), std::back_inserter(overview.notes));
+    if (auto concern = container_network_concern(now))
+        overview.concerns.push_back(*std::move(concern));
     std::string text = overview_text(overview);
     if (arguments.wide) text += "\n" + details_text(before, now, events);
     return text;
@@ -62,6 +67,20 @@ Outcome watch(const Arguments& arguments, control::Reply first) {
     return 0;
 }
 
+// A stalled peer, or an earlier loss, is no reason to restart the daemon.
+Outcome check_health(const Arguments& arguments, const ServiceStatus& status) {
+    const Overview overview = overview_of(status);
+    for (const TopicLine& topic : overview.topics) {
+        if (topic.state == TopicState::failed || topic.state == TopicState::full ||
+            topic.state == TopicState::degraded)
+            return fail(
+                Errc::unavailable,
+                fmt::format("unhealthy: {} ({}): {}", topic.name, topic.state_text, topic.reason));
+    }
+    if (!arguments.json) print("Healthy. " + overview.headline + "\n");
+    return 0;
+}
+
 }  // namespace
 
 Outcome run_status(const Arguments& arguments) {
@@ -72,10 +91,9 @@ Outcome run_status(const Arguments& arguments) {
     auto reply = ask_daemon(arguments, the_status);
     if (!reply) return tl::unexpected(reply.error());
     if (arguments.watch) return watch(arguments, *std::move(reply));
-    if (arguments.json) {
-        print(reply->data + "\n");
-        return 0;
-    }
+    if (arguments.json) print(reply->data + "\n");
+    if (arguments.check) return check_health(arguments, reply->status);
+    if (arguments.json) return 0;
     std::vector<control::Reply::EventText> events;
     if (arguments.wide) {
         if (auto latest = ask_again(arguments, the_events)) events = std::move(latest->events);

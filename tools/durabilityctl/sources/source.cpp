@@ -3,7 +3,7 @@
 #include "durabilityctl/formats/output.hpp"
 #include "state/store_at_rest.hpp"
 
-#include "config/default_file.hpp"
+#include "config/installed_sources.hpp"
 #include "config/loader.hpp"
 #include "durability/version.hpp"
 #include "model/ros_names.hpp"
@@ -22,18 +22,6 @@
 
 namespace durability::ctl {
 namespace {
-
-// The configuration that a daemon without arguments would run with. When it cannot be read the
-// built-in defaults serve as well: this is a tool's guess, and the daemon reports what is wrong
-// with its file.
-Config default_configuration() {
-    config::Sources sources;
-    const std::string default_config_file = config::default_file();
-    std::error_code ignored;
-    if (std::filesystem::exists(default_config_file, ignored)) sources.file = default_config_file;
-    const auto loaded = config::load(sources);
-    return loaded ? loaded->config : Config{};
-}
 
 // ", or join the group ...": where that helps.
 std::string group_that_may_use(const std::string& socket) {
@@ -128,11 +116,11 @@ std::vector<std::string> possible_topics(const std::string& typed) {
 
 std::string socket_path(const Arguments& arguments) {
     if (!arguments.socket.empty()) return arguments.socket;
-    return config::control_socket(default_configuration());
+    return config::control_socket(config::installed_options());
 }
 
 std::vector<std::uint32_t> configured_domains() {
-    return default_configuration().domains;
+    return config::installed_options().domains;
 }
 
 Result<control::Reply> ask_daemon(const Arguments& arguments, const control::Request& request) {
@@ -185,7 +173,7 @@ StoreDirectories store_directories(const Arguments& arguments) {
             directory = reply->status.store_directory;
             memory = reply->status.runtime_directory;
         } else {
-            const Config config = default_configuration();
+            const Config config = config::installed_options();
             directory = config.store.directory;
             memory = config.store.runtime_directory;
         }

@@ -4,6 +4,7 @@
 
 #include "base/text.hpp"
 #include "config/default_file.hpp"
+#include "config/installed_sources.hpp"
 #include "config/loader.hpp"
 #include "durability/version.hpp"
 
@@ -256,10 +257,7 @@ std::string Arguments::settings_file() const {
 
 control::DaemonAddress Arguments::daemon(const Settings& settings) const {
     if (has("socket")) return {value("socket"), settings.domain};
-    config::Sources sources;
-    sources.file = config::default_file();
-    const auto loaded = config::load(sources);
-    return {config::control_socket(loaded ? loaded->config : Config{}), settings.domain};
+    return {config::control_socket(config::installed_options()), settings.domain};
 }
 
 int run_program(const std::vector<std::string>& words) {

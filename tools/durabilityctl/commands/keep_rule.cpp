@@ -1,0 +1,171 @@
+#include "durabilityctl/commands/keep_rule.hpp"
+
+#include "base/regular_file.hpp"
+#include "base/replace_file.hpp"
+#include "base/text.hpp"
+
+#include <fmt/format.h>
+
+#include <cerrno>
+#include <tuple>
+
+namespace durability::ctl {
+namespace {
+
+bool is_packaged(const RuleForTopic& rule) {
+    return rule.where.find("/zz-ros2.yaml:") != std::string::npos;
+}
+
+// RuleForTopic::options with another hold.
+std::string with_hold(std::string options, Duration hold) {
+    if (const std::size_t at = ("\n" + options).find("\n    hold: "); at != std::string::npos)
+        options.erase(at, options.find('\n', at) + 1 - at);
+    return options + fmt::format("    hold: {}\n", format_duration(hold));
+}
+
+// The command without its topic.
+std::string keep_command(const Arguments& arguments) {
+    std::string command = arguments.until_reboot ? "keep --until-reboot" : "keep";
+    if (arguments.until_launch_ends) command += " --until-launch-ends";
+    if (arguments.flush) command += " --flush " + format_duration(*arguments.flush);
+    if (arguments.each_node) command += " --each-node";
+    if (arguments.hold) command += " --hold " + format_duration(*arguments.hold);
+    return command;
+}
+
+std::string effect_of(const RuleForTopic& rule) {
+    if (!rule.storage) return "does not keep it";
+    if (rule.until_launch_ends) return "serves it only while its launch runs";
+    if (rule.crash_cover) return "serves it only after a crash";
+    return fmt::format("keeps it {}", place_text(*rule.storage));
+}
+
+tl::unexpected<Error> lacks_option(const RuleForTopic& rule,
+                                   const TopicSelector& topic,
+                                   std::string_view option) {
+    return fail(Errc::configuration,
+                fmt::format("the rule at {} decides for {}; write {} there, then run "
+                            "'sudo durabilityctl reload'",
+                            rule.where,
+                            topic.label(),
+                            option));
+}
+
+}  // namespace
+
+RuleForTopic general_rule(const std::vector<RuleForTopic>& rules) {
+    return rules.empty() || rules.back().is_partial ? RuleForTopic{} : rules.back();
+}
+
+bool is_operators_choice(const RuleForTopic& rule) {
+    return rule.is_exact && !rule.crash_cover && !is_packaged(rule);
+}
+
+StorageKind storage_of(const Arguments& arguments) {
+    return arguments.until_reboot || arguments.until_launch_ends ? StorageKind::memory
+                                                                 : StorageKind::disk;
+}
+
+bool lasts_as_asked(const RuleForTopic& rule, const Arguments& arguments) {
+    return arguments.until_launch_ends ? rule.until_launch_ends : !rule.crash_cover;
+}
+
+std::string undo_note(const TopicSelector& typed) {
+    return fmt::format("`{}` removes it.", typed.command("forget"));
+}
+
+std::string rule_text(const TopicSelector& topic,
+                      const TopicSelector& typed,
+                      const Arguments& arguments,
+                      std::vector<RuleForTopic> rules) {
+    const std::string command = keep_command(arguments);
+    std::string text =
+        fmt::format("# Made by `{}`; {}\ntopics:\n", typed.command(command), undo_note(typed));
+    if (general_rule(rules).where.empty()) rules.emplace_back();
+    for (const RuleForTopic& rule : rules) {
+        // The packaged rules for single types only choose the readers, and a kept topic has all.
+        if (rule.is_partial && is_packaged(rule) && !arguments.until_launch_ends) continue;
+        text += fmt::format(
+            "  - topic: {}\n"
+            "    serve: transient_local\n"
+            "    storage: {}\n"
+            "{}",
+            topic.yaml(),
+            name(storage_of(arguments)),
+            arguments.hold ? with_hold(rule.options, *arguments.hold) : rule.options);
+        const std::chrono::nanoseconds flush = arguments.flush.value_or(rule.flush);
+        if (flush.count() > 0 && storage_of(arguments) == StorageKind::disk)
+            text += fmt::format("    flush: {}\n", format_duration(flush));
+        if (arguments.each_node || rule.each_node) text += "    each_node: true\n";
+        if (!arguments.until_launch_ends) continue;
+        text += "    until: launch_end\n";
+        if (rule.crash_cover && rule.local_readers) text += "    readers: local\n";
+    }
+    return text;
+}
+
+std::optional<std::string> read_rule_file(const std::filesystem::path& file) {
+    constexpr std::size_t largest_rule_file = 1U << 20U;
+    auto text = read_regular(file.string(), largest_rule_file);
+    return text ? std::optional(*std::move(text)) : std::nullopt;
+}
+
+tl::unexpected<Error> not_permitted(const Error& error) {
+    return fail(
+        Errc::permission,
+        error.text() + (error.sys_errno == EROFS
+                            ? "; hold the rules on a writable partition, as the example "
+                              "durabilityd-data.service does"
+                            : "; the rules of the daemon belong to root: sudo durabilityctl ..."));
+}
+
+Status write_rule_file(const std::filesystem::path& file, const std::string& text) {
+    const Status written = replace_file_durably(file.string(), text);
+    if (written || written.error().code != Errc::permission) return written;
+    return not_permitted(written.error());
+}
+
+void put_back(const std::filesystem::path& file, const std::optional<std::string>& text) {
+    std::error_code ignored;
+    if (text) {
+        std::ignore = write_rule_file(file, *text);
+    } else if (std::filesystem::remove(file, ignored)) {
+        std::ignore = sync_parent(file.string());
+    }
+}
+
+Result<Meanings> possible_meanings(const std::string& operand) {
+    const auto parsed = TopicSelector::parse(operand);
+    if (!parsed) return tl::unexpected(parsed.error());
+    const auto plain = TopicSelector::as_plain_dds(operand);
+    return plain ? Meanings{*plain, *parsed} : Meanings{*parsed};
+}
+
+std::string_view place_text(StorageKind storage) {
+    return storage == StorageKind::disk ? "on disk" : "in memory";
+}
+
+tl::unexpected<Error> decided_by(const RuleForTopic& rule, const TopicSelector& topic) {
+    return fail(Errc::configuration,
+                fmt::format("the rule at {} decides for {}, and {}; change that rule, then run "
+                            "'sudo durabilityctl reload'",
+                            rule.where,
+                            topic.label(),
+                            effect_of(rule)));
+}
+
+Status check_as_asked(const RuleForTopic& general,
+                      const Arguments& arguments,
+                      const TopicSelector& topic) {
+    if (general.storage != storage_of(arguments) || !lasts_as_asked(general, arguments))
+        return decided_by(general, topic);
+    if (arguments.each_node && !general.each_node)
+        return lacks_option(general, topic, "each_node: true");
+    if (arguments.hold && general.hold && general.hold != arguments.hold)
+        return lacks_option(general, topic, "hold: " + format_duration(*arguments.hold));
+    if (arguments.flush && general.flush != *arguments.flush)
+        return lacks_option(general, topic, "flush: " + format_duration(*arguments.flush));
+    return {};
+}
+
+}  // namespace durability::ctl
