@@ -11,7 +11,7 @@ if(DURABILITYD_PEERS AND TARGET durabilityd)
     durabilityd_add_benchmark(durability_bench
         main.cpp checksum.cpp crowd_row.cpp curves.cpp disk_row.cpp ingest_rows.cpp late_crowd.cpp late_join_rows.cpp
         latency_row.cpp memory_row.cpp numbers.cpp picture.cpp recovery_row.cpp report.cpp rest_row.cpp settings.cpp
-        disk_sync.cpp robot_rows.cpp stream.cpp wear_row.cpp world.cpp launch_row.cpp link_row.cpp
+        disk_sync.cpp robot_rows.cpp stream.cpp wear_row.cpp world.cpp launch_row.cpp table_row.cpp link_row.cpp
         ../interop/networks.cpp ../support/loop_disk.cpp)
     target_include_directories(durability_bench PRIVATE ${CMAKE_SOURCE_DIR}/tests)
     target_link_libraries(durability_bench

@@ -3,7 +3,7 @@
 #include "checksum.hpp"
 #include "late_crowd.hpp"
 #include "numbers.hpp"
-#include "report.hpp"
+#include "rows.hpp"
 #include "stream.hpp"
 #include "world.hpp"
 
@@ -251,6 +251,38 @@ Curve measure(const Settings& settings,
 }
 
 }  // namespace
+
+Lines many_topics(const Settings& settings) {
+    const Point point = measure_point(settings, settings.samples(2'000), with_topics);
+    const double theirs = point.reference.join_ms.value();
+    const double ours = point.ours.join_ms.value();
+    return {{"R9",
+             fmt::format("late join to {} topics", grouped(point.at)),
+             fmt::format("live writers {:.0f} ms", theirs),
+             fmt::format("{:.0f} ms", ours),
+             fmt::format("{:.2f}", theirs / ours),
+             "no longer",
+             at_most(ours, theirs)}};
+}
+
+Lines many_readers(const Settings& settings) {
+    constexpr double target = 4.5;
+    const Point few = measure_point(settings, settings.samples(50), with_readers);
+    const Point many = measure_point(settings, settings.samples(200), with_readers);
+    const double theirs = many.reference.join_ms.value();
+    const double ours = many.ours.join_ms.value();
+    const double growth = ours / few.ours.join_ms.value();
+    const auto text = [](double time, double factor) {
+        return fmt::format("{:.0f} ms, {:.1f} times as long", time, factor);
+    };
+    return {{"R10",
+             fmt::format("{} late readers at once, against {}", many.at, few.at),
+             "live Cyclone writer " + text(theirs, theirs / few.reference.join_ms.value()),
+             text(ours, growth),
+             fmt::format("{:.2f}", theirs / ours),
+             fmt::format("{} times as long at most", target),
+             at_most(growth, target)}};
+}
 
 Curve curve_of_samples(const Settings& settings) {
     std::vector<std::uint32_t> places;

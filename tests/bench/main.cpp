@@ -41,6 +41,9 @@ const std::vector<Named<Lines>>& rows() {
                                                {"R5", map_over_a_link},
                                                {"R6", large_launch},
                                                {"R7", repeated_launches},
+                                               {"R8", small_table},
+                                               {"R9", many_topics},
+                                               {"R10", many_readers},
                                                {"S1", ingest_secured},
                                                {"W1", wear}};
     return all;

@@ -49,5 +49,10 @@ namespace durability::bench {
 [[nodiscard]] Lines large_launch(const Settings& settings);
 // The daemon's memory and files after 1,000 launches, against those after 10.
 [[nodiscard]] Lines repeated_launches(const Settings& settings);
+// A late reader's time to the right state of a small table beside a live writer.
+[[nodiscard]] Lines small_table(const Settings& settings);
+// The points of the curves that have a target: a late join to 2,000 topics, and 200 late readers.
+[[nodiscard]] Lines many_topics(const Settings& settings);
+[[nodiscard]] Lines many_readers(const Settings& settings);
 
 }  // namespace durability::bench
