@@ -53,6 +53,7 @@ void EventLog::report_always(Event event, Now now) {
 void EventLog::report(Event event, std::string_view subject, Now now) {
     count(event.kind);
     event.wall = now.wall.time_since_epoch();
+    if (now.mono >= after(pruned_, quiet_time)) prune(now.mono);
     std::string key = fmt::format("{}/{}", static_cast<int>(event.kind), subject);
     if (subjects_.size() >= max_subjects && !subjects_.contains(key)) {
         key = fmt::format("{}", static_cast<int>(event.kind));
@@ -62,6 +63,7 @@ void EventLog::report(Event event, std::string_view subject, Now now) {
     if (!added && now.mono - known.reported < quiet_time) {
         ++known.suppressed;
         known.last = std::move(event);
+        due_ = std::min(due_, after(known.reported, quiet_time));
         return;
     }
     event.suppressed = known.suppressed;
@@ -77,17 +79,18 @@ void EventLog::tick(Now now) {
         subject = Subject{now.mono, 0, {}};
         emit(std::move(event));
     }
-    std::erase_if(subjects_, [&](const auto& entry) {
-        return entry.second.suppressed == 0 && now.mono - entry.second.reported >= quiet_time;
-    });
+    prune(now.mono);
+    due_ = MonoTime::max();
+    for (const auto& [key, subject] : subjects_) {
+        if (subject.suppressed > 0) due_ = std::min(due_, after(subject.reported, quiet_time));
+    }
 }
 
-MonoTime EventLog::next_deadline() const {
-    MonoTime due = MonoTime::max();
-    for (const auto& [key, subject] : subjects_) {
-        if (subject.suppressed > 0) due = std::min(due, after(subject.reported, quiet_time));
-    }
-    return due;
+void EventLog::prune(MonoTime now) {
+    pruned_ = now;
+    std::erase_if(subjects_, [&](const auto& entry) {
+        return entry.second.suppressed == 0 && now - entry.second.reported >= quiet_time;
+    });
 }
 
 std::optional<Event> EventLog::next_event() {

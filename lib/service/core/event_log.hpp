@@ -35,7 +35,7 @@ class EventLog {
     void report_always(Event event, Now now);
     // Sends out counts whose quiet time is over; forgets silent subjects.
     void tick(Now now);
-    [[nodiscard]] MonoTime next_deadline() const;
+    [[nodiscard]] MonoTime next_deadline() const { return due_; }
 
     // Takes the lines of log.level trace; may be empty.
     std::function<void(std::string_view)> on_trace;
@@ -59,8 +59,11 @@ class EventLog {
         Event last;
     };
     void emit(Event event);
+    void prune(MonoTime now);
 
     std::unordered_map<std::string, Subject> subjects_;
+    MonoTime due_{MonoTime::max()};  // when the first suppressed count may go out
+    MonoTime pruned_{};              // when silent subjects were last forgotten
     std::deque<Event> outgoing_;
     void count(EventKind kind);
 
