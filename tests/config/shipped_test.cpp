@@ -53,7 +53,6 @@ constexpr const char* main_page = "durabilityd.yaml.5";
 constexpr const char* dds_page = "durabilityd-dds.5";
 constexpr const char* limits_page = "durabilityd-limits.5";
 constexpr const char* daemon_page = "durabilityd.8";
-constexpr const char* security_page = "durabilityd-security.7";
 
 // A rule has the options of default_contract too, which are described there; those of threads are
 // described together.
@@ -156,7 +155,7 @@ TEST_CASE("every example loads without a warning") {
 
 TEST_CASE("every option is described on one page, with its default and the words of the table") {
     std::map<std::string, std::string> pages;
-    for (const char* const name : {main_page, dds_page, limits_page, daemon_page, security_page}) {
+    for (const char* const name : {main_page, dds_page, limits_page, daemon_page}) {
         for (const std::string& path : described_in(name))
             CHECK(pages.emplace(path, name).second);
     }

@@ -1,5 +1,5 @@
-// TROUBLESHOOTING of durabilityd(8): the cases it tells of are brought about with real peers, and
-// what the manual prints is what the programs say.
+// The examples of durabilityd-troubleshooting(7): each is brought about with real peers on a fresh
+// installation, and what the guide prints is what the programs say.
 #include "harness.hpp"
 
 #include "support/places.hpp"
@@ -28,39 +28,26 @@ std::string squeezed(const std::string& text) {
     return result;
 }
 
-// What the manual prints below a command; without a command, lines of which each may be said by
-// any.
+// What the manual prints below a command.
 struct Quote {
     std::string command;
     Words lines;
 };
 
-// The literal displays of the section, as mdoc(7) source has them.
-std::vector<Quote> quotes() {
-    std::ifstream manual(test::source_path("man/durabilityd.8"));
+std::vector<Quote> quotes(const std::string& example) {
+    std::ifstream guide(test::source_path("man/durabilityd-troubleshooting.7.md"));
+    const std::string marker = "<!-- example: " + example + " -->";
     std::vector<Quote> found;
-    std::string command;
-    bool in_section = false;
-    bool literal = false;
-    for (std::string line; std::getline(manual, line);) {
-        if (line.starts_with(".Sh ")) in_section = line == ".Sh TROUBLESHOOTING";
-        if (!in_section) continue;
-        if (line.starts_with(".Dl $ ")) {
-            command = line.substr(6);
-        } else if (line.starts_with(".Bd -literal")) {
-            literal = true;
-            found.push_back({std::exchange(command, ""), {}});
-        } else if (line == ".Ed") {
-            literal = false;
-        } else if (literal && line.starts_with("$ ")) {
+    bool is_inside = false;
+    for (std::string line; std::getline(guide, line);) {
+        if (line == marker || line == "```") is_inside = line == marker;
+        if (!is_inside) continue;
+        if (line.starts_with("$ ")) {
             found.push_back({line.substr(2), {}});
-        } else if (literal) {
+        } else if (!found.empty()) {
             found.back().lines.push_back(squeezed(line));
-        } else if (!line.starts_with(".Bd")) {
-            command.clear();
         }
     }
-    std::erase_if(found, [](const Quote& quote) { return quote.lines.empty(); });
     return found;
 }
 
@@ -73,13 +60,6 @@ class Said {
 
     // Whether somebody who did as the manual says saw these lines.
     [[nodiscard]] bool covers(const Quote& quote) const {
-        if (quote.command.empty()) {
-            return std::ranges::all_of(quote.lines, [this](const std::string& line) {
-                return std::ranges::any_of(outputs_, [&](const auto& output) {
-                    return squeezed(output.second).find(line) != std::string::npos;
-                });
-            });
-        }
         return std::ranges::any_of(outputs_, [&](const auto& output) {
             return output.first == quote.command && shows(output.second, quote.lines);
         });
@@ -89,7 +69,7 @@ class Said {
     [[nodiscard]] std::string of(const std::string& command) const {
         std::string text;
         for (const auto& [asked, output] : outputs_) {
-            if (command.empty() || asked == command) text += output;
+            if (asked == command) text += output;
         }
         return text;
     }
@@ -165,41 +145,6 @@ void explain(const World& world, Said& said, const std::string& topic, const Wor
     said.add("durabilityctl explain " + topic, as_installed(world, text));
 }
 
-void ask_about_readers(const World& world, Said& said) {
-    const auto kept = writer(world, "status", "transient");
-    const auto plain = reader(world, "status", "volatile");
-    explain(world, said, "status", {"requests VOLATILE"});
-
-    const Words left{"--partition", "left"};
-    const auto parts = writer(world, "parts", "transient", left);
-    const auto elsewhere = reader(world, "parts", "transient_local", {"--partition", "right"});
-    const auto stronger = reader(world, "parts", "persistent", left);
-    const auto newer =
-        reader(world, "parts", "transient", {"--partition", "left", "--representation", "xcdr2"});
-    explain(world, said, "parts", {"durability: ", "partition: ", "representation: "});
-
-    const auto again = writer(world, "again", "transient", {"--wait-matched", "1"});
-    REQUIRE(not_acknowledged(*again) == "");
-    const auto process =
-        reader(world,
-               "again",
-               "transient",
-               {"--expect", "1", "--readers", "2", "--one-by-one", "--reader-delay", "100"});
-    explain(world, said, "again", {"was served before"});
-}
-
-void ask_about_writers(const World& world, Said& said) {
-    const auto map = writer(world, "rt/map", "transient_local");
-    explain(world, said, "/map", {"let the writer offer TRANSIENT"});
-    const auto log = writer(world, "rt/rosout", "transient_local");
-    explain(world, said, "/rosout", {"is the log of ROS 2"});
-    explain(world, said, "/nap", {"did you mean"});
-    const auto live = writer(world, "live", "volatile");
-    explain(world, said, "live", {"nothing to keep"});
-    const auto secret = writer(world, "secret", "transient");
-    explain(world, said, "secret", {"serve: never"});
-}
-
 // Fast DDS 2 refuses these writers without a persistence plugin; Fast DDS 3 creates them.
 void try_what_fast_dds_refuses(const World& world) {
     for (const std::string durability : {"persistent", "transient"}) {
@@ -217,16 +162,6 @@ void try_what_fast_dds_refuses(const World& world) {
         CHECK(ended->status == 4);
     }
     CHECK_THAT(run_tool(world, {"explain", "refused"}), Contains("has no writer and no reader"));
-}
-
-void ask_a_full_store(Said& said) {
-    // More than any disk has.
-    World world("  - { topic: /map, storage: disk }\n", "limits: { reserve_disk: 1000TiB }\n");
-    world.start_daemon();
-    const auto map = writer(world, "rt/map", "transient_local");
-    explain(world, said, "/map", {"to the disk fails"});
-    said.add("durabilityctl events", run_tool(world, {"events"}));
-    world.stop_daemon();
 }
 
 void start_in_vain(const World& world, Said& said) {
@@ -249,38 +184,114 @@ std::string checked(const World& world, const std::string& rules, const Words& m
     return daemon.output();
 }
 
-void check_configurations(Said& said) {
-    const World world;
-    std::string good = checked(world, "  - { topic: /map }\n", {});
-    replace_all(good, "# durabilityd.yaml", "# /etc/durabilityd/durabilityd.yaml");
-    said.add("durabilityd --check-config", good);
-    said.add("durabilityd --check-config --quiet",
-             checked(world, "  - { topic: /map, hold: 10 }\n", {"--quiet"}));
-}
-
-TEST_CASE("what the manual prints for those in trouble is what the programs say", "[manual]") {
-    Said said;
-    World world("  - { topic: secret, serve: never }\n");
-    // It has written before the daemon is there.
-    const auto early = writer(world, "late", "transient", {"--durability-service", "keep_all"});
-    REQUIRE(early->wait_line("WRITTEN", patience));
-    world.start_daemon();
-    explain(world, said, "late", {"Served in group 1"});
-    ask_about_readers(world, said);
-    ask_about_writers(world, said);
-    try_what_fast_dds_refuses(world);
-    start_in_vain(world, said);
-    world.stop_daemon();
-    ask_a_full_store(said);
-    check_configurations(said);
-
-    const auto printed = quotes();
-    CHECK(printed.size() >= 10);
+void check_example(const std::string& name, const Said& said) {
+    const auto printed = quotes(name);
+    REQUIRE_FALSE(printed.empty());
     for (const Quote& quote : printed) {
         INFO("$ " << quote.command << '\n' << fmt::format("{}", fmt::join(quote.lines, "\n")));
         INFO("said:\n" << said.of(quote.command));
         CHECK(said.covers(quote));
     }
+}
+
+TEST_CASE("what the manual prints for those in trouble is what the programs say", "[manual]") {
+    Said said;
+    World world;
+    std::filesystem::copy(test::source_path("config/conf.d"), world.directory() / "conf.d");
+
+    SECTION("a volatile reader") {
+        world.start_daemon();
+        const auto kept = writer(world, "status", "transient");
+        const auto plain = reader(world, "status", "volatile");
+        explain(world, said, "status", {"requests VOLATILE"});
+        check_example("trouble-volatile", said);
+    }
+    SECTION("readers that do not match") {
+        world.start_daemon();
+        const Words left{"--partition", "left"};
+        const auto parts = writer(world, "parts", "transient", left);
+        const auto elsewhere = reader(world, "parts", "transient_local", {"--partition", "right"});
+        const auto stronger = reader(world, "parts", "persistent", left);
+        const auto newer = reader(
+            world, "parts", "transient", {"--partition", "left", "--representation", "xcdr2"});
+        explain(world, said, "parts", {"durability: ", "partition: ", "representation: "});
+        check_example("trouble-partition", said);
+    }
+    SECTION("a second reader of a process") {
+        world.start_daemon();
+        const auto again = writer(world, "again", "transient", {"--wait-matched", "1"});
+        REQUIRE(not_acknowledged(*again) == "");
+        const auto process =
+            reader(world,
+                   "again",
+                   "transient",
+                   {"--expect", "1", "--readers", "2", "--one-by-one", "--reader-delay", "100"});
+        explain(world, said, "again", {"was served before"});
+        check_example("trouble-second-reader", said);
+    }
+    SECTION("a topic without a rule") {
+        world.start_daemon();
+        const auto settings = writer(world, "Settings", "transient_local");
+        explain(world, said, "Settings", {"let the writer offer TRANSIENT"});
+        check_example("trouble-no-rule", said);
+    }
+    SECTION("the log of ROS 2") {
+        world.start_daemon();
+        const auto log = writer(world, "rt/rosout", "transient_local");
+        explain(world, said, "/rosout", {"is the log of ROS 2"});
+        check_example("trouble-log", said);
+    }
+    SECTION("a misspelled topic") {
+        world.start_daemon();
+        const auto map = writer(world, "rt/map", "transient_local");
+        explain(world, said, "/nap", {"did you mean"});
+        check_example("trouble-typo", said);
+    }
+    SECTION("a writer that has written before the daemon is there") {
+        const auto early = writer(world, "late", "transient", {"--durability-service", "keep_all"});
+        REQUIRE(early->wait_line("WRITTEN", patience));
+        world.start_daemon();
+        explain(world, said, "late", {"Served in group 1"});
+        check_example("trouble-early-writer", said);
+    }
+    SECTION("a full disk") {
+        // More than any disk has.
+        world.configure("  - { topic: /map, storage: disk }\n",
+                        "limits: { reserve_disk: 1000TiB }\n");
+        world.start_daemon();
+        const auto map = writer(world, "rt/map", "transient_local");
+        explain(world, said, "/map", {"to the disk fails"});
+        said.add("durabilityctl events", run_tool(world, {"events"}));
+        check_example("trouble-full-disk", said);
+    }
+    SECTION("the order of the rules") {
+        std::string good = checked(world, "  - { topic: /map }\n", {});
+        replace_all(good, "# durabilityd.yaml", "# /etc/durabilityd/durabilityd.yaml");
+        said.add("durabilityd --check-config", good);
+        check_example("trouble-rule-order", said);
+    }
+    SECTION("a wrong option") {
+        said.add("durabilityd --check-config --quiet",
+                 checked(world, "  - { topic: /map, hold: 10 }\n", {"--quiet"}));
+        check_example("trouble-bad-option", said);
+    }
+    SECTION("a second daemon") {
+        world.start_daemon();
+        start_in_vain(world, said);
+        check_example("trouble-second-daemon", said);
+    }
+    SECTION("writers that are not recorded") {
+        world.configure("  - { topic: secret, serve: never }\n", "");
+        world.start_daemon();
+        const auto live = writer(world, "live", "volatile");
+        explain(world, said, "live", {"nothing to keep"});
+        CHECK_THAT(said.of("durabilityctl explain live"), Contains("offers VOLATILE"));
+        const auto secret = writer(world, "secret", "transient");
+        explain(world, said, "secret", {"serve: never"});
+        CHECK_THAT(said.of("durabilityctl explain secret"), Contains("serve: never"));
+        try_what_fast_dds_refuses(world);
+    }
+    if (world.has_daemon()) world.stop_daemon();
 }
 
 }  // namespace

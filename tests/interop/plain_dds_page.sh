@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # The examples of durabilityd-plain-dds(7), with the installed headers and the packaged configuration. Writes out the page's
 # files, runs one program's commands on a fresh installation, and compares the output with the page. The program must then also
-# store its value beside a reader, and during a restart of the daemon. `examples` builds the installed CMake project.
+# store its value beside a reader, and during a restart of the daemon. `examples` builds the installed CMake project,
+# and a program with the CMake lines of durabilityd-client(7).
 #   plain_dds_page.sh BUILD_DIRECTORY cyclone|fast|examples
 set -euo pipefail
 here=$(dirname "$(realpath "$0")")
@@ -12,6 +13,8 @@ if [ "$1" != --unshared ]; then
     unshare -rn true 2>/dev/null || skip "no network namespace can be made"
     exec unshare -rn "$0" --unshared "$(realpath "$1")" "$2"
 fi
+# shellcheck source=tests/support/example.sh
+. "$here/../support/example.sh"
 bin=${DURABILITYD_UNDER_TEST:-$2/bin} program=$3
 scratch=$(mktemp -d)
 daemon=
@@ -22,9 +25,19 @@ ip route add 224.0.0.0/4 dev lo
 
 cmake --install "$2" --component development --prefix "$scratch/usr" >/dev/null
 if [ "$program" = examples ]; then
-    cmake -S usr/share/doc/libdurability-dev/examples/dds -B examples -DCMAKE_PREFIX_PATH="$scratch/usr" \
-        -DCMAKE_DISABLE_FIND_PACKAGE_fmt=ON -DCMAKE_C_FLAGS='-std=gnu99 -Wall -Wextra -Werror'
-    cmake --build examples --target hot_standby order_log
+    export CMAKE_PREFIX_PATH=$scratch/usr CFLAGS='-std=gnu99 -Wall -Wextra -Werror' CMAKE_TOOLCHAIN_FILE=$scratch/no_fmt.cmake
+    # The headers must not need the library's dependencies.
+    echo 'set(CMAKE_DISABLE_FIND_PACKAGE_fmt ON)' >no_fmt.cmake
+    example dds-project | sed "s| /usr/| $scratch/usr/|" | sh -e
+    ls examples/{hot_standby,order_log}
+
+    mkdir app
+    printf '#include <durability/cyclonedds.h>\nint main(void) { return DURABILITY_DUPLICATE; }\n' >app/app.c
+    printf 'cmake_minimum_required(VERSION 3.22)\nproject(app C)\nadd_executable(app app.c)\n' >app/CMakeLists.txt
+    example client-cmake >>app/CMakeLists.txt
+    cmake -S app -B app/build
+    cmake --build app/build
+    app/build/app
     exit
 fi
 export CPATH=$scratch/usr/include
@@ -58,11 +71,14 @@ reboot() {
     start_daemon
 }
 
-# A display after ".Pa NAME :" is that file. One that begins with "$ " is a transcript.
-awk '/^\.Pa [A-Za-z.]* :$/ { file = $2 }
-     /^\.Ed/ { inside = 0; file = "" }
-     inside { if (file == "") file = "transcript" ++count; gsub(/\\e/, "\\"); print >file }
-     /^\.Bd -literal/ { inside = 1 }' "$here/../../man/durabilityd-plain-dds.7"
+example dds-idl >Setting.idl
+if [ "$program" = cyclone ]; then
+    example dds-cyclone-source >cyclone.c
+    example dds-cyclone-run >transcript
+else
+    example dds-fast-source >fast.cpp
+    example dds-fast-run >transcript
+fi
 mkdir tools
 cp -r "$here"/../../config/{durabilityd.yaml,conf.d} .
 printf '#!/bin/sh\nexec "$@"\n' >tools/sudo
@@ -78,13 +94,12 @@ survives() {
 
 # Alone. The page shows the output of its last command, a reader.
 start_daemon
-transcript=$(grep -lFx "\$ ./$program" transcript*)
-mapfile -t commands < <(sed -n 's/^\$ //p' "$transcript")
+mapfile -t commands < <(sed -n 's/^\$ //p' transcript)
 for command in "${commands[@]}"; do
     echo "\$ $command"
     output=$(timeout 300 sh -c "$command") || fail "status $?: $output"
 done
-[ "$output" = "$(tail -1 "$transcript")" ] || fail "the reader prints '$output'"
+[ "$output" = "$(tail -1 transcript)" ] || fail "the reader prints '$output'"
 survives "$output"
 
 # Beside a reader.

@@ -1,5 +1,5 @@
 // Ten troubles that people have, brought about with stock peers. For each, one command names cause
-// and cure (durabilityd(8), TROUBLESHOOTING).
+// and cure (durabilityd-troubleshooting(7)).
 #include "harness.hpp"
 #include "networks.hpp"
 

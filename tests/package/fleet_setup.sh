@@ -5,7 +5,8 @@
 set -euo pipefail
 self=$(realpath "$0")
 here=$(dirname "$self")
-manual=$here/../../man/durability-fleet.8
+# shellcheck source=tests/support/example.sh
+. "$here/../support/example.sh"
 
 if [ "${1:-}" != --unshared ]; then
     # shellcheck source=tests/support/skip.sh
@@ -100,7 +101,7 @@ connect_robot() {
 
 follow_the_manual() {
     local lines line
-    mapfile -t lines < <(sed -n '/^\.Sh SET-UP$/,/^\.Ed$/p' "$manual" | grep -E '^[a-z0-9]+\$ ')
+    mapfile -t lines < <(example fleet-setup)
     [ ${#lines[@]} -eq 8 ] || fail "SET-UP has ${#lines[@]} commands instead of eight"
     for line in "${lines[@]}"; do
         on "${line%%\$*}"

@@ -149,10 +149,12 @@ drwxr-xr-x root/root /etc/durabilityd/conf.d/
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-client.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-events.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-guarantees.7.gz
+-rw-r--r-- root/root /usr/share/man/man7/durabilityd-limitations.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-networks.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-plain-dds.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-ros2.7.gz
 -rw-r--r-- root/root /usr/share/man/man7/durabilityd-security.7.gz
+-rw-r--r-- root/root /usr/share/man/man7/durabilityd-troubleshooting.7.gz
 -rw-r--r-- root/root /usr/share/man/man8/durabilityd.8.gz
 FILES
 libnats=$(readelf -d "$build/bin/durability-fleet" | grep -oE 'libnats\.so[.0-9]*')

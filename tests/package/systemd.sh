@@ -7,6 +7,8 @@ set -euo pipefail
 self=$(realpath "$0")
 here=$(dirname "$self")
 source_tree=$here/../..
+# shellcheck source=tests/support/example.sh
+. "$here/../support/example.sh"
 
 if [ "${1:-}" != --unshared ]; then
     build=$(realpath "$1")
@@ -75,11 +77,11 @@ type_in() { try "$1" || fail "status $?: $1"; }
 mapfile -t readme < <(sed -n '/^To install it as a systemd service/,/^For CMake/s/^    \(sudo [^#]*[^ #]\).*/\1/p' \
     "$source_tree/README.md")
 
-# follow HEADING: the commands in the first display under that heading of the security page.
-follow() {
+# follow_example NAME
+follow_example() {
     local commands command
-    mapfile -t commands < <(sed -n "/^\.S[hs] $1\$/,/^\.Ed/s/^\\$ //p" "$source_tree/man/durabilityd-security.7")
-    [ ${#commands[@]} -ge 2 ] || fail "durabilityd-security(7) has no commands under $1"
+    mapfile -t commands < <(example "$1")
+    [ ${#commands[@]} -ge 2 ] || fail "the example $1 has no commands"
     for command in "${commands[@]}"; do type_in "$command"; done
 }
 
@@ -273,7 +275,7 @@ follow_the_security_page() {
     expect 'ros2 security create_enclave'
     ! grep -q '^ *keystore:' "$root$config" || fail "setup has written a configuration that cannot start"
 
-    follow SET-UP
+    follow_example security-setup
     expect 'The daemon has restarted'
     ! grep -rqF "$(sed -n 2,3p "$home/keystore/private/ca.key.pem" | tail -1)" "$root/etc" ||
         fail "the authority's key was copied"
@@ -289,7 +291,7 @@ follow_the_security_page() {
     cp "$home"/keystore/enclaves/durabilityd/{cert.pem,key.pem,permissions.p7s} "$root$copy"
     type_in 'sudo systemctl restart durabilityd && sudo durabilityctl'
     expect 'remove cert.pem and key.pem'
-    follow 'Renewing a certificate'
+    follow_example security-renew
     expect 'The daemon has restarted'
     ! grep -qF 'rt/*' "$root$copy/permissions.p7s" || fail "the renewal has widened the grant"
     type_in 'sudo durabilityctl keep /secret_map'

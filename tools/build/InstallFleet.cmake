@@ -2,7 +2,7 @@
 set(durability_fleet_doc_dir ${CMAKE_INSTALL_DATADIR}/doc/durability-fleet)
 
 install(TARGETS durability-fleet RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT fleet)
-install(FILES man/durability-fleet.8 DESTINATION ${CMAKE_INSTALL_DATADIR}/man/man8 COMPONENT fleet)
+install(FILES man/generated/durability-fleet.8 DESTINATION ${CMAKE_INSTALL_DATADIR}/man/man8 COMPONENT fleet)
 install(FILES tools/fleet/completion.bash
         DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME durability-fleet COMPONENT fleet)
 install(FILES systemd/durability-fleet.sysusers.conf

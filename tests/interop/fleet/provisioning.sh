@@ -6,6 +6,8 @@
 set -euo pipefail
 self=$(realpath "$0")
 here=$(dirname "$self")
+# shellcheck source=tests/support/example.sh
+. "$here/../../support/example.sh"
 
 if [ "$1" != --unshared ]; then
     # shellcheck source=tests/support/skip.sh
@@ -243,8 +245,7 @@ case_revoke_fails() {
 case_cluster() {
     fleet 0 init 127.0.0.1 127.0.0.2 127.0.0.3
     fleet 0 enroll r1
-    sed -n '/^server_name: a$/,/^}$/{s/192\.0\.2\./127.0.0./g;p}' "$here/../../../man/durability-fleet.8" |
-        cat $config - >common
+    example fleet-cluster | sed 's/192\.0\.2\./127.0.0./g' | cat $config - >common
     local node number=0 step
     for node in a b c; do
         number=$((number + 1))
