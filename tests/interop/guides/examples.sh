@@ -48,7 +48,7 @@ case_ros2_never() {
     publish /motor_enable 1 --node panel --wait-matched 0
     await shows 'serve: never' durabilityctl explain /motor_enable
     crash
-    late_subscriber /motor_enable '' --settle 1
+    late_subscriber /motor_enable '' --timeout 2
     survives_crash /mode
 }
 
@@ -168,6 +168,7 @@ case_networks_server() {
     ip address add 192.0.2.8/24 dev eth0
     ip link set eth0 up
     ip link set eth1 up
+    await shows 'state UP' ip link show eth0
     configure_example networks-server restart
     peer_options+=(--loopback no)
     serves_clients_of 192.0.2.8 11811

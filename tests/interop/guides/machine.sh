@@ -55,6 +55,8 @@ add_remote_host() {
     ip -n remote address add 192.0.2.8/24 dev eth0
     ip -n remote link set eth0 up multicast "$1"
     ip -n remote link set lo up
+    await shows 'state UP' ip link show eth0
+    await shows 'state UP' ip -n remote link show eth0
     echo '192.0.2.8 base.example' >>/etc/hosts
 }
 
