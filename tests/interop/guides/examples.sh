@@ -153,6 +153,21 @@ case_networks_peers() {
     late_subscriber /map 1
 }
 
+case_networks_ipv6() {
+    add_remote_host off
+    ip address add fc94::1/16 dev eth0 nodad
+    ip -n remote address add fc94::2/16 dev eth0 nodad
+    configure_example networks-ipv6 restart
+    durabilityctl keep /map
+    export CYCLONEDDS_URI='<General><Transport>udp6</Transport><Interfaces><NetworkInterface address="fc94::2"/></Interfaces></General>'
+    CYCLONEDDS_URI+=',<Discovery><ParticipantIndex>auto</ParticipantIndex></Discovery>'
+    peer=(ip netns exec remote peer_cyclone)
+    peer_options+=(--loopback no)
+    publish /map 1
+    shut_down
+    late_subscriber /map 1
+}
+
 # serves_clients_of ADDRESS PORT
 serves_clients_of() {
     need_programs fast-discovery-server
