@@ -5,7 +5,7 @@
 #include "config/quantity.hpp"
 #include "config/schema.hpp"
 #include "model/host_port.hpp"
-#include "model/ipv4.hpp"
+#include "model/ip_address.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -8,15 +8,16 @@ namespace {
 bool is_unicast(const Locator& locator) {
     constexpr std::uint32_t first_group = 0xe0000000U;
     return (locator.is_udp_v4() && !locator.is_multicast()) ||
-           (locator.is_tcp_v4() && locator.ipv4() < first_group);
+           (locator.is_tcp_v4() && locator.ip().v4() < first_group);
 }
 
 // The higher the better; 0 for a locator that must not be used.
 int rank_of(const Locator& locator,
             const std::optional<Locator>& came_from,
-            std::span<const std::uint32_t> broadcasts) {
-    if (!is_unicast(locator) || locator.ipv4() == 0 || is_broadcast(locator, broadcasts)) return 0;
-    const bool same_address = came_from && came_from->ipv4() == locator.ipv4();
+            std::span<const IpAddress> broadcasts) {
+    if (!is_unicast(locator) || locator.ip().is_unspecified() || is_broadcast(locator, broadcasts))
+        return 0;
+    const bool same_address = came_from && came_from->ip() == locator.ip();
     if (locator.is_tcp_v4()) {
         if (came_from) return same_address ? 3 : 0;
         return is_loopback(locator) ? 1 : 3;
@@ -27,14 +28,14 @@ int rank_of(const Locator& locator,
 
 }  // namespace
 
-bool is_broadcast(const Locator& locator, std::span<const std::uint32_t> broadcasts) {
+bool is_broadcast(const Locator& locator, std::span<const IpAddress> broadcasts) {
     constexpr std::uint32_t everybody = 0xffffffffU;
-    return locator.ipv4() == everybody ||
-           std::ranges::find(broadcasts, locator.ipv4()) != broadcasts.end();
+    return locator.ip() == everybody ||
+           std::ranges::find(broadcasts, locator.ip()) != broadcasts.end();
 }
 
 bool is_loopback(const Locator& locator) {
-    return (locator.ipv4() >> 24U) == 127U;
+    return locator.ip().is_loopback();
 }
 
 bool keeps_to_loopback(std::span<const Locator> unicast) {
@@ -43,9 +44,8 @@ bool keeps_to_loopback(std::span<const Locator> unicast) {
 
 bool is_same_host(std::span<const Locator> unicast, std::span<const Locator> own) {
     return std::ranges::all_of(unicast, [&](const Locator& one) {
-        return is_loopback(one) || std::ranges::any_of(own, [&](const Locator& ours) {
-                   return ours.ipv4() == one.ipv4();
-               });
+        return is_loopback(one) ||
+               std::ranges::any_of(own, [&](const Locator& ours) { return ours.ip() == one.ip(); });
     });
 }
 
@@ -63,7 +63,7 @@ std::vector<Locator> choose_locators(std::span<const Locator> unicast,
                                      std::span<const Locator> multicast,
                                      const std::optional<Locator>& came_from,
                                      std::span<const Locator> current,
-                                     std::span<const std::uint32_t> broadcasts) {
+                                     std::span<const IpAddress> broadcasts) {
     if (current.size() == 1 &&
         std::find(unicast.begin(), unicast.end(), current[0]) != unicast.end()) {
         return {current[0]};

@@ -10,8 +10,8 @@
 
 namespace durability::discovery {
 
-// Whether the address is 255.255.255.255 or one of `broadcasts` (host byte order).
-[[nodiscard]] bool is_broadcast(const Locator& locator, std::span<const std::uint32_t> broadcasts);
+// Whether the address is 255.255.255.255 or one of `broadcasts`.
+[[nodiscard]] bool is_broadcast(const Locator& locator, std::span<const IpAddress> broadcasts);
 [[nodiscard]] bool is_loopback(const Locator& locator);
 // Whether they are loopback addresses; false when there are none.
 [[nodiscard]] bool keeps_to_loopback(std::span<const Locator> unicast);
@@ -33,6 +33,6 @@ namespace durability::discovery {
                                                    std::span<const Locator> multicast,
                                                    const std::optional<Locator>& came_from,
                                                    std::span<const Locator> current = {},
-                                                   std::span<const std::uint32_t> broadcasts = {});
+                                                   std::span<const IpAddress> broadcasts = {});
 
 }  // namespace durability::discovery

@@ -18,7 +18,7 @@ bool is_own_address(std::uint16_t parameter) {
 
 }  // namespace
 
-void name_only(Buffer& announcement, std::uint32_t address) {
+void name_only(Buffer& announcement, IpAddress address) {
     constexpr std::ptrdiff_t id_and_length = 4;
     std::vector<std::ptrdiff_t> others;  // where their parameters begin
     bool is_named = false;
@@ -27,7 +27,7 @@ void name_only(Buffer& announcement, std::uint32_t address) {
         const auto locator = wire::decode_locator(parameter.value, order);
         if (!locator) return locator.error();
         if (is_loopback(*locator)) return std::nullopt;
-        if (locator->ipv4() == address) {
+        if (locator->ip() == address) {
             is_named = true;
         } else {
             others.push_back(parameter.value.data() - announcement.data() - id_and_length);

@@ -17,8 +17,8 @@ struct Sighting {
     bool is_local{false};
     // The daemon had only loopback when it found the participant.
     bool predates_network{false};
-    // Source addresses (IPv4, host byte order), oldest first.
-    std::vector<std::uint32_t> sources{};
+    // Source addresses, oldest first.
+    std::vector<IpAddress> sources{};
     // The discovery servers that have listed the participant. Empty: it announced itself.
     std::vector<ServerId> servers{};
     friend bool operator==(const Sighting&, const Sighting&) = default;

@@ -14,7 +14,7 @@ namespace {
 
 bool has_address(std::span<const Locator> locators, const Locator& wanted) {
     return std::ranges::any_of(locators,
-                               [&](const Locator& one) { return one.ipv4() == wanted.ipv4(); });
+                               [&](const Locator& one) { return one.ip() == wanted.ip(); });
 }
 
 }  // namespace
@@ -47,7 +47,7 @@ bool Spdp::is_ignored(GuidPrefix prefix) const {
 
 bool Spdp::restore(const ParticipantData& data,
                    MonoTime now,
-                   std::vector<std::uint32_t> reaches_us_at,
+                   std::vector<IpAddress> reaches_us_at,
                    Sighting sighting) {
     const GuidPrefix prefix = data.guid.prefix;
     if (is_ignored(prefix) || find(prefix) != nullptr || !is_for_us(data, prefix)) return false;
@@ -80,7 +80,7 @@ void Spdp::on_data(const wire::ReceiverState& from,
                    const wire::Data& data,
                    MonoTime now,
                    rtps::Outbox& outbox,
-                   std::uint32_t at) {
+                   IpAddress at) {
     if (data.writer != entity::spdp_writer || is_ignored(from.source)) return;
     const auto qos = wire::decode_inline_qos(data.inline_qos, data.order);
     if (!qos) {
@@ -92,7 +92,7 @@ void Spdp::on_data(const wire::ReceiverState& from,
         on_departure(from, *qos, data);
         return;
     }
-    if (data.has_data) on_announcement(from, came_from, data, now, outbox, at == 0);
+    if (data.has_data) on_announcement(from, came_from, data, now, outbox, at.is_unspecified());
 }
 
 void Spdp::on_announcement(const wire::ReceiverState& from,
@@ -140,7 +140,7 @@ void Spdp::on_announcement(const wire::ReceiverState& from,
         return;
     }
     Sighting sighting{.uses_multicast = by_multicast || answers_multicast(from, *decoded)};
-    if (came_from) sighting.sources = {came_from->ipv4()};
+    if (came_from) sighting.sources = {came_from->ip()};
     RemoteParticipant* remote =
         add(std::move(*decoded), from.source_vendor, came_from, std::move(sighting), now);
     if (remote == nullptr) return;
@@ -424,9 +424,9 @@ void Spdp::schedule_lease(GuidPrefix prefix, RemoteParticipant& remote) {
 }
 
 // Whether that address is a new one.
-bool Spdp::note_reached(RemoteParticipant& remote, std::uint32_t at) {
-    std::vector<std::uint32_t>& known = remote.reaches_us_at;
-    if (at == 0 || std::ranges::find(known, at) != known.end()) return false;
+bool Spdp::note_reached(RemoteParticipant& remote, IpAddress at) {
+    std::vector<IpAddress>& known = remote.reaches_us_at;
+    if (at.is_unspecified() || std::ranges::find(known, at) != known.end()) return false;
     if (known.size() == RemoteParticipant::most_reached) known.erase(known.begin());
     known.push_back(at);
     return true;
@@ -444,11 +444,8 @@ void Spdp::on_own_prefix(const wire::Data& data) {
     if (foreign != said->metatraffic_unicast.end()) events_.push_back(TwinFound{*foreign});
 }
 
-void Spdp::renew(GuidPrefix prefix,
-                 MonoTime now,
-                 Addressed addressed,
-                 std::uint32_t at,
-                 const Locator* came_from) {
+void Spdp::renew(
+    GuidPrefix prefix, MonoTime now, Addressed addressed, IpAddress at, const Locator* came_from) {
     const auto found = participants_.find(prefix);
     if (found == participants_.end()) return;
     RemoteParticipant& remote = found->second;

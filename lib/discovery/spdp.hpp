@@ -60,9 +60,9 @@ struct SpdpOptions {
     // ever.
     Duration longest_lease{std::chrono::hours{1}};
     Duration shortest_lease{std::chrono::milliseconds{100}};
-    // Addresses at which everybody on one of our networks listens (IPv4, host byte order): nobody
+    // Addresses at which everybody on one of our networks listens: nobody
     // has one of these.
-    std::vector<std::uint32_t> broadcasts;
+    std::vector<IpAddress> broadcasts;
     // Who may take part; outlives the machine, and may change (drop_refused()). Null: everybody.
     const AccessList* access{nullptr};
     // With DDS Security: nobody is reported as found before admit().
@@ -135,9 +135,9 @@ struct RemoteParticipant {
     MonoTime found{};
     std::size_t greetings{0};  // answers repeated so far
     MonoTime greet_at{};       // its entry in the timetable of greetings, if it has one
-    // Addresses of ours (IPv4, host byte order) that it has sent to, the latest last. It will go on
+    // Addresses of ours that it has sent to, the latest last. It will go on
     // doing so: neither Cyclone DDS nor Fast DDS learns new ones of a participant it knows.
-    std::vector<std::uint32_t> reaches_us_at{};
+    std::vector<IpAddress> reaches_us_at{};
     static constexpr std::size_t most_reached = 8;
     // How often in a row it announced itself from another one of its addresses than the one it is
     // sent to, and when that was last counted.
@@ -166,7 +166,7 @@ struct HiddenParticipant {
 // go on sending to where it did.
 struct MissedParticipant {
     rtps::DestinationPtr metatraffic;
-    std::vector<std::uint32_t> reaches_us_at;
+    std::vector<IpAddress> reaches_us_at;
     MonoTime until{};
 };
 
@@ -194,7 +194,7 @@ class Spdp {
     // many.
     bool restore(const ParticipantData& data,
                  MonoTime now,
-                 std::vector<std::uint32_t> reaches_us_at = {},
+                 std::vector<IpAddress> reaches_us_at = {},
                  Sighting sighting = {.uses_multicast = true});
 
     // The first announcement; the machine announces by itself from then on.
@@ -207,15 +207,15 @@ class Spdp {
                  const wire::Data& data,
                  MonoTime now,
                  rtps::Outbox& outbox,
-                 std::uint32_t at = 0);
+                 IpAddress at = {});
 
     // Any valid message of the participant came in: its lease starts again (8.4.13; fact
     // sheet 1.4). One that names us shows that it knows us. `at`: the address of ours it was sent
-    // to; 0 for a group, or when that is not known.
+    // to; unspecified for a group, or when that is not known.
     void renew(GuidPrefix prefix,
                MonoTime now,
                Addressed addressed = Addressed::everybody,
-               std::uint32_t at = 0,
+               IpAddress at = {},
                const Locator* came_from = nullptr);
     // The participant has named us, which nobody can who does not hear us. It did so from the
     // address that it announced, or, without `came_from`, said what only who was answered there can
@@ -265,7 +265,7 @@ class Spdp {
     void set_own(ParticipantData own, MonoTime now);
     // See SpdpOptions::announce_to.
     void set_announce_to(std::vector<Locator> locators, MonoTime now);
-    void set_broadcasts(std::vector<std::uint32_t> broadcasts) {
+    void set_broadcasts(std::vector<IpAddress> broadcasts) {
         options_.broadcasts = std::move(broadcasts);
     }
     // The addresses of this host, without loopback. While there are none, all participants count as
@@ -299,7 +299,7 @@ class Spdp {
     }
     // An unknown participant is on an unknown other host.
     [[nodiscard]] Location location_of(const GuidPrefix& prefix) const;
-    [[nodiscard]] bool is_own_address(std::uint32_t address) const;
+    [[nodiscard]] bool is_own_address(IpAddress address) const;
     // Whether the two can find each other. Fast DDS 2.9 goes on announcing addresses of this host
     // that are gone: who began later, or is elsewhere, finds nobody there.
     [[nodiscard]] bool can_meet(const GuidPrefix& one, const GuidPrefix& other) const;
@@ -376,7 +376,7 @@ class Spdp {
                                     const std::optional<Locator>& came_from);
     void note_missed(const RemoteParticipant& remote, MonoTime now);
     void note_announced();
-    [[nodiscard]] static bool note_reached(RemoteParticipant& remote, std::uint32_t at);
+    [[nodiscard]] static bool note_reached(RemoteParticipant& remote, IpAddress at);
     [[nodiscard]] bool can_reach(const RemoteParticipant& from, const RemoteParticipant& to) const;
     // Whether its announcements come from another address than the one it is sent to.
     [[nodiscard]] static bool has_moved(RemoteParticipant& remote,

@@ -14,7 +14,7 @@ std::optional<Locator> Spdp::presumed_source(const ParticipantData& client,
                                              const Locator& server) const {
     const std::vector<Locator>& announced = client.default_unicast;
     if (announced.empty()) return std::nullopt;
-    const auto is_own = [this](const Locator& one) { return is_own_address(one.ipv4()); };
+    const auto is_own = [this](const Locator& one) { return is_own_address(one.ip()); };
     if (std::ranges::all_of(announced, is_own)) {
         // The loopback of a remote server's client is not this host's.
         if (keeps_to_loopback(announced) && !is_own(server)) return std::nullopt;
@@ -23,8 +23,8 @@ std::optional<Locator> Spdp::presumed_source(const ParticipantData& client,
     const auto rank = [&](const Locator& one) {
         if (is_own(one)) return 0;
         if (refuses(one)) return 1;
-        if (one.ipv4() == server.ipv4()) return 4;
-        const auto has_it = [&](const Network& network) { return network.contains(one.ipv4()); };
+        if (one.ip() == server.ip()) return 4;
+        const auto has_it = [&](const Network& network) { return network.contains(one.ip()); };
         return std::ranges::any_of(networks_, has_it) ? 3 : 2;
     };
     return std::ranges::max(announced, {}, rank);
@@ -39,14 +39,14 @@ void Spdp::add_client(ParticipantData data, ServerId id, const Locator& server, 
     data.builtin_endpoints &= ~builtin_endpoint::discovery;
     const std::optional<Locator> source = presumed_source(data, server);
     if (!source || !is_for_us(data, prefix)) return note_hidden(data, data.vendor, now);
-    if (!is_own_address(source->ipv4())) {
+    if (!is_own_address(source->ip())) {
         std::erase_if(data.metatraffic_unicast, is_loopback);
         std::erase_if(data.default_unicast, is_loopback);
     }
     if (known != participants_.end())
         return update_client(known->second, std::move(data), id, *source, now);
     const VendorId vendor = data.vendor;
-    Sighting sighting{.sources = {source->ipv4()}, .servers = {id}};
+    Sighting sighting{.sources = {source->ip()}, .servers = {id}};
     RemoteParticipant* const remote =
         add(std::move(data), vendor, source, std::move(sighting), now);
     if (remote == nullptr) return;

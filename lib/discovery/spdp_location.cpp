@@ -1,7 +1,7 @@
 // The part of Spdp that works out where a participant is and whether it is confined to its host.
 #include "discovery/locator_choice.hpp"
 #include "discovery/spdp.hpp"
-#include "model/ipv4.hpp"
+#include "model/ip_address.hpp"
 
 #include <algorithm>
 
@@ -11,25 +11,25 @@ namespace {
 // Fast DDS answers a new participant by unicast and by multicast, in either order.
 constexpr Duration multicast_wait = std::chrono::milliseconds{30};
 
-bool contains_any(const Network& network, const std::vector<std::uint32_t>& addresses) {
+bool contains_any(const Network& network, const std::vector<IpAddress>& addresses) {
     return std::ranges::any_of(addresses,
-                               [&](std::uint32_t address) { return network.contains(address); });
+                               [&](IpAddress address) { return network.contains(address); });
 }
 
-std::vector<std::uint32_t> ipv4_addresses(const std::vector<Locator>& locators) {
-    std::vector<std::uint32_t> addresses(locators.size());
-    std::ranges::transform(locators, addresses.begin(), &Locator::ipv4);
+std::vector<IpAddress> ip_addresses(const std::vector<Locator>& locators) {
+    std::vector<IpAddress> addresses(locators.size());
+    std::ranges::transform(locators, addresses.begin(), &Locator::ip);
     return addresses;
 }
 
 void split_networks(const std::vector<Network>& all,
-                    const std::vector<std::uint32_t>& addresses,
+                    const std::vector<IpAddress>& addresses,
                     Location& location) {
     location.networks.clear();
     location.other_networks.clear();
     for (const Network& network : all) {
         auto& list = contains_any(network, addresses) ? location.networks : location.other_networks;
-        list.push_back({network.address & network.netmask, network.netmask});
+        list.push_back({network.address.masked(network.netmask), network.netmask});
     }
 }
 
@@ -66,10 +66,9 @@ void Spdp::set_networks(std::vector<Network> networks, std::vector<Network> of_c
         locate(remote);
 }
 
-bool Spdp::is_own_address(std::uint32_t address) const {
+bool Spdp::is_own_address(IpAddress address) const {
     const std::vector<Locator>& own = own_.default_unicast;
-    return is_loopback(Locator::udp_v4(address, 0)) ||
-           std::ranges::find(own, address, &Locator::ipv4) != own.end() ||
+    return address.is_loopback() || std::ranges::find(own, address, &Locator::ip) != own.end() ||
            std::ranges::find(networks_, address, &Network::address) != networks_.end();
 }
 
@@ -82,7 +81,7 @@ bool Spdp::lacks_multicast(const RemoteParticipant& remote) const {
 
 bool Spdp::has_remote_peers() const {
     return std::ranges::any_of(options_.announce_to, [this](const Locator& peer) {
-        return !peer.is_multicast() && !is_own_address(peer.ipv4());
+        return !peer.is_multicast() && !is_own_address(peer.ip());
     });
 }
 
@@ -90,7 +89,7 @@ void Spdp::locate(RemoteParticipant& remote) const {
     const std::vector<Locator>& announced = remote.data.default_unicast;
     Sighting& sighting = remote.sighting;
     sighting.is_local =
-        sighting.is_local || std::ranges::any_of(sighting.sources, [this](std::uint32_t source) {
+        sighting.is_local || std::ranges::any_of(sighting.sources, [this](IpAddress source) {
             return is_own_address(source);
         });
     const bool is_local = sighting.sources.empty() ? is_same_host(announced, own_.default_unicast)
@@ -109,8 +108,8 @@ void Spdp::note_sighting(RemoteParticipant& remote,
     const bool starts_multicast = by_multicast && !std::exchange(sighting.uses_multicast, true);
     const bool is_new_source =
         came_from && sighting.sources.size() < Sighting::max_sources &&
-        std::ranges::find(sighting.sources, came_from->ipv4()) == sighting.sources.end();
-    if (is_new_source) sighting.sources.push_back(came_from->ipv4());
+        std::ranges::find(sighting.sources, came_from->ip()) == sighting.sources.end();
+    if (is_new_source) sighting.sources.push_back(came_from->ip());
     if (!starts_multicast && !is_new_source) return;
     locate(remote);
     const GuidPrefix prefix = remote.data.guid.prefix;
@@ -156,21 +155,21 @@ Location Spdp::location_of(const GuidPrefix& prefix) const {
     location.scope = scope_of(*remote);
     if (location.is_local) {
         location.is_unicast_peer = lacks_multicast(*remote);
-        split_networks(networks_, ipv4_addresses(remote->data.default_unicast), location);
+        split_networks(networks_, ip_addresses(remote->data.default_unicast), location);
         return location;
     }
     // Another host also announces its private subnets, which may be numbered like ours.
-    const std::vector<std::uint32_t> addresses = remote->sighting.sources.empty()
-                                                     ? ipv4_addresses(remote->metatraffic->locators)
-                                                     : remote->sighting.sources;
-    location.host = ipv4_text(addresses.front());
+    const std::vector<IpAddress> addresses = remote->sighting.sources.empty()
+                                                 ? ip_addresses(remote->metatraffic->locators)
+                                                 : remote->sighting.sources;
+    location.host = to_string(addresses.front());
     location.is_in_container =
         !remote->sighting.sources.empty() &&
         std::ranges::any_of(container_networks_, [&](const Network& network) {
             return network.contains(addresses.front());
         });
     location.is_unicast_peer =
-        std::ranges::find_first_of(options_.announce_to, addresses, {}, &Locator::ipv4) !=
+        std::ranges::find_first_of(options_.announce_to, addresses, {}, &Locator::ip) !=
         options_.announce_to.end();
     split_networks(networks_, addresses, location);
     // A host behind a router belongs to the network through which it reaches this host.

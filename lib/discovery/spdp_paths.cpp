@@ -10,9 +10,9 @@ namespace durability::discovery {
 std::vector<Locator> Spdp::shared_with(const RemoteParticipant& remote,
                                        std::vector<Locator> own) const {
     const auto are_neighbours = [this](const Locator& ours, const Locator& theirs) {
-        return !is_own_address(theirs.ipv4()) &&
+        return !is_own_address(theirs.ip()) &&
                std::ranges::any_of(networks_, [&](const Network& network) {
-                   return network.address == ours.ipv4() && network.contains(theirs.ipv4());
+                   return network.address == ours.ip() && network.contains(theirs.ip());
                });
     };
     std::erase_if(own, [&](const Locator& ours) {
@@ -56,7 +56,7 @@ void Spdp::follow_path(RemoteParticipant& remote, const Locator& came_from, Mono
     }
     const std::vector<Locator>& announced = remote.data.default_unicast;
     if (now < after(remote.counted_at, copies_apart) ||
-        std::ranges::find(announced, came_from.ipv4(), &Locator::ipv4) == announced.end())
+        std::ranges::find(announced, came_from.ip(), &Locator::ip) == announced.end())
         return;
     remote.counted_at = now;
     if (++remote.times_elsewhere < messages_until_dead) return;

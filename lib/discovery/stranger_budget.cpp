@@ -4,7 +4,7 @@
 
 namespace durability::discovery {
 
-void StrangerBudget::received(std::uint32_t address, std::size_t octets, MonoTime now) {
+void StrangerBudget::received(IpAddress address, std::size_t octets, MonoTime now) {
     // An address that is forgotten loses what it was still allowed, and gains nothing.
     if (left_.size() >= most_addresses && !left_.contains(address)) {
         left_.erase(std::ranges::min_element(
@@ -15,7 +15,7 @@ void StrangerBudget::received(std::uint32_t address, std::size_t octets, MonoTim
     left.received = now;
 }
 
-bool StrangerBudget::take(std::uint32_t address, std::size_t octets) {
+bool StrangerBudget::take(IpAddress address, std::size_t octets) {
     const auto known = left_.find(address);
     if (known == left_.end() || known->second.octets < octets) return false;
     known->second.octets -= octets;

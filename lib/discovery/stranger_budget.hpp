@@ -4,10 +4,11 @@
 #pragma once
 
 #include "base/time.hpp"
+#include "model/ip_address.hpp"
 
 #include <cstddef>
 #include <cstdint>
-#include <unordered_map>
+#include <map>
 
 namespace durability::discovery {
 
@@ -18,10 +19,10 @@ class StrangerBudget {
     static constexpr std::size_t octets_for_each = 5;
     static constexpr std::size_t most_addresses = 1'024;
 
-    // A datagram of so many octets came in the name of that address (IPv4, host byte order).
-    void received(std::uint32_t address, std::size_t octets, MonoTime now);
+    // A datagram of so many octets came in the name of that address.
+    void received(IpAddress address, std::size_t octets, MonoTime now);
     // Whether so many octets may be sent there; they are then taken as sent.
-    [[nodiscard]] bool take(std::uint32_t address, std::size_t octets);
+    [[nodiscard]] bool take(IpAddress address, std::size_t octets);
 
     [[nodiscard]] std::size_t addresses() const { return left_.size(); }
 
@@ -30,7 +31,7 @@ class StrangerBudget {
         std::size_t octets{0};
         MonoTime received{};  // last
     };
-    std::unordered_map<std::uint32_t, Left> left_;
+    std::map<IpAddress, Left> left_;
 };
 
 }  // namespace durability::discovery

@@ -9,10 +9,8 @@
 namespace durability {
 namespace {
 
-constexpr Ipv4Network loopback{127U << 24U, 8};
-
-std::vector<Ipv4Network> networks(const std::vector<std::string>& texts) {
-    std::vector<Ipv4Network> result;
+std::vector<IpNetwork> networks(const std::vector<std::string>& texts) {
+    std::vector<IpNetwork> result;
     for (const std::string& text : texts) {
         const auto network = parse_network(text);
         invariant(network.has_value(), "a configuration in force has been checked");
@@ -34,17 +32,17 @@ AccessRule access_of(const Config& config, std::uint32_t domain) {
     return rule;
 }
 
-AccessList::AccessList(const AccessRule& rule, std::vector<std::uint32_t> own)
+AccessList::AccessList(const AccessRule& rule, std::vector<IpAddress> own)
     : allow_(networks(rule.allow)), deny_(networks(rule.deny)), own_(std::move(own)) {}
 
-bool AccessList::is_own(std::uint32_t address) const {
-    return loopback.has(address) || std::ranges::find(own_, address) != own_.end();
+bool AccessList::is_own(IpAddress address) const {
+    return address.is_loopback() || address.matches_any(own_);
 }
 
-const Ipv4Network* AccessList::denied_by(std::uint32_t address) const {
+const IpNetwork* AccessList::denied_by(IpAddress address) const {
     const bool own = is_own(address);
-    const auto entry = std::ranges::find_if(deny_, [&](const Ipv4Network& network) {
-        const bool is_meant = !own || network.prefix == 32 || loopback.has(network.address);
+    const auto entry = std::ranges::find_if(deny_, [&](const IpNetwork& network) {
+        const bool is_meant = !own || network.is_one_address() || network.address.is_loopback();
         return is_meant && network.has(address);
     });
     return entry == deny_.end() ? nullptr : &*entry;
@@ -52,11 +50,11 @@ const Ipv4Network* AccessList::denied_by(std::uint32_t address) const {
 
 bool AccessList::refuses(const Locator& locator) const {
     if ((allow_.empty() && deny_.empty()) || locator.is_multicast()) return false;
-    const std::uint32_t address = locator.ipv4();
+    const IpAddress address = locator.ip();
     if (denied_by(address) != nullptr) return true;
     return !allow_.empty() && !is_own(address) &&
            std::ranges::none_of(allow_,
-                                [&](const Ipv4Network& network) { return network.has(address); });
+                                [&](const IpNetwork& network) { return network.has(address); });
 }
 
 }  // namespace durability

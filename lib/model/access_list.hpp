@@ -2,7 +2,7 @@
 #pragma once
 
 #include "durability/config.hpp"
-#include "model/ipv4.hpp"
+#include "model/ip_address.hpp"
 #include "model/locator.hpp"
 
 #include <cstdint>
@@ -19,19 +19,19 @@ class AccessList {
     // `own`: the addresses of this machine. They and loopback are refused only where `deny` names
     // the address itself, or a network of loopback: whoever writes down the networks of others does
     // not think of the processes beside the daemon.
-    AccessList(const AccessRule& rule, std::vector<std::uint32_t> own);
+    AccessList(const AccessRule& rule, std::vector<IpAddress> own);
 
     // Nothing is taken from a refused address, and nothing is sent there. A group is nobody's.
     [[nodiscard]] bool refuses(const Locator& locator) const;
     // The entry of `deny` that refuses the address; null: none does.
-    [[nodiscard]] const Ipv4Network* denied_by(std::uint32_t address) const;
+    [[nodiscard]] const IpNetwork* denied_by(IpAddress address) const;
 
   private:
-    [[nodiscard]] bool is_own(std::uint32_t address) const;
+    [[nodiscard]] bool is_own(IpAddress address) const;
 
-    std::vector<Ipv4Network> allow_;
-    std::vector<Ipv4Network> deny_;
-    std::vector<std::uint32_t> own_;
+    std::vector<IpNetwork> allow_;
+    std::vector<IpNetwork> deny_;
+    std::vector<IpAddress> own_;
 };
 
 }  // namespace durability

@@ -1,6 +1,6 @@
 #include "model/host_port.hpp"
 
-#include "model/ipv4.hpp"
+#include "model/ip_address.hpp"
 
 #include <fmt/format.h>
 

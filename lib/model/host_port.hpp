@@ -1,6 +1,8 @@
 // HOST[:PORT], as network.peers and network.discovery_servers have it. Resolves no name.
 #pragma once
 
+#include "model/ip_address.hpp"
+
 #include <tl/expected.hpp>
 
 #include <cstdint>
@@ -14,9 +16,9 @@ namespace durability {
 inline constexpr std::uint16_t default_discovery_server_port = 11'811;
 
 struct HostPort {
-    std::string host;                      // an IPv4 address or a host name, as written
-    std::optional<std::uint32_t> address;  // in host byte order; empty if `host` is a name
-    std::optional<std::uint16_t> port;     // never 0
+    std::string host;                   // an IPv4 address or a host name, as written
+    std::optional<IpAddress> address;   // empty if `host` is a name
+    std::optional<std::uint16_t> port;  // never 0
     friend bool operator==(const HostPort&, const HostPort&) = default;
 };
 

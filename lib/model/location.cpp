@@ -15,8 +15,8 @@ constexpr unsigned container_flag = 16;
 void write_networks(ByteWriter& out, const std::vector<Network>& networks) {
     out.varint(networks.size());
     for (const Network& network : networks) {
-        out.u32(network.address);
-        out.u32(network.netmask);
+        out.u32(network.address.v4());
+        out.u32(network.netmask.v4());
     }
 }
 

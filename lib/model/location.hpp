@@ -3,6 +3,7 @@
 #pragma once
 
 #include "base/bytes.hpp"
+#include "model/ip_address.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -23,12 +24,12 @@ struct Scope {
     friend bool operator==(const Scope&, const Scope&) = default;
 };
 
-// An IPv4 address with its netmask, in host byte order.
+// An address with its netmask.
 struct Network {
-    std::uint32_t address{0};
-    std::uint32_t netmask{0};
-    [[nodiscard]] bool contains(std::uint32_t other) const {
-        return ((address ^ other) & netmask) == 0;
+    IpAddress address{};
+    IpAddress netmask{};
+    [[nodiscard]] bool contains(const IpAddress& other) const {
+        return address.masked(netmask) == other.masked(netmask);
     }
     friend bool operator==(const Network&, const Network&) = default;
 };

@@ -1,6 +1,8 @@
 // Where datagrams go (RTPS 2.5, 9.3.2).
 #pragma once
 
+#include "model/ip_address.hpp"
+
 #include <array>
 #include <compare>
 #include <cstdint>
@@ -20,6 +22,7 @@ struct Locator {
     std::int32_t kind{-1};  // a LocatorKind, or a kind we do not know and ignore
     std::uint32_t port{0};
     std::array<std::uint8_t, 16> address{};  // IPv4 in the last four octets
+    int zone{0};                             // see IpAddress::zone(); not on the wire
     friend auto operator<=>(const Locator&, const Locator&) = default;
 
     [[nodiscard]] constexpr bool is_udp_v4() const {
@@ -36,22 +39,22 @@ struct Locator {
     [[nodiscard]] constexpr std::uint16_t logical_port() const {
         return static_cast<std::uint16_t>(port >> 16U);
     }
-    [[nodiscard]] constexpr std::uint32_t ipv4() const {
+    [[nodiscard]] constexpr IpAddress ip() const {
+        if (kind == static_cast<std::int32_t>(LocatorKind::udp_v6))
+            return IpAddress::v6(address).in_zone(zone);
         return (std::uint32_t{address[12]} << 24U) | (std::uint32_t{address[13]} << 16U) |
                (std::uint32_t{address[14]} << 8U) | address[15];
     }
     [[nodiscard]] constexpr bool is_multicast() const {
         return is_udp_v4() && (address[12] & 0xf0U) == 0xe0U;
     }
+    [[nodiscard]] static constexpr Locator udp(const IpAddress& host, std::uint16_t udp_port) {
+        const LocatorKind of_family = host.is_v6() ? LocatorKind::udp_v6 : LocatorKind::udp_v4;
+        return {static_cast<std::int32_t>(of_family), udp_port, host.octets(), host.zone()};
+    }
     [[nodiscard]] static constexpr Locator udp_v4(std::uint32_t ipv4_address,
                                                   std::uint16_t udp_port) {
-        Locator locator;
-        locator.kind = static_cast<std::int32_t>(LocatorKind::udp_v4);
-        locator.port = udp_port;
-        for (unsigned i = 0; i < 4; ++i) {
-            locator.address[12 + i] = static_cast<std::uint8_t>(ipv4_address >> (24U - 8U * i));
-        }
-        return locator;
+        return udp(ipv4_address, udp_port);
     }
     [[nodiscard]] static constexpr Locator tcp_v4(std::uint32_t ipv4_address,
                                                   std::uint16_t physical,

@@ -30,11 +30,12 @@ std::optional<BoundSocket> parse_socket_line(std::string_view line) {
         line.remove_prefix(field.size());
     }
     BoundSocket socket;
-    if (fields[remote_port] != "0000" || !parse_field(fields[address], socket.address, 16) ||
+    std::uint32_t number = 0;
+    if (fields[remote_port] != "0000" || !parse_field(fields[address], number, 16) ||
         !parse_field(fields[port], socket.port, 16) ||
         !parse_field(fields[inode], socket.inode, 10))
         return std::nullopt;
-    socket.address = ntohl(socket.address);
+    socket.address = ntohl(number);
     return socket;
 }
 

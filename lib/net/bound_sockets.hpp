@@ -1,6 +1,8 @@
 // The UDP sockets of all processes in this network namespace, as the kernel lists them.
 #pragma once
 
+#include "model/ip_address.hpp"
+
 #include <cstdint>
 #include <optional>
 #include <vector>
@@ -8,7 +10,7 @@
 namespace durability::net {
 
 struct BoundSocket {
-    std::uint32_t address{0};  // IPv4, host byte order; 0 for every address
+    IpAddress address{};  // unspecified for every address
     std::uint16_t port{0};
     std::uint64_t inode{0};
 };

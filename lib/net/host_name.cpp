@@ -15,7 +15,7 @@ HostAddresses resolve_host(const std::string& name) {
     ::addrinfo* found = nullptr;
     if (const int error = ::getaddrinfo(name.c_str(), nullptr, &hints, &found); error != 0)
         return tl::unexpected(std::string(::gai_strerror(error)));
-    std::vector<std::uint32_t> addresses;
+    std::vector<IpAddress> addresses;
     for (const ::addrinfo* entry = found; entry != nullptr; entry = entry->ai_next) {
         ::sockaddr_in address{};
         std::memcpy(&address, entry->ai_addr, sizeof address);

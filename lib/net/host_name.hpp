@@ -1,6 +1,8 @@
 // Name resolution.
 #pragma once
 
+#include "model/ip_address.hpp"
+
 #include <tl/expected.hpp>
 
 #include <cstdint>
@@ -9,8 +11,8 @@
 
 namespace durability::net {
 
-// At least one IPv4 address (host byte order), or the reason why there is none.
-using HostAddresses = tl::expected<std::vector<std::uint32_t>, std::string>;
+// At least one IPv4 address, or the reason why there is none.
+using HostAddresses = tl::expected<std::vector<IpAddress>, std::string>;
 
 // Blocks for as long as the system's resolver takes. Thread-safe.
 [[nodiscard]] HostAddresses resolve_host(const std::string& name);

@@ -1,7 +1,7 @@
 #include "net/interfaces.hpp"
 
 #include "base/unique_fd.hpp"
-#include "model/ipv4.hpp"
+#include "model/ip_address.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -47,12 +47,12 @@ Result<std::vector<Interface>> system_interfaces() {
     return result;
 }
 
-std::uint32_t source_towards(std::uint32_t address) {
+IpAddress source_towards(IpAddress address) {
     const UniqueFd socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
     ::sockaddr_in name{};
     name.sin_family = AF_INET;
     name.sin_port = htons(7400);  // any will do
-    name.sin_addr.s_addr = htonl(address);
+    name.sin_addr.s_addr = htonl(address.v4());
     ::socklen_t size = sizeof name;
     auto* const generic = reinterpret_cast<::sockaddr*>(&name);
     if (::connect(socket.get(), generic, size) != 0 ||
@@ -70,7 +70,7 @@ std::vector<Interface> select_interfaces(std::span<const Interface> available,
     if (!wanted.empty()) {
         copy_if([&](const Interface& interface) {
             return std::ranges::any_of(wanted, [&](const std::string& text) {
-                return text == interface.name || text == ipv4_text(interface.address);
+                return text == interface.name || text == to_string(interface.address);
             });
         });
         return chosen;
@@ -80,19 +80,20 @@ std::vector<Interface> select_interfaces(std::span<const Interface> available,
     return chosen;
 }
 
-std::vector<std::uint32_t> broadcasts_of(std::span<const Interface> interfaces) {
+std::vector<IpAddress> broadcasts_of(std::span<const Interface> interfaces) {
     // Networks of one or two hosts have none.
     constexpr std::uint32_t two_hosts = 0xfffffffeU;
-    std::vector<std::uint32_t> result;
+    std::vector<IpAddress> result;
     for (const Interface& interface : interfaces) {
-        if (interface.netmask != 0 && interface.netmask < two_hosts)
-            result.push_back(interface.address | ~interface.netmask);
+        const std::uint32_t netmask = interface.netmask.v4();
+        if (netmask != 0 && netmask < two_hosts)
+            result.emplace_back(interface.address.v4() | ~netmask);
     }
     return result;
 }
 
-std::vector<std::uint32_t> addresses_of(std::span<const Interface> interfaces) {
-    std::vector<std::uint32_t> result;
+std::vector<IpAddress> addresses_of(std::span<const Interface> interfaces) {
+    std::vector<IpAddress> result;
     for (const Interface& interface : interfaces)
         result.push_back(interface.address);
     return result;

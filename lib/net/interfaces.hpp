@@ -2,6 +2,7 @@
 #pragma once
 
 #include "durability/error.hpp"
+#include "model/ip_address.hpp"
 
 #include <cstdint>
 #include <span>
@@ -13,8 +14,8 @@ namespace durability::net {
 struct Interface {
     std::string name;
     int index{0};
-    std::uint32_t address{0};  // IPv4, host byte order
-    std::uint32_t netmask{0};
+    IpAddress address{};
+    IpAddress netmask{};
     bool loopback{false};
     bool multicast{false};
     // Whether a group is spoken to there. VPNs have unicast peers only; loopback takes groups
@@ -26,9 +27,9 @@ struct Interface {
 // Every IPv4 address of an interface that is up. Errors: io.
 [[nodiscard]] Result<std::vector<Interface>> system_interfaces();
 
-// The address of this machine (IPv4, host byte order, as `address`) that the kernel sends from to
-// there; 0 when no route leads there. Nothing is sent.
-[[nodiscard]] std::uint32_t source_towards(std::uint32_t address);
+// The address of this machine that the kernel sends from to
+// there; unspecified when no route leads there. Nothing is sent.
+[[nodiscard]] IpAddress source_towards(IpAddress address);
 
 // Those to use: the ones named (by interface name or address) in `wanted`; with nothing named, all
 // of them, loopback last: some nodes keep to it. Names that are not there now are left out: an
@@ -37,8 +38,8 @@ struct Interface {
                                                        std::span<const std::string> wanted);
 
 // The address of each that reaches everybody on its network. Pure.
-[[nodiscard]] std::vector<std::uint32_t> broadcasts_of(std::span<const Interface> interfaces);
+[[nodiscard]] std::vector<IpAddress> broadcasts_of(std::span<const Interface> interfaces);
 
-[[nodiscard]] std::vector<std::uint32_t> addresses_of(std::span<const Interface> interfaces);
+[[nodiscard]] std::vector<IpAddress> addresses_of(std::span<const Interface> interfaces);
 
 }  // namespace durability::net

@@ -18,7 +18,7 @@ inline constexpr std::size_t all_participants = static_cast<std::size_t>(-1);
 
 struct Arrival {
     Locator from;
-    std::uint32_t at{0};  // the address of this machine (IPv4, host byte order); 0: a group
+    IpAddress at{};       // the address of this machine; unspecified: a group
     int interface { 0 };  // its index; 0 if the transport does not tell
 };
 

@@ -24,7 +24,7 @@ constexpr int wanted_send_buffer = 1024 * 1024;
     ::sockaddr_in address{};
     address.sin_family = AF_INET;
     address.sin_port = htons(static_cast<std::uint16_t>(locator.port));
-    address.sin_addr.s_addr = htonl(locator.ipv4());
+    address.sin_addr.s_addr = htonl(locator.ip().v4());
     return address;
 }
 
@@ -139,9 +139,9 @@ Result<UdpSocket> UdpSocket::multicast(boost::asio::io_context& context, std::ui
     return open(context, port, true);
 }
 
-Status UdpSocket::join(std::uint32_t group, const Interface& interface) {
+Status UdpSocket::join(IpAddress group, const Interface& interface) {
     ::ip_mreqn request{};
-    request.imr_multiaddr.s_addr = htonl(group);
+    request.imr_multiaddr.s_addr = htonl(group.v4());
     request.imr_ifindex = interface.index;
     if (::setsockopt(descriptor_->native_handle(),
                      IPPROTO_IP,
@@ -154,9 +154,9 @@ Status UdpSocket::join(std::uint32_t group, const Interface& interface) {
     return {};
 }
 
-void UdpSocket::leave(std::uint32_t group, const Interface& interface) {
+void UdpSocket::leave(IpAddress group, const Interface& interface) {
     ::ip_mreqn request{};
-    request.imr_multiaddr.s_addr = htonl(group);
+    request.imr_multiaddr.s_addr = htonl(group.v4());
     request.imr_ifindex = interface.index;
     // Where it was not a member nothing is left to do.
     std::ignore = ::setsockopt(
@@ -267,7 +267,7 @@ std::size_t UdpSocket::send(std::span<const Outgoing> datagrams, std::vector<Out
             control->cmsg_len = CMSG_LEN(sizeof(::in_pktinfo));
             ::in_pktinfo info{};
             info.ipi_ifindex = batch[i].interface->index;
-            info.ipi_spec_dst.s_addr = htonl(batch[i].interface->address);
+            info.ipi_spec_dst.s_addr = htonl(batch[i].interface->address.v4());
             std::memcpy(CMSG_DATA(control), &info, sizeof info);
         }
         sent += send_batch(descriptor_->native_handle(), messages.data(), batch, blocked);

@@ -40,11 +40,11 @@ class UdpSocket {
     // For a multicast group, shared with other processes of the host. Join with join().
     static Result<UdpSocket> multicast(boost::asio::io_context& context, std::uint16_t port);
 
-    // Joins `group` (host byte order) on an interface; joining twice is fine. Errors: io.
-    Status join(std::uint32_t group, const Interface& interface);
+    // Joins `group` on an interface; joining twice is fine. Errors: io.
+    Status join(IpAddress group, const Interface& interface);
 
     // Leaves it again; an interface that is gone, too.
-    void leave(std::uint32_t group, const Interface& interface);
+    void leave(IpAddress group, const Interface& interface);
 
     [[nodiscard]] std::uint16_t port() const { return port_; }
     // Octets the kernel granted for receiving.

@@ -73,7 +73,7 @@ void Participant::ignore(const GuidPrefix& prefix) {
 
 void Participant::restore_peer(const discovery::ParticipantData& peer,
                                MonoTime now,
-                               std::vector<std::uint32_t> reaches_us_at,
+                               std::vector<IpAddress> reaches_us_at,
                                discovery::Sighting sighting) {
     last_input_ = now;
     if (spdp_.restore(peer, now, std::move(reaches_us_at), std::move(sighting))) collect_events();
@@ -134,7 +134,7 @@ void Participant::look_for_twin(wire::MessageReader& reader) {
     collect_events();
 }
 
-void Participant::receive(ByteView datagram, const Locator& from, MonoTime now, std::uint32_t at) {
+void Participant::receive(ByteView datagram, const Locator& from, MonoTime now, IpAddress at) {
     ++counters_.datagrams;
     last_input_ = now;
     note_deadlines();
@@ -177,7 +177,7 @@ void Participant::receive(ByteView datagram, const Locator& from, MonoTime now, 
 void Participant::renew(const wire::ReceiverState& state,
                         const Locator& from,
                         MonoTime now,
-                        std::uint32_t at) {
+                        IpAddress at) {
     const bool names_us = state.destination == prefix_;
     spdp_.renew(state.source,
                 now,
@@ -191,7 +191,7 @@ void Participant::credit(const GuidPrefix& source, std::size_t octets, MonoTime 
     const discovery::RemoteParticipant* remote = spdp_.find(source);
     if (remote == nullptr || !remote->metatraffic->is_stranger) return;
     for (const Locator& locator : remote->metatraffic->locators)
-        strangers_.received(locator.ipv4(), octets, now);
+        strangers_.received(locator.ip(), octets, now);
 }
 
 bool Participant::may_go_out(rtps::Transmit& transmit) {
@@ -201,7 +201,7 @@ bool Participant::may_go_out(rtps::Transmit& transmit) {
     const discovery::RemoteParticipant* remote = spdp_.find(transmit.receiver);
     if (remote != nullptr && !remote->metatraffic->is_stranger) return true;
     std::erase_if(transmit.to, [&](const Locator& locator) {
-        return !strangers_.take(locator.ipv4(), transmit.datagram.size());
+        return !strangers_.take(locator.ip(), transmit.datagram.size());
     });
     return !transmit.to.empty();
 }
@@ -210,7 +210,7 @@ void Participant::dispatch(const wire::Submessage& submessage,
                            const wire::ReceiverState& state,
                            const Locator& from,
                            MonoTime now,
-                           std::uint32_t at) {
+                           IpAddress at) {
     liveliness_.on(submessage, state, now);
     if (const auto* data = std::get_if<wire::Data>(&submessage)) {
         on(*data, state, from, now, at);
@@ -269,7 +269,7 @@ void Participant::on(const wire::Data& data,
                      const wire::ReceiverState& state,
                      const Locator& from,
                      MonoTime now,
-                     std::uint32_t at) {
+                     IpAddress at) {
     if (data.writer == entity::spdp_writer) {
         spdp_.on_data(state, from, data, now, spdp_outbox_, at);
         return;
@@ -380,7 +380,7 @@ void Participant::unreachable(const Locator& locator) {
         const rtps::DestinationPtr& destination = probe->second.destination;
         // An address that a local process still announces may belong to another host by now.
         if (destination == nullptr ||
-            (destination->is_on_this_host && !spdp_.is_own_address(locator.ipv4())) ||
+            (destination->is_on_this_host && !spdp_.is_own_address(locator.ip())) ||
             std::ranges::find(destination->locators, locator) == destination->locators.end() ||
             may_have_exited(probe->first, probe->second)) {
             ++probe;

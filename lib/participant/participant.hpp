@@ -78,11 +78,11 @@ class Participant {
     // A peer known to an earlier run of this identity (fact sheet 12.3).
     void restore_peer(const discovery::ParticipantData& peer,
                       MonoTime now,
-                      std::vector<std::uint32_t> reaches_us_at = {},
+                      std::vector<IpAddress> reaches_us_at = {},
                       discovery::Sighting sighting = {.uses_multicast = true});
     void start(MonoTime now);
     // See SpdpOptions::broadcasts.
-    void set_broadcasts(std::vector<std::uint32_t> broadcasts) {
+    void set_broadcasts(std::vector<IpAddress> broadcasts) {
         spdp_.set_broadcasts(std::move(broadcasts));
     }
     // See Spdp for both.
@@ -107,7 +107,7 @@ class Participant {
     void set_locators(std::vector<Locator> metatraffic, std::vector<Locator> user, MonoTime now);
 
     // `at`: the address of ours that it was sent to; 0 for a group, or when that is not known.
-    void receive(ByteView datagram, const Locator& from, MonoTime now, std::uint32_t at = 0);
+    void receive(ByteView datagram, const Locator& from, MonoTime now, IpAddress at = {});
     // Nobody listens at `locator` any more: writers probed there do not answer. Their leases run
     // on; a port can be closed for other reasons than the end of a process.
     void unreachable(const Locator& locator);
@@ -353,15 +353,12 @@ class Participant {
                          ByteView datagram,
                          const Locator& from,
                          MonoTime now,
-                         std::uint32_t at);
+                         IpAddress at);
     [[nodiscard]] std::optional<rtps::Transmit> next_secured_transmit();
     void collect_security_events();
     void share_keys(EntityId local, const Guid& remote);
     [[nodiscard]] std::optional<rtps::Transmit> next_announcement();
-    void renew(const wire::ReceiverState& state,
-               const Locator& from,
-               MonoTime now,
-               std::uint32_t at);
+    void renew(const wire::ReceiverState& state, const Locator& from, MonoTime now, IpAddress at);
     void look_for_twin(wire::MessageReader& reader);
     // What came of a stranger allows so much to be sent to it.
     void credit(const GuidPrefix& source, std::size_t octets, MonoTime now);
@@ -371,12 +368,12 @@ class Participant {
                   const wire::ReceiverState& state,
                   const Locator& from,
                   MonoTime now,
-                  std::uint32_t at);
+                  IpAddress at);
     void on(const wire::Data& data,
             const wire::ReceiverState& state,
             const Locator& from,
             MonoTime now,
-            std::uint32_t at);
+            IpAddress at);
     void on(const wire::DataFrag& data_frag, const wire::ReceiverState& state, MonoTime now);
     void on(const wire::Heartbeat& heartbeat, const wire::ReceiverState& state, MonoTime now);
     void on(const wire::HeartbeatFrag& heartbeat_frag,

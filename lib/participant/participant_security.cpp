@@ -36,7 +36,7 @@ void Participant::receive_secured(const wire::Header& header,
                                   ByteView datagram,
                                   const Locator& from,
                                   MonoTime now,
-                                  std::uint32_t at) {
+                                  IpAddress at) {
     if (security_->unavailable() || spdp_.is_ignored(header.prefix)) return;
     security::MessageOpener& opener = security_->opener();
     if (const auto opened = opener.open(header, datagram); !opened) {

@@ -1,7 +1,7 @@
 // Which participants the domain is, and where they can be reached: at the start, and when addresses
 // change or somebody else claims to be them.
 #include "base/clock.hpp"
-#include "model/ipv4.hpp"
+#include "model/ip_address.hpp"
 #include "net/container_bridges.hpp"
 #include "runtime/domain_runtime.hpp"
 #include "runtime/machine_id.hpp"
@@ -36,7 +36,7 @@ Result<GuidPrefix> random_prefix(service::Side side) {
 // What an earlier run left.
 struct StoredIdentity {
     service::PerSide<std::optional<service::ParticipantIdentity>> sides;
-    std::vector<std::uint32_t> addresses;
+    std::vector<IpAddress> addresses;
     std::optional<Buffer> machine;  // nothing: written by a build that did not look at it
     std::vector<service::PeerRoute> peers;
     bool damaged{false};
@@ -265,7 +265,7 @@ void DomainRuntime::look_at_network() {
     if (replacing_) return;
     if (change == NetworkChange::replaced) return replace_participants(std::string(addresses_gone));
 
-    const std::vector<std::uint32_t> known = with_addresses(known_addresses_, sockets_.interfaces);
+    const std::vector<IpAddress> known = with_addresses(known_addresses_, sockets_.interfaces);
     if (known != known_addresses_) {
         known_addresses_ = known;
         store::Command command = store::SaveRecord{0,
@@ -299,7 +299,7 @@ void DomainRuntime::report_network() {
     }
     std::vector<std::string> names;
     for (const net::Interface& interface : sockets_.interfaces)
-        names.push_back(fmt::format("{} {}", interface.name, ipv4_text(interface.address)));
+        names.push_back(fmt::format("{} {}", interface.name, to_string(interface.address)));
     shared_.events.report_always(
         service::make_event(EventKind::NetworkChanged,
                             {{"domain", std::to_string(domain_)},

@@ -211,9 +211,9 @@ bool DomainRuntime::is_to_be_heard(const net::Arrival& arrival) const {
     // The daemon opens TCP connections only to participants that it has heard of.
     if (wanted_interfaces_.empty() || arrival.from.is_tcp_v4()) return true;
     const std::vector<net::Interface>& used = sockets_.interfaces;
-    const std::vector<std::uint32_t>& own = service_->own_addresses();
+    const std::vector<IpAddress>& own = service_->own_addresses();
     return std::ranges::find(used, arrival.interface, &net::Interface::index) != used.end() ||
-           std::ranges::find(own, arrival.from.ipv4()) != own.end();
+           std::ranges::find(own, arrival.from.ip()) != own.end();
 }
 
 void DomainRuntime::accept(std::vector<store::Completion> completions) {

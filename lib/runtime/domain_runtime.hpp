@@ -161,7 +161,7 @@ class DomainRuntime {
     std::optional<HostResolver> resolver_;
     std::optional<KeyFiles> keys_;  // set when the sockets are bound
     std::vector<std::string> wanted_interfaces_;
-    std::vector<std::uint32_t> known_addresses_;  // announced under the present identity
+    std::vector<IpAddress> known_addresses_;  // announced under the present identity
     std::unique_ptr<service::DomainService> service_;
     // Why the participants are being replaced; nothing while they are not.
     std::optional<std::string> replacing_;

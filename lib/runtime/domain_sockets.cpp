@@ -125,27 +125,27 @@ Result<std::uint16_t> choose_base(boost::asio::io_context& context, std::uint32_
 }
 
 void append_peer(std::vector<Locator>& locators,
-                 std::uint32_t address,
+                 IpAddress address,
                  std::optional<std::uint16_t> port,
                  const wire::PortMapping& ports,
                  std::uint32_t domain) {
     if (!port) {
         for (std::uint32_t index = 0; index < indexes_tried; ++index) {
             if (const auto tried = ports.unicast_metatraffic(domain, index))
-                locators.push_back(Locator::udp_v4(address, *tried));
+                locators.push_back(Locator::udp(address, *tried));
         }
         return;
     }
-    locators.push_back(Locator::udp_v4(address, *port));
+    locators.push_back(Locator::udp(address, *port));
     // The entry may mean a daemon, which took the first indexes in earlier releases.
     for (std::uint32_t index = 0; index < service::side_count; ++index) {
         const auto moved = ports.unicast_metatraffic(domain, first_own_index + index);
         if (moved && ports.unicast_metatraffic(domain, index) == port)
-            locators.push_back(Locator::udp_v4(address, *moved));
+            locators.push_back(Locator::udp(address, *moved));
     }
 }
 
-std::optional<std::uint32_t> address_of(const HostPort& entry, const ResolvedHosts& hosts) {
+std::optional<IpAddress> address_of(const HostPort& entry, const ResolvedHosts& hosts) {
     const auto resolved = hosts.find(entry.host);
     return resolved == hosts.end() ? entry.address : resolved->second;
 }
@@ -159,8 +159,7 @@ std::vector<std::optional<Locator>> server_locators(const Config::Network& netwo
         std::optional<Locator>& locator = locators.emplace_back();
         const auto entry = parse_host_port(server);
         if (const auto address = entry ? address_of(*entry, hosts) : std::nullopt)
-            locator =
-                Locator::udp_v4(*address, entry->port.value_or(default_discovery_server_port));
+            locator = Locator::udp(*address, entry->port.value_or(default_discovery_server_port));
     }
     return locators;
 }
@@ -168,7 +167,7 @@ std::vector<std::optional<Locator>> server_locators(const Config::Network& netwo
 std::vector<Locator> DomainSockets::metatraffic_locators(service::Side side) const {
     std::vector<Locator> locators;
     for (const net::Interface& interface : interfaces) {
-        locators.push_back(Locator::udp_v4(interface.address, sides[side].metatraffic->port()));
+        locators.push_back(Locator::udp(interface.address, sides[side].metatraffic->port()));
     }
     return locators;
 }
@@ -176,7 +175,7 @@ std::vector<Locator> DomainSockets::metatraffic_locators(service::Side side) con
 std::vector<Locator> DomainSockets::user_locators(service::Side side) const {
     std::vector<Locator> locators;
     for (const net::Interface& interface : interfaces) {
-        locators.push_back(Locator::udp_v4(interface.address, sides[side].user->port()));
+        locators.push_back(Locator::udp(interface.address, sides[side].user->port()));
     }
     return locators;
 }
@@ -215,7 +214,7 @@ std::vector<discovery::LocalSocket> DomainSockets::local_discovery_sockets(
     if (!bound || bound->empty()) {
         for (std::uint32_t index = 0; index < first_own_index; ++index) {
             if (const auto port = ports.unicast_metatraffic(domain, index))
-                found.push_back({.locator = Locator::udp_v4(loopback, *port), .is_guessed = true});
+                found.push_back({.locator = Locator::udp(loopback, *port), .is_guessed = true});
         }
         return found;
     }
@@ -227,7 +226,7 @@ std::vector<discovery::LocalSocket> DomainSockets::local_discovery_sockets(
             return side.metatraffic->port() == socket.port;
         });
         const Locator at =
-            Locator::udp_v4(socket.address == 0 ? loopback : socket.address, socket.port);
+            Locator::udp(socket.address.is_unspecified() ? loopback : socket.address, socket.port);
         if (!is_own && !at.is_multicast()) found.push_back({at, socket.inode});
     }
     return found;
@@ -278,7 +277,7 @@ Result<std::vector<Locator>> announce_locators(const Config::Network& network,
     std::vector<Locator> locators;
     if (network.multicast) {
         if (const auto port = ports.multicast_metatraffic(domain)) {
-            locators.push_back(Locator::udp_v4(wire::spdp_multicast_address, *port));
+            locators.push_back(Locator::udp(wire::spdp_multicast_address, *port));
         }
     }
     for (const std::string& peer : network.peers) {

@@ -43,7 +43,7 @@ void DomainTransports::poll_errors(service::Side side) {
     tcp_.poll_errors();
 }
 
-std::uint32_t DomainTransports::source_towards(std::uint32_t address) {
+IpAddress DomainTransports::source_towards(IpAddress address) {
     const auto [entry, is_new] = sources_.try_emplace(address);
     if (is_new) entry->second = net::source_towards(address);
     return entry->second;
@@ -54,14 +54,13 @@ void DomainTransports::add(const rtps::Transmit& transmit,
                            const net::Interface* interface) {
     net::Outgoing outgoing{transmit.datagram, to, interface};
     if (transmit.is_announcement) {
-        const std::uint32_t from =
-            interface != nullptr ? interface->address : source_towards(to.ipv4());
+        const IpAddress from = interface != nullptr ? interface->address : source_towards(to.ip());
         const auto [copy, is_new] =
             announcements_.try_emplace({&transmit, from}, transmit.datagram);
         if (is_new) discovery::name_only(copy->second, from);
         outgoing.message = copy->second;
         outgoing.is_speculative = transmit.receiver == unknown_prefix && interface == nullptr &&
-                                  from != to.ipv4() && !discovery::is_loopback(to);
+                                  from != to.ip() && !discovery::is_loopback(to);
     }
     (to.is_tcp_v4() ? frames_ : datagrams_).push_back(outgoing);
 }

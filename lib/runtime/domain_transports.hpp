@@ -37,7 +37,7 @@ class DomainTransports {
   private:
     void add(const rtps::Transmit& transmit, const Locator& to, const net::Interface* interface);
     // The address of this machine that the kernel sends from to `address`.
-    [[nodiscard]] std::uint32_t source_towards(std::uint32_t address);
+    [[nodiscard]] IpAddress source_towards(IpAddress address);
 
     const DomainSockets& sockets_;
     net::UdpTransport udp_;
@@ -45,8 +45,8 @@ class DomainTransports {
     // These four hold the current call of send().
     std::vector<net::Outgoing> datagrams_;
     std::vector<net::Outgoing> frames_;
-    std::map<std::pair<const rtps::Transmit*, std::uint32_t>, Buffer> announcements_;  // by source
-    std::map<std::uint32_t, std::uint32_t> sources_;  // by destination
+    std::map<std::pair<const rtps::Transmit*, IpAddress>, Buffer> announcements_;  // by source
+    std::map<IpAddress, IpAddress> sources_;                                       // by destination
     std::uint64_t sent_{0};
     std::uint64_t dropped_{0};
 };

@@ -16,8 +16,8 @@
 
 namespace durability::runtime {
 
-// The last known address (IPv4, host byte order) of each name that has had one.
-using ResolvedHosts = std::map<std::string, std::uint32_t>;
+// The last known address of each name that has had one.
+using ResolvedHosts = std::map<std::string, IpAddress>;
 
 class HostResolver {
   public:

@@ -9,14 +9,14 @@ namespace {
 // share, and sends to one of them what it never sends to the other; on this host it is told all.
 // One that has not sent anything yet may have chosen any that it was told.
 bool is_stranded(const service::PeerRoute& peer,
-                 std::span<const std::uint32_t> known,
+                 std::span<const IpAddress> known,
                  std::span<const net::Interface> available) {
-    const auto is_up = [&](std::uint32_t address) {
+    const auto is_up = [&](IpAddress address) {
         return std::ranges::find(available, address, &net::Interface::address) != available.end();
     };
-    const std::vector<std::uint32_t>& reached = peer.reaches_us_at;
+    const std::vector<IpAddress>& reached = peer.reaches_us_at;
     if (reached.empty()) return !known.empty() && std::ranges::none_of(known, is_up);
-    const bool is_on_this_host = std::ranges::any_of(reached, [&](std::uint32_t address) {
+    const bool is_on_this_host = std::ranges::any_of(reached, [&](IpAddress address) {
         const auto at = std::ranges::find(available, address, &net::Interface::address);
         return at != available.end() && at->loopback;
     });
@@ -24,8 +24,9 @@ bool is_stranded(const service::PeerRoute& peer,
 }
 
 bool is_beside(const net::Interface& interface, const service::PeerRoute& peer) {
-    return interface.netmask != 0 && std::ranges::any_of(peer.at, [&](std::uint32_t address) {
-               return ((address ^ interface.address) & interface.netmask) == 0;
+    return !interface.netmask.is_unspecified() &&
+           std::ranges::any_of(peer.at, [&](IpAddress address) {
+               return Network{interface.address, interface.netmask}.contains(address);
            });
 }
 
@@ -44,7 +45,7 @@ bool was_routed(const service::PeerRoute& peer, std::span<const net::Interface> 
 // cable may be put back.
 bool may_lead_to(const net::Interface& interface,
                  const service::PeerRoute& peer,
-                 std::span<const std::uint32_t> known,
+                 std::span<const IpAddress> known,
                  std::span<const net::Interface> used) {
     if (interface.loopback) return false;
     if (std::ranges::find(known, interface.address) == known.end()) return true;
@@ -54,7 +55,7 @@ bool may_lead_to(const net::Interface& interface,
 
 }  // namespace
 
-NetworkChange judge_change(std::span<const std::uint32_t> known,
+NetworkChange judge_change(std::span<const IpAddress> known,
                            std::span<const net::Interface> used,
                            std::span<const net::Interface> available,
                            std::span<const net::Interface> chosen,
@@ -69,9 +70,9 @@ NetworkChange judge_change(std::span<const std::uint32_t> known,
     return std::ranges::equal(used, chosen) ? NetworkChange::none : NetworkChange::extended;
 }
 
-std::vector<std::uint32_t> with_addresses(std::span<const std::uint32_t> known,
-                                          std::span<const net::Interface> chosen) {
-    std::vector<std::uint32_t> all(known.begin(), known.end());
+std::vector<IpAddress> with_addresses(std::span<const IpAddress> known,
+                                      std::span<const net::Interface> chosen) {
+    std::vector<IpAddress> all(known.begin(), known.end());
     for (const net::Interface& interface : chosen) {
         if (!interface.loopback) all.push_back(interface.address);
     }

@@ -23,7 +23,7 @@ enum class NetworkChange : std::uint8_t {
 // `known`: addresses announced under the present identity; `used`: interfaces in use so far;
 // `available`: all that are up; `chosen`: of these, those to be used; `peers`: those that may be
 // there.
-[[nodiscard]] NetworkChange judge_change(std::span<const std::uint32_t> known,
+[[nodiscard]] NetworkChange judge_change(std::span<const IpAddress> known,
                                          std::span<const net::Interface> used,
                                          std::span<const net::Interface> available,
                                          std::span<const net::Interface> chosen,
@@ -31,7 +31,7 @@ enum class NetworkChange : std::uint8_t {
 
 // `known` and those of `chosen`, ascending, each once. Loopback is no address that tells anybody
 // which machine this is.
-[[nodiscard]] std::vector<std::uint32_t> with_addresses(std::span<const std::uint32_t> known,
-                                                        std::span<const net::Interface> chosen);
+[[nodiscard]] std::vector<IpAddress> with_addresses(std::span<const IpAddress> known,
+                                                    std::span<const net::Interface> chosen);
 
 }  // namespace durability::runtime

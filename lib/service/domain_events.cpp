@@ -17,7 +17,7 @@
 namespace durability::service {
 
 void DomainService::receive(
-    Side side, ByteView datagram, const Locator& from, Now now, std::uint32_t at) {
+    Side side, ByteView datagram, const Locator& from, Now now, IpAddress at) {
     if (phase_ == Phase::ended || !gate_.admits(from, now)) return;
     participants_[side]->receive(datagram, from, now.mono, at);
     if (side == Side::ingest) servers_->receive(datagram, now.mono);

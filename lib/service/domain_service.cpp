@@ -121,9 +121,9 @@ void DomainService::start_offline(Now now) {
     topics_->start(std::exchange(options_.groups, {}), false, now);
 }
 
-void DomainService::set_own_addresses(std::vector<std::uint32_t> addresses, Now now) {
+void DomainService::set_own_addresses(std::vector<IpAddress> addresses, Now now) {
     // A local node may announce itself, and say goodbye, only on an interface that has gone.
-    const auto is_gone = [&](std::uint32_t old) { return std::ranges::count(addresses, old) == 0; };
+    const auto is_gone = [&](IpAddress old) { return std::ranges::count(addresses, old) == 0; };
     if (std::ranges::any_of(own_addresses(), is_gone)) ingest_->on_deaf(now);
     gate_.set_own_addresses(std::move(addresses));
 }

@@ -65,8 +65,8 @@ class DomainService {
     // the topics that are served otherwise than before; what is asked of the store for that is on
     // its way.
     [[nodiscard]] std::vector<TopicEffect> reload(Config next, Now now);
-    void set_own_addresses(std::vector<std::uint32_t> addresses, Now now);
-    [[nodiscard]] const std::vector<std::uint32_t>& own_addresses() const {
+    void set_own_addresses(std::vector<IpAddress> addresses, Now now);
+    [[nodiscard]] const std::vector<IpAddress>& own_addresses() const {
         return gate_.own_addresses();
     }
     [[nodiscard]] participant::Participant& participant_of(Side side) {
@@ -99,7 +99,7 @@ class DomainService {
     }
 
     // `at`: see participant::Participant::receive().
-    void receive(Side side, ByteView datagram, const Locator& from, Now now, std::uint32_t at = 0);
+    void receive(Side side, ByteView datagram, const Locator& from, Now now, IpAddress at = {});
     // The network says that nobody listens at `locator` any more.
     void unreachable(Side side, const Locator& locator, Now now);
     // What is to be sent from the ports of that participant.

@@ -14,7 +14,8 @@ namespace {
 constexpr std::uint32_t spdp_group = 0xefff0001;  // 239.255.0.1
 
 sockaddr_in socket_address(const Locator& locator) {
-    return {AF_INET, htons(static_cast<std::uint16_t>(locator.port)), {htonl(locator.ipv4())}, {}};
+    return {
+        AF_INET, htons(static_cast<std::uint16_t>(locator.port)), {htonl(locator.ip().v4())}, {}};
 }
 
 Locator locator_of(const sockaddr_in& address) {

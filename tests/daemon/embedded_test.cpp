@@ -304,7 +304,7 @@ class Guest {
         REQUIRE(end);
         const std::array<net::UdpSocket::Outgoing, 2> outgoing{
             {{announcement->datagram, to},
-             {announcement->datagram, Locator::udp_v4(to.ipv4(), end->port())}}};
+             {announcement->datagram, Locator::udp(to.ip(), end->port())}}};
         REQUIRE(socket.send(outgoing) == 2);
         const auto ignore = [](ByteView, const net::UdpSocket::Arrival&) {};
         REQUIRE(test::wait_until([&] { return end->receive(buffers_, ignore) > 0; }, patience));

@@ -38,7 +38,7 @@ struct Life {
     explicit Life(List up) : used(choose(up)) { known = runtime::with_addresses({}, used); }
     static List choose(const List& up) { return net::select_interfaces(up, {}); }
     // A peer at that address sends to those of ours.
-    void meet(std::uint32_t at, std::vector<std::uint32_t> reaches_us_at) {
+    void meet(IpAddress at, std::vector<IpAddress> reaches_us_at) {
         peers.push_back({{at}, std::move(reaches_us_at)});
     }
     NetworkChange becomes(const List& up) {
@@ -55,7 +55,7 @@ struct Life {
         return change;
     }
     List used;
-    std::vector<std::uint32_t> known;
+    std::vector<IpAddress> known;
     std::vector<service::PeerRoute> peers;
 };
 

@@ -47,7 +47,7 @@ TEST_CASE("multicast is the last resort, and nothing else is one") {
 TEST_CASE("an address that reaches everybody is nobody's") {
     constexpr Locator everybody = Locator::udp_v4(0xffffffff, 7410);
     constexpr Locator all_wired = Locator::udp_v4(0x0a0000ff, 7410);
-    const std::vector<std::uint32_t> broadcasts{0x0a0000ffU, 0xc0a801ffU};
+    const std::vector<IpAddress> broadcasts{0x0a0000ffU, 0xc0a801ffU};
     CHECK(choose_locators(List{everybody}, {}, std::nullopt).empty());
     CHECK(choose_locators(List{all_wired}, {}, std::nullopt) == List{all_wired});
     CHECK(choose_locators(List{all_wired}, {}, std::nullopt, {}, broadcasts).empty());

@@ -92,7 +92,7 @@ struct Bench {
                 Locator::udp_v4(from, 40000));
     }
     [[nodiscard]] std::uint32_t address_of(std::uint8_t number) const {
-        return spdp.find(GuidPrefix{{1, 0x0f, number}})->metatraffic->locators.at(0).ipv4();
+        return spdp.find(GuidPrefix{{1, 0x0f, number}})->metatraffic->locators.at(0).ip().v4();
     }
     void receive(const Buffer& message) {
         for (const SeenData& seen : data_of(message, entity::spdp_writer)) {
@@ -229,7 +229,7 @@ TEST_CASE("a new participant is answered at once, directed, at its own locator")
 }
 
 TEST_CASE("a participant is answered until it has shown that it hears us") {
-    const Locator ephemeral = Locator::udp_v4(peer_locator.ipv4(), 40'000);
+    const Locator ephemeral = Locator::udp_v4(peer_locator.ip().v4(), 40'000);
     Bench bench;
     bench.announce(peer(2));
     (void)drain(bench.outbox);
@@ -774,7 +774,7 @@ TEST_CASE("it is known at which of our addresses a participant reaches us") {
     const auto reached = [&](std::uint8_t number) {
         return bench.spdp.find(prefix_of(number))->reaches_us_at;
     };
-    CHECK(reached(3) == std::vector{other});
+    CHECK(reached(3) == std::vector<IpAddress>{other});
     CHECK(reached(2).empty());
     bench.spdp.renew(prefix_of(2), bench.now, Addressed::us, one);
     CHECK(bench.events_of<ParticipantReachesUs>().size() == 1);
@@ -782,11 +782,11 @@ TEST_CASE("it is known at which of our addresses a participant reaches us") {
     bench.spdp.renew(prefix_of(2), bench.now, Addressed::everybody);
     CHECK(bench.events().empty());
     bench.spdp.renew(prefix_of(2), bench.now, Addressed::us, other);
-    CHECK(reached(2) == std::vector{one, other});
+    CHECK(reached(2) == std::vector<IpAddress>{one, other});
     for (std::uint32_t address = 1; address < 100; ++address)
         bench.spdp.renew(prefix_of(2), bench.now, Addressed::us, address);
     CHECK(reached(2).size() == RemoteParticipant::most_reached);
-    CHECK(reached(2).back() == 99);
+    CHECK(reached(2).back() == 99U);
 
     // One that is not heard any more may still know us, as long as our lease runs.
     bench.advance(10s);

@@ -15,11 +15,11 @@ Locator at(const std::string& address) {
     const auto one = parse_network(address);
     REQUIRE(one.has_value());
     REQUIRE(one->prefix == 32);
-    return Locator::udp_v4(one->address, 7410);
+    return Locator::udp(one->address, 7410);
 }
 
 AccessList list(std::vector<std::string> allow, std::vector<std::string> deny) {
-    return {AccessRule{{}, std::move(allow), std::move(deny), ""}, {at("10.0.0.5").ipv4()}};
+    return {AccessRule{{}, std::move(allow), std::move(deny), ""}, {at("10.0.0.5").ip()}};
 }
 
 }  // namespace
@@ -36,7 +36,7 @@ TEST_CASE("addresses and networks are read and written") {
         REQUIRE(network.has_value());
         CHECK(to_string(*network) == text);
     }
-    CHECK(parse_network("10.0.0.7/32") == Ipv4Network{0x0a000007U, 32});
+    CHECK(parse_network("10.0.0.7/32") == IpNetwork{0x0a000007U, 32});
     for (const char* text : {"",
                              "10.0.0",
                              "10.0.0.0.0",
@@ -65,13 +65,13 @@ TEST_CASE("an address inside a network is refused, with the network and the addr
 }
 
 TEST_CASE("a network has the addresses that begin as it does") {
-    const Ipv4Network network = *parse_network("10.0.1.0/25");
-    CHECK(network.has(at("10.0.1.0").ipv4()));
-    CHECK(network.has(at("10.0.1.127").ipv4()));
-    CHECK_FALSE(network.has(at("10.0.1.128").ipv4()));
-    CHECK_FALSE(network.has(at("10.0.0.255").ipv4()));
-    CHECK(parse_network("0.0.0.0/0")->has(at("255.255.255.255").ipv4()));
-    CHECK_FALSE(parse_network("0.0.0.0")->has(at("0.0.0.1").ipv4()));
+    const IpNetwork network = *parse_network("10.0.1.0/25");
+    CHECK(network.has(at("10.0.1.0").ip()));
+    CHECK(network.has(at("10.0.1.127").ip()));
+    CHECK_FALSE(network.has(at("10.0.1.128").ip()));
+    CHECK_FALSE(network.has(at("10.0.0.255").ip()));
+    CHECK(parse_network("0.0.0.0/0")->has(at("255.255.255.255").ip()));
+    CHECK_FALSE(parse_network("0.0.0.0")->has(at("0.0.0.1").ip()));
 }
 
 TEST_CASE("without entries everybody may take part") {
@@ -87,9 +87,9 @@ TEST_CASE("deny counts before allow, and an empty allow means all others") {
     CHECK_FALSE(both.refuses(at("10.0.9.1")));
     CHECK(both.refuses(at("10.0.9.2")));
     CHECK(both.refuses(at("10.0.0.66")));
-    REQUIRE(both.denied_by(at("10.0.0.66").ipv4()) != nullptr);
-    CHECK(to_string(*both.denied_by(at("10.0.0.66").ipv4())) == "10.0.0.64/30");
-    CHECK(both.denied_by(at("10.0.9.2").ipv4()) == nullptr);
+    REQUIRE(both.denied_by(at("10.0.0.66").ip()) != nullptr);
+    CHECK(to_string(*both.denied_by(at("10.0.0.66").ip())) == "10.0.0.64/30");
+    CHECK(both.denied_by(at("10.0.9.2").ip()) == nullptr);
 
     const AccessList one = list({}, {"10.0.0.66"});
     CHECK(one.refuses(at("10.0.0.66")));

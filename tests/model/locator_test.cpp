@@ -1,6 +1,6 @@
 #include "model/locator.hpp"
 
-#include "model/ipv4.hpp"
+#include "model/ip_address.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -11,7 +11,7 @@ using namespace durability;
 TEST_CASE("an IPv4 locator keeps its address in the last four octets") {
     const Locator locator = Locator::udp_v4(0x7f000001, 7410);
     CHECK(locator.is_udp_v4());
-    CHECK(locator.ipv4() == 0x7f000001U);
+    CHECK(locator.ip().v4() == 0x7f000001U);
     CHECK(locator.address[11] == 0);
     CHECK(locator.address[12] == 127);
     CHECK_FALSE(locator.is_multicast());

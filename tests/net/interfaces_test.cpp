@@ -60,7 +60,7 @@ TEST_CASE("each network with more than two hosts has an address that reaches eve
     Interface one = tunnel;
     one.netmask = 0xffffffffU;
     CHECK(net::broadcasts_of(std::vector{loopback, ethernet, line, one}) ==
-          std::vector<std::uint32_t>{0x7fffffffU, 0x0a0000ffU});
+          std::vector<IpAddress>{0x7fffffffU, 0x0a0000ffU});
 }
 
 TEST_CASE("the kernel says from which address it would send") {

@@ -40,9 +40,9 @@ void check_only_whole(const Buffer& bytes, Decode decode) {
 }  // namespace
 
 TEST_CASE("known addresses come back as they were written, and nothing else does") {
-    const std::vector<std::uint32_t> addresses{0x7f000001U, 0x0a000007U};
+    const std::vector<IpAddress> addresses{0x7f000001U, 0x0a000007U};
     CHECK(decode_addresses(encode(addresses)) == addresses);
-    CHECK(decode_addresses({}) == std::vector<std::uint32_t>{});
+    CHECK(decode_addresses({}) == std::vector<IpAddress>{});
     CHECK_FALSE(decode_addresses(Buffer(7)));
     CHECK_FALSE(decode_addresses(Buffer(4 * 5'000)));
 }
@@ -52,8 +52,8 @@ TEST_CASE("a peer comes back with the addresses that it reaches us at") {
     peer.data.guid = {prefix(9), entity::participant};
     peer.data.vendor = vendor::eclipse;
     peer.data.metatraffic_unicast = {Locator::udp_v4(0x0a000002U, 7410)};
-    for (const std::vector<std::uint32_t>& addresses :
-         {std::vector<std::uint32_t>{}, {0x0a000007U}, {0x0a000007U, 0xc0a80101U, 0x100U}}) {
+    for (const std::vector<IpAddress>& addresses :
+         {std::vector<IpAddress>{}, {0x0a000007U}, {0x0a000007U, 0xc0a80101U, 0x100U}}) {
         peer.reaches_us_at = addresses;
         peer.sighting = {
             addresses.size() == 1, !addresses.empty(), addresses.size() == 3, addresses};

@@ -17,7 +17,7 @@ using Catch::Contains;
 namespace {
 
 std::string address_of(const Application& application) {
-    return to_string(Ipv4Network{application.locator().ipv4(), 32});
+    return to_string(IpNetwork{application.locator().ip(), 32});
 }
 
 Event last_refusal(const SimDaemon& daemon) {

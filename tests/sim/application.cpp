@@ -354,7 +354,7 @@ void Application::receive_secured(const wire::Header& header,
                                   const Locator& from,
                                   Now now) {
     // A stock participant answers whoever announces itself, without a budget.
-    strangers_.received(from.ipv4(), 1U << 20U, now.mono);
+    strangers_.received(from.ip(), 1U << 20U, now.mono);
     std::ignore = security_->opener().open(header, datagram);
     for (const security::OpenedSubmessage& opened : security_->opener().opened()) {
         if (security_->renews_lease(opened)) renew(opened.state, now);
@@ -390,14 +390,13 @@ void Application::dispatch(const wire::Submessage& submessage,
             return spdp_.on_data(state, from, *data, now.mono, announcements());
         const Guid writer{state.source, data->writer};
         if (const auto proxy = proxies_->find(writer); proxy != proxies_->end()) {
-            proxy->second.on_data(
-                data->number,
-                to_delivered(writer,
-                             data->number,
-                             data->inline_qos,
-                             data->order,
-                             data->payload,
-                             state.timestamp));
+            proxy->second.on_data(data->number,
+                                  to_delivered(writer,
+                                               data->number,
+                                               data->inline_qos,
+                                               data->order,
+                                               data->payload,
+                                               state.timestamp));
         }
         readers_for(data->reader, [&](AppReader& reader) {
             reader.own->on_data(writer, *data, state.timestamp, now.mono, samples_);

@@ -35,13 +35,12 @@ TEST_CASE("who is named in a forged announcement is sent ten times as much, and 
     }
     SECTION("by many, at several ports") {
         for (std::uint8_t which = 1; which < 30; ++which)
-            announce(which,
-                     Locator::udp_v4(third.ipv4(), static_cast<std::uint16_t>(7410 + which)));
+            announce(which, Locator::udp(third.ip(), static_cast<std::uint16_t>(7410 + which)));
     }
     const auto sent = [&] {
         std::uint64_t octets = 0;
         for (std::uint16_t port = 7410; port < 7440; ++port)
-            octets += world.sent_to(Locator::udp_v4(third.ipv4(), port)).octets;
+            octets += world.sent_to(Locator::udp(third.ip(), port)).octets;
         return octets;
     };
     world.run(2s);

@@ -191,7 +191,7 @@ TEST_CASE("a peer that met one of the two participants counts where addresses ch
         world.run(2s);
         const auto routes = world.daemon().service().peer_routes(world.now().mono);
         REQUIRE(routes.size() == 1);
-        CHECK(routes.front().at == std::vector<std::uint32_t>{listener.locator().ipv4()});
+        CHECK(routes.front().at == std::vector<IpAddress>{listener.locator().ip()});
 
         const auto is_remembered = [&] {
             const std::vector<store::Record> records = world.daemon().inventory().records;

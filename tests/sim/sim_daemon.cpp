@@ -65,7 +65,7 @@ void SimDaemon::begin_service(service::DomainOptions options, store::Inventory i
         options.sides[side].is_new = replacing_ || addresses_.are_new || lacks_keys;
         options.sides[side].metatraffic = {addresses_.locators[side]};
         options.sides[side].user = {addresses_.locators[side]};
-        options.own_addresses.push_back(addresses_.locators[side].ipv4());
+        options.own_addresses.push_back(addresses_.locators[side].ip().v4());
         if (addresses_.has_bridge) {
             options.sides[side].metatraffic.push_back(Locator::udp_v4(bridge_address, port));
             options.sides[side].user.push_back(Locator::udp_v4(bridge_address, port));
@@ -79,7 +79,7 @@ void SimDaemon::begin_service(service::DomainOptions options, store::Inventory i
     service_ = std::make_unique<service::DomainService>(std::move(options), events_, rate_);
     const discovery::Network bridge{bridge_address, 0xffff0000U};
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
-        const discovery::Network external{addresses_.locators[side].ipv4(), 0xffffff00U};
+        const discovery::Network external{addresses_.locators[side].ip().v4(), 0xffffff00U};
         if (addresses_.has_bridge)
             service_->participant_of(side).set_networks({external, bridge}, {bridge});
     }
@@ -110,7 +110,7 @@ void SimDaemon::replace_participants(Now now) {
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
         // Nobody else has the address, and nobody had it so often.
         GuidPrefix& prefix = addresses_.prefixes[side];
-        const std::uint32_t address = addresses_.locators[side].ipv4();
+        const std::uint32_t address = addresses_.locators[side].ip().v4();
         for (std::size_t i = 0; i < 4; ++i)
             prefix.octets[4 + i] = static_cast<std::uint8_t>(address >> (8 * i));
         ++prefix.octets[9];

@@ -58,7 +58,7 @@ std::uint16_t port_of(const UniqueFd& socket) {
 }
 
 void send_to(const UniqueFd& socket, ByteView datagram, const Locator& to) {
-    const sockaddr_in there = address(to.ipv4(), static_cast<std::uint16_t>(to.port));
+    const sockaddr_in there = address(to.ip().v4(), static_cast<std::uint16_t>(to.port));
     // What the kernel has no room for is lost, as on any network.
     std::ignore = ::sendto(socket.get(),
                            datagram.data(),

@@ -434,8 +434,9 @@ void World::send(const Process& process, const rtps::Transmit& transmit) {
     const auto send_to = [&](const Locator& to) {
         // Cyclone DDS binds its sending socket to its interface; Fast DDS lets the route decide.
         const bool via_loopback =
-            application.vendor() != vendor::eclipse && to.ipv4() == loopback_address;
-        const std::uint32_t source = via_loopback ? loopback_address : application.locator().ipv4();
+            application.vendor() != vendor::eclipse && to.ip().v4() == loopback_address;
+        const std::uint32_t source =
+            via_loopback ? loopback_address : application.locator().ip().v4();
         network.route(process.machine, source, to, transmit.datagram, now_.mono);
     };
     for (const Locator& to : transmit.to) {
@@ -459,13 +460,13 @@ void World::route(Host& host, service::Side side, const rtps::Transmit& transmit
             host.nobody_there.emplace_back(side, to);
     };
     for (const Locator& to : transmit.to) {
-        const bool is_loopback = to.ipv4() == loopback_address;
+        const bool is_loopback = to.ip().v4() == loopback_address;
         if (is_loopback || to.is_multicast()) send_from(loopback_address, to);
-        if (!is_loopback && !is_on_bridge(to.ipv4())) send_from(host.address, to);
-        if (host.addresses.has_bridge && (to.is_multicast() || is_on_bridge(to.ipv4())))
+        if (!is_loopback && !is_on_bridge(to.ip().v4())) send_from(host.address, to);
+        if (host.addresses.has_bridge && (to.is_multicast() || is_on_bridge(to.ip().v4())))
             send_from(bridge_address, to);
         if (to.is_multicast()) continue;
-        const Locator socket = Locator::udp_v4(is_loopback ? host.address : to.ipv4(),
+        const Locator socket = Locator::udp_v4(is_loopback ? host.address : to.ip().v4(),
                                                static_cast<std::uint16_t>(to.port));
         sent_[socket].count(transmit.datagram);
         if (side == service::Side::replay) replayed_[socket].count(transmit.datagram);

@@ -99,8 +99,9 @@ bool SimNetwork::route_on_bridge(Machine from,
     bool has_host = false;
     for (const auto& [machine, socket] : sockets_) {
         if (socket.host != own.host || socket.bridged_address == 0) continue;
-        has_host = has_host || socket.bridged_address == to.ipv4();
-        if (!to.is_multicast() && (socket.bridged_address != to.ipv4() || socket.port != to.port))
+        has_host = has_host || socket.bridged_address == to.ip().v4();
+        if (!to.is_multicast() &&
+            (socket.bridged_address != to.ip().v4() || socket.port != to.port))
             continue;
         has_listener = true;
         if (cut_.contains({from, machine})) continue;
@@ -110,7 +111,7 @@ bool SimNetwork::route_on_bridge(Machine from,
                                    from,
                                    datagram,
                                    Locator::udp_v4(own.bridged_address, own.port),
-                                   to.is_multicast() ? 0 : to.ipv4()});
+                                   to.is_multicast() ? 0 : to.ip().v4()});
     }
     return has_listener || !has_host;
 }
@@ -120,7 +121,7 @@ bool SimNetwork::route(
     if (is_on_bridge(source)) return route_on_bridge(from, to, datagram, now);
     const Socket& own = sockets_.at(from);
     const bool via_loopback = source == loopback_address;
-    const std::uint32_t host = to.ipv4() == loopback_address ? own.host : to.ipv4();
+    const std::uint32_t host = to.ip().v4() == loopback_address ? own.host : to.ip().v4();
     const auto listens = [&](const Socket& socket) {
         if (socket.bridged_address > bridge_address) return false;
         if (!to.is_multicast()) return socket.host == host && socket.port == to.port;
@@ -139,7 +140,7 @@ bool SimNetwork::route(
                                    from,
                                    datagram,
                                    Locator::udp_v4(source, own.port),
-                                   to.is_multicast() ? 0 : to.ipv4()});
+                                   to.is_multicast() ? 0 : to.ip().v4()});
     }
     return has_listener || host != own.host;
 }

@@ -40,7 +40,7 @@ std::shared_ptr<TcpConnection> TcpConnection::open(boost::asio::io_context& cont
     ::sockaddr_in address{};
     address.sin_family = AF_INET;
     address.sin_port = htons(peer.physical_port());
-    address.sin_addr.s_addr = htonl(peer.ipv4());
+    address.sin_addr.s_addr = htonl(peer.ip().v4());
     auto* generic = reinterpret_cast<::sockaddr*>(&address);
     ::socklen_t length = sizeof address;
     if (::connect(fd.get(), generic, length) != 0 && errno != EINPROGRESS) return nullptr;
@@ -53,7 +53,7 @@ std::shared_ptr<TcpConnection> TcpConnection::open(boost::asio::io_context& cont
 
     auto connection =
         std::make_shared<TcpConnection>(context, std::move(fd), peer, std::move(handlers));
-    connection->arrival_.at = own.ipv4();
+    connection->arrival_.at = own.ip();
     connection->push(std::move(request));
     connection->await_writable();
     return connection;

@@ -97,7 +97,7 @@ SendResult TcpTransport::send(std::size_t participant, std::span<const Outgoing>
     SendResult result;
     std::set<TcpConnection*> touched;
     for (const Outgoing& message : messages) {
-        const Key key{participant, message.to.ipv4(), message.to.physical_port()};
+        const Key key{participant, message.to.ip(), message.to.physical_port()};
         Peer* const peer = peer_for(key, now);
         if (peer != nullptr) {
             if (peer->locators.size() < max_logical_ports) peer->locators.insert(message.to);

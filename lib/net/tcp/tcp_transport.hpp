@@ -34,7 +34,7 @@ class TcpTransport final : public Transport {
 
   private:
     // The local participant, the peer's address and its TCP port.
-    using Key = std::tuple<std::size_t, std::uint32_t, std::uint16_t>;
+    using Key = std::tuple<std::size_t, IpAddress, std::uint16_t>;
     struct Peer {
         std::shared_ptr<TcpConnection> connection;  // may be null or closed
         std::set<Locator> locators;                 // that the connection has messages for

@@ -15,7 +15,7 @@ constexpr int max_receive_batches = 8;
 constexpr int max_new_sockets = 16;
 
 bool is_to_loopback(const Outgoing& message) {
-    return (message.to.ipv4() >> 24U) == 127U;
+    return message.to.ip().is_loopback();
 }
 
 }  // namespace

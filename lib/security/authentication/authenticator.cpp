@@ -95,7 +95,7 @@ void Authenticator::forget(const GuidPrefix& peer) {
 
 bool Authenticator::take_slot(const GuidPrefix& peer, Attempt& attempt, MonoTime now) {
     if (active_.contains(peer)) return true;
-    const std::uint32_t address = parts_.spdp.find(peer)->metatraffic->locators.front().ipv4();
+    const IpAddress address = parts_.spdp.find(peer)->metatraffic->locators.front().ip();
     const auto of_address =
         std::ranges::count_if(active_, [&](const auto& entry) { return entry.second == address; });
     if (active_.size() >= max_active_ ||

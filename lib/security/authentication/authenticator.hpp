@@ -116,9 +116,9 @@ class Authenticator {
     HandshakeChannel channel_;
     std::deque<rtps::Transmit> aborts_;
     std::map<GuidPrefix, Attempt> attempts_;
-    std::map<GuidPrefix, std::uint32_t> active_;  // who holds a slot, with its address
-    std::set<GuidPrefix> changed_;                // since take_records()
-    GuidPrefix last_examined_;                    // so that every peer gets its turn
+    std::map<GuidPrefix, IpAddress> active_;  // who holds a slot, with its address
+    std::set<GuidPrefix> changed_;            // since take_records()
+    GuidPrefix last_examined_;                // so that every peer gets its turn
     MonoTime due_{MonoTime::max()};
 };
 

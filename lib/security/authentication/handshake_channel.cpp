@@ -76,7 +76,7 @@ bool HandshakeChannel::send(const wire::SecurityMessage& message,
     const auto allowed = std::make_shared<rtps::Destination>(*destination);
     std::erase_if(allowed->locators, [&](const Locator& locator) {
         return destination->is_stranger &&
-               !strangers_.take(locator.ipv4(), size_on_wire(payload.size()));
+               !strangers_.take(locator.ip(), size_on_wire(payload.size()));
     });
     if (allowed->locators.empty()) return false;
     write(payload, number, allowed);

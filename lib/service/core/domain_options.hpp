@@ -43,9 +43,9 @@ struct DomainOptions {
     std::vector<Locator> announce_to;
     // For each entry of network.discovery_servers; nothing while its name is not resolved.
     std::vector<std::optional<Locator>> server_addresses;
-    Buffer random_seed;                        // another one in each run
-    std::vector<std::uint32_t> broadcasts;     // see discovery::SpdpOptions
-    std::vector<std::uint32_t> own_addresses;  // of this machine: see AccessGate
+    Buffer random_seed;                    // another one in each run
+    std::vector<IpAddress> broadcasts;     // see discovery::SpdpOptions
+    std::vector<IpAddress> own_addresses;  // of this machine: see AccessGate
     std::string host_name;
     // What is on disk is from before the machine was started.
     bool is_first_of_boot{false};

@@ -83,8 +83,8 @@ void append_sighting(Buffer& announcement, const discovery::Sighting& sighting) 
     for (const bool flag : {sighting.uses_multicast, sighting.is_local, sighting.predates_network})
         out.u8(flag ? 1 : 0);
     out.align(4);
-    for (const std::uint32_t source : sighting.sources)
-        out.u32(source);
+    for (const IpAddress source : sighting.sources)
+        out.u32(source.v4());
     constexpr std::size_t sentinel_size = 4;
     announcement.resize(announcement.size() - sentinel_size);
     wire::ParameterListBuilder list(announcement);
@@ -192,7 +192,7 @@ std::optional<RememberedPeer> decode_peer(ByteView bytes, const wire::StringLimi
     return RememberedPeer{std::move(*data), decode_reached(bytes), find_sighting(bytes)};
 }
 
-std::vector<std::uint32_t> decode_reached(ByteView bytes) {
+std::vector<IpAddress> decode_reached(ByteView bytes) {
     const std::size_t count = bytes.empty() ? 0 : bytes.back();
     const std::size_t trailer = count * sizeof(std::uint32_t) + 1;
     if (count == 0 || trailer >= bytes.size()) return {};
@@ -325,19 +325,19 @@ std::optional<ProcessCovered> decode_acknowledged(ByteView key, ByteView bytes) 
     return finished(in, std::move(result));
 }
 
-Buffer encode(std::span<const std::uint32_t> addresses) {
+Buffer encode(std::span<const IpAddress> addresses) {
     Buffer bytes;
     ByteWriter out(bytes);
     const std::size_t first = addresses.size() - std::min(addresses.size(), max_addresses);
-    for (const std::uint32_t address : addresses.subspan(first))
-        out.u32(address);
+    for (const IpAddress address : addresses.subspan(first))
+        out.u32(address.v4());
     return bytes;
 }
 
-std::optional<std::vector<std::uint32_t>> decode_addresses(ByteView bytes) {
+std::optional<std::vector<IpAddress>> decode_addresses(ByteView bytes) {
     if (bytes.size() % 4 != 0 || bytes.size() / 4 > max_addresses) return std::nullopt;
     ByteReader in(bytes);
-    std::vector<std::uint32_t> addresses;
+    std::vector<IpAddress> addresses;
     while (in.remaining() > 0)
         addresses.push_back(in.u32());
     return finished(in, addresses);

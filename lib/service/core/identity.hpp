@@ -98,27 +98,25 @@ enum class Standpoint : std::uint8_t {
 // A peer as the next run meets it again.
 struct RememberedPeer {
     discovery::ParticipantData data;
-    std::vector<std::uint32_t> reaches_us_at;  // see discovery::RemoteParticipant
+    std::vector<IpAddress> reaches_us_at;  // see discovery::RemoteParticipant
     discovery::Sighting sighting{};
 };
-// IPv4 addresses in host byte order.
 struct PeerRoute {
-    std::vector<std::uint32_t> at;  // of the peer
-    std::vector<std::uint32_t> reaches_us_at;
-    std::uint32_t reached_from{0};  // the address of ours that the kernel sends from to it
+    std::vector<IpAddress> at;  // of the peer
+    std::vector<IpAddress> reaches_us_at;
+    IpAddress reached_from{};  // the address of ours that the kernel sends from to it
 };
 [[nodiscard]] Buffer encode(const RememberedPeer& peer);
 [[nodiscard]] std::optional<RememberedPeer> decode_peer(ByteView bytes,
                                                         const wire::StringLimits& limits);
 // RememberedPeer::reaches_us_at alone.
-[[nodiscard]] std::vector<std::uint32_t> decode_reached(ByteView bytes);
+[[nodiscard]] std::vector<IpAddress> decode_reached(ByteView bytes);
 
 [[nodiscard]] Buffer encode(const ParticipantIdentity& identity);
 [[nodiscard]] Buffer encode(const Reserved& reserved);
 [[nodiscard]] Buffer encode(const GuidPrefix& process, const std::map<Guid, Covered>& readers);
 [[nodiscard]] Buffer encode(EntityId id);
-// IPv4 addresses in host byte order.
-[[nodiscard]] Buffer encode(std::span<const std::uint32_t> addresses);
+[[nodiscard]] Buffer encode(std::span<const IpAddress> addresses);
 // A few octets for each stretch without a hole. Where that would be more than a record may hold,
 // only the greatest number is kept.
 [[nodiscard]] Buffer encode(const rtps::ReplayNumbers& numbers);
@@ -126,7 +124,7 @@ struct PeerRoute {
 [[nodiscard]] std::optional<ParticipantIdentity> decode_identity(ByteView bytes);
 [[nodiscard]] std::optional<Reserved> decode_reserved(ByteView bytes);
 [[nodiscard]] std::optional<EntityId> decode_entity(ByteView bytes);
-[[nodiscard]] std::optional<std::vector<std::uint32_t>> decode_addresses(ByteView bytes);
+[[nodiscard]] std::optional<std::vector<IpAddress>> decode_addresses(ByteView bytes);
 // From both parts of the record: the key names writer and process.
 [[nodiscard]] std::optional<ProcessNumbers> decode_numbers(ByteView key, ByteView bytes);
 [[nodiscard]] std::optional<ProcessCovered> decode_covered(ByteView key, ByteView bytes);

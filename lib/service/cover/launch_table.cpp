@@ -176,7 +176,7 @@ void LaunchTable::on_port_closed(const Locator& locator, MonoTime now) {
         const discovery::RemoteParticipant* remote = member.is_gone ? nullptr : spdp.find(prefix);
         // An address that a local process still announces may belong to another host by now.
         if (remote == nullptr ||
-            (remote->user->is_on_this_host && !spdp.is_own_address(locator.ipv4())))
+            (remote->user->is_on_this_host && !spdp.is_own_address(locator.ip())))
             continue;
         if (std::ranges::count(remote->metatraffic->locators, locator) > 0 ||
             std::ranges::count(remote->user->locators, locator) > 0)

@@ -13,7 +13,7 @@ constexpr Duration recent = std::chrono::minutes{1};
 
 }  // namespace
 
-AccessGate::AccessGate(Context& context, std::vector<std::uint32_t> own)
+AccessGate::AccessGate(Context& context, std::vector<IpAddress> own)
     : context_(context), own_(std::move(own)) {
     follow();
 }
@@ -24,25 +24,25 @@ void AccessGate::follow() {
     refused_.clear();
 }
 
-void AccessGate::set_own_addresses(std::vector<std::uint32_t> own) {
+void AccessGate::set_own_addresses(std::vector<IpAddress> own) {
     if (own == own_) return;
     own_ = std::move(own);
     follow();
 }
 
-std::string AccessGate::reason(std::uint32_t address) const {
-    const Ipv4Network* entry = list_.denied_by(address);
+std::string AccessGate::reason(IpAddress address) const {
+    const IpNetwork* entry = list_.denied_by(address);
     return entry == nullptr ? "the address is not in access[].allow"
                             : "the address is in access[].deny: " + to_string(*entry);
 }
 
-void AccessGate::tell(std::uint32_t address,
+void AccessGate::tell(IpAddress address,
                       std::uint64_t datagrams,
                       std::string_view subject,
                       Now now) {
     context_.events.report(
         context_.domain_event(EventKind::PeerRefused,
-                              {{"address", ipv4_text(address)},
+                              {{"address", to_string(address)},
                                {"reason", reason(address)},
                                {"datagrams", std::to_string(datagrams)},
                                {"cure",
@@ -54,7 +54,7 @@ void AccessGate::tell(std::uint32_t address,
 
 bool AccessGate::admits(const Locator& from, Now now) {
     if (!list_.refuses(from)) return true;
-    const std::uint32_t address = from.ipv4();
+    const IpAddress address = from.ip();
     if (!refused_.contains(address) && refused_.size() >= most_remembered) {
         std::erase_if(refused_,
                       [&](const auto& one) { return after(one.second.latest, recent) < now.mono; });
@@ -68,14 +68,14 @@ bool AccessGate::admits(const Locator& from, Now now) {
     ++refused.datagrams;
     refused.latest = now.mono;
     if (is_new || after(refused.told, told_again_after) <= now.mono) {
-        tell(address, std::exchange(refused.datagrams, 0), ipv4_text(address), now);
+        tell(address, std::exchange(refused.datagrams, 0), to_string(address), now);
         refused.told = now.mono;
     }
     return false;
 }
 
 std::vector<std::string> AccessGate::remarks(MonoTime now) const {
-    std::map<std::string, std::vector<std::uint32_t>> by_reason;
+    std::map<std::string, std::vector<IpAddress>> by_reason;
     for (const auto& [address, refused] : refused_) {
         if (after(refused.latest, recent) >= now) by_reason[reason(address)].push_back(address);
     }
@@ -84,7 +84,7 @@ std::vector<std::string> AccessGate::remarks(MonoTime now) const {
         const std::size_t others = addresses.size() - 1;
         result.push_back(
             fmt::format("the processes at {}{} are ignored: {}",
-                        ipv4_text(addresses.front()),
+                        to_string(addresses.front()),
                         others == 0 ? "" : fmt::format(" and at {} other addresses", others),
                         why));
     }

@@ -17,13 +17,13 @@ namespace durability::service {
 
 class AccessGate {
   public:
-    // `own`: addresses of this machine (IPv4, host byte order).
-    AccessGate(Context& context, std::vector<std::uint32_t> own);
+    // `own`: addresses of this machine.
+    AccessGate(Context& context, std::vector<IpAddress> own);
 
     // The configuration, or the addresses, are others than before.
     void follow();
-    void set_own_addresses(std::vector<std::uint32_t> own);
-    [[nodiscard]] const std::vector<std::uint32_t>& own_addresses() const { return own_; }
+    void set_own_addresses(std::vector<IpAddress> own);
+    [[nodiscard]] const std::vector<IpAddress>& own_addresses() const { return own_; }
     [[nodiscard]] const AccessList& list() const { return list_; }
 
     // Of a datagram, before anything of it is read. One that is refused is counted, and its address
@@ -40,13 +40,13 @@ class AccessGate {
         MonoTime latest{};
         std::uint64_t datagrams{0};  // since it was told of
     };
-    [[nodiscard]] std::string reason(std::uint32_t address) const;
-    void tell(std::uint32_t address, std::uint64_t datagrams, std::string_view subject, Now now);
+    [[nodiscard]] std::string reason(IpAddress address) const;
+    void tell(IpAddress address, std::uint64_t datagrams, std::string_view subject, Now now);
 
     Context& context_;
-    std::vector<std::uint32_t> own_;
+    std::vector<IpAddress> own_;
     AccessList list_;
-    std::map<std::uint32_t, Refused> refused_;
+    std::map<IpAddress, Refused> refused_;
 };
 
 }  // namespace durability::service

@@ -50,13 +50,13 @@ void PeerRecords::erase(const GuidPrefix& prefix) {
     if (!is_known) context_.erase(store::RecordKind::peer, peer_key(prefix));
 }
 
-std::vector<PeerRoute> PeerRecords::routes(std::span<const std::uint32_t> own_addresses,
+std::vector<PeerRoute> PeerRecords::routes(std::span<const IpAddress> own_addresses,
                                            MonoTime now) const {
     std::vector<PeerRoute> routes;
-    const auto add = [&](const rtps::Destination& peer, std::vector<std::uint32_t> reaches_us_at) {
+    const auto add = [&](const rtps::Destination& peer, std::vector<IpAddress> reaches_us_at) {
         PeerRoute& route = routes.emplace_back();
         for (const Locator& locator : peer.locators)
-            route.at.push_back(locator.ipv4());
+            route.at.push_back(locator.ip());
         route.reaches_us_at = std::move(reaches_us_at);
     };
     // A peer may know one of the two participants alone: what it sent to the other was lost.
@@ -66,9 +66,9 @@ std::vector<PeerRoute> PeerRecords::routes(std::span<const std::uint32_t> own_ad
             add(*remote.metatraffic, remote.reaches_us_at);
             // The peer may appear in another network. An address that this host has too does not
             // lead there: every machine has a bridge for its containers.
-            std::vector<std::uint32_t>& at = routes.back().at;
+            std::vector<IpAddress>& at = routes.back().at;
             for (const Locator& locator : remote.data.metatraffic_unicast) {
-                const std::uint32_t address = locator.ipv4();
+                const IpAddress address = locator.ip();
                 const bool is_known = std::ranges::find(at, address) != at.end();
                 const bool is_ours =
                     std::ranges::find(own_addresses, address) != own_addresses.end();

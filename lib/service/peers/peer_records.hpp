@@ -20,7 +20,7 @@ class PeerRecords {
     void start(MonoTime now);
     void on_event(const participant::ParticipantEvent& event, Side side);
     // For each peer that may know the daemon: its addresses, and those of ours that it uses.
-    [[nodiscard]] std::vector<PeerRoute> routes(std::span<const std::uint32_t> own_addresses,
+    [[nodiscard]] std::vector<PeerRoute> routes(std::span<const IpAddress> own_addresses,
                                                 MonoTime now) const;
 
   private:

@@ -15,7 +15,7 @@ using HostList = std::vector<std::string>;
 
 bool is_other_host(const std::string& text) {
     const auto host = parse_host_port(text);
-    return host && host->host != "localhost" && host->address.value_or(0) >> 24U != 127;
+    return host && host->host != "localhost" && !host->address.value_or(IpAddress{}).is_loopback();
 }
 
 std::set<std::string> with_server_ports(const HostList& servers) {

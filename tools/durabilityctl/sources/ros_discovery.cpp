@@ -2,7 +2,7 @@
 
 #include "base/text.hpp"
 #include "model/host_port.hpp"
-#include "model/ipv4.hpp"
+#include "model/ip_address.hpp"
 
 #include <fmt/format.h>
 
