@@ -2,7 +2,7 @@
 // and returns placeholders after it, so its caller checks once, at the end.
 #pragma once
 
-#include "security/access_control/xml.hpp"
+#include "base/xml.hpp"
 
 #include <initializer_list>
 #include <optional>

@@ -1,6 +1,6 @@
 #include "security/access_control/subject_name.hpp"
 
-#include "security/access_control/xml.hpp"
+#include "base/xml.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-// The XML of governance and permissions documents, as a tree of elements.
+// An XML document, such as a permissions file or a vendor's profile, as a tree of elements.
 #pragma once
 
 #include "base/bytes.hpp"
@@ -7,16 +7,17 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
-namespace durability::security {
+namespace durability {
 
-// Attributes are dropped: neither document has one that matters.
 struct XmlElement {
     std::string name;
     std::string text;  // without surrounding white space
     std::uint64_t line{0};
     std::vector<XmlElement> children;
+    std::vector<std::pair<std::string, std::string>> attributes{};  // name and value
 };
 
 // Refuses a DOCTYPE, and with it all entities but the predefined ones, and deep nesting.
@@ -25,4 +26,4 @@ struct XmlElement {
 [[nodiscard]] std::string_view without_outer_space(std::string_view text);
 [[nodiscard]] std::string in_upper_case(std::string_view text);
 
-}  // namespace durability::security
+}  // namespace durability

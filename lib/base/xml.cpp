@@ -1,4 +1,4 @@
-#include "security/access_control/xml.hpp"
+#include "base/xml.hpp"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 
 #include <expat.h>
 
-namespace durability::security {
+namespace durability {
 namespace {
 
 constexpr std::string_view xml_space = " \t\r\n";
@@ -35,12 +35,14 @@ class XmlTreeBuilder {
     }
 
   private:
-    static constexpr std::size_t max_depth = 16;  // the schemas need 8
+    static constexpr std::size_t max_depth = 16;  // a Fast DDS profile needs 13
 
-    static void on_start(void* data, const XML_Char* name, const XML_Char** /*attributes*/) {
+    static void on_start(void* data, const XML_Char* name, const XML_Char** attributes) {
         auto& self = *static_cast<XmlTreeBuilder*>(data);
         if (self.open_.size() == max_depth) return self.refuse("elements are nested too deeply");
         self.open_.push_back({name, {}, self.line(), {}});
+        for (; *attributes != nullptr; attributes += 2)
+            self.open_.back().attributes.emplace_back(attributes[0], attributes[1]);
     }
     static void on_end(void* data, const XML_Char* /*name*/) {
         auto& self = *static_cast<XmlTreeBuilder*>(data);
@@ -108,4 +110,4 @@ std::string in_upper_case(std::string_view text) {
     return upper;
 }
 
-}  // namespace durability::security
+}  // namespace durability
