@@ -1,5 +1,6 @@
 // Checks over the whole configuration, after every file and the command line have been read.
 #include "base/text.hpp"
+#include "config/address_families.hpp"
 #include "config/interpret.hpp"
 #include "config/rule_order.hpp"
 #include "model/ros_names.hpp"
@@ -252,6 +253,7 @@ void check_consistency(const Loaded& loaded, std::vector<Problem>& problems) {
         check_domains(loaded, problems);
     if (!troubled.at("domains")) check_discovery_servers(loaded, problems);
     if (!troubled.at("domains") && !troubled.at("access")) check_access(loaded, problems);
+    if (!troubled.at("network.ipv6")) check_address_families(loaded, problems);
     if (!troubled.at("security")) check_security(loaded, problems);
     if (!troubled.at("store")) check_directories(loaded, problems);
     if (!troubled.at("limits")) check_buffers(loaded, problems);

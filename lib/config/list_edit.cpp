@@ -298,7 +298,10 @@ std::string flow_list(const std::vector<std::string>& values) {
 
 std::string written_value(const ListEdit& edit) {
     if (!edit.is_single) return flow_list(edit.values);
-    return edit.values.empty() ? "none" : yaml_quoted(edit.values.front());
+    if (edit.values.empty()) return "none";
+    const Option* const option = find_option(edit.path);
+    const bool is_flag = option != nullptr && option->type == Type::flag;
+    return is_flag ? edit.values.front() : yaml_quoted(edit.values.front());
 }
 
 Result<std::string> edit_lists(const std::string& file,

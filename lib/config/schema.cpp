@@ -48,6 +48,9 @@ const std::array rows{
            "Whether discovery uses multicast. Without multicast, list the other hosts in "
            "network.peers.",
            [](Target t) -> Slot { return &t.config->network.multicast; }},
+    Option{"network.ipv6", Type::flag, {}, {},
+           "Whether to use UDP over IPv6 beside IPv4.",
+           [](Target t) -> Slot { return &t.config->network.ipv6; }},
     Option{"network.peers", Type::peer_list, {}, {},
            "Hosts to discover by unicast.",
            [](Target t) -> Slot { return &t.config->network.peers; }},

@@ -135,13 +135,6 @@ Parsed parse_choice(const Option& option, const Scalar& scalar) {
 
 // IFNAMSIZ is 16 with the terminating zero. The kernel allows more characters than these; names
 // that use them would need quoting in YAML and shells, and have not been seen.
-bool is_interface(std::string_view text) {
-    constexpr std::string_view allowed =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-+@";
-    return !text.empty() && text.size() < 16 &&
-           text.find_first_not_of(allowed) == std::string_view::npos;
-}
-
 // Without "..", so that the name cannot lead out of the keystore's folder enclaves/.
 bool is_enclave_name(std::string_view text) {
     return text.starts_with('/') && !text.ends_with("/..") &&
@@ -175,7 +168,10 @@ std::optional<Complaint> check_text(Type type, std::string_view text) {
     if (type == Type::absolute_path && !text.starts_with('/')) {
         return Complaint{shown(text) + " is not an absolute path", "begin it with '/'"};
     }
-    if (type == Type::interface_list && !is_interface(text)) {
+    if (type == Type::interface_list && !is_interface_name(text) && !parse_ip(text)) {
+        if (is_meant_as_ipv6(text))
+            return Complaint{shown(text) + " is not an IPv6 address",
+                             "write it without brackets, port or interface"};
         return Complaint{shown(text) + " is not an interface name or IPv4 address", {}};
     }
     if (type == Type::peer_list) {

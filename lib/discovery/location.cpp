@@ -11,7 +11,7 @@ bool share_network(const std::vector<Network>& left, const std::vector<Network>&
 
 bool share_host(const Location& left, const Location& right) {
     if (left.is_local || right.is_local) return left.is_local == right.is_local;
-    return !left.host.empty() && left.host == right.host;
+    return !left.host.empty() && have_same_host(left, right);
 }
 
 bool is_unlisted_for(const Location& local, const Location& remote) {
@@ -23,6 +23,16 @@ bool is_unlisted_for(const Location& local, const Location& remote) {
 bool is_off_networks_of(const Location& one, const Location& remote) {
     return !remote.is_local && !one.networks.empty() &&
            share_network(one.other_networks, remote.networks);
+}
+
+bool has_host_address(const Location& location, const std::string& text) {
+    return std::ranges::any_of(location.host_addresses,
+                               [&](const IpAddress& one) { return to_string(one) == text; });
+}
+
+std::vector<Network> ipv4_subnets(std::vector<Network> networks) {
+    std::erase_if(networks, [](const Network& one) { return one.address.is_v6(); });
+    return networks;
 }
 
 bool has_unknown_networks(const Location& location) {
@@ -46,9 +56,31 @@ bool could_discover(const Location& writer, const Location& reader) {
 
 bool could_reach(const Location& writer, const Location& reader) {
     if (!could_discover(writer, reader)) return false;
+    if (!(writer.has_ipv4 && reader.has_ipv4) && !(writer.has_ipv6 && reader.has_ipv6))
+        return false;
     if (share_host(writer, reader)) return true;
     if (writer.has_only_loopback || reader.has_only_loopback) return false;
     return has_unknown_networks(writer) || share_network(writer.networks, reader.networks);
+}
+
+bool have_same_host(const Location& left, const Location& right) {
+    return left.host == right.host || has_host_address(left, right.host) ||
+           has_host_address(right, left.host) ||
+           std::ranges::find_first_of(left.host_addresses, right.host_addresses) !=
+               left.host_addresses.end();
+}
+
+bool have_same_networks(const Location& left, const Location& right) {
+    if (left.has_ipv6 == right.has_ipv6) return left.networks == right.networks;
+    const std::vector<Network> subnets = ipv4_subnets(left.networks);
+    return !subnets.empty() && subnets == ipv4_subnets(right.networks);
+}
+
+bool is_same_place(const Location& left, const Location& right) {
+    Location renamed = right;
+    renamed.host = left.host;
+    renamed.host_addresses = left.host_addresses;
+    return have_same_host(left, right) && left == renamed;
 }
 
 }  // namespace durability::discovery

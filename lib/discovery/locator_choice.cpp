@@ -7,7 +7,7 @@ namespace {
 
 bool is_unicast(const Locator& locator) {
     constexpr std::uint32_t first_group = 0xe0000000U;
-    return (locator.is_udp_v4() && !locator.is_multicast()) ||
+    return (locator.is_udp() && !locator.is_multicast()) ||
            (locator.is_tcp_v4() && locator.ip().v4() < first_group);
 }
 
@@ -17,13 +17,16 @@ int rank_of(const Locator& locator,
             std::span<const IpAddress> broadcasts) {
     if (!is_unicast(locator) || locator.ip().is_unspecified() || is_broadcast(locator, broadcasts))
         return 0;
+    if (locator.ip().is_link_local() && locator.zone == 0) return 0;
     const bool same_address = came_from && came_from->ip() == locator.ip();
     if (locator.is_tcp_v4()) {
         if (came_from) return same_address ? 3 : 0;
         return is_loopback(locator) ? 1 : 3;
     }
-    if (same_address) return 5;
-    return is_loopback(locator) ? 2 : 4;
+    if (same_address) return 7;
+    if (is_loopback(locator)) return 2;
+    if (locator.ip().is_link_local()) return 4;
+    return locator.ip().family() == (came_from ? came_from->ip().family() : IpFamily::v4) ? 6 : 5;
 }
 
 }  // namespace
@@ -54,7 +57,9 @@ std::vector<Locator> reached_at(std::span<const Locator> unicast,
     std::vector<Locator> result(unicast.begin(), unicast.end());
     if (!heard_at || !is_loopback(*heard_at)) return result;
     for (Locator& one : result) {
-        if (is_unicast(one)) one.address = heard_at->address;
+        if (!is_unicast(one) || one.ip().family() != heard_at->ip().family()) continue;
+        one.address = heard_at->address;
+        one.zone = 0;
     }
     return result;
 }

@@ -28,7 +28,8 @@ namespace durability::discovery {
 // the one with the address a datagram of the participant came from, since that path is known to
 // work; the first that is not loopback; the first. Unicast before multicast. UDPv4 before
 // TCPv4, and TCP only at the address that a datagram came from, if one came. No address that
-// reaches everybody: see is_broadcast(). Nothing when there is none.
+// reaches everybody: see is_broadcast(). The family of that datagram, or else IPv4, before the
+// other; a link-local address after both, and only with its zone. Nothing when there is none.
 [[nodiscard]] std::vector<Locator> choose_locators(std::span<const Locator> unicast,
                                                    std::span<const Locator> multicast,
                                                    const std::optional<Locator>& came_from,

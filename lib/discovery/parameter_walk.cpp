@@ -4,6 +4,8 @@
 #include "wire/parameter_id.hpp"
 #include "wire/parameter_value.hpp"
 
+#include <algorithm>
+
 namespace durability::discovery {
 namespace {
 
@@ -30,9 +32,11 @@ Complaint append_locator(ByteView value, std::endian order, std::vector<Locator>
     const auto locator = wire::decode_locator(value, order);
     if (!locator) return locator.error();
     // A TCP locator without a logical port is not of Fast DDS, and means another framing.
-    const bool is_usable =
-        locator->is_udp_v4() || (locator->is_tcp_v4() && locator->logical_port() != 0);
-    if (is_usable && out.size() < max_locators_per_list) out.push_back(*locator);
+    const bool is_usable = (locator->is_udp() && !locator->ip().is_v4_mapped()) ||
+                           (locator->is_tcp_v4() && locator->logical_port() != 0);
+    const auto of_family = std::ranges::count(out, locator->is_udp_v6(), &Locator::is_udp_v6);
+    if (is_usable && static_cast<std::size_t>(of_family) < max_locators_per_list)
+        out.push_back(*locator);
     return std::nullopt;
 }
 

@@ -22,7 +22,7 @@ namespace durability::discovery {
 // What is wrong with a parameter; nothing: go on.
 using Complaint = std::optional<wire::DecodeError>;
 
-// More locators of one kind than this are ignored: one is enough to reach a participant.
+// More locators of one family than this are ignored: one is enough to reach a participant.
 inline constexpr std::size_t max_locators_per_list = 32;
 
 // Single-valued parameters seen so far. Twice the same is damage: peers disagree on which one
@@ -65,8 +65,8 @@ template <class Visit>
     return std::nullopt;
 }
 
-// Appends what we can send to (UDPv4, and TCPv4 of Fast DDS); other kinds and what exceeds
-// max_locators_per_list are skipped.
+// Appends what we can send to (UDP, and TCPv4 of Fast DDS); other kinds, ::ffff:a.b.c.d and what
+// exceeds max_locators_per_list are skipped.
 [[nodiscard]] Complaint append_locator(ByteView value,
                                        std::endian order,
                                        std::vector<Locator>& out);

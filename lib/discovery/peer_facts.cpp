@@ -1,5 +1,7 @@
 #include "discovery/peer_facts.hpp"
 
+#include "base/crc32c.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -39,7 +41,9 @@ bool is_fastdds(const GuidPrefix& participant) {
 GuidPrefix process_of(const ParticipantData& participant) {
     GuidPrefix process = participant.guid.prefix;
     if (!peer_facts(participant.vendor).shares_position) return process;
-    const auto at = std::ranges::find_if(participant.default_unicast, &Locator::is_udp_v4);
+    auto at = std::ranges::find_if(participant.default_unicast, &Locator::is_udp_v4);
+    if (at == participant.default_unicast.end())
+        at = std::ranges::find_if(participant.default_unicast, &Locator::is_udp_v6);
     if (at == participant.default_unicast.end()) return process;
     // Four octets of the prefix, the address, the port. A secured prefix begins with a hash of the
     // certificate's subject, so the process id takes the place of these four.
@@ -48,6 +52,11 @@ GuidPrefix process_of(const ParticipantData& participant) {
             process.octets[i] = static_cast<std::uint8_t>(id >> (8 * i));
     }
     std::copy(at->address.begin() + 12, at->address.end(), process.octets.begin() + 4);
+    if (at->is_udp_v6()) {
+        const std::uint32_t digest = crc32c(at->address);
+        for (std::size_t i = 0; i < 4; ++i)
+            process.octets[4 + i] = static_cast<std::uint8_t>(digest >> (8 * i));
+    }
     process.octets[8] = static_cast<std::uint8_t>(at->port >> 8U);
     process.octets[9] = static_cast<std::uint8_t>(at->port);
     process.octets[10] = process.octets[11] = 0;

@@ -1,6 +1,7 @@
 #include "discovery/spdp.hpp"
 
 #include "discovery/departure.hpp"
+#include "discovery/host_networks.hpp"
 #include "discovery/locator_choice.hpp"
 #include "discovery/peer_facts.hpp"
 #include "model/rtps_time.hpp"
@@ -8,13 +9,14 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 
 namespace durability::discovery {
 namespace {
 
 bool has_address(std::span<const Locator> locators, const Locator& wanted) {
     return std::ranges::any_of(locators,
-                               [&](const Locator& one) { return one.ip() == wanted.ip(); });
+                               [&](const Locator& one) { return one.ip().matches(wanted.ip()); });
 }
 
 }  // namespace
@@ -106,6 +108,7 @@ void Spdp::on_announcement(const wire::ReceiverState& from,
         events_.push_back(MalformedAnnouncement{{from.source, data.writer}, decoded.error()});
         return;
     }
+    drop_unusable_locators(*decoded);
     // A discovery server belongs to ServerLink. An answer from here would upset its numbering.
     if (decoded->server_role == ServerRole::server) return;
     if (!is_for_us(*decoded, from.source)) {
@@ -165,6 +168,15 @@ bool Spdp::answers_multicast(const wire::ReceiverState& from, const ParticipantD
     });
 }
 
+void Spdp::drop_unusable_locators(ParticipantData& data) const {
+    if (options_.has_ipv6) return;
+    for (auto* list : {&data.metatraffic_unicast,
+                       &data.metatraffic_multicast,
+                       &data.default_unicast,
+                       &data.default_multicast})
+        std::erase_if(*list, std::mem_fn(&Locator::is_udp_v6));
+}
+
 std::vector<Locator> Spdp::choose(std::span<const Locator> unicast,
                                   std::span<const Locator> multicast,
                                   const std::optional<Locator>& came_from,
@@ -174,7 +186,14 @@ std::vector<Locator> Spdp::choose(std::span<const Locator> unicast,
     // Before reached_at(), which would turn a broadcast address into loopback.
     std::erase_if(allowed,
                   [this](const Locator& one) { return is_broadcast(one, options_.broadcasts); });
-    allowed = reached_at(allowed, is_known ? came_from : current.front());
+    const std::optional<Locator> heard_at = is_known ? came_from : current.front();
+    if (options_.has_ipv6) {
+        place_link_local(
+            allowed, heard_at ? heard_at->ip() : IpAddress{}, networks_, own_.default_unicast);
+    } else {
+        std::erase_if(allowed, std::mem_fn(&Locator::is_udp_v6));
+    }
+    allowed = reached_at(allowed, heard_at);
     // An endpoint cannot have the daemon connect to another host than its participant's.
     std::erase_if(allowed, [&](const Locator& one) {
         return !is_known && one.is_tcp_v4() && !has_address(current, one);
@@ -236,7 +255,12 @@ RemoteParticipant* Spdp::add(ParticipantData data,
                              Sighting sighting,
                              MonoTime now) {
     const GuidPrefix prefix = data.guid.prefix;
-    auto metatraffic = metatraffic_of(data, came_from);
+    drop_unusable_locators(data);
+    // The link of a remembered participant is known only from its earlier datagrams.
+    std::optional<Locator> source = came_from;
+    if (!source && !sighting.sources.empty() && sighting.sources.front().is_v6())
+        source = Locator::udp(sighting.sources.front(), 0);
+    auto metatraffic = metatraffic_of(data, source);
     // Nothing to answer to: Cyclone DDS and Fast DDS ignore such a participant as well.
     if (metatraffic.empty()) {
         note_hidden(data, vendor, now);
@@ -252,7 +276,7 @@ RemoteParticipant* Spdp::add(ParticipantData data,
     remote.metatraffic = std::make_shared<rtps::Destination>(
         rtps::Destination{prefix, std::move(metatraffic), vendor});
     remote.user = std::make_shared<rtps::Destination>(
-        rtps::Destination{prefix, user_of(data, came_from), vendor});
+        rtps::Destination{prefix, user_of(data, source), vendor});
     remote.metatraffic->is_stranger = remote.user->is_stranger = true;
     remote.data = unproven(std::move(data));
     if (options_.needs_admission) remote.admission = Admission::pending;
@@ -308,6 +332,7 @@ void Spdp::update(RemoteParticipant& remote,
                   const std::optional<Locator>& came_from,
                   MonoTime now) {
     remote.heard = remote.announced = now;
+    drop_unusable_locators(data);
     // Of one that is only remembered nobody knows which of its addresses leads to it.
     const bool chooses_anew = !remote.confirmed || has_moved(remote, data, came_from, now);
     // What it says in another network that we share is no news of where it is.
@@ -339,7 +364,11 @@ bool Spdp::has_moved(RemoteParticipant& remote,
         remote.counted_at = now;
         return false;
     }
-    if (is_loopback(*came_from)) return true;
+    if (is_loopback(*came_from)) {
+        // A participant with both families is heard from both loopback addresses.
+        const Locator& in_use = remote.metatraffic->locators.front();
+        return !is_loopback(in_use) || in_use.ip().family() == came_from->ip().family();
+    }
     if (keeps_to_loopback(remote.metatraffic->locators) ||
         !has_address(data.metatraffic_unicast, *came_from) ||
         now < after(remote.counted_at, std::chrono::seconds{1}))
@@ -394,6 +423,7 @@ bool Spdp::can_reach(const RemoteParticipant& from, const RemoteParticipant& to)
     if (!keeps_to_loopback(to.metatraffic->locators)) return true;
     return std::ranges::any_of(to.data.metatraffic_unicast, [&](const Locator& one) {
         return has_address(own_.metatraffic_unicast, one) ||
+               (one.is_udp_v6() && is_own_address(one.ip())) ||
                has_address(from.data.metatraffic_unicast, one);
     });
 }

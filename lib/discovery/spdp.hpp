@@ -67,6 +67,8 @@ struct SpdpOptions {
     const AccessList* access{nullptr};
     // With DDS Security: nobody is reported as found before admit().
     bool needs_admission{false};
+    // False: the IPv6 locators of other participants are ignored.
+    bool has_ipv6{false};
 };
 
 // A participant that was not there before. `returning`: it is one we remembered from before a
@@ -399,6 +401,7 @@ class Spdp {
     void note_hidden(const ParticipantData& data, VendorId vendor, MonoTime now);
     // Without the parts that only an authenticated participant may announce.
     [[nodiscard]] ParticipantData unproven(ParticipantData data) const;
+    void drop_unusable_locators(ParticipantData& data) const;
     // Makes room for a new participant. False: all others have answered us.
     bool remove_silent_stranger();
     [[nodiscard]] bool is_of_own_domain(const ParticipantData& data) const;

@@ -1,5 +1,6 @@
 // The part of Spdp for participants that a discovery server lists. They get no announcements, and
 // their lease is the server's business for as long as it lists them.
+#include "discovery/host_networks.hpp"
 #include "discovery/locator_choice.hpp"
 #include "discovery/spdp.hpp"
 
@@ -23,11 +24,14 @@ std::optional<Locator> Spdp::presumed_source(const ParticipantData& client,
     const auto rank = [&](const Locator& one) {
         if (is_own(one)) return 0;
         if (refuses(one)) return 1;
-        if (one.ip() == server.ip()) return 4;
+        if (one.ip().matches(server.ip())) return 4;
+        if (one.ip().is_link_local()) return 1;
         const auto has_it = [&](const Network& network) { return network.contains(one.ip()); };
         return std::ranges::any_of(networks_, has_it) ? 3 : 2;
     };
-    return std::ranges::max(announced, {}, rank);
+    Locator likeliest = std::ranges::max(announced, {}, rank);
+    if (likeliest.ip().is_link_local()) likeliest.zone = link_of(server.ip(), networks_);
+    return likeliest;
 }
 
 void Spdp::add_client(ParticipantData data, ServerId id, const Locator& server, MonoTime now) {
@@ -37,6 +41,7 @@ void Spdp::add_client(ParticipantData data, ServerId id, const Locator& server, 
     // Servers and clients ignore domain ids, and clients exchange no SPDP or SEDP with each other.
     data.domain_id.reset();
     data.builtin_endpoints &= ~builtin_endpoint::discovery;
+    drop_unusable_locators(data);
     const std::optional<Locator> source = presumed_source(data, server);
     if (!source || !is_for_us(data, prefix)) return note_hidden(data, data.vendor, now);
     if (!is_own_address(source->ip())) {

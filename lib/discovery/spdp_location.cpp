@@ -1,4 +1,5 @@
 // The part of Spdp that works out where a participant is and whether it is confined to its host.
+#include "discovery/host_networks.hpp"
 #include "discovery/locator_choice.hpp"
 #include "discovery/spdp.hpp"
 #include "model/ip_address.hpp"
@@ -11,33 +12,27 @@ namespace {
 // Fast DDS answers a new participant by unicast and by multicast, in either order.
 constexpr Duration multicast_wait = std::chrono::milliseconds{30};
 
-bool contains_any(const Network& network, const std::vector<IpAddress>& addresses) {
-    return std::ranges::any_of(addresses,
-                               [&](IpAddress address) { return network.contains(address); });
-}
-
 std::vector<IpAddress> ip_addresses(const std::vector<Locator>& locators) {
     std::vector<IpAddress> addresses(locators.size());
     std::ranges::transform(locators, addresses.begin(), &Locator::ip);
     return addresses;
 }
 
-void split_networks(const std::vector<Network>& all,
-                    const std::vector<IpAddress>& addresses,
-                    Location& location) {
-    location.networks.clear();
-    location.other_networks.clear();
-    for (const Network& network : all) {
-        auto& list = contains_any(network, addresses) ? location.networks : location.other_networks;
-        list.push_back({network.address.masked(network.netmask), network.netmask});
-    }
+void set_families(const RemoteParticipant& remote, Location& location) {
+    std::vector<IpAddress> addresses = ip_addresses(remote.data.default_unicast);
+    addresses.push_back(remote.metatraffic->locators.front().ip());
+    // Another daemon names one family in each announcement.
+    addresses.insert(
+        addresses.end(), remote.sighting.sources.begin(), remote.sighting.sources.end());
+    location.has_ipv4 = std::ranges::any_of(addresses, &IpAddress::is_v4);
+    location.has_ipv6 = std::ranges::any_of(addresses, &IpAddress::is_v6);
 }
 
 Scope scope_of(const RemoteParticipant& remote) {
     const std::vector<Locator>& announced = remote.data.default_unicast;
     const bool has_tcp = std::ranges::any_of(announced, &Locator::is_tcp_v4);
     return {remote.sighting.servers,
-            !has_tcp || std::ranges::any_of(announced, &Locator::is_udp_v4),
+            !has_tcp || std::ranges::any_of(announced, &Locator::is_udp),
             has_tcp};
 }
 
@@ -69,7 +64,8 @@ void Spdp::set_networks(std::vector<Network> networks, std::vector<Network> of_c
 bool Spdp::is_own_address(IpAddress address) const {
     const std::vector<Locator>& own = own_.default_unicast;
     return address.is_loopback() || std::ranges::find(own, address, &Locator::ip) != own.end() ||
-           std::ranges::find(networks_, address, &Network::address) != networks_.end();
+           std::ranges::any_of(networks_,
+                               [&](const Network& one) { return one.address.matches(address); });
 }
 
 // Without multicast of its own the daemon cannot tell.
@@ -153,6 +149,7 @@ Location Spdp::location_of(const GuidPrefix& prefix) const {
                       .is_confined = remote->keeps_to_host,
                       .has_only_loopback = keeps_to_loopback(remote->data.default_unicast)};
     location.scope = scope_of(*remote);
+    set_families(*remote, location);
     if (location.is_local) {
         location.is_unicast_peer = lacks_multicast(*remote);
         split_networks(networks_, ip_addresses(remote->data.default_unicast), location);
@@ -163,14 +160,18 @@ Location Spdp::location_of(const GuidPrefix& prefix) const {
                                                  ? ip_addresses(remote->metatraffic->locators)
                                                  : remote->sighting.sources;
     location.host = to_string(addresses.front());
+    if (location.has_ipv6)
+        identify_host(networks_, addresses, remote->data.default_unicast, location);
     location.is_in_container =
         !remote->sighting.sources.empty() &&
         std::ranges::any_of(container_networks_, [&](const Network& network) {
             return network.contains(addresses.front());
         });
     location.is_unicast_peer =
-        std::ranges::find_first_of(options_.announce_to, addresses, {}, &Locator::ip) !=
-        options_.announce_to.end();
+        std::ranges::find_first_of(options_.announce_to,
+                                   location.has_ipv6 ? location.host_addresses : addresses,
+                                   {},
+                                   &Locator::ip) != options_.announce_to.end();
     split_networks(networks_, addresses, location);
     // A host behind a router belongs to the network through which it reaches this host.
     if (location.networks.empty()) split_networks(networks_, remote->reaches_us_at, location);

@@ -56,7 +56,7 @@ void Spdp::follow_path(RemoteParticipant& remote, const Locator& came_from, Mono
     }
     const std::vector<Locator>& announced = remote.data.default_unicast;
     if (now < after(remote.counted_at, copies_apart) ||
-        std::ranges::find(announced, came_from.ip(), &Locator::ip) == announced.end())
+        std::ranges::find(announced, came_from.ip().in_zone(0), &Locator::ip) == announced.end())
         return;
     remote.counted_at = now;
     if (++remote.times_elsewhere < messages_until_dead) return;

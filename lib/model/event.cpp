@@ -75,6 +75,7 @@ constexpr Row rows[] = {
     {EventKind::VersionLost, "VersionLost", Severity::warning},
     {EventKind::NewerStoreFormat, "NewerStoreFormat", Severity::error},
     {EventKind::NoSocketTable, "NoSocketTable", Severity::warning},
+    {EventKind::Ipv6Unused, "Ipv6Unused", Severity::warning},
 };
 static_assert(std::size(rows) == event_kind_count);
 

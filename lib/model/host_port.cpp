@@ -5,11 +5,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <vector>
-
-#include <arpa/inet.h>
 
 namespace durability {
 namespace {
@@ -62,22 +59,55 @@ std::optional<std::uint16_t> parse_port_number(std::string_view text) {
     return port;
 }
 
+tl::expected<HostPort, HostPortError> parse_ipv6_host(std::string_view text) {
+    std::string_view host = text;
+    std::string_view rest;
+    if (const auto end = text.find(']'); text.starts_with('[') && end != std::string_view::npos) {
+        host = text.substr(1, end - 1);
+        rest = text.substr(end + 1);
+    }
+    const auto percent = host.find('%');
+    const auto address = parse_ip(host.substr(0, percent));
+    if (!address || !address->is_v6() || !(rest.empty() || rest.starts_with(':'))) {
+        return host_error("is not an IPv6 address, with or without a port",
+                          "examples: \"2001:db8::7\", \"[2001:db8::7]:7410\"; write an IPv4 "
+                          "address without ::ffff:");
+    }
+    HostPort result{std::string(host), address, std::nullopt};
+    if (address->is_link_local() && !is_interface_name(result.interface_name())) {
+        return host_error("is a link-local address without the name of an interface",
+                          fmt::format("write it as {}%eth0", to_string(*address)));
+    }
+    if (!address->is_link_local() && percent != std::string_view::npos)
+        return host_error("names an interface, but is not a link-local address", {});
+    if (rest.empty()) return result;
+    result.port = parse_port_number(rest.substr(1));
+    if (!result.port) return host_error("has no port from 1 to 65535 after the colon", {});
+    return result;
+}
+
 }  // namespace
+
+std::string HostPort::interface_name() const {
+    const auto percent = host.find('%');
+    return percent == std::string::npos ? std::string() : host.substr(percent + 1);
+}
+
+bool is_interface_name(std::string_view text) {
+    return text.size() < 16 &&
+           consists_of(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-+@");
+}
 
 bool is_ipv6_address(std::string_view text) {
     if (text.starts_with('[')) text.remove_prefix(1);
-    const std::string address(text.substr(0, text.find_first_of("]%")));
-    std::array<unsigned char, sizeof(in6_addr)> octets{};
-    return ::inet_pton(AF_INET6, address.c_str(), octets.data()) == 1;
+    const auto address = parse_ip(text.substr(0, text.find_first_of("]%/")));
+    return address && address->is_v6();
 }
 
 tl::expected<HostPort, HostPortError> parse_host_port(std::string_view text) {
-    if (is_ipv6_address(text)) {
-        return host_error("is an IPv6 address, and IPv6 is not supported",
-                          "write an IPv4 address or a host name");
-    }
     if (text.find_first_of(",;") != std::string_view::npos)
         return host_error("is more than one host", "write each host as an entry of its own");
+    if (is_meant_as_ipv6(text)) return parse_ipv6_host(text);
 
     const auto colon = text.find(':');
     const std::string_view host = text.substr(0, colon);
@@ -102,6 +132,8 @@ tl::expected<HostPort, HostPortError> parse_host_port(std::string_view text) {
 }
 
 std::string to_string(const HostPort& endpoint) {
+    if (endpoint.port && endpoint.address && endpoint.address->is_v6())
+        return fmt::format("[{}]:{}", endpoint.host, *endpoint.port);
     return endpoint.port ? fmt::format("{}:{}", endpoint.host, *endpoint.port) : endpoint.host;
 }
 

@@ -16,9 +16,11 @@ namespace durability {
 inline constexpr std::uint16_t default_discovery_server_port = 11'811;
 
 struct HostPort {
-    std::string host;                   // an IPv4 address or a host name, as written
-    std::optional<IpAddress> address;   // empty if `host` is a name
+    std::string host;                  // a host name or an address, as written but without brackets
+    std::optional<IpAddress> address;  // empty if `host` is a name
     std::optional<std::uint16_t> port;  // never 0
+    // The interface behind the '%' of a link-local address; empty for all other hosts.
+    [[nodiscard]] std::string interface_name() const;
     friend bool operator==(const HostPort&, const HostPort&) = default;
 };
 
@@ -27,12 +29,13 @@ struct HostPortError {
     std::string hint;     // may be empty
 };
 
-// "192.0.2.7", "192.0.2.7:7410", "robot.local" or "robot.local:11811". A mistyped address, such as
-// "192.0.2.300", is an error and not a name.
+// "192.0.2.7", "192.0.2.7:7410", "fc94::2", "[fe80::2%eth0]:7410" or "robot.local:11811". A
+// mistyped address, such as "192.0.2.300", is an error and not a name.
 [[nodiscard]] tl::expected<HostPort, HostPortError> parse_host_port(std::string_view text);
 [[nodiscard]] std::string to_string(const HostPort& endpoint);
 
-// "2001:db8::7", "fe80::1%eth0" or "[2001:db8::7]:7410".
+[[nodiscard]] bool is_interface_name(std::string_view text);
+// "2001:db8::7", "fe80::1%eth0", "2001:db8::/64" or "[2001:db8::7]:7410".
 [[nodiscard]] bool is_ipv6_address(std::string_view text);
 
 }  // namespace durability

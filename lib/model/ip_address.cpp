@@ -57,15 +57,41 @@ std::optional<IpAddress> parse_ipv4(std::string_view text) {
     return address;
 }
 
+std::optional<IpAddress> parse_ip(std::string_view text) {
+    if (text.find(':') == std::string_view::npos) return parse_ipv4(text);
+    IpAddress::Octets octets{};
+    if (text.find('\0') != std::string_view::npos ||
+        ::inet_pton(AF_INET6, std::string(text).c_str(), octets.data()) != 1)
+        return std::nullopt;
+    const IpAddress address = IpAddress::v6(octets);
+    if (address.is_v4_mapped()) return std::nullopt;
+    return address;
+}
+
+bool is_meant_as_ipv6(std::string_view text) {
+    const std::string_view first = text.substr(0, text.find(':'));
+    return text.starts_with('[') ||
+           (std::ranges::count(text, ':') > 1 &&
+            first.find_first_not_of("0123456789abcdefABCDEF") == std::string_view::npos);
+}
+
 tl::expected<IpNetwork, NotANetwork> parse_network(std::string_view text) {
     const auto slash = text.find('/');
-    const auto address = parse_ipv4(text.substr(0, slash));
+    const auto address = parse_ip(text.substr(0, slash));
+    if (!address && is_meant_as_ipv6(text)) {
+        return tl::unexpected(NotANetwork{
+            "is not an IPv6 address or network",
+            "examples: 2001:db8::7, 2001:db8::/64; write an IPv4 address without ::ffff:"});
+    }
     if (!address) {
         return tl::unexpected(
             NotANetwork{"is not an IPv4 address or network", "examples: 192.0.2.7, 192.0.2.0/24"});
     }
-    if (slash == std::string_view::npos) return IpNetwork{*address, 32};
-    const auto prefix = small_number(text.substr(slash + 1), 32);
+    if (slash == std::string_view::npos) return IpNetwork{*address, address->bits()};
+    const auto prefix = small_number(text.substr(slash + 1), address->bits());
+    if (!prefix && address->is_v6())
+        return tl::unexpected(
+            NotANetwork{"has no prefix length from 0 to 128 after the slash", {}});
     if (!prefix) {
         return tl::unexpected(
             NotANetwork{"has no prefix length from 0 to 32 after the slash",

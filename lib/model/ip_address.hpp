@@ -113,6 +113,11 @@ class IpAddress {
 [[nodiscard]] std::string to_string(const IpAddress& address);
 // Four decimal numbers; nothing for anything else.
 [[nodiscard]] std::optional<IpAddress> parse_ipv4(std::string_view text);
+// An address of either family, without brackets and zone. Nothing for ::ffff:a.b.c.d.
+[[nodiscard]] std::optional<IpAddress> parse_ip(std::string_view text);
+// Whether the text begins with a bracket or with hex digits and has several colons, so that an
+// error should speak of IPv6.
+[[nodiscard]] bool is_meant_as_ipv6(std::string_view text);
 
 struct IpNetwork {
     IpAddress address;    // zero behind the prefix, and without a zone
@@ -130,7 +135,7 @@ struct NotANetwork {
     std::string message;  // without the text itself
     std::string hint;     // may be empty
 };
-// "10.0.0.7" or "10.0.0.0/24".
+// "10.0.0.7", "10.0.0.0/24", "fc94::2" or "fc94::/16".
 [[nodiscard]] tl::expected<IpNetwork, NotANetwork> parse_network(std::string_view text);
 [[nodiscard]] std::string to_string(const IpNetwork& network);
 

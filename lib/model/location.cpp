@@ -2,6 +2,9 @@
 
 #include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
+#include "model/address_codec.hpp"
+
+#include <algorithm>
 
 namespace durability {
 namespace {
@@ -12,7 +15,12 @@ constexpr unsigned loopback_flag = 4;
 constexpr unsigned unicast_flag = 8;
 constexpr unsigned container_flag = 16;
 
-void write_networks(ByteWriter& out, const std::vector<Network>& networks) {
+bool is_ipv6_network(const Network& network) {
+    return network.address.is_v6();
+}
+
+void write_networks(ByteWriter& out, std::vector<Network> networks) {
+    std::erase_if(networks, is_ipv6_network);
     out.varint(networks.size());
     for (const Network& network : networks) {
         out.u32(network.address.v4());
@@ -59,6 +67,48 @@ std::optional<Location> decode_location(ByteView bytes) {
     location.other_networks = read_networks(in);
     if (!in.ok() || in.remaining() != 0) return std::nullopt;
     return location;
+}
+
+Buffer encode_ipv6(const Location& location) {
+    Buffer bytes;
+    if (location.has_ipv4 && !location.has_ipv6 &&
+        std::ranges::none_of(location.other_networks, is_ipv6_network))
+        return bytes;
+    ByteWriter out(bytes);
+    out.u8(location.has_ipv4 ? 1 : 0);
+    out.u8(location.has_ipv6 ? 1 : 0);
+    for (const auto* networks : {&location.networks, &location.other_networks}) {
+        out.varint(static_cast<std::uint64_t>(std::ranges::count_if(*networks, is_ipv6_network)));
+        for (const Network& network : *networks) {
+            if (!is_ipv6_network(network)) continue;
+            write_address(out, network.address);
+            out.bytes(network.netmask.octets());
+        }
+    }
+    out.varint(location.host_addresses.size());
+    for (const IpAddress& address : location.host_addresses)
+        write_address(out, address);
+    return bytes;
+}
+
+void apply_ipv6(Location& location, ByteView bytes) {
+    std::erase_if(location.networks, is_ipv6_network);
+    std::erase_if(location.other_networks, is_ipv6_network);
+    location.host_addresses.clear();
+    location.has_ipv4 = bytes.empty();
+    location.has_ipv6 = false;
+    if (bytes.empty()) return;
+    Location read = location;
+    ByteReader in(bytes);
+    read.has_ipv4 = in.u8() != 0;
+    read.has_ipv6 = in.u8() != 0;
+    for (auto* networks : {&read.networks, &read.other_networks}) {
+        for (std::uint64_t left = in.varint(); left > 0 && in.ok(); --left)
+            networks->push_back({read_address(in), IpAddress::v6(in.octets<16>())});
+    }
+    for (std::uint64_t left = in.varint(); left > 0 && in.ok(); --left)
+        read.host_addresses.push_back(read_address(in));
+    if (in.ok() && in.remaining() == 0) location = std::move(read);
 }
 
 Buffer encode(const Scope& scope) {

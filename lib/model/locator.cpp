@@ -11,6 +11,7 @@ std::string to_string(const Locator& locator) {
     if (locator.is_udp_v4()) {
         return fmt::format("{}:{}", to_string(locator.ip()), locator.port);
     }
+    if (locator.is_udp_v6()) return fmt::format("[{}]:{}", to_string(locator.ip()), locator.port);
     if (locator.is_tcp_v4()) {
         return fmt::format("tcp://{}:{}", to_string(locator.ip()), locator.physical_port());
     }

@@ -28,6 +28,10 @@ struct Locator {
     [[nodiscard]] constexpr bool is_udp_v4() const {
         return kind == static_cast<std::int32_t>(LocatorKind::udp_v4) && port > 0 && port <= 65535;
     }
+    [[nodiscard]] constexpr bool is_udp_v6() const {
+        return kind == static_cast<std::int32_t>(LocatorKind::udp_v6) && port > 0 && port <= 65535;
+    }
+    [[nodiscard]] constexpr bool is_udp() const { return is_udp_v4() || is_udp_v6(); }
     // A TCP locator has the TCP port in the low 16 bits of `port`, and an RTPS port, the logical
     // port, in the high 16 bits.
     [[nodiscard]] constexpr bool is_tcp_v4() const {
@@ -45,9 +49,7 @@ struct Locator {
         return (std::uint32_t{address[12]} << 24U) | (std::uint32_t{address[13]} << 16U) |
                (std::uint32_t{address[14]} << 8U) | address[15];
     }
-    [[nodiscard]] constexpr bool is_multicast() const {
-        return is_udp_v4() && (address[12] & 0xf0U) == 0xe0U;
-    }
+    [[nodiscard]] constexpr bool is_multicast() const { return is_udp() && ip().is_multicast(); }
     [[nodiscard]] static constexpr Locator udp(const IpAddress& host, std::uint16_t udp_port) {
         const LocatorKind of_family = host.is_v6() ? LocatorKind::udp_v6 : LocatorKind::udp_v4;
         return {static_cast<std::int32_t>(of_family), udp_port, host.octets(), host.zone()};
@@ -66,7 +68,7 @@ struct Locator {
     }
 };
 
-// "127.0.0.1:7410", or the kind and hex digits where it is not UDPv4.
+// "127.0.0.1:7410", "[::1]:7410", or the kind and hex digits for an unknown kind.
 [[nodiscard]] std::string to_string(const Locator& locator);
 
 }  // namespace durability

@@ -140,6 +140,7 @@ enum class SourceRecord : std::uint8_t {
     publisher = 'P',  // see Publisher
     repaired = 'Q',   // the same, as `repair` has found it in a quarantined file
     scope = 'S',      // the publisher's Scope, unless it is the default
+    ipv6 = '6',       // encode_ipv6() of the publisher's Location, unless that is empty
     launch = 'G',     // the GUID is a participant's: see LaunchMember
     imported = 'I',   // present while Publisher::is_imported
     displaced = 'D',  // present while Publisher::is_displaced

@@ -19,12 +19,14 @@ constexpr auto quiet_time = std::chrono::milliseconds{200};
 }  // namespace
 
 Result<std::unique_ptr<AddressWatch>> AddressWatch::open(boost::asio::io_context& context,
-                                                         std::function<void()> changed) {
+                                                         std::function<void()> changed,
+                                                         bool with_ipv6) {
     UniqueFd fd(::socket(AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_ROUTE));
     if (!fd) return fail(Errc::io, "open a netlink socket", errno);
     ::sockaddr_nl address{};
     address.nl_family = AF_NETLINK;
     address.nl_groups = RTMGRP_LINK | RTMGRP_IPV4_IFADDR;
+    if (with_ipv6) address.nl_groups |= RTMGRP_IPV6_IFADDR;
     // The kernel's interface takes sockaddr*; the cast is the documented way.
     if (::bind(fd.get(), reinterpret_cast<const ::sockaddr*>(&address), sizeof address) != 0)
         return fail(Errc::io, "subscribe to changes of network addresses", errno);

@@ -15,7 +15,8 @@ class AddressWatch {
     // quick succession; what is there now is read with system_interfaces(). Also called now and
     // then without a change that matters. Errors: io.
     static Result<std::unique_ptr<AddressWatch>> open(boost::asio::io_context& context,
-                                                      std::function<void()> changed);
+                                                      std::function<void()> changed,
+                                                      bool with_ipv6 = false);
     AddressWatch(const AddressWatch&) = delete;
     AddressWatch& operator=(const AddressWatch&) = delete;
     ~AddressWatch();

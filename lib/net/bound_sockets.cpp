@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cstring>
 #include <fstream>
 #include <string>
 #include <string_view>
@@ -15,6 +16,20 @@ namespace {
 template <class Number>
 bool parse_field(std::string_view text, Number& value, int base) {
     return std::from_chars(text.data(), text.data() + text.size(), value, base).ec == std::errc{};
+}
+
+// The kernel prints each four octets as a number in host byte order.
+bool parse_bound_address(std::string_view text, IpAddress& address) {
+    constexpr std::size_t digits = 8;
+    std::array<std::uint32_t, 4> words{};
+    if (text.size() != digits && text.size() != digits * words.size()) return false;
+    for (std::size_t i = 0; i * digits < text.size(); ++i) {
+        if (!parse_field(text.substr(i * digits, digits), words[i], 16)) return false;
+    }
+    IpAddress::Octets octets{};
+    std::memcpy(octets.data(), words.data(), octets.size());
+    address = text.size() == digits ? IpAddress(ntohl(words[0])) : IpAddress::v6(octets);
+    return !address.is_v4_mapped();
 }
 
 // The columns are described in proc(5); both spaces and colons separate them here.
@@ -30,20 +45,19 @@ std::optional<BoundSocket> parse_socket_line(std::string_view line) {
         line.remove_prefix(field.size());
     }
     BoundSocket socket;
-    std::uint32_t number = 0;
-    if (fields[remote_port] != "0000" || !parse_field(fields[address], number, 16) ||
+    if (fields[remote_port] != "0000" || !parse_bound_address(fields[address], socket.address) ||
         !parse_field(fields[port], socket.port, 16) ||
         !parse_field(fields[inode], socket.inode, 10))
         return std::nullopt;
-    socket.address = ntohl(number);
     return socket;
 }
 
 }  // namespace
 
-std::optional<std::vector<BoundSocket>> bound_udp_sockets() {
+std::optional<std::vector<BoundSocket>> bound_udp_sockets(IpFamily family) {
     // Unlike /proc/net, this path exists under systemd's ProcSubset=pid.
-    std::ifstream table("/proc/thread-self/net/udp");
+    std::ifstream table(family == IpFamily::v6 ? "/proc/thread-self/net/udp6"
+                                               : "/proc/thread-self/net/udp");
     if (!table) return std::nullopt;
     std::vector<BoundSocket> sockets;
     for (std::string line; std::getline(table, line);) {

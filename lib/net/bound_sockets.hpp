@@ -15,7 +15,8 @@ struct BoundSocket {
     std::uint64_t inode{0};
 };
 
-// Unconnected IPv4 sockets only. Nothing if /proc cannot be read.
-[[nodiscard]] std::optional<std::vector<BoundSocket>> bound_udp_sockets();
+// Unconnected sockets only. Nothing if /proc cannot be read.
+[[nodiscard]] std::optional<std::vector<BoundSocket>> bound_udp_sockets(
+    IpFamily family = IpFamily::v4);
 
 }  // namespace durability::net

@@ -1,6 +1,6 @@
 #include "net/host_name.hpp"
 
-#include <cstring>
+#include "net/socket_address.hpp"
 
 #include <netdb.h>
 #include <netinet/in.h>
@@ -8,20 +8,21 @@
 
 namespace durability::net {
 
-HostAddresses resolve_host(const std::string& name) {
+HostAddresses resolve_host(const std::string& name, bool with_ipv6) {
     ::addrinfo hints{};
-    hints.ai_family = AF_INET;
+    hints.ai_family = with_ipv6 ? AF_UNSPEC : AF_INET;
     hints.ai_socktype = SOCK_DGRAM;
     ::addrinfo* found = nullptr;
     if (const int error = ::getaddrinfo(name.c_str(), nullptr, &hints, &found); error != 0)
         return tl::unexpected(std::string(::gai_strerror(error)));
     std::vector<IpAddress> addresses;
     for (const ::addrinfo* entry = found; entry != nullptr; entry = entry->ai_next) {
-        ::sockaddr_in address{};
-        std::memcpy(&address, entry->ai_addr, sizeof address);
-        addresses.push_back(ntohl(address.sin_addr.s_addr));
+        const IpAddress address = SocketAddress(entry->ai_addr).ip();
+        const bool lacks_zone = address.is_link_local() && address.zone() == 0;
+        if (!lacks_zone && !address.is_v4_mapped()) addresses.push_back(address);
     }
     ::freeaddrinfo(found);
+    if (addresses.empty()) return tl::unexpected(std::string("the name has no usable address"));
     return addresses;
 }
 

@@ -11,10 +11,10 @@
 
 namespace durability::net {
 
-// At least one IPv4 address, or the reason why there is none.
+// At least one address, or the reason why there is none.
 using HostAddresses = tl::expected<std::vector<IpAddress>, std::string>;
 
 // Blocks for as long as the system's resolver takes. Thread-safe.
-[[nodiscard]] HostAddresses resolve_host(const std::string& name);
+[[nodiscard]] HostAddresses resolve_host(const std::string& name, bool with_ipv6);
 
 }  // namespace durability::net

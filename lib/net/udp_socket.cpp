@@ -1,5 +1,7 @@
 #include "net/udp_socket.hpp"
 
+#include "net/socket_address.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -20,33 +22,61 @@ namespace {
 constexpr int wanted_receive_buffer = 4 * 1024 * 1024;
 constexpr int wanted_send_buffer = 1024 * 1024;
 
-::sockaddr_in to_sockaddr(const Locator& locator) {
-    ::sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(static_cast<std::uint16_t>(locator.port));
-    address.sin_addr.s_addr = htonl(locator.ip().v4());
-    return address;
-}
-
-// The kernel's interfaces take sockaddr*; the cast is the documented way.
-const ::sockaddr* as_sockaddr(const ::sockaddr_in& address) {
-    return reinterpret_cast<const ::sockaddr*>(&address);
-}
-
 bool set_option(int fd, int level, int option, int value) {
     return ::setsockopt(fd, level, option, &value, sizeof value) == 0;
 }
 
-// Room for one in_pktinfo beside a message; the alignment is met by the cmsghdr.
+// Room for one in_pktinfo or in6_pktinfo beside a message; the alignment is met by the cmsghdr.
 union PacketInfo {
     ::cmsghdr align;
-    std::array<char, CMSG_SPACE(sizeof(::in_pktinfo))> bytes;
+    std::array<char, CMSG_SPACE(sizeof(::in6_pktinfo))> bytes;
 };
 
-UdpSocket::Arrival arrival_of(::msghdr& header, const ::sockaddr_in& source) {
+template <class Info>
+void attach(::msghdr& header, PacketInfo& space, int level, int type, const Info& info) {
+    header.msg_control = space.bytes.data();
+    header.msg_controllen = CMSG_SPACE(sizeof info);
+    ::cmsghdr* control = CMSG_FIRSTHDR(&header);
+    control->cmsg_level = level;
+    control->cmsg_type = type;
+    control->cmsg_len = CMSG_LEN(sizeof info);
+    std::memcpy(CMSG_DATA(control), &info, sizeof info);
+}
+
+void set_source(::msghdr& header, PacketInfo& space, const Interface& from) {
+    if (from.address.is_v6()) {
+        const ::in6_pktinfo info{to_in6(from.address), static_cast<unsigned>(from.index)};
+        attach(header, space, IPPROTO_IPV6, IPV6_PKTINFO, info);
+    } else {
+        const ::in_pktinfo info{from.index, {htonl(from.address.v4())}, {}};
+        attach(header, space, IPPROTO_IP, IP_PKTINFO, info);
+    }
+}
+
+bool set_membership(int fd, const IpAddress& group, int index, bool is_member) {
+    if (group.is_v6()) {
+        const ::ipv6_mreq request{to_in6(group), static_cast<unsigned>(index)};
+        const int option = is_member ? IPV6_JOIN_GROUP : IPV6_LEAVE_GROUP;
+        return ::setsockopt(fd, IPPROTO_IPV6, option, &request, sizeof request) == 0;
+    }
+    const ::ip_mreqn request{{htonl(group.v4())}, {}, index};
+    const int option = is_member ? IP_ADD_MEMBERSHIP : IP_DROP_MEMBERSHIP;
+    return ::setsockopt(fd, IPPROTO_IP, option, &request, sizeof request) == 0;
+}
+
+UdpSocket::Arrival arrival_of(::msghdr& header, const SocketAddress& source) {
     UdpSocket::Arrival arrival;
-    arrival.from = Locator::udp_v4(ntohl(source.sin_addr.s_addr), ntohs(source.sin_port));
+    arrival.from = source.locator();
     const ::cmsghdr* control = CMSG_FIRSTHDR(&header);
+    if (control != nullptr && control->cmsg_level == IPPROTO_IPV6 &&
+        control->cmsg_type == IPV6_PKTINFO) {
+        ::in6_pktinfo info{};
+        std::memcpy(&info, CMSG_DATA(control), sizeof info);
+        arrival.interface = static_cast<int>(info.ipi6_ifindex);
+        const IpAddress to = from_in6(info.ipi6_addr).in_zone(arrival.interface);
+        if (!to.is_multicast()) arrival.at = to;
+        return arrival;
+    }
     if (control == nullptr || control->cmsg_level != IPPROTO_IP || control->cmsg_type != IP_PKTINFO)
         return arrival;
     ::in_pktinfo info{};
@@ -99,55 +129,60 @@ UdpSocket::UdpSocket(boost::asio::io_context& context, UniqueFd fd, std::uint16_
 
 Result<UdpSocket> UdpSocket::open(boost::asio::io_context& context,
                                   std::uint16_t port,
-                                  bool shared) {
-    UniqueFd fd(::socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+                                  bool shared,
+                                  IpFamily family) {
+    UniqueFd fd(::socket(socket_domain(family), SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
     if (!fd) return fail(Errc::io, "open a UDP socket", errno);
+    const bool is_v6 = family == IpFamily::v6;
+    const int level = is_v6 ? int{IPPROTO_IPV6} : int{IPPROTO_IP};
+    if (is_v6) {
+        // IPv4 has a socket of its own at the same port.
+        if (!set_option(fd.get(), level, IPV6_V6ONLY, 1))
+            return fail(Errc::io, "restrict a socket to IPv6", errno);
+        prefer_stable_source(fd.get());
+    }
     if (shared) {
         if (!set_option(fd.get(), SOL_SOCKET, SO_REUSEADDR, 1))
             return fail(Errc::io, "share a multicast port", errno);
         // Only groups this very socket joined, on the interfaces it joined them on.
-        set_option(fd.get(), IPPROTO_IP, IP_MULTICAST_ALL, 0);
+        set_option(fd.get(), level, is_v6 ? IPV6_MULTICAST_ALL : IP_MULTICAST_ALL, 0);
     }
-    set_option(fd.get(), IPPROTO_IP, IP_PKTINFO, 1);
+    set_option(fd.get(), level, is_v6 ? IPV6_RECVPKTINFO : IP_PKTINFO, 1);
     // A dead process shows in milliseconds instead of a lease; read by receive_errors().
-    set_option(fd.get(), IPPROTO_IP, IP_RECVERR, 1);
+    set_option(fd.get(), level, is_v6 ? IPV6_RECVERR : IP_RECVERR, 1);
     // Both are wishes; what was granted is reported by receive_buffer().
     set_option(fd.get(), SOL_SOCKET, SO_RCVBUF, wanted_receive_buffer);
     set_option(fd.get(), SOL_SOCKET, SO_SNDBUF, wanted_send_buffer);
 
-    ::sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(port);
-    address.sin_addr.s_addr = htonl(INADDR_ANY);
-    if (::bind(fd.get(), as_sockaddr(address), sizeof address) != 0) {
+    SocketAddress address(is_v6 ? IpAddress::v6(0, 0) : IpAddress{}, port);
+    if (::bind(fd.get(), address.data(), address.size()) != 0) {
         const int reason = errno;
-        return fail(Errc::unavailable, fmt::format("bind UDP port {}", port), reason);
+        return fail(Errc::unavailable,
+                    fmt::format("bind UDP port {}{}", port, is_v6 ? " for IPv6" : ""),
+                    reason);
     }
-    ::sockaddr_in bound{};
-    ::socklen_t length = sizeof bound;
-    if (::getsockname(fd.get(), reinterpret_cast<::sockaddr*>(&bound), &length) != 0) {
+    SocketAddress bound;
+    ::socklen_t length = bound.size();
+    if (::getsockname(fd.get(), bound.data(), &length) != 0) {
         return fail(Errc::io, "read the port of a UDP socket", errno);
     }
-    return UdpSocket(context, std::move(fd), ntohs(bound.sin_port));
+    return UdpSocket(context, std::move(fd), bound.port());
 }
 
-Result<UdpSocket> UdpSocket::unicast(boost::asio::io_context& context, std::uint16_t port) {
-    return open(context, port, false);
+Result<UdpSocket> UdpSocket::unicast(boost::asio::io_context& context,
+                                     std::uint16_t port,
+                                     IpFamily family) {
+    return open(context, port, false, family);
 }
 
-Result<UdpSocket> UdpSocket::multicast(boost::asio::io_context& context, std::uint16_t port) {
-    return open(context, port, true);
+Result<UdpSocket> UdpSocket::multicast(boost::asio::io_context& context,
+                                       std::uint16_t port,
+                                       IpFamily family) {
+    return open(context, port, true, family);
 }
 
 Status UdpSocket::join(IpAddress group, const Interface& interface) {
-    ::ip_mreqn request{};
-    request.imr_multiaddr.s_addr = htonl(group.v4());
-    request.imr_ifindex = interface.index;
-    if (::setsockopt(descriptor_->native_handle(),
-                     IPPROTO_IP,
-                     IP_ADD_MEMBERSHIP,
-                     &request,
-                     sizeof request) != 0 &&
+    if (!set_membership(descriptor_->native_handle(), group, interface.index, true) &&
         errno != EADDRINUSE) {
         return fail(Errc::io, fmt::format("join the multicast group on {}", interface.name), errno);
     }
@@ -155,12 +190,8 @@ Status UdpSocket::join(IpAddress group, const Interface& interface) {
 }
 
 void UdpSocket::leave(IpAddress group, const Interface& interface) {
-    ::ip_mreqn request{};
-    request.imr_multiaddr.s_addr = htonl(group.v4());
-    request.imr_ifindex = interface.index;
     // Where it was not a member nothing is left to do.
-    std::ignore = ::setsockopt(
-        descriptor_->native_handle(), IPPROTO_IP, IP_DROP_MEMBERSHIP, &request, sizeof request);
+    std::ignore = set_membership(descriptor_->native_handle(), group, interface.index, false);
 }
 
 void UdpSocket::wait_readable(std::function<void()> ready) {
@@ -183,14 +214,14 @@ void UdpSocket::arm() {
 std::size_t UdpSocket::receive(ReceiveBuffers& buffers, const Take& take) {
     std::array<::mmsghdr, ReceiveBuffers::count> messages{};
     std::array<::iovec, ReceiveBuffers::count> parts{};
-    std::array<::sockaddr_in, ReceiveBuffers::count> sources{};
+    std::array<SocketAddress, ReceiveBuffers::count> sources{};
     std::array<PacketInfo, ReceiveBuffers::count> targets;  // written by the kernel
     for (std::size_t i = 0; i < messages.size(); ++i) {
         parts[i] = {buffers.at(i), ReceiveBuffers::datagram};
         messages[i].msg_hdr.msg_iov = &parts[i];
         messages[i].msg_hdr.msg_iovlen = 1;
-        messages[i].msg_hdr.msg_name = &sources[i];
-        messages[i].msg_hdr.msg_namelen = sizeof sources[i];
+        messages[i].msg_hdr.msg_name = sources[i].data();
+        messages[i].msg_hdr.msg_namelen = sources[i].size();
         messages[i].msg_hdr.msg_control = targets[i].bytes.data();
         messages[i].msg_hdr.msg_controllen = targets[i].bytes.size();
     }
@@ -209,11 +240,11 @@ void UdpSocket::receive_errors(const std::function<void(const Locator&)>& take) 
     for (int i = 0; i < 64; ++i) {
         std::array<char, 1> ignored_payload{};
         alignas(::cmsghdr) std::array<char, 512> control{};
-        ::sockaddr_in target{};
+        SocketAddress target{};
         ::iovec part{ignored_payload.data(), ignored_payload.size()};
         ::msghdr header{};
-        header.msg_name = &target;
-        header.msg_namelen = sizeof target;
+        header.msg_name = target.data();
+        header.msg_namelen = target.size();
         header.msg_iov = &part;
         header.msg_iovlen = 1;
         header.msg_control = control.data();
@@ -222,11 +253,16 @@ void UdpSocket::receive_errors(const std::function<void(const Locator&)>& take) 
             return;
         for (::cmsghdr* part_of = CMSG_FIRSTHDR(&header); part_of != nullptr;
              part_of = CMSG_NXTHDR(&header, part_of)) {
-            if (part_of->cmsg_level != IPPROTO_IP || part_of->cmsg_type != IP_RECVERR) continue;
+            const bool is_error =
+                (part_of->cmsg_level == IPPROTO_IP && part_of->cmsg_type == IP_RECVERR) ||
+                (part_of->cmsg_level == IPPROTO_IPV6 && part_of->cmsg_type == IPV6_RECVERR);
+            if (!is_error) continue;
             ::sock_extended_err error{};
             std::memcpy(&error, CMSG_DATA(part_of), sizeof error);
-            if (error.ee_origin == SO_EE_ORIGIN_ICMP && error.ee_errno == ECONNREFUSED) {
-                take(Locator::udp_v4(ntohl(target.sin_addr.s_addr), ntohs(target.sin_port)));
+            const bool is_icmp =
+                error.ee_origin == SO_EE_ORIGIN_ICMP || error.ee_origin == SO_EE_ORIGIN_ICMP6;
+            if (is_icmp && error.ee_errno == ECONNREFUSED) {
+                take(target.locator());
             }
         }
     }
@@ -246,29 +282,19 @@ std::size_t UdpSocket::send(std::span<const Outgoing> datagrams, std::vector<Out
         const auto batch = datagrams.subspan(first, std::min(batch_size, datagrams.size() - first));
         std::array<::mmsghdr, batch_size> messages{};
         std::array<::iovec, batch_size> parts{};
-        std::array<::sockaddr_in, batch_size> targets{};
+        std::array<SocketAddress, batch_size> targets{};
         std::array<PacketInfo, batch_size> controls{};
         for (std::size_t i = 0; i < batch.size(); ++i) {
-            targets[i] = to_sockaddr(batch[i].to);
+            targets[i] = {batch[i].to.ip(), batch[i].to.physical_port()};
             // sendmsg does not write to it; the interface predates const.
             parts[i] = {const_cast<std::uint8_t*>(batch[i].message.data()),
                         batch[i].message.size()};
             ::msghdr& header = messages[i].msg_hdr;
             header.msg_iov = &parts[i];
             header.msg_iovlen = 1;
-            header.msg_name = &targets[i];
-            header.msg_namelen = sizeof targets[i];
-            if (batch[i].interface == nullptr) continue;
-            header.msg_control = controls[i].bytes.data();
-            header.msg_controllen = controls[i].bytes.size();
-            ::cmsghdr* control = CMSG_FIRSTHDR(&header);
-            control->cmsg_level = IPPROTO_IP;
-            control->cmsg_type = IP_PKTINFO;
-            control->cmsg_len = CMSG_LEN(sizeof(::in_pktinfo));
-            ::in_pktinfo info{};
-            info.ipi_ifindex = batch[i].interface->index;
-            info.ipi_spec_dst.s_addr = htonl(batch[i].interface->address.v4());
-            std::memcpy(CMSG_DATA(control), &info, sizeof info);
+            header.msg_name = targets[i].data();
+            header.msg_namelen = targets[i].size();
+            if (batch[i].interface != nullptr) set_source(header, controls[i], *batch[i].interface);
         }
         sent += send_batch(descriptor_->native_handle(), messages.data(), batch, blocked);
     }

@@ -34,11 +34,16 @@ class ReceiveBuffers {
 
 class UdpSocket {
   public:
-    // Bound to every address, without SO_REUSEADDR, so that no other process shares the port
-    // silently. `port` 0 lets the system choose. Errors: unavailable (port taken; named), io.
-    static Result<UdpSocket> unicast(boost::asio::io_context& context, std::uint16_t port);
+    // Bound to every address of the family, without SO_REUSEADDR, so that no other process shares
+    // the port silently. `port` 0 lets the system choose. Errors: unavailable (port taken; named),
+    // io.
+    static Result<UdpSocket> unicast(boost::asio::io_context& context,
+                                     std::uint16_t port,
+                                     IpFamily family = IpFamily::v4);
     // For a multicast group, shared with other processes of the host. Join with join().
-    static Result<UdpSocket> multicast(boost::asio::io_context& context, std::uint16_t port);
+    static Result<UdpSocket> multicast(boost::asio::io_context& context,
+                                       std::uint16_t port,
+                                       IpFamily family = IpFamily::v4);
 
     // Joins `group` on an interface; joining twice is fine. Errors: io.
     Status join(IpAddress group, const Interface& interface);
@@ -71,7 +76,8 @@ class UdpSocket {
     UdpSocket(boost::asio::io_context& context, UniqueFd fd, std::uint16_t port);
     static Result<UdpSocket> open(boost::asio::io_context& context,
                                   std::uint16_t port,
-                                  bool shared);
+                                  bool shared,
+                                  IpFamily family);
     void arm();
 
     std::unique_ptr<boost::asio::posix::stream_descriptor> descriptor_;

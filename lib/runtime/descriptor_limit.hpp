@@ -11,6 +11,8 @@ namespace durability::runtime {
 // are open for a moment only.
 inline constexpr std::uint64_t descriptors_of_process = 32;
 inline constexpr std::uint64_t descriptors_of_domain = 16;
+// The further sockets of a domain with network.ipv6.
+inline constexpr std::uint64_t descriptors_of_ipv6 = 5;
 
 // Raises the soft limit towards `wanted` as far as the hard one permits; returns the one in force.
 [[nodiscard]] std::uint64_t raise_descriptor_limit(std::uint64_t wanted);

@@ -4,6 +4,7 @@
 #include "model/ip_address.hpp"
 #include "net/container_bridges.hpp"
 #include "runtime/domain_runtime.hpp"
+#include "runtime/ipv6_advice.hpp"
 #include "runtime/machine_id.hpp"
 
 #include <fmt/format.h>
@@ -42,7 +43,7 @@ struct StoredIdentity {
     bool damaged{false};
 };
 
-StoredIdentity stored_identity(const std::vector<store::Record>& records) {
+StoredIdentity stored_identity(const std::vector<store::Record>& records, bool with_ipv6) {
     StoredIdentity stored;
     for (const store::Record& record : records) {
         if (record.kind == store::RecordKind::peer)
@@ -58,12 +59,27 @@ StoredIdentity stored_identity(const std::vector<store::Record>& records) {
             stored.addresses = service::decode_addresses(record.value).value_or(stored.addresses);
         if (record.key == service::machine_key()) stored.machine = record.value;
     }
+    for (const store::Record& record : records) {
+        if (with_ipv6 && record.kind == store::RecordKind::identity &&
+            record.key == service::ipv6_addresses_key())
+            service::append_ipv6_addresses(record.value, stored.addresses);
+    }
     return stored;
 }
 
 constexpr std::string_view addresses_gone = "the addresses that its peers know no longer exist";
 constexpr std::string_view other_machine =
     "the store was written on another machine: it may be a copy";
+
+// A probe names ::1, which a Cyclone DDS node on a link-local address would use and cannot reach.
+// Such a node first gets time to announce itself, and to receive an answer without ::1.
+Duration probe_delay(std::span<const net::Interface> interfaces,
+                     std::span<const discovery::LocalSocket> sockets) {
+    const bool is_needed =
+        std::ranges::any_of(interfaces, &IpAddress::is_link_local, &net::Interface::address) &&
+        std::ranges::any_of(sockets, &Locator::is_udp_v6, &discovery::LocalSocket::locator);
+    return std::chrono::milliseconds{is_needed ? 100 : 0};
+}
 
 Event no_socket_table(std::uint32_t domain) {
     return service::make_event(
@@ -109,6 +125,11 @@ void DomainRuntime::place(service::DomainOptions& options) const {
         own.user = sockets_.user_locators(side);
     }
     options.broadcasts = net::broadcasts_of(sockets_.interfaces);
+    options.has_ipv6 = sockets_.has_ipv6;
+    if (options.config.network.ipv6) return;
+    options.has_unheard_ipv6_nodes = [base = sockets_.port_base, domain = domain_] {
+        return has_ipv6_rtps_ports(base, domain);
+    };
 }
 
 // Peers never authenticate a GUID again while they know it, so a GUID returns only with its keys.
@@ -141,17 +162,22 @@ Status DomainRuntime::choose_identity(service::DomainOptions& options) {
     const auto seed = random_prefix(service::Side::ingest);
     if (!seed) return tl::unexpected(seed.error());
     options.random_seed.assign(seed->octets.begin(), seed->octets.end());
-    StoredIdentity stored = stored_identity(options.records);
+    StoredIdentity stored = stored_identity(options.records, options.config.network.ipv6);
     auto sockets = open_sockets(
         shared_.context, options.config.network, domain_, stored.sides, options.is_first_of_boot);
     if (!sockets) return tl::unexpected(sockets.error());
     sockets_ = std::move(*sockets);
     wanted_interfaces_ = options.config.network.interfaces;
-    auto available = net::system_interfaces();
+    auto available = net::system_interfaces(sockets_.has_ipv6);
     if (!available) return tl::unexpected(available.error());
     place(options);
     host_interfaces_ = *available;
     options.own_addresses = net::addresses_of(*available);
+    const bool lacks_ipv6 =
+        !sockets_.has_ipv6 ||
+        (!available->empty() && std::ranges::none_of(options.own_addresses, &IpAddress::is_v6));
+    if (options.config.network.ipv6 && lacks_ipv6)
+        shared_.events.report_always(ipv6_unavailable(domain_), system_now());
 
     std::string void_for_both;
     const NetworkChange change = judge_change(
@@ -196,6 +222,8 @@ std::vector<store::SaveRecord> DomainRuntime::identity_records(
         add(service::identity_key(side), service::encode(options.sides[side].identity));
     }
     add(service::addresses_key(), service::encode(known_addresses_));
+    if (sockets_.has_ipv6)
+        add(service::ipv6_addresses_key(), service::encode_ipv6_addresses(known_addresses_));
     add(service::machine_key(), machine_id());
     return records;
 }
@@ -206,7 +234,7 @@ void DomainRuntime::set_networks() {
     std::vector<discovery::Network> of_containers;
     for (const net::Interface& interface : host_interfaces_) {
         if (interface.loopback) continue;
-        networks.push_back({interface.address, interface.netmask});
+        networks.push_back({interface.address, interface.netmask, interface.index});
         if (bridges.contains(interface.index)) of_containers.push_back(networks.back());
     }
     for (const service::Side side : {service::Side::ingest, service::Side::replay})
@@ -219,12 +247,22 @@ void DomainRuntime::watch_local_sockets() {
              if (!service_->announced()) return nullptr;
              return &service_->participant_of(service::Side::ingest).spdp();
          },
-         [this] { return sockets_.local_discovery_sockets(domain_); },
+         [this, search = Ipv6NodeSearch(sockets_.port_base, domain_)]() mutable {
+             const discovery::Spdp& spdp = service_->participant_of(service::Side::ingest).spdp();
+             const bool is_idle = !service_->config().network.ipv6 && spdp.participants().empty();
+             if (auto event = search.poll(is_idle, system_now().mono)) {
+                 shared_.events.report_always(*std::move(event), system_now());
+                 on_turn_();
+             }
+             return sockets_.local_discovery_sockets(domain_);
+         },
          [this](std::span<const discovery::LocalSocket> sockets) {
              if (!sockets.empty() && sockets.front().is_guessed)
                  shared_.events.report_always(no_socket_table(domain_), system_now());
+             const MonoTime due =
+                 after(system_now().mono, probe_delay(sockets_.interfaces, sockets));
              for (const service::Side side : {service::Side::ingest, service::Side::replay})
-                 service_->participant_of(side).set_local_sockets(sockets, system_now().mono);
+                 service_->participant_of(side).set_local_sockets(sockets, due);
              service_->look_for_crashes(system_now().mono);
              turn();
          }});
@@ -244,12 +282,14 @@ void DomainRuntime::on_resolved(bool has_changed) {
 void DomainRuntime::look_at_network() {
     if (stopped_) return;
     resolver_->refresh();
-    const auto available = net::system_interfaces();
+    const auto available = net::system_interfaces(sockets_.has_ipv6);
     // It will be asked again with the next change; what is in use stays.
     if (!available) return;
     service_->set_own_addresses(net::addresses_of(*available), system_now());
     host_interfaces_ = *available;
     set_networks();
+    // The interface of a link-local peer or server may have appeared.
+    if (sockets_.has_ipv6) on_resolved(true);
     std::vector<net::Interface> chosen = net::select_interfaces(*available, wanted_interfaces_);
     const Now now = system_now();
     std::vector<service::PeerRoute> peers = service_->peer_routes(now.mono);
@@ -274,6 +314,14 @@ void DomainRuntime::look_at_network() {
                                                    service::encode(known_addresses_),
                                                    false};
         std::ignore = store_->submit(command);
+        if (sockets_.has_ipv6) {
+            command = store::SaveRecord{0,
+                                        store::RecordKind::identity,
+                                        service::ipv6_addresses_key(),
+                                        service::encode_ipv6_addresses(known_addresses_),
+                                        false};
+            std::ignore = store_->submit(command);
+        }
     }
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
         participant::Participant& participant = service_->participant_of(side);
@@ -286,10 +334,12 @@ void DomainRuntime::look_at_network() {
 
 void DomainRuntime::report_network() {
     if (sockets_.interfaces.empty()) {
+        const std::string_view kind = sockets_.has_ipv6 ? "IP" : "IPv4";
         const std::string reason =
             wanted_interfaces_.empty()
-                ? std::string("no interface is up with an IPv4 address")
-                : fmt::format("none of network.interfaces is up with an IPv4 address: {}",
+                ? fmt::format("no interface is up with an {} address", kind)
+                : fmt::format("none of network.interfaces is up with an {} address: {}",
+                              kind,
                               fmt::join(wanted_interfaces_, ", "));
         shared_.events.report_always(
             service::make_event(EventKind::NoNetwork,

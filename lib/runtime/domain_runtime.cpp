@@ -212,8 +212,10 @@ bool DomainRuntime::is_to_be_heard(const net::Arrival& arrival) const {
     if (wanted_interfaces_.empty() || arrival.from.is_tcp_v4()) return true;
     const std::vector<net::Interface>& used = sockets_.interfaces;
     const std::vector<IpAddress>& own = service_->own_addresses();
-    return std::ranges::find(used, arrival.interface, &net::Interface::index) != used.end() ||
-           std::ranges::find(own, arrival.from.ip()) != own.end();
+    const IpAddress from = arrival.from.ip();
+    return from.matches_any(own) || std::ranges::any_of(used, [&](const net::Interface& one) {
+               return one.index == arrival.interface && one.address.family() == from.family();
+           });
 }
 
 void DomainRuntime::accept(std::vector<store::Completion> completions) {

@@ -25,34 +25,46 @@ constexpr std::uint32_t first_base = 7'400;
 constexpr std::uint32_t last_base = 60'000;
 constexpr std::uint32_t base_step = 1'000;
 
-Result<std::unique_ptr<net::UdpSocket>> bind_unicast(boost::asio::io_context& context,
-                                                     std::uint16_t port) {
-    auto socket = net::UdpSocket::unicast(context, port);
-    if (!socket) return tl::unexpected(socket.error());
-    return std::make_unique<net::UdpSocket>(std::move(*socket));
-}
+// Opens the sockets of a port, which must be free in each family in use.
+struct PortBinder {
+    using Socket = std::unique_ptr<net::UdpSocket>;
+    boost::asio::io_context& context;
+    bool has_ipv6;
 
-Result<SideSockets> bind_pair(boost::asio::io_context& context,
+    Status bind(decltype(net::UdpSocket::unicast)& open,
+                std::uint16_t port,
+                Socket& v4,
+                Socket& v6) const {
+        for (const IpFamily family : {IpFamily::v4, IpFamily::v6}) {
+            if (family == IpFamily::v6 && !has_ipv6) break;
+            auto socket = open(context, port, family);
+            if (!socket) return tl::unexpected(socket.error());
+            (family == IpFamily::v6 ? v6 : v4) =
+                std::make_unique<net::UdpSocket>(std::move(*socket));
+        }
+        return {};
+    }
+};
+
+Result<SideSockets> bind_pair(const PortBinder& binder,
                               std::uint16_t metatraffic,
                               std::uint16_t user) {
     SideSockets pair;
-    auto first = bind_unicast(context, metatraffic);
-    if (!first) return tl::unexpected(first.error());
-    auto second = bind_unicast(context, user);
-    if (!second) return tl::unexpected(second.error());
-    pair.metatraffic = std::move(*first);
-    pair.user = std::move(*second);
+    Status bound =
+        binder.bind(net::UdpSocket::unicast, metatraffic, pair.metatraffic, pair.metatraffic_v6);
+    if (bound) bound = binder.bind(net::UdpSocket::unicast, user, pair.user, pair.user_v6);
+    if (!bound) return tl::unexpected(bound.error());
     return pair;
 }
 
-Result<SideSockets> bind_free_index(boost::asio::io_context& context,
+Result<SideSockets> bind_free_index(const PortBinder& binder,
                                     const wire::PortMapping& ports,
                                     std::uint32_t domain) {
     for (std::uint32_t index = first_own_index; index <= max_index; ++index) {
         const auto metatraffic = ports.unicast_metatraffic(domain, index);
         const auto user = ports.unicast_user(domain, index);
         if (!metatraffic || !user) break;
-        auto pair = bind_pair(context, *metatraffic, *user);
+        auto pair = bind_pair(binder, *metatraffic, *user);
         if (pair || pair.error().code != Errc::unavailable) return pair;
     }
     return fail(Errc::unavailable,
@@ -74,7 +86,7 @@ bool are_among(const service::ParticipantIdentity& stored,
 }
 
 Result<service::PerSide<SideSockets>> bind_sides(
-    boost::asio::io_context& context,
+    const PortBinder& binder,
     const wire::PortMapping& ports,
     std::uint32_t domain,
     const service::PerSide<std::optional<service::ParticipantIdentity>>& stored,
@@ -88,7 +100,7 @@ Result<service::PerSide<SideSockets>> bind_sides(
         if (!are_among(*stored[side], ports, domain, indexes_kept)) {
             sides[side].moved =
                 fmt::format("UDP port {} is not among the ports for the daemon", metatraffic);
-        } else if (auto pair = bind_pair(context, metatraffic, user)) {
+        } else if (auto pair = bind_pair(binder, metatraffic, user)) {
             sides[side] = std::move(*pair);
         } else {
             sides[side].moved = fmt::format("UDP port {} or {} is taken", metatraffic, user);
@@ -96,7 +108,7 @@ Result<service::PerSide<SideSockets>> bind_sides(
     }
     for (SideSockets& side : sides) {
         if (side.metatraffic) continue;
-        auto pair = bind_free_index(context, ports, domain);
+        auto pair = bind_free_index(binder, ports, domain);
         if (!pair) return tl::unexpected(pair.error());
         pair->moved = std::move(side.moved);
         side = std::move(*pair);
@@ -105,7 +117,7 @@ Result<service::PerSide<SideSockets>> bind_sides(
 }
 
 // The first base whose whole set of unicast ports for our two participants is free.
-Result<std::uint16_t> choose_base(boost::asio::io_context& context, std::uint32_t domain) {
+Result<std::uint16_t> choose_base(const PortBinder& binder, std::uint32_t domain) {
     for (std::uint32_t base = first_base; base <= last_base; base += base_step) {
         wire::PortMapping ports;
         ports.port_base = static_cast<std::uint16_t>(base);
@@ -115,7 +127,7 @@ Result<std::uint16_t> choose_base(boost::asio::io_context& context, std::uint32_
             const auto metatraffic = ports.unicast_metatraffic(domain, index);
             const auto user = ports.unicast_user(domain, index);
             if (!metatraffic || !user) break;
-            auto pair = bind_pair(context, *metatraffic, *user);
+            auto pair = bind_pair(binder, *metatraffic, *user);
             if (!pair) break;
             held.push_back(std::move(*pair));
         }
@@ -145,9 +157,28 @@ void append_peer(std::vector<Locator>& locators,
     }
 }
 
-std::optional<IpAddress> address_of(const HostPort& entry, const ResolvedHosts& hosts) {
-    const auto resolved = hosts.find(entry.host);
-    return resolved == hosts.end() ? entry.address : resolved->second;
+// IPv4 first. Empty while the name is not resolved, or the named interface does not exist.
+std::vector<IpAddress> addresses_of_host(const HostPort& entry, const ResolvedHosts& hosts) {
+    if (const auto resolved = hosts.find(entry.host); resolved != hosts.end())
+        return resolved->second;
+    if (!entry.address) return {};
+    if (!entry.address->is_link_local()) return {*entry.address};
+    const int zone = net::interface_index(entry.interface_name());
+    if (zone == 0) return {};
+    return {entry.address->in_zone(zone)};
+}
+
+std::vector<IpAddress> spdp_groups(IpFamily family) {
+    if (family == IpFamily::v4) return {IpAddress(wire::spdp_multicast_address)};
+    return {wire::spdp_ipv6_groups.begin(), wire::spdp_ipv6_groups.end()};
+}
+
+// The socket table shows neither the zone of an address, nor one for a socket that has all.
+IpAddress address_to_probe(const IpAddress& bound, std::span<const net::Interface> interfaces) {
+    if (bound.is_unspecified()) return IpAddress::loopback(bound.family());
+    const auto own = std::ranges::find_if(
+        interfaces, [&](const net::Interface& one) { return one.address.matches(bound); });
+    return own == interfaces.end() ? bound : own->address;
 }
 
 }  // namespace
@@ -158,8 +189,10 @@ std::vector<std::optional<Locator>> server_locators(const Config::Network& netwo
     for (const std::string& server : network.discovery_servers) {
         std::optional<Locator>& locator = locators.emplace_back();
         const auto entry = parse_host_port(server);
-        if (const auto address = entry ? address_of(*entry, hosts) : std::nullopt)
-            locator = Locator::udp(*address, entry->port.value_or(default_discovery_server_port));
+        if (!entry) continue;
+        if (const auto addresses = addresses_of_host(*entry, hosts); !addresses.empty())
+            locator = Locator::udp(addresses.front(),
+                                   entry->port.value_or(default_discovery_server_port));
     }
     return locators;
 }
@@ -167,7 +200,8 @@ std::vector<std::optional<Locator>> server_locators(const Config::Network& netwo
 std::vector<Locator> DomainSockets::metatraffic_locators(service::Side side) const {
     std::vector<Locator> locators;
     for (const net::Interface& interface : interfaces) {
-        locators.push_back(Locator::udp(interface.address, sides[side].metatraffic->port()));
+        locators.push_back(
+            Locator::udp(interface.address.in_zone(0), sides[side].metatraffic->port()));
     }
     return locators;
 }
@@ -175,21 +209,27 @@ std::vector<Locator> DomainSockets::metatraffic_locators(service::Side side) con
 std::vector<Locator> DomainSockets::user_locators(service::Side side) const {
     std::vector<Locator> locators;
     for (const net::Interface& interface : interfaces) {
-        locators.push_back(Locator::udp(interface.address, sides[side].user->port()));
+        locators.push_back(Locator::udp(interface.address.in_zone(0), sides[side].user->port()));
     }
     return locators;
 }
 
 void DomainSockets::use(std::vector<net::Interface> chosen) {
     if (multicast) {
+        const auto socket_of = [this](const IpAddress& group) {
+            return (group.is_v6() ? multicast_v6 : multicast).get();
+        };
         // A membership goes with the interface's index, and there may be few: those of interfaces
         // that were removed are given back as well.
-        for (const net::Interface& interface : interfaces)
-            multicast->leave(wire::spdp_multicast_address, interface);
+        for (const net::Interface& interface : interfaces) {
+            for (const IpAddress& group : spdp_groups(interface.address.family()))
+                socket_of(group)->leave(group, interface);
+        }
         // One that cannot be joined leaves unicast peers to find each other.
         for (const net::Interface& interface : chosen) {
-            if (interface.has_groups())
-                std::ignore = multicast->join(wire::spdp_multicast_address, interface);
+            if (!interface.has_groups()) continue;
+            for (const IpAddress& group : spdp_groups(interface.address.family()))
+                std::ignore = socket_of(group)->join(group, interface);
         }
     }
     interfaces = std::move(chosen);
@@ -204,20 +244,27 @@ bool DomainSockets::has_ports_of(service::Side side,
 
 std::vector<discovery::LocalSocket> DomainSockets::local_discovery_sockets(
     std::uint32_t domain) const {
-    constexpr std::uint32_t loopback = 0x7f000001U;
+    const bool uses_ipv6 =
+        std::ranges::any_of(interfaces, &IpAddress::is_v6, &net::Interface::address);
     const wire::PortMapping ports{.port_base = port_base};
     std::vector<discovery::LocalSocket> found;
     const auto first_port = ports.unicast_metatraffic(domain, 0);
     if (interfaces.empty() || !first_port) return found;
-    const auto bound = net::bound_udp_sockets();
+    auto bound = net::bound_udp_sockets();
     // A real table has at least the daemon's own sockets.
     if (!bound || bound->empty()) {
         for (std::uint32_t index = 0; index < first_own_index; ++index) {
-            if (const auto port = ports.unicast_metatraffic(domain, index))
-                found.push_back({.locator = Locator::udp(loopback, *port), .is_guessed = true});
+            const auto port = ports.unicast_metatraffic(domain, index);
+            for (const IpFamily family : {IpFamily::v4, IpFamily::v6}) {
+                if (!port || (family == IpFamily::v6 && !uses_ipv6)) continue;
+                found.push_back({.locator = Locator::udp(IpAddress::loopback(family), *port),
+                                 .is_guessed = true});
+            }
         }
         return found;
     }
+    if (const auto more = uses_ipv6 ? net::bound_udp_sockets(IpFamily::v6) : std::nullopt)
+        bound->insert(bound->end(), more->begin(), more->end());
     for (const net::BoundSocket& socket : *bound) {
         const auto index =
             static_cast<std::uint32_t>(socket.port - *first_port) / ports.participant_gain;
@@ -225,8 +272,7 @@ std::vector<discovery::LocalSocket> DomainSockets::local_discovery_sockets(
         const bool is_own = std::ranges::any_of(sides, [&](const SideSockets& side) {
             return side.metatraffic->port() == socket.port;
         });
-        const Locator at =
-            Locator::udp(socket.address.is_unspecified() ? loopback : socket.address, socket.port);
+        const Locator at = Locator::udp(address_to_probe(socket.address, interfaces), socket.port);
         if (!is_own && !at.is_multicast()) found.push_back({at, socket.inode});
     }
     return found;
@@ -239,21 +285,24 @@ Result<DomainSockets> open_sockets(
     const service::PerSide<std::optional<service::ParticipantIdentity>>& stored,
     bool is_first_of_boot) {
     DomainSockets sockets;
-    auto available = net::system_interfaces();
+    sockets.has_ipv6 =
+        network.ipv6 && net::UdpSocket::unicast(context, 0, IpFamily::v6).has_value();
+    const PortBinder binder{context, sockets.has_ipv6};
+    auto available = net::system_interfaces(sockets.has_ipv6);
     if (!available) return tl::unexpected(available.error());
     sockets.interfaces = net::select_interfaces(*available, network.interfaces);
     wire::PortMapping ports;
     if (network.port_base) {
         ports.port_base = *network.port_base;
     } else {
-        auto base = choose_base(context, domain);
+        auto base = choose_base(binder, domain);
         if (!base) return tl::unexpected(base.error());
         ports.port_base = *base;
     }
     sockets.port_base = ports.port_base;
 
-    auto sides = bind_sides(
-        context, ports, domain, stored, is_first_of_boot ? indexes_tried : max_index + 1);
+    auto sides =
+        bind_sides(binder, ports, domain, stored, is_first_of_boot ? indexes_tried : max_index + 1);
     if (!sides) return tl::unexpected(sides.error());
     sockets.sides = std::move(*sides);
 
@@ -261,9 +310,9 @@ Result<DomainSockets> open_sockets(
     const auto port = ports.multicast_metatraffic(domain);
     if (!port)
         return fail(Errc::unavailable, fmt::format("domain {} has no multicast port", domain));
-    auto multicast = net::UdpSocket::multicast(context, *port);
-    if (!multicast) return tl::unexpected(multicast.error());
-    sockets.multicast = std::make_unique<net::UdpSocket>(std::move(*multicast));
+    const Status bound =
+        binder.bind(net::UdpSocket::multicast, *port, sockets.multicast, sockets.multicast_v6);
+    if (!bound) return tl::unexpected(bound.error());
     sockets.use(sockets.interfaces);
     return sockets;
 }
@@ -278,6 +327,9 @@ Result<std::vector<Locator>> announce_locators(const Config::Network& network,
     if (network.multicast) {
         if (const auto port = ports.multicast_metatraffic(domain)) {
             locators.push_back(Locator::udp(wire::spdp_multicast_address, *port));
+            for (const IpAddress& group : wire::spdp_ipv6_groups) {
+                if (network.ipv6) locators.push_back(Locator::udp(group, *port));
+            }
         }
     }
     for (const std::string& peer : network.peers) {
@@ -285,9 +337,8 @@ Result<std::vector<Locator>> announce_locators(const Config::Network& network,
         if (!entry)
             return fail(Errc::invalid_argument,
                         fmt::format("'{}' {}", peer, entry.error().message));
-        const auto address = address_of(*entry, hosts);
-        if (!address) continue;
-        append_peer(locators, *address, entry->port, ports, domain);
+        for (const IpAddress& address : addresses_of_host(*entry, hosts))
+            append_peer(locators, address, entry->port, ports, domain);
     }
     return locators;
 }

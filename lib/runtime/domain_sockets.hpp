@@ -1,5 +1,5 @@
 // The ports and sockets of one domain: two unicast ports for each of the two participants, one
-// multicast socket for both. Loop thread.
+// multicast socket for both. With network.ipv6, each port has a second socket. Loop thread.
 #pragma once
 
 #include "discovery/local_probes.hpp"
@@ -23,14 +23,19 @@ namespace durability::runtime {
 struct SideSockets {
     std::unique_ptr<net::UdpSocket> metatraffic;
     std::unique_ptr<net::UdpSocket> user;
+    // At the same ports; null without IPv6.
+    std::unique_ptr<net::UdpSocket> metatraffic_v6;
+    std::unique_ptr<net::UdpSocket> user_v6;
     std::string moved;  // why it has not the ports of an earlier run, where it has not
 };
 
 struct DomainSockets {
     service::PerSide<SideSockets> sides;
-    std::unique_ptr<net::UdpSocket> multicast;  // null where multicast is off
-    std::vector<net::Interface> interfaces;     // those in use; none while there is no network
+    std::unique_ptr<net::UdpSocket> multicast;     // null where multicast is off
+    std::unique_ptr<net::UdpSocket> multicast_v6;  // null also without IPv6
+    std::vector<net::Interface> interfaces;        // those in use; none while there is no network
     std::uint16_t port_base{0};
+    bool has_ipv6{false};  // network.ipv6 is set, and the kernel has IPv6
 
     // These instead of those in use.
     void use(std::vector<net::Interface> chosen);

@@ -13,6 +13,12 @@ std::vector<net::UdpTransport::Ports> ports_of(const DomainSockets& sockets) {
     return ports;
 }
 
+void add_result(net::SendResult& total, const net::SendResult& part) {
+    total.sent += part.sent;
+    total.dropped += part.dropped;
+    if (part.dropped > 0) total.dropped_to = part.dropped_to;
+}
+
 }  // namespace
 
 DomainTransports::DomainTransports(boost::asio::io_context& context,
@@ -21,25 +27,35 @@ DomainTransports::DomainTransports(boost::asio::io_context& context,
                                    std::function<std::size_t()> max_connections)
     : sockets_(sockets),
       udp_(context, buffers, ports_of(sockets), sockets.multicast.get()),
-      tcp_(context, std::move(max_connections)) {}
+      tcp_(context, std::move(max_connections)) {
+    if (!sockets.has_ipv6) return;
+    std::vector<net::UdpTransport::Ports> ports;
+    for (const SideSockets& side : sockets.sides)
+        ports.push_back({side.metatraffic_v6.get(), side.user_v6.get()});
+    udp_v6_.emplace(context, buffers, std::move(ports), sockets.multicast_v6.get());
+}
 
 void DomainTransports::listen(const net::Transport::Handlers& handlers) {
     udp_.listen(handlers);
+    if (udp_v6_) udp_v6_->listen(handlers);
     tcp_.listen(handlers);
 }
 
 void DomainTransports::poll() {
     udp_.poll();
+    if (udp_v6_) udp_v6_->poll();
     tcp_.poll();
 }
 
 void DomainTransports::close() {
     udp_.close();
+    if (udp_v6_) udp_v6_->close();
     tcp_.close();
 }
 
 void DomainTransports::poll_errors(service::Side side) {
     udp_.poll_errors(static_cast<std::size_t>(side));
+    if (udp_v6_) udp_v6_->poll_errors(static_cast<std::size_t>(side));
     tcp_.poll_errors();
 }
 
@@ -62,12 +78,14 @@ void DomainTransports::add(const rtps::Transmit& transmit,
         outgoing.is_speculative = transmit.receiver == unknown_prefix && interface == nullptr &&
                                   from != to.ip() && !discovery::is_loopback(to);
     }
+    if (to.is_udp_v6()) return datagrams_v6_.push_back(outgoing);
     (to.is_tcp_v4() ? frames_ : datagrams_).push_back(outgoing);
 }
 
 net::SendResult DomainTransports::send(service::Side side,
                                        std::span<const rtps::Transmit> transmits) {
     datagrams_.clear();
+    datagrams_v6_.clear();
     frames_.clear();
     announcements_.clear();
     sources_.clear();
@@ -81,18 +99,16 @@ net::SendResult DomainTransports::send(service::Side side,
             // use the first one, and the copy on loopback names every address.
             const std::vector<net::Interface>& used = sockets_.interfaces;
             for (auto interface = used.rbegin(); interface != used.rend(); ++interface) {
-                if (interface->has_groups()) add(transmit, to, &*interface);
+                if (interface->has_groups() && interface->address.family() == to.ip().family())
+                    add(transmit, to, &*interface);
             }
         }
     }
     const auto participant = static_cast<std::size_t>(side);
     net::SendResult result = udp_.send(participant, datagrams_);
-    if (!frames_.empty()) {
-        const net::SendResult by_tcp = tcp_.send(participant, frames_);
-        result.sent += by_tcp.sent;
-        result.dropped += by_tcp.dropped;
-        if (by_tcp.dropped > 0) result.dropped_to = by_tcp.dropped_to;
-    }
+    if (udp_v6_ && !datagrams_v6_.empty())
+        add_result(result, udp_v6_->send(participant, datagrams_v6_));
+    if (!frames_.empty()) add_result(result, tcp_.send(participant, frames_));
     sent_ += result.sent;
     dropped_ += result.dropped;
     return result;

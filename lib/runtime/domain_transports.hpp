@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -41,9 +42,11 @@ class DomainTransports {
 
     const DomainSockets& sockets_;
     net::UdpTransport udp_;
+    std::optional<net::UdpTransport> udp_v6_;
     net::TcpTransport tcp_;
-    // These four hold the current call of send().
+    // These five hold the current call of send().
     std::vector<net::Outgoing> datagrams_;
+    std::vector<net::Outgoing> datagrams_v6_;
     std::vector<net::Outgoing> frames_;
     std::map<std::pair<const rtps::Transmit*, IpAddress>, Buffer> announcements_;  // by source
     std::map<IpAddress, IpAddress> sources_;                                       // by destination

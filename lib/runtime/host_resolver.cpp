@@ -17,6 +17,20 @@ namespace {
 constexpr Duration first_lookup_retry = std::chrono::seconds{1};
 constexpr Duration lookup_period = std::chrono::seconds{30};
 
+// A resolver may rotate the addresses of a name. One that is in use stays while it is listed.
+std::vector<IpAddress> one_of_each_family(const std::vector<IpAddress>& listed,
+                                          const std::vector<IpAddress>& in_use) {
+    std::vector<IpAddress> chosen;
+    for (const IpFamily family : {IpFamily::v4, IpFamily::v6}) {
+        auto found = std::ranges::find_if(listed, [&](const IpAddress& one) {
+            return one.family() == family && one.matches_any(in_use);
+        });
+        if (found == listed.end()) found = std::ranges::find(listed, family, &IpAddress::family);
+        if (found != listed.end()) chosen.push_back(*found);
+    }
+    return chosen;
+}
+
 }  // namespace
 
 HostResolver::HostResolver(boost::asio::io_context& context,
@@ -24,7 +38,10 @@ HostResolver::HostResolver(boost::asio::io_context& context,
                            service::EventLog& events,
                            const Config::Network& network,
                            std::function<void(bool)> on_result)
-    : door_(std::move(door)), events_(events), on_result_(std::move(on_result)) {
+    : door_(std::move(door)),
+      events_(events),
+      on_result_(std::move(on_result)),
+      with_ipv6_(network.ipv6) {
     const auto add = [&](const std::vector<std::string>& entries, std::string_view option) {
         for (const std::string& entry : entries) {
             const auto parsed = parse_host_port(entry);
@@ -49,12 +66,12 @@ void HostResolver::look_up(const std::string& name) {
             });
         };
     try {
-        std::thread([name, deliver] {
+        std::thread([name, deliver, with_ipv6 = with_ipv6_] {
             // The thread inherits the loop's scheduling policy, which may be a real-time one.
             const ::sched_param ordinary{};
             std::ignore = ::pthread_setschedparam(::pthread_self(), SCHED_OTHER, &ordinary);
             std::ignore = ::pthread_setname_np(::pthread_self(), "durab-resolve");
-            deliver(net::resolve_host(name));
+            deliver(net::resolve_host(name, with_ipv6));
         }).detach();
     } catch (const std::system_error& error) {
         deliver(tl::unexpected(std::string(error.what())));
@@ -67,11 +84,10 @@ void HostResolver::on_answer(const std::string& name, const net::HostAddresses& 
     bool has_changed = false;
     if (answer) {
         host.retry_delay = {};
-        // A resolver may rotate the addresses of a name. The one in use stays while it is listed.
-        const auto known = resolved_.find(name);
-        has_changed =
-            known == resolved_.end() || std::ranges::find(*answer, known->second) == answer->end();
-        if (has_changed) resolved_[name] = answer->front();
+        std::vector<IpAddress>& in_use = resolved_[name];
+        std::vector<IpAddress> chosen = one_of_each_family(*answer, in_use);
+        has_changed = chosen != in_use;
+        in_use = std::move(chosen);
     } else {
         if (host.retry_delay == Duration{}) {
             events_.report(service::make_event(EventKind::HostNameUnresolved,

@@ -13,11 +13,12 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace durability::runtime {
 
-// The last known address of each name that has had one.
-using ResolvedHosts = std::map<std::string, IpAddress>;
+// The last known addresses of each name that has had one: one of each family, IPv4 first.
+using ResolvedHosts = std::map<std::string, std::vector<IpAddress>>;
 
 class HostResolver {
   public:
@@ -48,6 +49,7 @@ class HostResolver {
     std::shared_ptr<LoopDoor> door_;
     service::EventLog& events_;
     std::function<void(bool)> on_result_;
+    bool with_ipv6_;
     std::map<std::string, Host> hosts_;
     ResolvedHosts resolved_;
     // Handlers hold a weak pointer to this, and do nothing once the object is gone.

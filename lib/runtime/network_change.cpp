@@ -14,7 +14,11 @@ bool is_stranded(const service::PeerRoute& peer,
     const auto is_up = [&](IpAddress address) {
         return std::ranges::find(available, address, &net::Interface::address) != available.end();
     };
-    const std::vector<IpAddress>& reached = peer.reaches_us_at;
+    std::vector<IpAddress> reached = peer.reaches_us_at;
+    // No peer depends on an IPv6 address that was never announced, such as a temporary one.
+    std::erase_if(reached, [&](const IpAddress& address) {
+        return address.is_v6() && !address.is_loopback() && !address.matches_any(known);
+    });
     if (reached.empty()) return !known.empty() && std::ranges::none_of(known, is_up);
     const bool is_on_this_host = std::ranges::any_of(reached, [&](IpAddress address) {
         const auto at = std::ranges::find(available, address, &net::Interface::address);
@@ -48,6 +52,13 @@ bool may_lead_to(const net::Interface& interface,
                  std::span<const IpAddress> known,
                  std::span<const net::Interface> used) {
     if (interface.loopback) return false;
+    // A link that comes up has its link-local address long before the one that the peer knows.
+    const auto is_alike = [&](const IpAddress& reached) {
+        return reached.family() == interface.address.family() &&
+               (reached.is_link_local() || !interface.address.is_link_local());
+    };
+    if (!peer.reaches_us_at.empty() && std::ranges::none_of(peer.reaches_us_at, is_alike))
+        return false;
     if (std::ranges::find(known, interface.address) == known.end()) return true;
     return is_beside(interface, peer) ||
            (interface.address == peer.reached_from && was_routed(peer, used));

@@ -23,10 +23,15 @@ namespace fs = std::filesystem;
 // The sockets at the participant's ports, as /proc/PID/fd names them.
 std::set<std::string> sockets_of(const discovery::ParticipantData& participant) {
     std::set<std::string> names;
-    for (const net::BoundSocket& socket :
-         net::bound_udp_sockets().value_or(std::vector<net::BoundSocket>{})) {
-        if (std::ranges::count(participant.metatraffic_unicast, socket.port, &Locator::port) > 0)
-            names.insert(fmt::format("socket:[{}]", socket.inode));
+    for (const IpFamily family : {IpFamily::v4, IpFamily::v6}) {
+        const auto is_of_family = [&](const Locator& one) { return one.ip().family() == family; };
+        if (std::ranges::none_of(participant.metatraffic_unicast, is_of_family)) continue;
+        for (const net::BoundSocket& socket :
+             net::bound_udp_sockets(family).value_or(std::vector<net::BoundSocket>{})) {
+            if (std::ranges::count(participant.metatraffic_unicast, socket.port, &Locator::port) >
+                0)
+                names.insert(fmt::format("socket:[{}]", socket.inode));
+        }
     }
     return names;
 }

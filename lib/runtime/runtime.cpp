@@ -103,7 +103,8 @@ Result<std::unique_ptr<Runtime>> Runtime::start(Config config,
     self.is_offline = is_offline;
     if (!is_offline) {
         // From before the addresses are read, so that no change is missed.
-        auto watch = net::AddressWatch::open(self.context, [&self] { self.look_at_network(); });
+        auto watch = net::AddressWatch::open(
+            self.context, [&self] { self.look_at_network(); }, self.config.network.ipv6);
         if (!watch) return tl::unexpected(watch.error());
         self.watch = std::move(*watch);
     }
@@ -139,9 +140,10 @@ Result<std::unique_ptr<DomainRuntime>> Runtime::Impl::open(std::uint32_t domain)
         if (ready && hooks.on_failure) hooks.on_failure(error);
     };
     const auto max_connections = [this] {
-        return affordable_connections(service::side_count * config.limits.remote_participants,
-                                      config.limits.open_files,
-                                      config.domains.size());
+        return affordable_connections(
+            service::side_count * config.limits.remote_participants,
+            config.limits.open_files + (config.network.ipv6 ? descriptors_of_ipv6 : 0),
+            config.domains.size());
     };
     auto opened = DomainRuntime::open(
         {context, buffers, events, rate, on_failure, door, threads, max_connections, is_offline},
@@ -196,8 +198,11 @@ void Runtime::Impl::look_at_network() {
 void Runtime::Impl::fit_open_files() {
     const std::size_t count = config.domains.size();
     const std::uint64_t wanted = config.limits.open_files;
-    const std::uint64_t limit = raise_descriptor_limit(descriptors_wanted(wanted, count));
-    const std::uint64_t fitting = affordable_open_files(wanted, count, limit);
+    const std::uint64_t for_ipv6 = config.network.ipv6 ? count * descriptors_of_ipv6 : 0;
+    const std::uint64_t limit =
+        raise_descriptor_limit(descriptors_wanted(wanted, count) + for_ipv6);
+    const std::uint64_t fitting =
+        affordable_open_files(wanted, count, limit - std::min(limit, for_ipv6));
     if (fitting == wanted) return;
     config.limits.open_files = fitting;
     report(service::make_event(

@@ -6,6 +6,7 @@
 #include "model/locator.hpp"
 #include "wire/decode_error.hpp"
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -21,6 +22,10 @@ void write_locator(ByteWriter& out, const Locator& locator);
 
 // 239.255.0.1, where SPDP is announced (9.6.1.4).
 inline constexpr std::uint32_t spdp_multicast_address = 0xefff0001U;
+// The same for IPv6, where the vendors differ: ff02::ffff:efff:1 for Cyclone DDS, and
+// ff1e::ffff:efff:1 for Fast DDS.
+inline constexpr std::array spdp_ipv6_groups{IpAddress::v6(0xff02ULL << 48U, 0xffff'efff'0001U),
+                                             IpAddress::v6(0xff1eULL << 48U, 0xffff'efff'0001U)};
 
 // Port arithmetic of 9.6.1.1; each function gives nothing when the port would be 0 or above 65535.
 struct PortMapping {

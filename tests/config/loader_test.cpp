@@ -558,7 +558,7 @@ TEST_CASE("peers and discovery servers may be host names") {
     CHECK(network.discovery_servers == std::vector<std::string>{"turtlebot4:11811"});
     CHECK_THAT(complaint("network: { discovery_servers: [192.0.2.300] }"),
                Contains("network.discovery_servers[0]: '192.0.2.300' is not an IPv4 address"));
-    CHECK_THAT(complaint("network: { peers: ['2001:db8::7'] }"), Contains("IPv6 is not supported"));
+    CHECK_THAT(complaint("network: { peers: ['2001:db8::7'] }"), Contains("network.ipv6"));
 
     const auto loaded = load({{}, {}, {{"network.peers", {"robot.local"}, true, "--peer"}}});
     REQUIRE(loaded.has_value());
@@ -596,6 +596,25 @@ TEST_CASE("a wrong value on the command line names the option as it was typed") 
     CHECK(loaded.error().front().file == "command line");
     CHECK(to_text(loaded.error().front()) ==
           "command line: error: --domain: 'x' is not a domain number\n");
+}
+
+TEST_CASE("IPv6 entries need network.ipv6, and a malformed one is named") {
+    for (const std::string option : {"peers", "interfaces", "discovery_servers"}) {
+        CHECK(good("network: { ipv6: true, " + option + ": ['fc94::2'] }").warnings.empty());
+        CHECK_THAT(complaint("network: { " + option + ": ['fc94::2'] }"),
+                   Contains("'fc94::2' needs IPv6") && Contains("network.ipv6"));
+        CHECK_THAT(complaint("network: { ipv6: true, " + option + ": ['fc94:::2'] }"),
+                   Contains("'fc94:::2' is not an IPv6 address"));
+    }
+    const std::string on = "network: { ipv6: true }\n";
+    CHECK_THAT(complaint("access: [{ allow: ['fc94::/16'] }]"), Contains("'fc94::/16' needs IPv6"));
+    CHECK_THAT(complaint(on + "access: [{ deny: ['fc94::/129'] }]"),
+               Contains("'fc94::/129' has no prefix length from 0 to 128"));
+    CHECK_THAT(complaint(on + "access: [{ deny: ['fc94::2/16'] }]"), Contains("write fc94::/16"));
+    CHECK_THAT(to_text(good(on + "access: [{ deny: [192.0.2.7] }]").warnings),
+               Contains("can still take part over IPv6"));
+    CHECK(good(on + "access: [{ deny: [192.0.2.7, 'fc94::7'] }]").warnings.empty());
+    CHECK(good(on + "access: [{ allow: [192.0.2.0/24], deny: [192.0.2.7] }]").warnings.empty());
 }
 
 }  // namespace loader_test

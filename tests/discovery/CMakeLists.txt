@@ -2,6 +2,7 @@ durabilityd_add_test(discovery_test LABELS unit
     SOURCES
         captured.cpp
         endpoint_data_test.cpp
+        ipv6_test.cpp
         locator_choice_test.cpp
         matching_test.cpp
         mismatch_test.cpp

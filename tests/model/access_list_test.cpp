@@ -45,7 +45,7 @@ TEST_CASE("addresses and networks are read and written") {
                              "10.0.0.-1",
                              " 10.0.0.1",
                              "10.0.0.1 ",
-                             "fe80::1",
+                             "fe80::1%eth0",
                              "robot",
                              "10.0.0.0/",
                              "10.0.0.0/33",
@@ -121,6 +121,22 @@ TEST_CASE("a domain has its own rule, else that of all domains, else none") {
     config.access = {{std::nullopt, {}, {"10.0.0.66"}, "all"}, {3, {"10.0.0.7"}, {}, ""}};
     CHECK(access_of(config, 3) == AccessRule{3, {"10.0.0.7"}, {}, ""});
     CHECK(access_of(config, 4) == AccessRule{4, {}, {"10.0.0.66"}, "all"});
+}
+
+TEST_CASE("an entry applies to its own family") {
+    const auto ip = [](const char* text) {
+        return Locator::udp(parse_ip(text).value().in_zone(2), 7410);
+    };
+    CHECK(list({"0.0.0.0/0"}, {}).refuses(ip("fc94::2")));
+    CHECK(list({"10.0.0.0/24"}, {}).refuses(ip("::10.0.0.5")));
+    CHECK(list({"::/0"}, {}).refuses(ip("10.0.0.7")));
+    const AccessList vpn = list({"fc94::/16", "fe80::/10"}, {"fc94::100/120"});
+    for (const char* text : {"fc94::2", "fc94::200", "fe80::7", "::1", "ff02::1"})
+        CHECK_FALSE(vpn.refuses(ip(text)));
+    for (const char* text : {"fc95::2", "fc94::1ff"})
+        CHECK(vpn.refuses(ip(text)));
+    CHECK_FALSE(list({}, {"::/0"}).refuses(ip("::1")));
+    CHECK(list({}, {"::1"}).refuses(ip("::1")));
 }
 
 }  // namespace access_list_test

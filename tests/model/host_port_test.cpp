@@ -45,9 +45,25 @@ TEST_CASE("a mistyped address does not pass as a host name") {
     }
 }
 
-TEST_CASE("an IPv6 address is named as unsupported") {
-    for (const char* text : {"::1", "2001:db8::7", "[2001:db8::7]:7410", "fe80::1%eth0"})
-        CHECK_THAT(error_of(text), Contains("IPv6 is not supported"));
+TEST_CASE("an IPv6 address has brackets before a port, and an interface if it is link-local") {
+    const IpAddress address = IpAddress::v6(0xfc94ULL << 48U, 2);
+    CHECK(parse_host_port("fc94::2").value() == HostPort{"fc94::2", address, {}});
+    CHECK(parse_host_port("[FC94:0::2]").value() == HostPort{"FC94:0::2", address, {}});
+    CHECK(parse_host_port("[fc94::2]:7410").value() == HostPort{"fc94::2", address, 7410});
+    CHECK(parse_host_port("fe80::1%eth0").value().interface_name() == "eth0");
+    CHECK(to_string(parse_host_port("[fe80::1%eth0]:1").value()) == "[fe80::1%eth0]:1");
+    for (const char* text : {"fc94:::2",
+                             "fc94::g",
+                             "[fc94::2",
+                             "[fc94::2]7410",
+                             "[]",
+                             "[192.0.2.7]",
+                             "fc94::/16",
+                             "::ffff:192.0.2.7"})
+        CHECK_THAT(error_of(text), Contains("is not an IPv6 address"));
+    CHECK_THAT(error_of("[fc94::2]:0"), Contains("no port"));
+    CHECK_THAT(error_of("fe80::1"), Contains("without the name of an interface"));
+    CHECK_THAT(error_of("fc94::2%eth0"), Contains("not a link-local address"));
 }
 
 TEST_CASE("malformed host names and ports are refused") {

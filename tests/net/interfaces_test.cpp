@@ -70,4 +70,23 @@ TEST_CASE("the kernel says from which address it would send") {
         CHECK(net::source_towards(interface.address) == interface.address);
 }
 
+TEST_CASE(
+    "of the IPv6 addresses only lasting ones are used, and link-local ones as a last resort") {
+    const auto on = [](Interface link, const char* text) {
+        link.address = parse_ip(text).value().in_zone(link.index);
+        return link;
+    };
+    const Interface global = on(ethernet, "2001:db8::7");
+    const Interface beside = on(ethernet, "fe80::7");
+    const Interface alone = on(wireless, "fe80::5");
+    Interface temporary = on(ethernet, "2001:db8::8");
+    temporary.is_expiring = true;
+    Interface tentative = on(ethernet, "2001:db8::9");
+    tentative.is_tentative = true;
+    const std::vector all{global, temporary, tentative, beside, alone, ethernet};
+    CHECK(net::select_interfaces(all, {}) == std::vector{ethernet, global, alone});
+    const std::vector<std::string> named{"FE80:0::7", "2001:db8::9"};
+    CHECK(net::select_interfaces(all, named) == std::vector{beside});
+}
+
 }  // namespace interfaces_test

@@ -377,4 +377,25 @@ TEST_CASE("the replay writer is announced as one that every reader of the source
     CHECK_FALSE(data.qos.durability_service.has_value());
 }
 
+TEST_CASE("IPv6 addresses are stored where older releases do not look") {
+    const IpAddress link_local = IpAddress::v6(0xfe80ULL << 48U, 2).in_zone(3);
+    const std::vector<IpAddress> both{0x0a000007U, link_local};
+    CHECK(encode(both) == Buffer{7, 0, 0, 10});
+    std::vector<IpAddress> read{both.front()};
+    append_ipv6_addresses(Buffer(21), read);
+    append_ipv6_addresses(encode_ipv6_addresses(both), read);
+    CHECK(read == both);
+
+    RememberedPeer peer;
+    peer.data.guid = {GuidPrefix{{1, 2, 3}}, entity::participant};
+    for (const std::vector<IpAddress>& addresses : {both, std::vector{link_local}}) {
+        peer.reaches_us_at = peer.sighting.sources = addresses;
+        const Buffer record = encode(peer);
+        CHECK(record.back() == addresses.size() - 1);  // the count of IPv4 addresses
+        const RememberedPeer decoded = decode_peer(record, {}).value();
+        CHECK(decoded.reaches_us_at == addresses);
+        CHECK(decoded.sighting.sources == addresses);
+    }
+}
+
 }  // namespace records_test

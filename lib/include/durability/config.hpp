@@ -221,6 +221,7 @@ struct Config {
         std::vector<std::string> peers;                // "10.0.0.7" or "10.0.0.7:7410"
         std::optional<std::uint16_t> port_base{7400};  // nothing: auto
         std::vector<std::string> discovery_servers{};  // of Fast DDS: "10.0.0.7:11811"
+        bool ipv6{false};                              // UDP over IPv6 beside IPv4
     } network;
     std::vector<AccessRule> access;
     struct Store {

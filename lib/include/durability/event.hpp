@@ -82,9 +82,9 @@ enum class EventKind : std::uint8_t {
     VersionLost,
     NewerStoreFormat,
     NoSocketTable,
+    Ipv6Unused,
 };
-inline constexpr std::size_t event_kind_count =
-    static_cast<std::size_t>(EventKind::NoSocketTable) + 1;
+inline constexpr std::size_t event_kind_count = static_cast<std::size_t>(EventKind::Ipv6Unused) + 1;
 
 struct Event {
     EventKind kind{};

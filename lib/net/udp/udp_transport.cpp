@@ -125,7 +125,7 @@ void UdpTransport::send_from(UdpSocket& socket,
 // The kernel still sends what a closed socket has queued, and bounds that for each neighbour.
 void UdpTransport::send_from_new_socket(std::vector<Outgoing> messages, SendResult& result) {
     for (int sockets = 0; sockets < max_new_sockets && !messages.empty(); ++sockets) {
-        auto socket = UdpSocket::unicast(context_, 0);
+        auto socket = UdpSocket::unicast(context_, 0, messages.front().to.ip().family());
         if (!socket) break;
         send_from(*socket, messages, result);
         messages.swap(blocked_);

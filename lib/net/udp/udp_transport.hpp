@@ -12,7 +12,8 @@ namespace durability::net {
 
 class UdpTransport final : public Transport {
   public:
-    // The sockets outlive the transport. A participant sends from its user socket.
+    // The sockets are of one family, and outlive the transport. A participant sends from its user
+    // socket.
     struct Ports {
         UdpSocket* metatraffic{nullptr};
         UdpSocket* user{nullptr};

@@ -55,6 +55,7 @@ participant::ParticipantOptions participant_options(const DomainOptions& domain,
     options.own.properties = std::move(properties);
     options.spdp.announce_to = domain.announce_to;
     options.spdp.broadcasts = domain.broadcasts;
+    options.spdp.has_ipv6 = domain.has_ipv6;
     options.spdp.access = &access;
     options.spdp.first_number = next(reserved.spdp_number);
     options.spdp.max_participants = limits.remote_participants;

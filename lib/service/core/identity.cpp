@@ -3,6 +3,7 @@
 #include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
 #include "discovery/parameter_walk.hpp"
+#include "model/address_codec.hpp"
 #include "store/api/commands.hpp"
 
 #include <algorithm>
@@ -24,6 +25,7 @@ constexpr std::uint8_t flag_prefix = 2;  // its own follows: it is of another pa
 constexpr std::uint8_t flag_unordered = 4;
 constexpr std::uint8_t flag_unconfirmed = 8;
 constexpr std::uint8_t key_addresses = 'a';
+constexpr std::uint8_t key_ipv6_addresses = 'b';
 constexpr std::uint8_t key_machine = 'h';
 // No machine has more; a record that claims so is not ours.
 constexpr std::size_t max_addresses = 4'096;
@@ -75,6 +77,20 @@ bool read_arrivals(ByteReader& in,
 
 constexpr std::uint16_t pid_sighting = 0xbf00;
 constexpr std::uint16_t pid_discovery_server = 0xbf01;  // one for each
+constexpr std::uint16_t pid_ipv6_sources = 0xbf02;
+constexpr std::uint16_t pid_ipv6_reached = 0xbf03;
+constexpr std::size_t sentinel_size = 4;
+
+void append_ipv6_parameter(Buffer& announcement,
+                           std::uint16_t id,
+                           std::span<const IpAddress> addresses) {
+    const Buffer value = encode_ipv6_addresses(addresses);
+    if (value.empty()) return;
+    announcement.resize(announcement.size() - sentinel_size);
+    wire::ParameterListBuilder list(announcement);
+    list.octets(id, value);
+    list.finish();
+}
 
 void append_sighting(Buffer& announcement, const discovery::Sighting& sighting) {
     if (sighting == discovery::Sighting{}) return;
@@ -83,9 +99,7 @@ void append_sighting(Buffer& announcement, const discovery::Sighting& sighting) 
     for (const bool flag : {sighting.uses_multicast, sighting.is_local, sighting.predates_network})
         out.u8(flag ? 1 : 0);
     out.align(4);
-    for (const IpAddress source : sighting.sources)
-        out.u32(source.v4());
-    constexpr std::size_t sentinel_size = 4;
+    out.bytes(encode(sighting.sources));
     announcement.resize(announcement.size() - sentinel_size);
     wire::ParameterListBuilder list(announcement);
     list.octets(pid_sighting, value);
@@ -100,6 +114,8 @@ discovery::Sighting find_sighting(ByteView announcement) {
                           std::endian order) -> discovery::Complaint {
         ByteReader in(parameter.value, order);
         if (parameter.id == pid_discovery_server) sighting.servers.push_back(in.u32());
+        if (parameter.id == pid_ipv6_sources)
+            append_ipv6_addresses(parameter.value, sighting.sources);
         if (parameter.id != pid_sighting) return std::nullopt;
         sighting = {in.u8() != 0, in.u8() != 0, in.u8() != 0};
         in.align(4);
@@ -128,6 +144,9 @@ Buffer identity_key(Side side) {
 }
 Buffer addresses_key() {
     return {key_addresses};
+}
+Buffer ipv6_addresses_key() {
+    return {key_ipv6_addresses};
 }
 Buffer machine_key() {
     return {key_machine};
@@ -174,15 +193,18 @@ std::optional<std::pair<Standpoint, GuidPrefix>> standpoint_of_key(ByteView key)
     return std::pair{standpoint, prefix};
 }
 
-// Behind the announcement come the addresses, and how many: a record without them ends with a
+// Behind the announcement come the IPv4 addresses, and how many: a record without them ends with a
 // sentinel, whose last octet is 0. The sighting is a vendor-specific parameter of the announcement.
 Buffer encode(const RememberedPeer& peer) {
     Buffer bytes = discovery::encode_participant(peer.data);
     append_sighting(bytes, peer.sighting);
-    if (peer.reaches_us_at.empty()) return bytes;
+    append_ipv6_parameter(bytes, pid_ipv6_sources, peer.sighting.sources);
+    append_ipv6_parameter(bytes, pid_ipv6_reached, peer.reaches_us_at);
+    const auto count = std::ranges::count_if(peer.reaches_us_at, &IpAddress::is_v4);
+    if (count == 0) return bytes;
     ByteWriter out(bytes);
     out.bytes(encode(peer.reaches_us_at));
-    out.u8(static_cast<std::uint8_t>(peer.reaches_us_at.size()));
+    out.u8(static_cast<std::uint8_t>(count));
     return bytes;
 }
 
@@ -195,8 +217,15 @@ std::optional<RememberedPeer> decode_peer(ByteView bytes, const wire::StringLimi
 std::vector<IpAddress> decode_reached(ByteView bytes) {
     const std::size_t count = bytes.empty() ? 0 : bytes.back();
     const std::size_t trailer = count * sizeof(std::uint32_t) + 1;
-    if (count == 0 || trailer >= bytes.size()) return {};
-    return *decode_addresses(bytes.last(trailer).first(trailer - 1));
+    std::vector<IpAddress> reached;
+    if (count != 0 && trailer < bytes.size())
+        reached = *decode_addresses(bytes.last(trailer).first(trailer - 1));
+    const auto take = [&](const wire::Parameter& parameter, std::endian) -> discovery::Complaint {
+        if (parameter.id == pid_ipv6_reached) append_ipv6_addresses(parameter.value, reached);
+        return std::nullopt;
+    };
+    std::ignore = discovery::walk_parameters(bytes, take);
+    return reached;
 }
 
 Buffer encode(const ParticipantIdentity& identity) {
@@ -329,9 +358,26 @@ Buffer encode(std::span<const IpAddress> addresses) {
     Buffer bytes;
     ByteWriter out(bytes);
     const std::size_t first = addresses.size() - std::min(addresses.size(), max_addresses);
-    for (const IpAddress address : addresses.subspan(first))
-        out.u32(address.v4());
+    for (const IpAddress address : addresses.subspan(first)) {
+        if (address.is_v4()) out.u32(address.v4());
+    }
     return bytes;
+}
+
+Buffer encode_ipv6_addresses(std::span<const IpAddress> addresses) {
+    Buffer bytes;
+    ByteWriter out(bytes);
+    for (const IpAddress& address : addresses) {
+        if (address.is_v6() && bytes.size() + stored_address_size <= store::max_record_value)
+            write_address(out, address);
+    }
+    return bytes;
+}
+
+void append_ipv6_addresses(ByteView bytes, std::vector<IpAddress>& addresses) {
+    if (bytes.size() % stored_address_size != 0) return;
+    for (ByteReader in(bytes); in.remaining() > 0;)
+        addresses.push_back(read_address(in));
 }
 
 std::optional<std::vector<IpAddress>> decode_addresses(ByteView bytes) {

@@ -78,6 +78,8 @@ struct ProcessCovered {
 // The addresses that were announced under the present identity; loopback is none, since every
 // machine has it.
 [[nodiscard]] Buffer addresses_key();
+// The IPv6 ones have a record of their own, which older releases ignore.
+[[nodiscard]] Buffer ipv6_addresses_key();
 // The machine that the identity belongs to: a copy of the store on another one must not use it.
 [[nodiscard]] Buffer machine_key();
 // Names an endpoint of ours across runs; `description` is what makes it that endpoint.
@@ -116,7 +118,11 @@ struct PeerRoute {
 [[nodiscard]] Buffer encode(const Reserved& reserved);
 [[nodiscard]] Buffer encode(const GuidPrefix& process, const std::map<Guid, Covered>& readers);
 [[nodiscard]] Buffer encode(EntityId id);
+// The first takes only the IPv4 addresses, the second only the IPv6 addresses.
 [[nodiscard]] Buffer encode(std::span<const IpAddress> addresses);
+[[nodiscard]] Buffer encode_ipv6_addresses(std::span<const IpAddress> addresses);
+// Appends nothing if the bytes are not what encode_ipv6_addresses() makes.
+void append_ipv6_addresses(ByteView bytes, std::vector<IpAddress>& addresses);
 // A few octets for each stretch without a hole. Where that would be more than a record may hold,
 // only the greatest number is kept.
 [[nodiscard]] Buffer encode(const rtps::ReplayNumbers& numbers);

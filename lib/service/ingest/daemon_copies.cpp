@@ -72,7 +72,7 @@ void DaemonCopies::drop_replaced(const std::string& topic,
         const Publisher& earlier = publishers_.of(copy);
         return copy.prefix != source.prefix &&
                (earlier.program.empty() || (earlier.location.is_local == sender.is_local &&
-                                            earlier.location.host == sender.host));
+                                            discovery::have_same_host(earlier.location, sender)));
     };
     for (ServedGroup* const group : context_.groups.of_topic(topic))
         drop_copied_puts(*group, is_replaced);

@@ -18,6 +18,11 @@ void PeerRecords::start(MonoTime now) {
         for (const RememberedPeer& peer : restored_)
             participant->restore_peer(peer.data, now, peer.reaches_us_at, peer.sighting);
     }
+    // After network.ipv6 was turned off, no lease would ever end these records.
+    for (const RememberedPeer& peer : restored_) {
+        if (std::ranges::any_of(peer.data.metatraffic_unicast, &Locator::is_udp_v6))
+            erase(peer.data.guid.prefix);
+    }
     restored_.clear();
 }
 

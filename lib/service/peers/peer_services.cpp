@@ -380,7 +380,8 @@ Precedence PeerServices::judge(const ServedGroup& group,
             remote != nullptr && !peer.is_local) {
             claim.is_farther = location.is_local;
             claim.is_nearer =
-                !location.is_local && replay_.spdp().location_of(prefix).host == location.host;
+                !location.is_local &&
+                discovery::have_same_host(replay_.spdp().location_of(prefix), location);
             claim.is_silent = !remote->confirmed || remote->heard <= appeared;
             claim.is_unreachable = is_unreachable(prefix);
         }

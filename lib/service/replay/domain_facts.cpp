@@ -313,7 +313,7 @@ bool DomainFacts::may_have_met_unseen(const PublisherLife& life, const LateReade
         returned = reader.appeared;
     const Publisher& publisher = life.publisher;
     if (publisher.is_live() || publisher.end == Publisher::End::exit || reader.location.is_local ||
-        publisher.location.host != reader.location.host ||
+        !discovery::have_same_host(publisher.location, reader.location) ||
         after(returned, Timing::rediscovery) < reader.appeared)
         return false;
     return publisher.seen_clock != WriterClock::synchronized ||
@@ -346,7 +346,7 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
         !result.is_live && !reader.is_daemon() && group.policy.resends_in_doubt;
     if (may_be_unseen && may_have_met_unseen(life, reader)) result.ended_unseen = life.ended;
     result.was_beside_reader = result.ended_unseen && !reader.location.is_local &&
-                               publisher.location.host == reader.location.host;
+                               discovery::have_same_host(publisher.location, reader.location);
     if ((result.ended_unseen || (may_be_unseen && reader.precedes_daemon && result.is_heard)) &&
         !reader.was_served_before() && may_keep_history(group, source)) {
         result.is_heard = true;

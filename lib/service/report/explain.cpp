@@ -70,7 +70,9 @@ void describe(const DomainSnapshot& domain,
         case Reach::no_address:
             result.reason =
                 "its participant announces no UDP address or TCP address that can be used";
-            result.cure = "give it an IPv4 transport: IPv6 and shared memory are not supported";
+            result.cure =
+                "give it an IPv4 transport, or set network.ipv6 for UDP over IPv6; shared memory "
+                "is not supported";
             return;
     }
 }
@@ -259,7 +261,8 @@ void remark_hidden(const DomainSnapshot& domain, TopicExplanation& result) {
             "no other process has been discovered at {}; if one is running, it may use another "
             "interface (name it in network.interfaces), another domain (ROS_DOMAIN_ID), a network "
             "without multicast (name its machine in network.peers), a discovery server (name it in "
-            "network.discovery_servers), or what is not supported: IPv6, shared memory alone, or "
+            "network.discovery_servers), IPv6 (set network.ipv6), or what is not supported: shared "
+            "memory alone, or "
             "rmw_zenoh",
             addresses_text(domain)));
     }
@@ -353,10 +356,15 @@ std::vector<std::string> hidden_processes(const DomainSnapshot& domain) {
         if (one.other_tag) continue;
         remarks.push_back(
             fmt::format("{} announces no UDP address or TCP address that can be used, so its "
-                        "writers and readers are not known; give it an IPv4 transport: IPv6 and "
-                        "shared memory are not supported",
+                        "writers and readers are not known; give it an IPv4 transport, or set "
+                        "network.ipv6 for UDP over IPv6; shared memory is not supported",
                         text_of(one)));
     }
+    const auto& has_ipv6_nodes = domain.options.has_unheard_ipv6_nodes;
+    if (spdp.participants().empty() && has_ipv6_nodes && has_ipv6_nodes())
+        remarks.emplace_back(
+            "DDS processes on this host use IPv6, which is off; set network.ipv6: true and restart "
+            "the daemon");
     // With others around, those that are kept out are what the configuration is for.
     if (spdp.participants().empty())
         std::ranges::move(kept_out(domain), std::back_inserter(remarks));

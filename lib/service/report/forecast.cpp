@@ -70,8 +70,10 @@ class ImaginaryReader {
     void move_beside(const Guid& source) {
         const Location& writer = domain_.publishers.of(source).location;
         const bool joins = !is_confined_ && group_.policy.is_cover() && writer.is_on_this_machine();
-        reader_.location =
-            joins ? writer : Location{.is_confined = is_confined_, .scope = writer.scope};
+        reader_.location = joins ? writer
+                                 : Location{.is_confined = is_confined_,
+                                            .scope = writer.scope,
+                                            .has_ipv6 = writer.has_ipv6};
     }
 
     [[nodiscard]] store::ListedSample listed(const Guid& source,

@@ -99,6 +99,7 @@ std::string origin_of(const TopicRule* rule) {
 }
 
 std::string address_text(const Locator& locator) {
+    if (locator.is_udp_v6()) return to_string(locator.ip());
     const std::string text = to_string(locator);
     return text.substr(0, text.find(':'));
 }

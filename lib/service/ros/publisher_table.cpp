@@ -20,6 +20,7 @@ namespace {
 // Adds the members of `known` that have records of their own.
 Publisher with_other_records(Publisher decoded, const Publisher& known) {
     decoded.location.scope = known.location.scope;
+    apply_ipv6(decoded.location, encode_ipv6(known.location));
     decoded.is_imported = known.is_imported;
     decoded.is_displaced = known.is_displaced;
     return decoded;
@@ -41,6 +42,14 @@ void PublisherTable::update(const Guid& source, const Change& change) {
                       source_key(SourceRecord::scope, source),
                       encode(publisher.location.scope));
     }
+    if (Buffer ipv6 = encode_ipv6(publisher.location); ipv6 != encode_ipv6(before.location)) {
+        const Buffer key = source_key(SourceRecord::ipv6, source);
+        if (ipv6.empty()) {
+            context_.erase(store::RecordKind::identity, key);
+        } else {
+            context_.save(store::RecordKind::identity, key, std::move(ipv6));
+        }
+    }
     if (publisher.is_displaced && !before.is_displaced)
         context_.save(
             store::RecordKind::identity, source_key(SourceRecord::displaced, source), {1});
@@ -59,6 +68,8 @@ void PublisherTable::restore(const store::Record& record) {
             decode_scope(record.value).value_or(discovery::Scope{.has_udp = false});
         return;
     }
+    if (const auto source = source_of_key(SourceRecord::ipv6, record.key))
+        return apply_ipv6(lives_[*source].publisher.location, record.value);
     if (const auto source = source_of_key(SourceRecord::imported, record.key)) {
         lives_[*source].publisher.is_imported = true;
         lives_[*source].imported_through = ByteReader(record.value).u64();
@@ -511,6 +522,8 @@ void PublisherTable::erase_records(const Guid& source, const Publisher& removed)
     if (removed.is_displaced && !present.is_displaced) erase(SourceRecord::displaced);
     if (removed.location.scope != Scope{} && present.location.scope == Scope{})
         erase(SourceRecord::scope);
+    if (!encode_ipv6(removed.location).empty() && encode_ipv6(present.location).empty())
+        erase(SourceRecord::ipv6);
 }
 
 void PublisherTable::forget_all_but(const std::set<Guid>& sources) {

@@ -25,7 +25,7 @@ bool serves_same_readers(const Publisher& earlier, const Publisher& later) {
 bool may_have_moved(const Publisher& earlier, const Publisher& later) {
     const discovery::Location& before = earlier.location;
     const discovery::Location& now = later.location;
-    return !before.is_local && !now.is_local && before.networks == now.networks &&
+    return !before.is_local && !now.is_local && discovery::have_same_networks(before, now) &&
            before.scope == now.scope && before.is_unicast_peer == now.is_unicast_peer;
 }
 
@@ -96,7 +96,7 @@ bool outdates(const PublisherLife& earlier, const PublisherLife& later, bool has
 
 bool has_same_identity(const Publisher& earlier, const Publisher& later) {
     const bool is_same_host = earlier.location.is_local == later.location.is_local &&
-                              earlier.location.host == later.location.host;
+                              discovery::have_same_host(earlier.location, later.location);
     const bool is_put = earlier.origin == Publisher::Origin::put;
     if (!is_same_host && !is_put && earlier.origin != Publisher::Origin::old_store) return false;
     return has_same_name(earlier, later);
@@ -135,7 +135,7 @@ bool reaches_readers_of(const Publisher& one, const Publisher& other) {
     const discovery::Location& there = other.location;
     if (one.origin != Publisher::Origin::discovered) return false;
     if (here.is_in_container && there.is_in_container) return may_have_moved(other, one);
-    return here == there ||
+    return discovery::is_same_place(here, there) ||
            (here.is_local && there.is_local && !here.is_confined && here.scope == there.scope);
 }
 

@@ -7,8 +7,9 @@ namespace durability::store {
 bool stands_alone(const RecordFile::Key& key) {
     if (key.second.empty()) return false;
     if (key.first == RecordKind::store) return key.second == Buffer{'i'};
-    // Publishers in their three forms, their scopes and marks, losses, and the fleet's topics.
-    constexpr std::string_view about_samples = "PQnSIDLF";
+    // Publishers in their three forms, their scopes, IPv6 parts and marks, losses, and the fleet's
+    // topics.
+    constexpr std::string_view about_samples = "PQnS6IDLF";
     return key.first == RecordKind::identity &&
            about_samples.find(static_cast<char>(key.second.front())) != std::string_view::npos;
 }
