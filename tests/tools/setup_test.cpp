@@ -38,7 +38,8 @@ class Host : public ScratchFolder {
         Words words;
         for (char** entry = environ; *entry != nullptr; ++entry) {
             const std::string text = *entry;
-            if (text.starts_with("ROS") || text.starts_with("RMW"))
+            if (text.starts_with("ROS") || text.starts_with("RMW") ||
+                text.starts_with("CYCLONEDDS") || text.starts_with("FAST"))
                 words.push_back("--unset=" + text.substr(0, text.find('=')));
         }
         return joined(words, variables);
@@ -108,14 +109,14 @@ TEST_CASE("setup reads the variables as ROS 2 and Fast DDS do") {
         {{"ROS_AUTOMATIC_DISCOVERY_RANGE=SYSTEM_DEFAULT", "ROS_STATIC_PEERS=base"},
          "",
          "is ignored"},
-        {{"ROS_STATIC_PEERS=base;;base;2001:db8::7;"}, peer, "IPv6 is not supported"},
+        {{"ROS_STATIC_PEERS=base;;base;"}, peer},
         {{"ROS_DISCOVERY_SERVER=;;192.0.2.3:11888;robot;"},
          servers(R"("192.0.2.3:11888", "robot:11811")")},
         {{"ROS_DISCOVERY_SERVER=UDPv4:[192.0.2.3]:14520;UDPv4:[robot]"},
          servers(R"("192.0.2.3:14520", "robot:11811")")},
         {{"ROS_DISCOVERY_SERVER=0.0.0.0;robot:0;robot:2"},
          servers(R"("127.0.0.1:11811", "robot:7402", "robot:7902")")},
-        {{"ROS_DISCOVERY_SERVER=TCPv4:[192.0.2.3]:42100;[::1]:11811;robot"},
+        {{"ROS_DISCOVERY_SERVER=TCPv4:[192.0.2.3]:42100;robot"},
          servers(R"("robot:11811")"),
          "over TCP"},
         {{"ROS_DISCOVERY_SERVER=robot", "ROS_STATIC_PEERS=base"},
@@ -139,6 +140,70 @@ TEST_CASE("setup reads the variables as ROS 2 and Fast DDS do") {
     }
 }
 
+TEST_CASE("setup turns IPv6 on and takes the peers from the vendors' profiles") {
+    const ScratchFolder files;
+    files.write("cyclone.xml", R"(<?xml version="1.0"?><CycloneDDS>
+        <Domain Id="any"><General><Transport>udp6</Transport></General><Discovery><Peers>
+          <Peer address="laptop"/><!-- <Peer address="old"/> --><Peer Address="[fc94::2]:7410"/>
+        </Peers></Discovery></Domain>
+        <Domain Id="7"><Discovery><Peers><Peer address="other"/></Peers></Discovery></Domain>
+        </CycloneDDS>)");
+    files.write("fast.xml", R"(<dds><profiles><transport_descriptors><transport_descriptor>
+        <transport_id>vpn</transport_id><type>UDPv6</type>
+        </transport_descriptor></transport_descriptors>
+        <participant profile_name="node" is_default_profile="true"><rtps>
+          <userTransports><transport_id>vpn</transport_id></userTransports>
+          <builtin><initialPeersList>
+            <locator><udpv6><address>fc94::3</address><port>7412</port></udpv6></locator>
+            <locator><udpv6><address>ff1e::ffff:efff:1</address></udpv6></locator>
+            <locator><udpv6><address>fc94:::4</address></udpv6></locator>
+          </initialPeersList></builtin></rtps></participant></profiles></dds>)");
+    files.write("broken.xml", "<profiles>");
+    const std::string cyclone = "CYCLONEDDS_URI=file://" + files.path("cyclone.xml");
+    struct Case {
+        Words variables;
+        bool ipv6;
+        Words peers{};
+        std::string note{};
+        Words servers{};
+    };
+    const std::vector<Case> cases{
+        {{cyclone}, true, {"laptop", "[fc94::2]:7410"}, "network.ipv6: true  (was false)"},
+        {{cyclone + ",<General><Transport>udp</></>"}, false},
+        {{cyclone, "RMW_IMPLEMENTATION=rmw_fastrtps_cpp"}, false},
+        {{"CYCLONEDDS_URI=<General><Transport>udp6</></>,<Discovery><Peers><Peer address='a'/>"},
+         true,
+         {"a"}},
+        {{"CYCLONEDDS_URI=" + files.path("missing.xml")}, false, {}, "CYCLONEDDS_URI is ignored"},
+        {{"CYCLONEDDS_URI=</><"}, false, {}, "CYCLONEDDS_URI is ignored"},
+        {{"FASTRTPS_DEFAULT_PROFILES_FILE=" + files.path("fast.xml")},
+         true,
+         {"[fc94::3]:7412"},
+         "'fc94:::4' in"},
+        {{"FASTDDS_DEFAULT_PROFILES_FILE=" + files.path("broken.xml")},
+         false,
+         {},
+         "is ignored: line 1"},
+        {{"FASTDDS_BUILTIN_TRANSPORTS=UDPv6"}, true},
+        {{"ROS_STATIC_PEERS=2001:db8::7"}, true, {"2001:db8::7"}},
+        {{"ROS_DISCOVERY_SERVER=UDPv6:[::]:11888;fc94::1:0"},
+         true,
+         {},
+         "",
+         {"[::1]:11888", "[fc94::1:0]:11811"}},
+    };
+    for (const Case& one : cases) {
+        CAPTURE(one.variables);
+        const Host host;
+        CHECK_THAT(host.set_up(one.variables), Contains(one.note));
+        const Config::Network network =
+            config::load_text("d.yaml", host.text()).value().config.network;
+        CHECK(network.ipv6 == one.ipv6);
+        CHECK(network.peers == one.peers);
+        CHECK(network.discovery_servers == one.servers);
+    }
+}
+
 TEST_CASE("setup refuses an unusable value and leaves the file alone") {
     const Host host("domains: [3]\n");
     const std::vector<std::pair<std::string, std::string>> cases{
@@ -153,7 +218,7 @@ TEST_CASE("setup refuses an unusable value and leaves the file alone") {
         {"ROS_DISCOVERY_SERVER=robot:300", "neither a port nor a domain"},
         {"ROS_DISCOVERY_SERVER=;", "names no server"},
         {"ROS_DISCOVERY_SERVER=TCPv4:[192.0.2.3]:42100", "over TCP is not supported"},
-        {"ROS_DISCOVERY_SERVER=UDPv6:[::1]:11811", "IPv6 is not supported"}};
+        {"ROS_DISCOVERY_SERVER=UDPv6:[:::1]:11811", "'[:::1]:11811' is not an IPv6 address"}};
     for (const auto& [variable, message] : cases) {
         CAPTURE(variable);
         const Ran ran = host.run({variable});

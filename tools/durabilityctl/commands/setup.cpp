@@ -46,7 +46,8 @@ std::string plan_text(const std::string& file, const SetupPlan& plan) {
     std::string text;
     if (!plan.settings.empty()) text += fmt::format("\nSettings for {}:\n", printable(file, 4'096));
     for (const PlannedSetting& setting : plan.settings) {
-        const config::ListEdit current{{}, setting.current, setting.wanted.is_single};
+        const config::ListEdit current{
+            setting.wanted.path, setting.current, setting.wanted.is_single};
         text += fmt::format(
             "  {}: {}  ({})\n",
             setting.wanted.path,

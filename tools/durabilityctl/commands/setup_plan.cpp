@@ -21,9 +21,9 @@ bool is_other_host(const std::string& text) {
 std::set<std::string> with_server_ports(const HostList& servers) {
     std::set<std::string> complete;
     for (const std::string& server : servers) {
-        const bool has_port = server.find(':') != std::string::npos;
-        complete.insert(has_port ? server
-                                 : fmt::format("{}:{}", server, default_discovery_server_port));
+        auto host = parse_host_port(server);
+        if (host && !host->port) host->port = default_discovery_server_port;
+        complete.insert(host ? to_string(*host) : server);
     }
     return complete;
 }
@@ -77,6 +77,16 @@ void plan_interfaces(const RosDiscovery& nodes, const Config& config, SetupPlan&
         "names other hosts or domains.");
 }
 
+void plan_ipv6(const RosDiscovery& nodes, const Config& config, SetupPlan& plan) {
+    if (!nodes.ipv6) return;
+    plan.settings.push_back(
+        {{"network.ipv6", {"true"}, true}, {config.network.ipv6 ? "true" : "false"}});
+    if (config.network.ipv6) return;
+    plan.notes.emplace_back(
+        "A global IPv6 address has no NAT in front of it. Use network.interfaces, access or a "
+        "firewall to limit who reaches the daemon.");
+}
+
 void plan_peers(const RosDiscovery& nodes, const Config& config, SetupPlan& plan) {
     if (nodes.peers.empty()) return;
     HostList peers = config.network.peers;
@@ -116,6 +126,7 @@ SetupPlan plan_setup(const RosDiscovery& nodes, const std::string& keystore, con
     SetupPlan plan{{}, nodes.notes};
     plan_domains(nodes, config, plan);
     plan_interfaces(nodes, config, plan);
+    plan_ipv6(nodes, config, plan);
     plan_peers(nodes, config, plan);
     plan_servers(nodes, config, plan);
     plan_keystore(keystore, config, plan);

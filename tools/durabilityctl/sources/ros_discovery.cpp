@@ -1,5 +1,7 @@
 #include "durabilityctl/sources/ros_discovery.hpp"
 
+#include "durabilityctl/sources/vendor_profiles.hpp"
+
 #include "base/text.hpp"
 #include "model/host_port.hpp"
 #include "model/ip_address.hpp"
@@ -22,6 +24,10 @@ constexpr const char* range_variable = "ROS_AUTOMATIC_DISCOVERY_RANGE";
 constexpr const char* peers_variable = "ROS_STATIC_PEERS";
 constexpr const char* servers_variable = "ROS_DISCOVERY_SERVER";
 constexpr const char* easy_mode_variable = "ROS2_EASY_MODE";
+constexpr const char* cyclone_variable = "CYCLONEDDS_URI";
+constexpr const char* profile_variable = "FASTDDS_DEFAULT_PROFILES_FILE";
+constexpr const char* old_profile_variable = "FASTRTPS_DEFAULT_PROFILES_FILE";
+constexpr const char* transports_variable = "FASTDDS_BUILTIN_TRANSPORTS";
 constexpr const char* security_variable = "ROS_SECURITY_ENABLE";
 constexpr const char* keystore_variable = "ROS_SECURITY_KEYSTORE";
 
@@ -45,18 +51,19 @@ std::vector<std::string> entries_of_list(const std::string& list) {
     return entries;
 }
 
-// "UDPv4:[192.0.2.7]:11811" is "192.0.2.7:11811".
+// "UDPv4:[192.0.2.7]:11811" is "192.0.2.7:11811". An IPv6 address keeps its brackets.
 std::string without_udp_prefix(std::string entry) {
     constexpr std::string_view prefix = "UDPv4:[";
     const std::size_t bracket = entry.find(']');
-    if (!entry.starts_with(prefix) || bracket == std::string::npos) return entry;
+    const bool has_prefix = entry.starts_with(prefix) || entry.starts_with("UDPv6:[");
+    if (!has_prefix || bracket == std::string::npos) return entry;
+    if (entry.find(':', prefix.size()) < bracket) return entry.substr(prefix.size() - 1);
     return entry.erase(bracket, 1).substr(prefix.size());
 }
 
 // Why the daemon cannot reach a host that the nodes can; empty if there is no such reason.
 std::string_view unsupported_transport(const std::string& entry) {
     if (entry.starts_with("TCPv")) return "a discovery server over TCP is not supported";
-    if (entry.starts_with("UDPv6:") || is_ipv6_address(entry)) return "IPv6 is not supported";
     return {};
 }
 
@@ -80,7 +87,7 @@ Result<std::string> server_in(const std::string& entry) {
     std::string text = without_udp_prefix(entry);
     // Since Fast DDS 3.2 a port below 420 is a domain id.
     constexpr std::uint16_t lowest_port = 420;
-    const bool is_domain_0 = text.ends_with(":0");
+    const bool is_domain_0 = text.ends_with(":0") && !parse_ip(text);
     if (is_domain_0) text.resize(text.size() - 2);
     auto server = host_in(servers_variable, text);
     if (!server) return tl::unexpected(server.error());
@@ -91,7 +98,10 @@ Result<std::string> server_in(const std::string& entry) {
                 servers_variable, entry, "has neither a port nor a domain id after the colon");
         port = server_port_of_domain(port);
     }
-    return fmt::format("{}:{}", server->address == 0U ? "127.0.0.1" : server->host, port);
+    if (const auto address = server->address; address && address->is_unspecified())
+        server->host = to_string(IpAddress::loopback(address->family()));
+    server->port = port;
+    return to_string(*server);
 }
 
 Result<std::string> peer_in(const std::string& entry) {
@@ -113,6 +123,7 @@ class DiscoveryReader {
         if (!result_.servers.empty()) ignore(peers_variable, "the nodes use a discovery server");
         if (auto read = read_hosts(peers_variable, peer_in, result_.peers); !read)
             return tl::unexpected(read.error());
+        read_profiles();
         return std::move(result_);
     }
 
@@ -244,9 +255,51 @@ class DiscoveryReader {
             }
             const auto host = parse(entry);
             if (!host) return tl::unexpected(host.error());
+            if (entry.starts_with("UDPv6:") || is_ipv6_address(*host)) result_.ipv6 = true;
             if (std::ranges::count(hosts, *host) == 0) hosts.push_back(*host);
         }
         return {};
+    }
+
+    // Without RMW_IMPLEMENTATION, the nodes may be plain DDS programs of either vendor.
+    void read_profiles() {
+        const std::string middleware = value("RMW_IMPLEMENTATION");
+        if (middleware.empty() || middleware.starts_with("rmw_cyclone")) {
+            add_profile(cyclone_variable,
+                        read_cyclone_profile(value(cyclone_variable), result_.domain.value_or(0)));
+        }
+        if (!middleware.empty() && !middleware.starts_with("rmw_fast")) return;
+        for (const char* variable : {profile_variable, old_profile_variable}) {
+            if (!value(variable).empty())
+                add_profile(variable, read_fastdds_profile(value(variable)));
+        }
+        const std::string transports = value(transports_variable);
+        if (transports.starts_with("UDPv6") || transports.starts_with("DEFAULTv6"))
+            result_.ipv6 = true;
+    }
+
+    // The vendors accept more than this program reads, so a problem is a note and not an error.
+    void add_profile(const char* variable, const Result<VendorProfile>& profile) {
+        if (!profile) return ignore(variable, printable(profile.error().text(), 400));
+        if (profile->uses_ipv6) result_.ipv6 = true;
+        add_profile_hosts(variable, profile->peers, result_.peers);
+        add_profile_hosts(variable, profile->servers, result_.servers);
+    }
+
+    void add_profile_hosts(const char* variable,
+                           const std::vector<std::string>& entries,
+                           std::vector<std::string>& hosts) {
+        for (const std::string& entry : entries) {
+            const auto host = parse_host_port(entry);
+            if (!host) {
+                result_.notes.push_back(fmt::format("'{}' in {} is left out: it {}.",
+                                                    printable(entry, 80),
+                                                    variable,
+                                                    host.error().message));
+            } else if (std::ranges::count(hosts, to_string(*host)) == 0) {
+                hosts.push_back(to_string(*host));
+            }
+        }
     }
 
     RosEnvironment environment_;

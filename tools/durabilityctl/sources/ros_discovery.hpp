@@ -1,5 +1,6 @@
 // How the nodes that run with a ROS 2 environment discover each other, by the rules of rcl,
-// rmw_fastrtps and Fast DDS. Pure.
+// rmw_fastrtps and Fast DDS. Reads the profile files that the environment names, and prints
+// nothing.
 #pragma once
 
 #include "durabilityctl/sources/ros_environment.hpp"
@@ -16,6 +17,7 @@ namespace durability::ctl {
 struct RosDiscovery {
     std::optional<std::uint32_t> domain;  // empty: not set, so the nodes use domain 0
     bool localhost_only{false};           // no automatic discovery beyond this host
+    bool ipv6{false};                     // the nodes use UDP over IPv6
     std::vector<std::string> peers;       // HOST[:PORT]
     std::vector<std::string> servers;     // HOST:PORT
     std::string keystore;                 // of SROS 2; empty: the nodes use no DDS Security

@@ -16,7 +16,7 @@ namespace durability::ctl {
 namespace {
 
 constexpr std::string_view workspace_variable = "AMENT_PREFIX_PATH";
-constexpr std::array<std::string_view, 11> ros_variable_names{workspace_variable,
+constexpr std::array<std::string_view, 15> ros_variable_names{workspace_variable,
                                                               "ROS_DISTRO",
                                                               "RMW_IMPLEMENTATION",
                                                               "ROS_DOMAIN_ID",
@@ -25,6 +25,10 @@ constexpr std::array<std::string_view, 11> ros_variable_names{workspace_variable
                                                               "ROS_STATIC_PEERS",
                                                               "ROS_DISCOVERY_SERVER",
                                                               "ROS2_EASY_MODE",
+                                                              "CYCLONEDDS_URI",
+                                                              "FASTDDS_DEFAULT_PROFILES_FILE",
+                                                              "FASTRTPS_DEFAULT_PROFILES_FILE",
+                                                              "FASTDDS_BUILTIN_TRANSPORTS",
                                                               "ROS_SECURITY_ENABLE",
                                                               "ROS_SECURITY_KEYSTORE"};
 
