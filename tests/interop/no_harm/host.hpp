@@ -26,6 +26,8 @@ class Host {
 
     [[nodiscard]] std::unique_ptr<test::Process> launch(const Words& command,
                                                         pid_t process_group = 0) const;
+    // Throws unless every command of the script succeeds.
+    void shell(const std::string& script) const;
     // Stock peers of tests/peers on the cable.
     [[nodiscard]] std::unique_ptr<test::Process> publisher(Vendor vendor, Words options) const;
     [[nodiscard]] std::unique_ptr<test::Process> subscriber(Vendor vendor, Words options) const;
@@ -49,7 +51,6 @@ class Host {
 
   private:
     [[nodiscard]] Words entry() const;
-    void shell(const std::string& script) const;
 
     std::string name_;
     int number_;

@@ -22,7 +22,13 @@ Node::Node(const Host& host,
     Words command{test::program_path(fmt::format("ros_node_{}", name(vendor))),
                   node_name,
                   fmt::format("lease={}", node_lease.count())};
-    command.insert(command.end(), options.begin(), options.end());
+    for (const std::string& option : options) {
+        if (option[0] >= 'A' && option[0] <= 'Z') {
+            command.insert(command.begin(), {"env", option});
+        } else {
+            command.push_back(option);
+        }
+    }
     process_ = host.launch(command, sibling == nullptr ? 0 : ::getpgid(sibling->process_->pid()));
     if (!process_->wait_line("READY", longest_wait))
         throw std::runtime_error(label_ + " does not start:\n" + process_->output());

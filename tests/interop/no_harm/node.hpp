@@ -11,6 +11,7 @@ inline constexpr std::chrono::milliseconds node_lease{4000};
 class Node {
   public:
     // The node is in the process group of `sibling`, as in one launch. Null: in one of its own.
+    // An option that begins with a capital letter is an environment variable, NAME=VALUE.
     Node(const Host& host,
          Vendor vendor,
          const std::string& node_name,

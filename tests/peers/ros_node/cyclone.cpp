@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cstdlib>
 
 #include <dds/dds.h>
 #include <dds/ddsi/ddsi_serdata.h>
@@ -35,7 +36,10 @@ Gid gid_of(dds_entity_t entity) {
 std::string configuration(const ParticipantSettings& settings) {
     std::string general;
     std::string discovery;
-    if (settings.discovery == Discovery::localhost_only) {
+    std::string profile;
+    if (settings.discovery == Discovery::profile) {
+        if (const char* const uri = std::getenv("CYCLONEDDS_URI")) profile = std::string(uri) + ",";
+    } else if (settings.discovery == Discovery::localhost_only) {
         general = "<Interfaces><NetworkInterface address=\"127.0.0.1\"/></Interfaces>";
     } else if (settings.discovery != Discovery::subnet) {
         general = "<AllowMulticast>false</AllowMulticast>";
@@ -50,10 +54,11 @@ std::string configuration(const ParticipantSettings& settings) {
                         settings.lease_ms,
                         settings.announcement_ms);
     }
-    return fmt::format(
-        "<CycloneDDS><Domain><General>{}</General><Discovery>{}</Discovery></Domain></CycloneDDS>",
-        general,
-        discovery);
+    return profile + fmt::format(
+                         "<CycloneDDS><Domain><General>{}</General><Discovery>{}</Discovery></"
+                         "Domain></CycloneDDS>",
+                         general,
+                         discovery);
 }
 
 using Qos = std::unique_ptr<dds_qos_t, decltype(&dds_delete_qos)>;

@@ -67,13 +67,18 @@ class OpaqueType final : public TopicType {
 // UDP only: a killed process can leave a lock in shared memory that blocks the other nodes.
 dds::DomainParticipantQos participant_qos(const ParticipantSettings& settings) {
     dds::DomainParticipantQos qos = dds::PARTICIPANT_QOS_DEFAULT;
+    const bool has_profile = settings.discovery == Discovery::profile;
+    if (has_profile) {
+        dds::DomainParticipantFactory::get_instance()->load_profiles();
+        qos = dds::DomainParticipantFactory::get_instance()->get_default_participant_qos();
+    }
     qos.name("/");
     qos.user_data().data_vec(Message(settings.user_data.begin(), settings.user_data.end()));
     auto& builtin = qos.wire_protocol().builtin;
     const auto udp = std::make_shared<UDPv4TransportDescriptor>();
     if (settings.discovery == Discovery::localhost_only) {
         udp->interfaceWhiteList.emplace_back("127.0.0.1");
-    } else if (settings.discovery != Discovery::subnet) {
+    } else if (settings.discovery != Discovery::subnet && !has_profile) {
         // An explicit unicast locator, even an empty one, turns multicast discovery off.
         builtin.metatrafficUnicastLocatorList.push_back(rtps::Locator_t());
         rtps::Locator_t loopback;
@@ -88,7 +93,7 @@ dds::DomainParticipantQos participant_qos(const ParticipantSettings& settings) {
             duration(settings.announcement_ms);
     }
     qos.transport().use_builtin_transports = false;
-    qos.transport().user_transports.push_back(udp);
+    if (!has_profile) qos.transport().user_transports.push_back(udp);
     return qos;
 }
 

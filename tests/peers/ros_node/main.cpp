@@ -1,6 +1,7 @@
 // A scripted stand-in for a ROS 2 node, with the names, QoS and graph messages of a real one.
 //
-//   ros_node_VENDOR NAME [iron] [lease=MS] [localhost_only | localhost_range | initial_peer]
+//   ros_node_VENDOR NAME [iron] [lease=MS] [localhost_only | localhost_range | initial_peer |
+//       profile]
 //
 // The node prints READY, then answers each command on stdin with "DONE RESULT":
 //
@@ -180,6 +181,7 @@ void run_node(const std::string& name, Flags flags) {
     if (flags.take("localhost_only") != 0) settings.discovery = Discovery::localhost_only;
     if (flags.take("localhost_range") != 0) settings.discovery = Discovery::localhost_range;
     if (flags.take("initial_peer") != 0) settings.discovery = Discovery::initial_peer;
+    if (flags.take("profile") != 0) settings.discovery = Discovery::profile;
     const bool is_iron = flags.take("iron") != 0;
     flags.refuse_rest();
 

@@ -20,6 +20,7 @@ enum class Discovery {
     subnet,
     localhost_only,   // ROS_LOCALHOST_ONLY=1
     localhost_range,  // ROS_AUTOMATIC_DISCOVERY_RANGE=LOCALHOST
+    profile,          // transports and discovery as in CYCLONEDDS_URI or the default XML profile
     initial_peer      // no multicast, peer 127.0.0.1, the vendor's default range of indexes
 };
 

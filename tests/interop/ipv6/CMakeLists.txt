@@ -1,0 +1,9 @@
+# network.ipv6, with scripted ROS 2 nodes on both vendors. Needs fast-discovery-server and nft(8).
+file(GLOB ipv6_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
+durabilityd_add_test(ipv6_test
+    PRIVATE_NETWORK
+    LABELS interop
+    BY_CASE
+    SOURCES ${ipv6_sources} ../harness.cpp ../networks.cpp ../no_harm/host.cpp ../no_harm/node.cpp ../no_harm/scenario.cpp
+    LIBS durability::base durability_test_keystore peer_common)
+add_dependencies(ipv6_test durabilityd durabilityctl ros_node_cyclone ros_node_fastdds)
