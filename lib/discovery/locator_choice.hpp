@@ -10,8 +10,8 @@
 
 namespace durability::discovery {
 
-// Whether the address is 255.255.255.255 or one of `broadcasts` (host byte order).
-[[nodiscard]] bool is_broadcast(const Locator& locator, std::span<const std::uint32_t> broadcasts);
+// Whether the address is 255.255.255.255 or one of `broadcasts`.
+[[nodiscard]] bool is_broadcast(const Locator& locator, std::span<const IpAddress> broadcasts);
 [[nodiscard]] bool is_loopback(const Locator& locator);
 // Whether they are loopback addresses; false when there are none.
 [[nodiscard]] bool keeps_to_loopback(std::span<const Locator> unicast);
@@ -28,11 +28,12 @@ namespace durability::discovery {
 // the one with the address a datagram of the participant came from, since that path is known to
 // work; the first that is not loopback; the first. Unicast before multicast. UDPv4 before
 // TCPv4, and TCP only at the address that a datagram came from, if one came. No address that
-// reaches everybody: see is_broadcast(). Nothing when there is none.
+// reaches everybody: see is_broadcast(). The family of that datagram, or else IPv4, before the
+// other; a link-local address after both, and only with its zone. Nothing when there is none.
 [[nodiscard]] std::vector<Locator> choose_locators(std::span<const Locator> unicast,
                                                    std::span<const Locator> multicast,
                                                    const std::optional<Locator>& came_from,
                                                    std::span<const Locator> current = {},
-                                                   std::span<const std::uint32_t> broadcasts = {});
+                                                   std::span<const IpAddress> broadcasts = {});
 
 }  // namespace durability::discovery

@@ -34,17 +34,22 @@ class ReceiveBuffers {
 
 class UdpSocket {
   public:
-    // Bound to every address, without SO_REUSEADDR, so that no other process shares the port
-    // silently. `port` 0 lets the system choose. Errors: unavailable (port taken; named), io.
-    static Result<UdpSocket> unicast(boost::asio::io_context& context, std::uint16_t port);
+    // Bound to every address of the family, without SO_REUSEADDR, so that no other process shares
+    // the port silently. `port` 0 lets the system choose. Errors: unavailable (port taken; named),
+    // io.
+    static Result<UdpSocket> unicast(boost::asio::io_context& context,
+                                     std::uint16_t port,
+                                     IpFamily family = IpFamily::v4);
     // For a multicast group, shared with other processes of the host. Join with join().
-    static Result<UdpSocket> multicast(boost::asio::io_context& context, std::uint16_t port);
+    static Result<UdpSocket> multicast(boost::asio::io_context& context,
+                                       std::uint16_t port,
+                                       IpFamily family = IpFamily::v4);
 
-    // Joins `group` (host byte order) on an interface; joining twice is fine. Errors: io.
-    Status join(std::uint32_t group, const Interface& interface);
+    // Joins `group` on an interface; joining twice is fine. Errors: io.
+    Status join(IpAddress group, const Interface& interface);
 
     // Leaves it again; an interface that is gone, too.
-    void leave(std::uint32_t group, const Interface& interface);
+    void leave(IpAddress group, const Interface& interface);
 
     [[nodiscard]] std::uint16_t port() const { return port_; }
     // Octets the kernel granted for receiving.
@@ -71,7 +76,8 @@ class UdpSocket {
     UdpSocket(boost::asio::io_context& context, UniqueFd fd, std::uint16_t port);
     static Result<UdpSocket> open(boost::asio::io_context& context,
                                   std::uint16_t port,
-                                  bool shared);
+                                  bool shared,
+                                  IpFamily family);
     void arm();
 
     std::unique_ptr<boost::asio::posix::stream_descriptor> descriptor_;

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -37,16 +38,18 @@ class DomainTransports {
   private:
     void add(const rtps::Transmit& transmit, const Locator& to, const net::Interface* interface);
     // The address of this machine that the kernel sends from to `address`.
-    [[nodiscard]] std::uint32_t source_towards(std::uint32_t address);
+    [[nodiscard]] IpAddress source_towards(IpAddress address);
 
     const DomainSockets& sockets_;
     net::UdpTransport udp_;
+    std::optional<net::UdpTransport> udp_v6_;
     net::TcpTransport tcp_;
-    // These four hold the current call of send().
+    // These five hold the current call of send().
     std::vector<net::Outgoing> datagrams_;
+    std::vector<net::Outgoing> datagrams_v6_;
     std::vector<net::Outgoing> frames_;
-    std::map<std::pair<const rtps::Transmit*, std::uint32_t>, Buffer> announcements_;  // by source
-    std::map<std::uint32_t, std::uint32_t> sources_;  // by destination
+    std::map<std::pair<const rtps::Transmit*, IpAddress>, Buffer> announcements_;  // by source
+    std::map<IpAddress, IpAddress> sources_;                                       // by destination
     std::uint64_t sent_{0};
     std::uint64_t dropped_{0};
 };

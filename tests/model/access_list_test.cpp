@@ -15,11 +15,11 @@ Locator at(const std::string& address) {
     const auto one = parse_network(address);
     REQUIRE(one.has_value());
     REQUIRE(one->prefix == 32);
-    return Locator::udp_v4(one->address, 7410);
+    return Locator::udp(one->address, 7410);
 }
 
 AccessList list(std::vector<std::string> allow, std::vector<std::string> deny) {
-    return {AccessRule{{}, std::move(allow), std::move(deny), ""}, {at("10.0.0.5").ipv4()}};
+    return {AccessRule{{}, std::move(allow), std::move(deny), ""}, {at("10.0.0.5").ip()}};
 }
 
 }  // namespace
@@ -36,7 +36,7 @@ TEST_CASE("addresses and networks are read and written") {
         REQUIRE(network.has_value());
         CHECK(to_string(*network) == text);
     }
-    CHECK(parse_network("10.0.0.7/32") == Ipv4Network{0x0a000007U, 32});
+    CHECK(parse_network("10.0.0.7/32") == IpNetwork{0x0a000007U, 32});
     for (const char* text : {"",
                              "10.0.0",
                              "10.0.0.0.0",
@@ -45,7 +45,7 @@ TEST_CASE("addresses and networks are read and written") {
                              "10.0.0.-1",
                              " 10.0.0.1",
                              "10.0.0.1 ",
-                             "fe80::1",
+                             "fe80::1%eth0",
                              "robot",
                              "10.0.0.0/",
                              "10.0.0.0/33",
@@ -65,13 +65,13 @@ TEST_CASE("an address inside a network is refused, with the network and the addr
 }
 
 TEST_CASE("a network has the addresses that begin as it does") {
-    const Ipv4Network network = *parse_network("10.0.1.0/25");
-    CHECK(network.has(at("10.0.1.0").ipv4()));
-    CHECK(network.has(at("10.0.1.127").ipv4()));
-    CHECK_FALSE(network.has(at("10.0.1.128").ipv4()));
-    CHECK_FALSE(network.has(at("10.0.0.255").ipv4()));
-    CHECK(parse_network("0.0.0.0/0")->has(at("255.255.255.255").ipv4()));
-    CHECK_FALSE(parse_network("0.0.0.0")->has(at("0.0.0.1").ipv4()));
+    const IpNetwork network = *parse_network("10.0.1.0/25");
+    CHECK(network.has(at("10.0.1.0").ip()));
+    CHECK(network.has(at("10.0.1.127").ip()));
+    CHECK_FALSE(network.has(at("10.0.1.128").ip()));
+    CHECK_FALSE(network.has(at("10.0.0.255").ip()));
+    CHECK(parse_network("0.0.0.0/0")->has(at("255.255.255.255").ip()));
+    CHECK_FALSE(parse_network("0.0.0.0")->has(at("0.0.0.1").ip()));
 }
 
 TEST_CASE("without entries everybody may take part") {
@@ -87,9 +87,9 @@ TEST_CASE("deny counts before allow, and an empty allow means all others") {
     CHECK_FALSE(both.refuses(at("10.0.9.1")));
     CHECK(both.refuses(at("10.0.9.2")));
     CHECK(both.refuses(at("10.0.0.66")));
-    REQUIRE(both.denied_by(at("10.0.0.66").ipv4()) != nullptr);
-    CHECK(to_string(*both.denied_by(at("10.0.0.66").ipv4())) == "10.0.0.64/30");
-    CHECK(both.denied_by(at("10.0.9.2").ipv4()) == nullptr);
+    REQUIRE(both.denied_by(at("10.0.0.66").ip()) != nullptr);
+    CHECK(to_string(*both.denied_by(at("10.0.0.66").ip())) == "10.0.0.64/30");
+    CHECK(both.denied_by(at("10.0.9.2").ip()) == nullptr);
 
     const AccessList one = list({}, {"10.0.0.66"});
     CHECK(one.refuses(at("10.0.0.66")));
@@ -121,6 +121,22 @@ TEST_CASE("a domain has its own rule, else that of all domains, else none") {
     config.access = {{std::nullopt, {}, {"10.0.0.66"}, "all"}, {3, {"10.0.0.7"}, {}, ""}};
     CHECK(access_of(config, 3) == AccessRule{3, {"10.0.0.7"}, {}, ""});
     CHECK(access_of(config, 4) == AccessRule{4, {}, {"10.0.0.66"}, "all"});
+}
+
+TEST_CASE("an entry applies to its own family") {
+    const auto ip = [](const char* text) {
+        return Locator::udp(parse_ip(text).value().in_zone(2), 7410);
+    };
+    CHECK(list({"0.0.0.0/0"}, {}).refuses(ip("fc94::2")));
+    CHECK(list({"10.0.0.0/24"}, {}).refuses(ip("::10.0.0.5")));
+    CHECK(list({"::/0"}, {}).refuses(ip("10.0.0.7")));
+    const AccessList vpn = list({"fc94::/16", "fe80::/10"}, {"fc94::100/120"});
+    for (const char* text : {"fc94::2", "fc94::200", "fe80::7", "::1", "ff02::1"})
+        CHECK_FALSE(vpn.refuses(ip(text)));
+    for (const char* text : {"fc95::2", "fc94::1ff"})
+        CHECK(vpn.refuses(ip(text)));
+    CHECK_FALSE(list({}, {"::/0"}).refuses(ip("::1")));
+    CHECK(list({}, {"::1"}).refuses(ip("::1")));
 }
 
 }  // namespace access_list_test

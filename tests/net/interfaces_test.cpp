@@ -60,7 +60,7 @@ TEST_CASE("each network with more than two hosts has an address that reaches eve
     Interface one = tunnel;
     one.netmask = 0xffffffffU;
     CHECK(net::broadcasts_of(std::vector{loopback, ethernet, line, one}) ==
-          std::vector<std::uint32_t>{0x7fffffffU, 0x0a0000ffU});
+          std::vector<IpAddress>{0x7fffffffU, 0x0a0000ffU});
 }
 
 TEST_CASE("the kernel says from which address it would send") {
@@ -68,6 +68,25 @@ TEST_CASE("the kernel says from which address it would send") {
     REQUIRE(up);
     for (const Interface& interface : *up)
         CHECK(net::source_towards(interface.address) == interface.address);
+}
+
+TEST_CASE(
+    "of the IPv6 addresses only lasting ones are used, and link-local ones as a last resort") {
+    const auto on = [](Interface link, const char* text) {
+        link.address = parse_ip(text).value().in_zone(link.index);
+        return link;
+    };
+    const Interface global = on(ethernet, "2001:db8::7");
+    const Interface beside = on(ethernet, "fe80::7");
+    const Interface alone = on(wireless, "fe80::5");
+    Interface temporary = on(ethernet, "2001:db8::8");
+    temporary.is_expiring = true;
+    Interface tentative = on(ethernet, "2001:db8::9");
+    tentative.is_tentative = true;
+    const std::vector all{global, temporary, tentative, beside, alone, ethernet};
+    CHECK(net::select_interfaces(all, {}) == std::vector{ethernet, global, alone});
+    const std::vector<std::string> named{"FE80:0::7", "2001:db8::9"};
+    CHECK(net::select_interfaces(all, named) == std::vector{beside});
 }
 
 }  // namespace interfaces_test

@@ -40,9 +40,9 @@ void check_only_whole(const Buffer& bytes, Decode decode) {
 }  // namespace
 
 TEST_CASE("known addresses come back as they were written, and nothing else does") {
-    const std::vector<std::uint32_t> addresses{0x7f000001U, 0x0a000007U};
+    const std::vector<IpAddress> addresses{0x7f000001U, 0x0a000007U};
     CHECK(decode_addresses(encode(addresses)) == addresses);
-    CHECK(decode_addresses({}) == std::vector<std::uint32_t>{});
+    CHECK(decode_addresses({}) == std::vector<IpAddress>{});
     CHECK_FALSE(decode_addresses(Buffer(7)));
     CHECK_FALSE(decode_addresses(Buffer(4 * 5'000)));
 }
@@ -52,8 +52,8 @@ TEST_CASE("a peer comes back with the addresses that it reaches us at") {
     peer.data.guid = {prefix(9), entity::participant};
     peer.data.vendor = vendor::eclipse;
     peer.data.metatraffic_unicast = {Locator::udp_v4(0x0a000002U, 7410)};
-    for (const std::vector<std::uint32_t>& addresses :
-         {std::vector<std::uint32_t>{}, {0x0a000007U}, {0x0a000007U, 0xc0a80101U, 0x100U}}) {
+    for (const std::vector<IpAddress>& addresses :
+         {std::vector<IpAddress>{}, {0x0a000007U}, {0x0a000007U, 0xc0a80101U, 0x100U}}) {
         peer.reaches_us_at = addresses;
         peer.sighting = {
             addresses.size() == 1, !addresses.empty(), addresses.size() == 3, addresses};
@@ -375,6 +375,27 @@ TEST_CASE("the replay writer is announced as one that every reader of the source
     CHECK(data.qos.ownership_strength == 0);
     CHECK(data.qos.lifespan.infinite());
     CHECK_FALSE(data.qos.durability_service.has_value());
+}
+
+TEST_CASE("IPv6 addresses are stored where older releases do not look") {
+    const IpAddress link_local = IpAddress::v6(0xfe80ULL << 48U, 2).in_zone(3);
+    const std::vector<IpAddress> both{0x0a000007U, link_local};
+    CHECK(encode(both) == Buffer{7, 0, 0, 10});
+    std::vector<IpAddress> read{both.front()};
+    append_ipv6_addresses(Buffer(21), read);
+    append_ipv6_addresses(encode_ipv6_addresses(both), read);
+    CHECK(read == both);
+
+    RememberedPeer peer;
+    peer.data.guid = {GuidPrefix{{1, 2, 3}}, entity::participant};
+    for (const std::vector<IpAddress>& addresses : {both, std::vector{link_local}}) {
+        peer.reaches_us_at = peer.sighting.sources = addresses;
+        const Buffer record = encode(peer);
+        CHECK(record.back() == addresses.size() - 1);  // the count of IPv4 addresses
+        const RememberedPeer decoded = decode_peer(record, {}).value();
+        CHECK(decoded.reaches_us_at == addresses);
+        CHECK(decoded.sighting.sources == addresses);
+    }
 }
 
 }  // namespace records_test

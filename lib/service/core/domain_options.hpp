@@ -43,14 +43,18 @@ struct DomainOptions {
     std::vector<Locator> announce_to;
     // For each entry of network.discovery_servers; nothing while its name is not resolved.
     std::vector<std::optional<Locator>> server_addresses;
-    Buffer random_seed;                        // another one in each run
-    std::vector<std::uint32_t> broadcasts;     // see discovery::SpdpOptions
-    std::vector<std::uint32_t> own_addresses;  // of this machine: see AccessGate
+    Buffer random_seed;                    // another one in each run
+    std::vector<IpAddress> broadcasts;     // see discovery::SpdpOptions
+    std::vector<IpAddress> own_addresses;  // of this machine: see AccessGate
     std::string host_name;
     // What is on disk is from before the machine was started.
     bool is_first_of_boot{false};
     // The process group of a participant on this host; 0, or no function: not known.
     std::function<std::uint32_t(const discovery::ParticipantData&)> process_group_of;
+    bool has_ipv6{false};  // the participants have IPv6 sockets
+    // Whether network.ipv6 is off although ports of the domain are open for IPv6 on this host. May
+    // be null.
+    std::function<bool()> has_unheard_ipv6_nodes;
     // What the store holds.
     std::vector<store::OpenedGroup> groups;
     std::vector<store::Record> records;  // of all kinds
