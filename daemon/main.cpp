@@ -35,13 +35,21 @@ int print(const std::string& text) {
 }
 
 int run_program(int argc, const char* const* argv) {
-    const auto options = parse_options(argc, argv);
+    auto options = parse_options(argc, argv);
     if (!options) {
         print_error("durabilityd: " + options.error() + "\nTry 'durabilityd --help'.\n");
         return exit_usage;
     }
     if (options->help || options->version) {
         return print(options->help ? help_text() : version_text());
+    }
+    if (options->ros_env) {
+        const auto nodes = config::discovery_of(config::own_ros_variables());
+        if (!nodes) {
+            print_error("durabilityd: " + nodes.error().text() + "\n");
+            return exit_configuration;
+        }
+        options->nodes = *nodes;
     }
     config::Sources sources = sources_of(*options);
     sources.may_be_pipe = true;

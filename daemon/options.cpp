@@ -34,6 +34,8 @@ po::options_description described() {
          "interface by name or address, repeatable (overrides network.interfaces)")
         ("peer", po::value<Texts>()->value_name("HOST[:PORT]")->composing(),
          "host to discover by unicast, repeatable (adds to network.peers)")
+        ("ros-env", po::bool_switch(),
+         "take domain, discovery and keystore from the ROS 2 environment variables")
         ("offline", po::bool_switch(),
          "open the store and the control socket only, with no network")
         ("check-config", po::bool_switch(),
@@ -78,6 +80,7 @@ Options collect(const po::variables_map& map) {
     Options options;
     if (map.count("config") > 0) options.config_file = map["config"].as<std::string>();
     options.check_config = map["check-config"].as<bool>();
+    options.ros_env = map["ros-env"].as<bool>();
     options.offline = map["offline"].as<bool>();
     options.quiet = map["quiet"].as<bool>();
     options.help = map["help"].as<bool>();
@@ -133,6 +136,7 @@ tl::expected<Options, std::string> parse_options(int argc, const char* const* ar
 config::Sources sources_of(const Options& options) {
     config::Sources sources = config::installed_sources(options.config_file);
     sources.settings = options.settings;
+    sources.nodes = options.nodes;
     if (const Texts& folders = options.rule_folders; !folders.empty()) {
         sources.conf_d = folders.front();
         sources.more_rules.assign(folders.begin() + 1, folders.end());

@@ -14,6 +14,8 @@ struct Options {
     std::string config_file;  // empty: not given
     std::vector<config::Setting> settings;
     std::vector<std::string> rule_folders;  // empty: the installed ones
+    bool ros_env{false};
+    std::optional<config::RosDiscovery> nodes;  // with `ros_env`, read once at the start
     bool offline{false};
     bool check_config{false};
     bool quiet{false};

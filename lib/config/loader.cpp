@@ -8,6 +8,7 @@
 #include "config/encoding.hpp"
 #include "config/interpret.hpp"
 #include "config/quantity.hpp"
+#include "config/setup_plan.hpp"
 #include "config/yaml_tree.hpp"
 
 #include <fmt/format.h>
@@ -198,6 +199,23 @@ std::map<std::string, std::string> merged_rule_files(const Sources& sources,
     return files;
 }
 
+void follow_nodes(const RosDiscovery& nodes,
+                  const std::vector<Setting>& given,
+                  Loaded& loaded,
+                  std::vector<Problem>& problems) {
+    const std::string origin(ros_environment_origin);
+    const SetupPlan plan = plan_setup(nodes, nodes.keystore, loaded.config);
+    for (const PlannedSetting& setting : plan.settings) {
+        const std::string& path = setting.wanted.path;
+        const auto overrides = [&](const Setting& one) { return one.path == path && !one.append; };
+        if (std::ranges::any_of(given, overrides)) continue;
+        apply_setting({path, setting.wanted.values, false, "--ros-env"}, loaded, problems);
+        loaded.origins[path].file = origin;
+    }
+    for (const std::string& note : plan.notes)
+        add_problem(problems, as_warning(file_problem(origin, note)));
+}
+
 tl::expected<Loaded, std::vector<Problem>> finish(Loaded loaded, std::vector<Problem> problems) {
     translate_deprecated(loaded);
     if (!has_too_many_errors(problems)) check_consistency(loaded, problems);
@@ -308,6 +326,7 @@ tl::expected<Loaded, std::vector<Problem>> load(const Sources& sources) {
     }
     for (const Setting& setting : sources.settings)
         apply_setting(setting, loaded, problems);
+    if (sources.nodes) follow_nodes(*sources.nodes, sources.settings, loaded, problems);
     return finish(std::move(loaded), std::move(problems));
 }
 

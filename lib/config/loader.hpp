@@ -3,6 +3,7 @@
 #pragma once
 
 #include "config/problem.hpp"
+#include "config/ros_discovery.hpp"
 #include "durability/config.hpp"
 
 #include <tl/expected.hpp>
@@ -33,6 +34,8 @@ struct Sources {
     // the same name only the one in the earlier folder.
     std::vector<std::string> more_rules{};
     std::optional<Config::Store> store{};  // in place of the built-in defaults
+    // The options that fit these nodes override the file, and `settings` override both.
+    std::optional<RosDiscovery> nodes{};
 };
 
 // "default", "command line", or a file and line.
@@ -44,6 +47,7 @@ struct Origin {
     [[nodiscard]] std::string text() const;
 };
 inline constexpr std::string_view command_line = "command line";
+inline constexpr std::string_view ros_environment_origin = "ROS 2 environment";
 
 struct Loaded {
     Config config;

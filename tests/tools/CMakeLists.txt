@@ -20,7 +20,7 @@ add_dependencies(network_views_test durabilityctl)
 durabilityd_add_test(setup_test LABELS tools
     SOURCES setup_test.cpp ../support/fake_daemon.cpp ../support/pseudo_terminal.cpp
     LIBS durability::config durability::control util)
-add_dependencies(setup_test durabilityctl)
+add_dependencies(setup_test durabilityctl durabilityd)
 # The help of both programs is what completion offers.
 add_test(NAME completion COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/completion.sh ${CMAKE_SOURCE_DIR}
     $<TARGET_FILE:durabilityctl> $<TARGET_FILE:durabilityd>)

@@ -428,4 +428,24 @@ TEST_CASE("setup says when the daemon's command line overrides the file") {
     CHECK_THAT(host.set_up({"ROS_DOMAIN_ID=7"}), Contains("has --domain on its command line"));
 }
 
+TEST_CASE("the daemon takes the same variables with --ros-env, and only then") {
+    const Host host("domains: [3]\n");
+    const auto check = [&](const Words& variables, const Words& flags) {
+        const Words command{
+            program_path("durabilityd"), "--check-config", "-c", host.path("d.yaml")};
+        Process process({"env", joined(Host::with(variables), joined(command, flags)), {}});
+        const auto ended = process.wait(patience);
+        return Ran{ended ? ended->status : -1, process.output()};
+    };
+    const Words variables{"ROS_DOMAIN_ID=7", "ROS_STATIC_PEERS=192.0.2.8", "ROS_DISCOVERY_SERVER="};
+    CHECK_THAT(check(variables, {}).output, Contains("domains: [3]") && !Contains("192.0.2.8"));
+    CHECK_THAT(check(variables, {"--ros-env"}).output,
+               Contains("domains: [7]") && Contains("192.0.2.8") && Contains("ROS 2 environment"));
+    CHECK_THAT(check(variables, {"--ros-env", "-d9", "--peer=192.0.2.9"}).output,
+               Contains("domains: [9]") && Contains("192.0.2.8") && Contains("192.0.2.9"));
+    const Ran refused = check({"ROS_DOMAIN_ID=seven"}, {"--ros-env"});
+    CHECK(refused.status == 78);
+    CHECK_THAT(refused.output, Contains("ROS_DOMAIN_ID: 'seven'"));
+}
+
 }  // namespace setup_test

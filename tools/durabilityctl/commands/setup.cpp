@@ -3,10 +3,10 @@
 #include "durabilityctl/commands/enclave_plan.hpp"
 #include "durabilityctl/commands/other_domains.hpp"
 #include "durabilityctl/commands/restart.hpp"
-#include "durabilityctl/commands/setup_plan.hpp"
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/child_program.hpp"
 #include "durabilityctl/sources/config_file.hpp"
+#include "durabilityctl/sources/ros_environment.hpp"
 #include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/views/terminal.hpp"
 
@@ -16,6 +16,7 @@
 #include "config/keystore_access.hpp"
 #include "config/loader.hpp"
 #include "config/quantity.hpp"
+#include "config/setup_plan.hpp"
 #include "control/client.hpp"
 
 #include <fmt/format.h>
@@ -42,10 +43,10 @@ std::string environment_text(const RosEnvironment& environment) {
     return text;
 }
 
-std::string plan_text(const std::string& file, const SetupPlan& plan) {
+std::string plan_text(const std::string& file, const config::SetupPlan& plan) {
     std::string text;
     if (!plan.settings.empty()) text += fmt::format("\nSettings for {}:\n", printable(file, 4'096));
-    for (const PlannedSetting& setting : plan.settings) {
+    for (const config::PlannedSetting& setting : plan.settings) {
         const config::ListEdit current{
             setting.wanted.path, setting.current, setting.wanted.is_single};
         text += fmt::format(
@@ -161,17 +162,17 @@ Status write_change(const SetupChange& change) {
 
 // Prints the plan.
 Result<SetupChange> plan_change(SetupChange change,
-                                const RosDiscovery& nodes,
+                                const config::RosDiscovery& nodes,
                                 const Config& config) {
     Result<EnclavePlan> enclave = EnclavePlan{};
     if (!nodes.keystore.empty())
         enclave = plan_enclave(nodes.keystore, config.security, change.file);
     if (!enclave) return tl::unexpected(enclave.error());
     change.copy = enclave->copy;
-    const SetupPlan plan = plan_setup(nodes, enclave->keystore, config);
+    const config::SetupPlan plan = config::plan_setup(nodes, enclave->keystore, config);
     print(plan_text(change.file, plan) + (change.copy ? copy_text(*change.copy) : ""));
     std::vector<config::ListEdit> edits;
-    for (const PlannedSetting& setting : plan.settings) {
+    for (const config::PlannedSetting& setting : plan.settings) {
         if (setting.is_change()) edits.push_back(setting.wanted);
     }
     const auto after = edits.empty() ? Result<std::string>(change.before)
@@ -222,7 +223,7 @@ Outcome run_setup(const Arguments& arguments) {
     }
     print(environment_text(environment));
     flush();
-    const auto nodes = discovery_of(environment);
+    const auto nodes = config::discovery_of(environment);
     if (!nodes) return tl::unexpected(nodes.error());
 
     const std::string file =

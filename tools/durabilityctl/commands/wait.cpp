@@ -1,11 +1,12 @@
 // durabilityctl wait TOPIC
 #include "durabilityctl/formats/output.hpp"
-#include "durabilityctl/sources/ros_discovery.hpp"
+#include "durabilityctl/sources/ros_environment.hpp"
 #include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/views/overview.hpp"
 
 #include "base/clock.hpp"
 #include "base/text.hpp"
+#include "config/ros_discovery.hpp"
 #include "control/client.hpp"
 #include "control/transfer_client.hpp"
 
@@ -21,7 +22,7 @@ constexpr Duration wait_interval = std::chrono::milliseconds{200};
 
 // Whether the nodes that the caller starts next are confined to localhost.
 bool is_caller_confined() {
-    const auto nodes = discovery_of(read_ros_environment());
+    const auto nodes = config::discovery_of(read_ros_environment());
     return nodes && nodes->localhost_only && nodes->peers.empty() && nodes->servers.empty();
 }
 

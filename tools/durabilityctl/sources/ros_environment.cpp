@@ -5,8 +5,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <cstdlib>
 #include <fstream>
 #include <sstream>
 
@@ -15,22 +13,8 @@
 namespace durability::ctl {
 namespace {
 
-constexpr std::string_view workspace_variable = "AMENT_PREFIX_PATH";
-constexpr std::array<std::string_view, 15> ros_variable_names{workspace_variable,
-                                                              "ROS_DISTRO",
-                                                              "RMW_IMPLEMENTATION",
-                                                              "ROS_DOMAIN_ID",
-                                                              "ROS_LOCALHOST_ONLY",
-                                                              "ROS_AUTOMATIC_DISCOVERY_RANGE",
-                                                              "ROS_STATIC_PEERS",
-                                                              "ROS_DISCOVERY_SERVER",
-                                                              "ROS2_EASY_MODE",
-                                                              "CYCLONEDDS_URI",
-                                                              "FASTDDS_DEFAULT_PROFILES_FILE",
-                                                              "FASTRTPS_DEFAULT_PROFILES_FILE",
-                                                              "FASTDDS_BUILTIN_TRANSPORTS",
-                                                              "ROS_SECURITY_ENABLE",
-                                                              "ROS_SECURITY_KEYSTORE"};
+using config::ros_variable_names;
+using config::workspace_variable;
 
 struct Ancestor {
     pid_t pid{0};
@@ -85,11 +69,7 @@ RosEnvironment environment_before_sudo() {
 }
 
 RosEnvironment all_ros_variables() {
-    RosEnvironment environment;
-    for (const std::string_view name : ros_variable_names) {
-        if (const char* const value = std::getenv(std::string(name).c_str()))
-            environment.try_emplace(std::string(name), RosVariable{value, {}});
-    }
+    RosEnvironment environment = config::own_ros_variables();
     const auto is_empty = [](const auto& variable) { return variable.second.value.empty(); };
     // With ROS_DISTRO the environment is complete: sudo -E kept it, or root sourced ROS 2.
     const auto distribution = environment.find("ROS_DISTRO");

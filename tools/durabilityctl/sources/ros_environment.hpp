@@ -1,19 +1,16 @@
 // The ROS 2 variables of whoever runs the program, also when sudo has removed them.
 #pragma once
 
-#include <functional>
-#include <map>
+#include "config/ros_variables.hpp"
+
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace durability::ctl {
 
-struct RosVariable {
-    std::string value;   // never empty: ROS 2 treats an empty variable as unset
-    std::string origin;  // "sudo, process 812"; empty: this program's own environment
-};
-using RosEnvironment = std::map<std::string, RosVariable, std::less<>>;
+using config::RosEnvironment;
+using config::RosVariable;
 
 // The variables that affect discovery and security, and those that name the distribution and the
 // middleware.

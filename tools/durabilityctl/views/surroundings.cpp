@@ -27,6 +27,8 @@ std::string cure_for(const ServiceStatus& daemon,
             "shows it), then run `sudo systemctl daemon-reload` and restart the daemon",
             other);
     }
+    if (daemon.domains_origin == config::ros_environment_origin)
+        return fmt::format("restart the daemon with ROS_DOMAIN_ID={} in its environment", other);
     served.insert(other);
     return fmt::format(
         "run 'sudo durabilityctl setup' in the shell of your ROS 2 nodes, or write `domains: [{}]` "

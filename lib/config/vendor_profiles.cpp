@@ -1,4 +1,4 @@
-#include "durabilityctl/sources/vendor_profiles.hpp"
+#include "config/vendor_profiles.hpp"
 
 #include "base/regular_file.hpp"
 #include "base/xml.hpp"
@@ -8,7 +8,7 @@
 
 #include <algorithm>
 
-namespace durability::ctl {
+namespace durability::config {
 namespace {
 
 constexpr std::size_t largest_profile = 1U << 20U;
@@ -171,4 +171,4 @@ Result<VendorProfile> read_fastdds_profile(const std::string& path) {
                          hosts_in_list(*chosen, "discoveryServersList")};
 }
 
-}  // namespace durability::ctl
+}  // namespace durability::config

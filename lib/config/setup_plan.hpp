@@ -2,18 +2,17 @@
 // changes no option, because sudo or a different shell may have lost it. Changes nothing.
 #pragma once
 
-#include "durabilityctl/sources/ros_discovery.hpp"
-
 #include "config/list_edit.hpp"
+#include "config/ros_discovery.hpp"
 #include "durability/config.hpp"
 
 #include <string>
 #include <vector>
 
-namespace durability::ctl {
+namespace durability::config {
 
 struct PlannedSetting {
-    config::ListEdit wanted;
+    ListEdit wanted;
     std::vector<std::string> current;
     [[nodiscard]] bool is_change() const { return wanted.values != current; }
 };
@@ -28,4 +27,4 @@ struct SetupPlan {
                                    const std::string& keystore,
                                    const Config& config);
 
-}  // namespace durability::ctl
+}  // namespace durability::config

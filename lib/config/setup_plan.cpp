@@ -1,4 +1,4 @@
-#include "durabilityctl/commands/setup_plan.hpp"
+#include "config/setup_plan.hpp"
 
 #include "model/host_port.hpp"
 
@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <set>
 
-namespace durability::ctl {
+namespace durability::config {
 namespace {
 
 using HostList = std::vector<std::string>;
@@ -133,4 +133,4 @@ SetupPlan plan_setup(const RosDiscovery& nodes, const std::string& keystore, con
     return plan;
 }
 
-}  // namespace durability::ctl
+}  // namespace durability::config

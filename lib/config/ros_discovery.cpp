@@ -1,8 +1,7 @@
-#include "durabilityctl/sources/ros_discovery.hpp"
-
-#include "durabilityctl/sources/vendor_profiles.hpp"
+#include "config/ros_discovery.hpp"
 
 #include "base/text.hpp"
+#include "config/vendor_profiles.hpp"
 #include "model/host_port.hpp"
 #include "model/ip_address.hpp"
 
@@ -13,7 +12,7 @@
 #include <cstdlib>
 #include <sstream>
 
-namespace durability::ctl {
+namespace durability::config {
 namespace {
 
 constexpr std::uint32_t highest_ros_domain = 232;
@@ -115,6 +114,7 @@ class DiscoveryReader {
     explicit DiscoveryReader(RosEnvironment environment) : environment_(std::move(environment)) {}
 
     Result<RosDiscovery> read() && {
+        std::erase_if(environment_, [](const auto& one) { return one.second.value.empty(); });
         ignore_unknown_variables();
         if (auto read = read_domain(); !read) return tl::unexpected(read.error());
         read_range();
@@ -312,4 +312,4 @@ Result<RosDiscovery> discovery_of(const RosEnvironment& environment) {
     return DiscoveryReader(environment).read();
 }
 
-}  // namespace durability::ctl
+}  // namespace durability::config

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace durability::ctl {
+namespace durability::config {
 
 struct VendorProfile {
     bool uses_ipv6{false};
@@ -24,4 +24,4 @@ struct VendorProfile {
 // The default participant profile of the file. Errors: as above.
 [[nodiscard]] Result<VendorProfile> read_fastdds_profile(const std::string& path);
 
-}  // namespace durability::ctl
+}  // namespace durability::config

@@ -3,8 +3,7 @@
 // nothing.
 #pragma once
 
-#include "durabilityctl/sources/ros_environment.hpp"
-
+#include "config/ros_variables.hpp"
 #include "durability/error.hpp"
 
 #include <cstdint>
@@ -12,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace durability::ctl {
+namespace durability::config {
 
 struct RosDiscovery {
     std::optional<std::uint32_t> domain;  // empty: not set, so the nodes use domain 0
@@ -27,4 +26,4 @@ struct RosDiscovery {
 // Errors: configuration, for a value that the nodes or the daemon cannot use.
 [[nodiscard]] Result<RosDiscovery> discovery_of(const RosEnvironment& environment);
 
-}  // namespace durability::ctl
+}  // namespace durability::config
