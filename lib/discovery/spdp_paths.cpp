@@ -1,6 +1,7 @@
 // The part of Spdp for a Fast DDS participant that shares several networks with this host, such as
 // cable and Wi-Fi. Fast DDS sends to every address that it is told, so it is told all shared ones.
 // The daemon sends on one path, and changes over when messages come on another one only.
+#include "discovery/group_offer.hpp"
 #include "discovery/spdp.hpp"
 
 #include <algorithm>
@@ -36,6 +37,15 @@ bool Spdp::has_several_paths(const RemoteParticipant& remote) const {
 
 void Spdp::announce_to(const RemoteParticipant& remote, rtps::Outbox& outbox) {
     if (remote.is_client()) return;
+    // Under DDS Security the announcement must equal the one that the handshake has signed.
+    if (!options_.needs_admission && is_offered_group(remote.data, remote.sighting)) {
+        ParticipantData own = own_;
+        for (const Locator& group : remote.data.metatraffic_multicast) {
+            if (std::ranges::count(options_.announce_to, group) > 0)
+                own.metatraffic_multicast.push_back(group);
+        }
+        return send(remote.metatraffic, {}, encode_participant(own), PayloadKind::data, outbox);
+    }
     if (!has_several_paths(remote))
         return send(remote.metatraffic, {}, announcement_, PayloadKind::data, outbox);
     ParticipantData own = own_;

@@ -1,6 +1,7 @@
 // Which participants the domain is, and where they can be reached: at the start, and when addresses
 // change or somebody else claims to be them.
 #include "base/clock.hpp"
+#include "discovery/group_offer.hpp"
 #include "model/ip_address.hpp"
 #include "net/container_bridges.hpp"
 #include "runtime/domain_runtime.hpp"
@@ -42,6 +43,16 @@ struct StoredIdentity {
     std::vector<service::PeerRoute> peers;
     bool damaged{false};
 };
+
+// Such a peer would go on announcing its endpoints to a group that the daemon has left.
+bool was_group_offered(const service::DomainOptions& options) {
+    return std::ranges::any_of(options.records, [&](const store::Record& record) {
+        if (record.kind != store::RecordKind::peer) return false;
+        const auto peer =
+            service::decode_peer(record.value, service::string_limits(options.config.limits));
+        return peer && discovery::is_offered_group(peer->data, peer->sighting);
+    });
+}
 
 StoredIdentity stored_identity(const std::vector<store::Record>& records, bool with_ipv6) {
     StoredIdentity stored;
@@ -183,6 +194,8 @@ Status DomainRuntime::choose_identity(service::DomainOptions& options) {
     const NetworkChange change = judge_change(
         stored.addresses, sockets_.interfaces, *available, sockets_.interfaces, stored.peers);
     if (change == NetworkChange::replaced) void_for_both = addresses_gone;
+    if (!options.config.network.multicast && was_group_offered(options))
+        void_for_both = "network.multicast was switched off";
     if (stored.machine && *stored.machine != machine_id()) void_for_both = other_machine;
 
     bool all_return = true;

@@ -10,6 +10,7 @@ void PeerRecords::restore(const store::Record& record, bool is_new_identity) {
     auto peer = decode_peer(record.value, string_limits(context_.config.limits));
     if (!peer) return;
     if (is_new_identity) peer->reaches_us_at.clear();
+    if (!context_.config.network.multicast) peer->sighting.uses_multicast = false;
     restored_.push_back(*std::move(peer));
 }
 

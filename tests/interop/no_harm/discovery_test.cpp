@@ -137,5 +137,28 @@ TEST_CASE("the daemon leaves the four participant indexes that Fast DDS probes t
     });
 }
 
+TEST_CASE("known nodes are still recorded when multicast stops working", "[multicast]") {
+    for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.start_daemon(requested);
+        Node local(site.robot, vendor, "local");
+        Node sibling(site.robot, vendor, "sibling");
+        Node remote(site.remote, vendor, "remote");
+        const auto record = [&](Node& node, const std::string& topic) {
+            node.latch(topic, "value");
+            site.robot.await_stored(topic, "value");
+        };
+        record(local, "/first");
+        record(remote, "/second");
+        site.robot.shell(
+            "nft 'add table ip lossy; add chain ip lossy input { type filter hook input priority "
+            "0; };"
+            "add rule ip lossy input ip saddr 192.0.2.2 ip daddr 224.0.0.0/4 drop'");
+        record(remote, "/over_a_lossy_link");
+        site.robot.world().stop_daemon();
+        site.robot.start_daemon(requested, "network: {multicast: false}\n");
+        record(local, "/after_the_restart");
+    });
+}
+
 }  // namespace
 }  // namespace durability::interop::no_harm::discovery_test
