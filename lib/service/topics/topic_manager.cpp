@@ -180,6 +180,11 @@ void TopicManager::on_group_opened(const store::GroupOpened& opened, Now now) {
         if (group->meta.key.ownership == OwnershipKind::exclusive) owners_due_ = now.mono;
         replay_.open(*group, now);
         types_.on_group_opened(*group, now);
+        // Readers that waited for the first writer can describe a key that the writer does not.
+        const discovery::Sedp& sedp = replay_participant_.sedp();
+        for (const Guid& guid : sedp.of_topic(group->meta.key.topic)) {
+            if (const auto* reader = sedp.find_reader(guid)) note_reader_type(*reader, now);
+        }
     }
     announce_settled(now);
 }

@@ -124,4 +124,22 @@ TEST_CASE("stories: a restart of the daemon raises no false alarm", "[restart]")
     check_all(runs);
 }
 
+// Fast DDS 2 describes no type. Without the reader's, a dispose would carry the value again.
+TEST_CASE("stories: a reader that precedes the topic gets a dispose without a value", "[restart]") {
+    using enum Action;
+    Story story = one_setting(5,
+                              {{start_reader},
+                               {start_writer, 0, 1s},
+                               {meet_readers},
+                               {operate, 0},
+                               {operate, 1},
+                               {store},
+                               {await_writer},
+                               {crash_writer},
+                               {check, 0, 2s}});
+    story.scenario.operations[1].change = oracle::Change::dispose;
+    std::vector<Run> runs(3, {story});
+    check_all(runs);
+}
+
 }  // namespace stories_test
