@@ -32,6 +32,7 @@ void DomainService::unreachable(Side side, const Locator& locator, Now now) {
     participants_[side]->unreachable(locator);
     drain_events(side, now);
     launches_->on_port_closed(locator, now.mono);
+    ended_processes_.on_port_closed(participants_[Side::replay]->spdp(), locator);
 }
 
 std::optional<rtps::Transmit> DomainService::next_transmit(Side side) {
@@ -153,6 +154,8 @@ void DomainService::drain_events(Side side, Now now) {
             on_replay_event(*event, now);
         }
     }
+    for (const GuidPrefix& process : ended_processes_.take())
+        replay_->writers().forget_process(process, true);
 }
 
 void DomainService::on_common_event(const participant::ParticipantEvent& event,
@@ -242,6 +245,7 @@ void DomainService::on_replay_event(const participant::ParticipantEvent& event, 
         services_->on_writer_lost(ended->guid);
     }
     replay_->on_event(event, now);
+    ended_processes_.on_event(participants_[Side::replay]->spdp(), event);
     send_probes(now);
 }
 

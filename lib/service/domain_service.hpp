@@ -14,6 +14,7 @@
 #include "service/core/retractions.hpp"
 #include "service/peers/access_gate.hpp"
 #include "service/peers/discovery_servers.hpp"
+#include "service/peers/ended_processes.hpp"
 #include "service/peers/peer_records.hpp"
 #include "service/peers/peer_services.hpp"
 #include "service/peers/secured_peers.hpp"
@@ -167,6 +168,7 @@ class DomainService {
     Participants participants_;
     Retractions retractions_{context_, participants_};
     PeerRecords peers_;
+    EndedProcesses ended_processes_;
     std::unique_ptr<RosGraph> graph_;
     std::unique_ptr<PublisherTable> publishers_;
     std::unique_ptr<LaunchTable> launches_;

@@ -111,6 +111,24 @@ TEST_CASE("a lost process counts also where its readers asked for no history") {
     CHECK(limit_of(world, "limits.lost_processes").use == Use{1, 1});
 }
 
+TEST_CASE("a process whose port is closed is not remembered, unlike one that is cut off") {
+    for (const VendorId readers : both_vendors) {
+        World world;
+        world.reports_unreachable = true;
+        world.start_daemon();
+        world.write_history(world.start_application(vendor::eprosima), 1);
+        Application& killed = world.start_application(readers);
+        Application& silent = world.start_application(readers);
+        world.create_reader(killed, {});
+        world.create_reader(silent, {});
+        world.run(5s);
+        world.end_application(killed, Ending::killed);
+        world.cut(silent);
+        world.run(60s);
+        CHECK(limit_of(world, "limits.lost_processes").use.value().now == 1);
+    }
+}
+
 TEST_CASE("a writer beyond limits.served_groups is not held up") {
     World world;
     world.config.limits.served_groups = 1;
