@@ -427,6 +427,8 @@ MonoTime Participant::next_deadline() const {
     for (const EntityId id : touched_) {
         const auto reader = readers_.find(id);
         if (reader != readers_.end()) due = std::min(due, reader->second.reliable->next_deadline());
+        const auto replay = replays_.find(id);
+        if (replay != replays_.end()) due = std::min(due, replay->second.writer->next_deadline());
     }
     for (const auto& [writer, probe] : probes_)
         due = std::min(due, probe.again);
@@ -444,6 +446,10 @@ void Participant::touch(IngestReader& reader) {
 // Of readers that something was done with since the last time.
 void Participant::note_deadlines() {
     for (const EntityId id : touched_) {
+        if (const auto replay = replays_.find(id); replay != replays_.end()) {
+            replay->second.is_touched = false;
+            deadlines_.set(id, replay->second.writer->next_deadline());
+        }
         const auto reader = readers_.find(id);
         if (reader == readers_.end()) continue;
         reader->second.is_touched = false;
@@ -462,6 +468,7 @@ std::optional<rtps::Transmit> Participant::next_announcement() {
 }
 
 std::optional<rtps::Transmit> Participant::next_transmit() {
+    note_deadlines();
     if (security_) return next_secured_transmit();
     // Discovery first: what is sent for endpoints a peer has not heard of is lost.
     if (auto transmit = next_announcement()) return transmit;

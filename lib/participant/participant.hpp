@@ -65,6 +65,7 @@ class Participant {
     struct Replay {
         std::unique_ptr<rtps::ReplayWriter> writer;
         bool may_want_payloads{false};
+        bool is_touched{false};  // its entry in deadlines_ is out of date
     };
 
   public:

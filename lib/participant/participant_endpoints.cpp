@@ -407,7 +407,11 @@ std::optional<rtps::WriterStatus> Participant::writer_status(const Guid& writer)
 // --- replay ---
 
 void Participant::touch(EntityId id, Replay& replay) {
-    deadlines_.set(id, replay.writer->next_deadline());
+    // The deadline takes a pass over all readers, too much for each ACKNACK.
+    if (!std::exchange(replay.is_touched, true)) {
+        touched_.push_back(id);
+        deadlines_.set(id, MonoTime::max());
+    }
     if (!replay.may_want_payloads) {
         replay.may_want_payloads = true;
         payload_wishes_.push_back(id);
