@@ -156,8 +156,6 @@ class StatefulWriter {
     using History = std::map<SequenceNumber, Change>;
 
     [[nodiscard]] bool relevant(const Change& change, const ReaderProxy& reader) const;
-    // Whether the reader is sent the change without asking for it.
-    [[nodiscard]] bool is_news(const Change& change, const ReaderProxy& reader) const;
     [[nodiscard]] ByteView payload_for(const Change& change, const ReaderProxy& reader) const;
     // The last number this reader has to be told about. A GAP for the later ones waits for its next
     // change: with many readers, such GAPs and their answers would be most of the traffic.

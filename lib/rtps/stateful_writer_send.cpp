@@ -40,10 +40,6 @@ std::size_t max_submessage(const ReaderProxy& reader, const Outbox& outbox) {
 
 }  // namespace
 
-bool StatefulWriter::is_news(const Change& change, const ReaderProxy& reader) const {
-    return relevant(change, reader) && !has_contents(change, reader);
-}
-
 std::size_t StatefulWriter::push_bytes(const ReaderProxy& reader) const {
     const DestinationPtr& to = reader.destination();
     return to != nullptr && to->is_stranger ? 0 : options_.push_bytes;
@@ -62,7 +58,8 @@ SequenceNumber StatefulWriter::push(const ReaderProxy& reader,
             send(gaps.finish(), reader, outbox);
             return previous(at);
         }
-        const bool wanted = is_news(change->second, reader);
+        const bool wanted =
+            relevant(change->second, reader) && !has_contents(change->second, reader);
         const SequenceNumber hole_end = wanted ? previous(change->first) : change->first;
         send(gaps.add({at, hole_end}), reader, outbox);
         at = next(change->first);

@@ -209,7 +209,7 @@ struct WriterGone {
     // For the event WriterRetired: the writer's node, and how it ended. Empty: not known.
     std::string node{};
     std::string_view end{};
-    bool is_final{false};  // it has exited or its process is dead, and it has no persistence GUID
+    bool is_final{false};  // the writer has exited or died, and has no persistence GUID
 };
 using durability::WriterQos;
 // Somebody is there who sends samples of that writer: what is kept of it has no date any more.

@@ -72,7 +72,7 @@ struct SourceWriter {
     bool in_use{true};         // false: a free place in the table
     bool leaving{false};       // its history has expired; its logs wait to be removed
     bool retired{false};
-    bool cannot_return{false};  // of a retired one: WriterGone::is_final. Not stored.
+    bool cannot_return{false};  // WriterGone::is_final of a retired writer. Not stored.
     bool is_overdue{false};  // its date seems to have come, and its samples are withheld (Expiry)
     Arrival ended_in{0};     // Date::arrival of its end
     WallTime expires{WallTime::max()};
