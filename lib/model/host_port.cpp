@@ -131,6 +131,12 @@ tl::expected<HostPort, HostPortError> parse_host_port(std::string_view text) {
     return result;
 }
 
+tl::expected<HostPort, HostPortError> parse_ipv4_host_port(std::string_view text) {
+    if (!is_ipv6_address(text)) return parse_host_port(text);
+    return host_error("is an IPv6 address, and IPv6 is not supported",
+                      "write an IPv4 address or a host name");
+}
+
 std::string to_string(const HostPort& endpoint) {
     if (endpoint.port && endpoint.address && endpoint.address->is_v6())
         return fmt::format("[{}]:{}", endpoint.host, *endpoint.port);

@@ -32,6 +32,8 @@ struct HostPortError {
 // "192.0.2.7", "192.0.2.7:7410", "fc94::2", "[fe80::2%eth0]:7410" or "robot.local:11811". A
 // mistyped address, such as "192.0.2.300", is an error and not a name.
 [[nodiscard]] tl::expected<HostPort, HostPortError> parse_host_port(std::string_view text);
+// The same where IPv6 is not supported, as for fleet servers.
+[[nodiscard]] tl::expected<HostPort, HostPortError> parse_ipv4_host_port(std::string_view text);
 [[nodiscard]] std::string to_string(const HostPort& endpoint);
 
 [[nodiscard]] bool is_interface_name(std::string_view text);

@@ -66,6 +66,15 @@ TEST_CASE("an IPv6 address has brackets before a port, and an interface if it is
     CHECK_THAT(error_of("fc94::2%eth0"), Contains("not a link-local address"));
 }
 
+TEST_CASE("for a fleet server an IPv6 address is named as unsupported") {
+    CHECK(parse_ipv4_host_port("192.0.2.7:4222").has_value());
+    for (const char* text : {"::1", "2001:db8::7", "[2001:db8::7]:7410", "fe80::1%eth0"}) {
+        const auto parsed = parse_ipv4_host_port(text);
+        REQUIRE_FALSE(parsed.has_value());
+        CHECK_THAT(parsed.error().message, Contains("IPv6 is not supported"));
+    }
+}
+
 TEST_CASE("malformed host names and ports are refused") {
     for (const char* text : {"", ".", ":7410", "a..b", "-a", "a-", "a b", "a\"", "udp://a:1"})
         CHECK_THAT(error_of(text), Contains("is not an IPv4 address or host name"));

@@ -38,7 +38,7 @@ Result<std::vector<ServerAddress>> server_addresses(const Arguments& arguments) 
     std::vector<ServerAddress> servers;
     for (const std::string& text :
          split_list(fmt::format("{}", fmt::join(arguments.operands, ",")))) {
-        const auto server = parse_host_port(text);
+        const auto server = parse_ipv4_host_port(text);
         if (!server)
             return fail(
                 Errc::invalid_argument,

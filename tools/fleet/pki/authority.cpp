@@ -106,7 +106,7 @@ Result<Identity> issue_for_servers(const Identity& authority,
                                    const std::vector<std::string>& hosts) {
     std::vector<std::string> names;
     for (const std::string& host : hosts) {
-        const auto parsed = parse_host_port(host);
+        const auto parsed = parse_ipv4_host_port(host);
         const bool is_address = parsed && parsed->address;
         if (is_address) names.push_back("IP:" + host);
         // verify_cert_and_check_known_urls compares the host of a route with DNS names only.

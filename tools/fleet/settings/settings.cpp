@@ -149,7 +149,7 @@ class SettingsReader {
             for (const std::string_view scheme : {"nats://", "tls://"}) {
                 if (text.starts_with(scheme)) text.remove_prefix(scheme.size());
             }
-            if (const auto server = parse_host_port(text)) {
+            if (const auto server = parse_ipv4_host_port(text)) {
                 settings_.servers.push_back(
                     {server->host, server->port.value_or(ServerAddress{}.port)});
             } else {
