@@ -8,7 +8,8 @@ if(NOT DURABILITYD_SANITIZE AND NOT DURABILITYD_COVERAGE AND NOT DURABILITYD_FUZ
     add_test(NAME package_debian_13
         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/other_release.sh ${CMAKE_BINARY_DIR} trixie)
     add_test(NAME package_systemd COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systemd.sh ${CMAKE_BINARY_DIR})
-    set_tests_properties(package package_debian_13 package_systemd
+    add_test(NAME package_container COMMAND ${CMAKE_SOURCE_DIR}/tests/install/dockerfile.sh ${CMAKE_BINARY_DIR}/bin)
+    set_tests_properties(package package_debian_13 package_systemd package_container
         PROPERTIES LABELS package SKIP_RETURN_CODE 77)
     foreach(release bookworm trixie)
         add_test(NAME package_fleet_${release}

@@ -92,6 +92,33 @@ prepare_computer() {
     as_root sh -c 'dpkg --no-triggers -i /*.deb' >"$logs/output" 2>&1 || fail "the packages cannot be installed"
 }
 
+# From here on the computer boots with a read-only /etc, so all that it is told must be on its data partition.
+boot_with_read_only_etc() {
+    on "$1"
+    nspawn_options=("--network-namespace-path=/run/netns/$1" "--bind-ro=$root/etc:/etc" --timezone=off)
+    reboot_container
+    nspawns[$1]=$nspawn inits[$1]=$init
+}
+
+use_a_data_partition() {
+    local examples=/usr/share/doc/durabilityd/examples
+    on r17
+    type_in "cd $examples && $(sed -n 's/^#   \(sudo .*\)/\1 \&\&/p' "$root$examples/durabilityd-data.service") true"
+    boot_with_read_only_etc r17
+    refused 'sudo touch /etc/file' Read-only
+}
+
+update_the_system_image() {
+    on r17
+    type_in 'sudo durabilityctl keep /zones'
+    echo '# of the next image' >>"$root/etc/durabilityd/conf.d/zz-ros2.yaml"
+    boot_with_read_only_etc r17
+    type_in 'sudo sh -c "cat /etc/durabilityd/conf.d/*"'
+    expect '# of the next image'
+    expect 'keep /zones'
+    await is_sound
+}
+
 connect_robot() {
     ip -n site link add name "$1" type veth peer name eth0 netns "$1"
     ip -n site link set "$1" up master switch
@@ -212,8 +239,10 @@ mount -t tmpfs tmpfs /run
 for name in r17 r18 site; do prepare_computer $name; done
 connect_robot r17
 connect_robot r18
+use_a_data_partition
 follow_the_manual
 exchange_maps
+update_the_system_image
 enroll_beside_an_operators_lines
 replace_a_lost_robot
 kill_the_server
