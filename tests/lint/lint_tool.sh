@@ -28,9 +28,9 @@ printf '%s\n' "# commit: $baseline" lib/*.cpp >tests/lint/exempt.txt
 selects ""
 git mv lib/moved.cpp lib/sub/moved.cpp
 git mv lib/renamed.cpp lib/sub/other.cpp
-touch build/generated.cpp lib/new.hpp tools/new.js
-selects "lib/new.hpp tools/new.js"
+touch build/generated.cpp lib/new.hpp tools/new.js tools/new.py
+selects "lib/new.hpp tools/new.js tools/new.py"
 selects "lib/new.hpp" lib
 selects "lib/old.cpp" lib/old.cpp
 rm -rf .git
-selects "lib/new.hpp lib/sub/other.cpp tools/new.js"
+selects "lib/new.hpp lib/sub/other.cpp tools/new.js tools/new.py"
