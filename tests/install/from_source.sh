@@ -31,6 +31,8 @@ case $method in
     colcon)
         colcon build --cmake-args -DCMAKE_BUILD_TYPE=None
         PATH=$(sh -c '. install/setup.sh && echo "$PATH"')
+        sh -c '. install/setup.sh && echo "$AMENT_PREFIX_PATH"' | grep -F "$scratch/install/durabilityd"
+        unshare -rn "$here/ros_package.sh" "$peers" "$scratch/install/durabilityd"
         ;;
     add_subdirectory)
         mkdir -p build/consumer/_deps
