@@ -10,6 +10,7 @@
 #include "daemon/event_followers.hpp"
 #include "daemon/event_sink.hpp"
 #include "daemon/exit_status.hpp"
+#include "daemon/heap.hpp"
 #include "daemon/log_output.hpp"
 #include "daemon/log_setup.hpp"
 #include "daemon/metrics_file.hpp"
@@ -34,7 +35,6 @@
 #include <string>
 #include <tuple>
 
-#include <malloc.h>
 #include <pthread.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -78,17 +78,6 @@ void block_signals() {
     ::sigaddset(&set, SIGINT);
     ::sigaddset(&set, SIGHUP);
     ::pthread_sigmask(SIG_BLOCK, &set, nullptr);
-}
-
-// Every batch of samples is allocated by one thread and freed by another a moment later. By default
-// glibc gives the end of the heap back each time and faults it in again with the next batch, which
-// interrupts every processor for the page tables: a fifth of the store thread's time.
-void keep_freed_memory() {
-    constexpr int kept = 8 << 20;
-    constexpr int own_mapping =
-        4 << 20;  // larger blocks, such as those of an index, go back at once
-    std::ignore = ::mallopt(M_TRIM_THRESHOLD, kept);
-    std::ignore = ::mallopt(M_MMAP_THRESHOLD, own_mapping);
 }
 
 std::string numbers(const std::vector<std::uint32_t>& domains) {
@@ -153,6 +142,7 @@ class App {
     std::unique_ptr<TransferServer> transfers_;
     std::unique_ptr<ControlServer> control_;
     std::unique_ptr<Supervision> supervision_;
+    std::unique_ptr<HeapTrimmer> trimmer_;
     std::unique_ptr<MetricsFile> metrics_file_;
     control::CounterMemory counters_;
     bool stopping_{false};
@@ -397,6 +387,7 @@ void App::stop(std::string_view reason, bool goodbye) {
     control_->close();
     transfers_->close();
     supervision_.reset();
+    trimmer_.reset();
     followers_->close();
     if (metrics_file_) metrics_file_->close();
     // The signals stay registered: a second SIGTERM is caught, and finds nothing more to do.
@@ -422,6 +413,7 @@ int App::run() {
            {"pid", std::to_string(::getpid())}});
     notifier_.ready();
     supervision_ = std::make_unique<Supervision>(*runtime_, notifier_);
+    trimmer_ = std::make_unique<HeapTrimmer>(runtime_->context());
     runtime_->context().run();
     block_signals();
     return exit_status_;
