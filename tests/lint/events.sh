@@ -15,10 +15,10 @@ wrong() {
 }
 
 # "Name id" a line; the manual has no ids.
-sed -nE 's/.*\{EventKind::([A-Za-z]+), "([0-9a-f]{32})"\}.*/\1 \2/p' daemon/message_ids.cpp | sort >"$scratch/ids"
+sed -nE 's/.*\{EventKind::([A-Za-z0-9]+), "([0-9a-f]{32})"\}.*/\1 \2/p' daemon/message_ids.cpp | sort >"$scratch/ids"
 awk 'NR == FNR { id[$1] = $2; next }
      /^\.It Sy / { print $3, id[$3] }' "$scratch/ids" man/durabilityd-events.7 | sort >"$scratch/manual"
-awk '/^# [A-Za-z]+$/ { name = $2 }
+awk '/^# [A-Za-z0-9]+$/ { name = $2 }
      /^-- / { print name, $2; name = "unnamed" }' $catalog | sort >"$scratch/catalog"
 count=$(wc -l <"$scratch/ids")
 [ "$count" -ge 20 ] || wrong "found only $count kinds of events in daemon/message_ids.cpp"

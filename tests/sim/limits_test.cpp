@@ -117,8 +117,8 @@ TEST_CASE("a process whose port is closed is not remembered, unlike one that is 
         world.reports_unreachable = true;
         world.start_daemon();
         world.write_history(world.start_application(vendor::eprosima), 1);
-        Application& killed = world.start_application(readers);
-        Application& silent = world.start_application(readers);
+        Application& killed = world.start_local_application(readers);
+        Application& silent = world.start_local_application(readers);
         world.create_reader(killed, {});
         world.create_reader(silent, {});
         world.run(5s);

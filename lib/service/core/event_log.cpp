@@ -5,6 +5,18 @@
 #include <algorithm>
 
 namespace durability::service {
+namespace {
+
+MonoTime first_due(const auto& subjects) {
+    MonoTime due = MonoTime::max();
+    for (const auto& [key, subject] : subjects) {
+        if (subject.suppressed > 0)
+            due = std::min(due, after(subject.reported, EventLog::quiet_time));
+    }
+    return due;
+}
+
+}  // namespace
 
 Event make_event(EventKind kind, EventFields fields) {
     return {kind, std::move(fields)};
@@ -68,6 +80,7 @@ void EventLog::report(Event event, std::string_view subject, Now now) {
     }
     event.suppressed = known.suppressed;
     known = Subject{now.mono, 0, {}};
+    if (event.suppressed > 0) due_ = first_due(subjects_);
     emit(std::move(event));
 }
 
@@ -80,10 +93,7 @@ void EventLog::tick(Now now) {
         emit(std::move(event));
     }
     prune(now.mono);
-    due_ = MonoTime::max();
-    for (const auto& [key, subject] : subjects_) {
-        if (subject.suppressed > 0) due_ = std::min(due_, after(subject.reported, quiet_time));
-    }
+    due_ = first_due(subjects_);
 }
 
 void EventLog::prune(MonoTime now) {

@@ -114,13 +114,13 @@ tl::unexpected<Error> not_permitted(const Error& error) {
     return fail(
         Errc::permission,
         error.text() + (error.sys_errno == EROFS
-                            ? "; hold the rules on a writable partition, as the example "
-                              "durabilityd-data.service does"
+                            ? "; the file system has to be writable for this, see the example "
+                              "durabilityd-data.service"
                             : "; the rules of the daemon belong to root: sudo durabilityctl ..."));
 }
 
 Status write_rule_file(const std::filesystem::path& file, const std::string& text) {
-    const Status written = replace_file_durably(file.string(), text);
+    Status written = replace_file_durably(file.string(), text);
     if (written || written.error().code != Errc::permission) return written;
     return not_permitted(written.error());
 }
