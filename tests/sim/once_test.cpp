@@ -162,6 +162,33 @@ TEST_CASE("after an unseen end, only a reader that ignores older values gets a d
     CHECK(std::ranges::count(reader.received, true, &Delivered::replayed) == (is_marked ? 1 : 0));
 }
 
+TEST_CASE("a reader that a restarted daemon finds after a new writer gets that writer's value") {
+    OneHost world(1);
+    const EndpointChoice relying{.durability = DurabilityKind::persistent,
+                                 .user_data = "durabilityd=relies;"};
+    Application& first = world.start(vendor::eclipse);
+    world.write_history(first, 1, relying);
+    world.end_application(first, Ending::farewell);
+    Application& listener = world.start(vendor::eprosima);
+    const AppReader& reader = world.create_reader(listener, {});
+    world.run(20s);
+    const auto replayed = [&] {
+        return std::ranges::count(reader.received, true, &Delivered::replayed);
+    };
+    REQUIRE(replayed() == 1);
+    world.end_daemon(Ending::stopped);
+    world.cut(listener);
+    world.start_daemon();
+    Application& talker = world.start(vendor::eclipse);
+    ModelWriter& writer = world.create_writer(talker, relying);
+    world.run(30ms);
+    world.change(talker, writer, {.value = 2});
+    world.run(30ms);
+    world.restore(listener);
+    world.run(20s);
+    CHECK(replayed() == 2);
+}
+
 TEST_CASE("a reader that met a writer during an outage gets no older value of it") {
     OneHost world(1);
     Application& talker = world.start(vendor::eclipse);
