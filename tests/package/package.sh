@@ -132,6 +132,7 @@ drwxr-xr-x root/root /etc/durabilityd/conf.d/
 -rw-r--r-- root/root /usr/share/doc/durabilityd/changelog.Debian.gz
 -rw-r--r-- root/root /usr/share/doc/durabilityd/changelog.gz
 -rw-r--r-- root/root /usr/share/doc/durabilityd/copyright
+-rw-r--r-- root/root /usr/share/doc/durabilityd/examples/durabilityd-data.service
 -rw-r--r-- root/root /usr/share/doc/durabilityd/examples/fleet.yaml
 -rw-r--r-- root/root /usr/share/doc/durabilityd/examples/minimal.yaml
 -rw-r--r-- root/root /usr/share/doc/durabilityd/examples/metrics.conf
