@@ -6,6 +6,7 @@
 #include "model/locator.hpp"
 #include "net/interfaces.hpp"
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -18,8 +19,9 @@ inline constexpr std::size_t all_participants = static_cast<std::size_t>(-1);
 
 struct Arrival {
     Locator from;
-    IpAddress at{};       // the address of this machine; unspecified: a group
-    int interface { 0 };  // its index; 0 if the transport does not tell
+    IpAddress at{};                    // the address of this machine; unspecified: a group
+    int interface { 0 };               // its index; 0 if the transport does not tell
+    std::chrono::nanoseconds time{0};  // the kernel's timestamp, which orders a host's datagrams
 };
 
 struct Incoming {

@@ -12,6 +12,7 @@
 
 #include <linux/errqueue.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 namespace durability::net {
@@ -26,10 +27,10 @@ bool set_option(int fd, int level, int option, int value) {
     return ::setsockopt(fd, level, option, &value, sizeof value) == 0;
 }
 
-// Room for one in_pktinfo or in6_pktinfo beside a message; the alignment is met by the cmsghdr.
+// Room for a timestamp and an in_pktinfo or in6_pktinfo; the alignment is met by the cmsghdr.
 union PacketInfo {
     ::cmsghdr align;
-    std::array<char, CMSG_SPACE(sizeof(::in6_pktinfo))> bytes;
+    std::array<char, CMSG_SPACE(sizeof(::timespec)) + CMSG_SPACE(sizeof(::in6_pktinfo))> bytes;
 };
 
 template <class Info>
@@ -64,26 +65,34 @@ bool set_membership(int fd, const IpAddress& group, int index, bool is_member) {
     return ::setsockopt(fd, IPPROTO_IP, option, &request, sizeof request) == 0;
 }
 
+template <class Info>
+Info content_of(const ::cmsghdr* control) {
+    Info info{};
+    std::memcpy(&info, CMSG_DATA(control), sizeof info);
+    return info;
+}
+
 UdpSocket::Arrival arrival_of(::msghdr& header, const SocketAddress& source) {
     UdpSocket::Arrival arrival;
     arrival.from = source.locator();
-    const ::cmsghdr* control = CMSG_FIRSTHDR(&header);
-    if (control != nullptr && control->cmsg_level == IPPROTO_IPV6 &&
-        control->cmsg_type == IPV6_PKTINFO) {
-        ::in6_pktinfo info{};
-        std::memcpy(&info, CMSG_DATA(control), sizeof info);
-        arrival.interface = static_cast<int>(info.ipi6_ifindex);
-        const IpAddress to = from_in6(info.ipi6_addr).in_zone(arrival.interface);
-        if (!to.is_multicast()) arrival.at = to;
-        return arrival;
+    for (::cmsghdr* control = CMSG_FIRSTHDR(&header); control != nullptr;
+         control = CMSG_NXTHDR(&header, control)) {
+        if (control->cmsg_level == SOL_SOCKET && control->cmsg_type == SCM_TIMESTAMPNS) {
+            const auto time = content_of<::timespec>(control);
+            arrival.time =
+                std::chrono::seconds{time.tv_sec} + std::chrono::nanoseconds{time.tv_nsec};
+        } else if (control->cmsg_level == IPPROTO_IPV6 && control->cmsg_type == IPV6_PKTINFO) {
+            const auto info = content_of<::in6_pktinfo>(control);
+            arrival.interface = static_cast<int>(info.ipi6_ifindex);
+            const IpAddress to = from_in6(info.ipi6_addr).in_zone(arrival.interface);
+            if (!to.is_multicast()) arrival.at = to;
+        } else if (control->cmsg_level == IPPROTO_IP && control->cmsg_type == IP_PKTINFO) {
+            const auto info = content_of<::in_pktinfo>(control);
+            const std::uint32_t to = ntohl(info.ipi_addr.s_addr);
+            if (!IN_MULTICAST(to)) arrival.at = to;
+            arrival.interface = info.ipi_ifindex;
+        }
     }
-    if (control == nullptr || control->cmsg_level != IPPROTO_IP || control->cmsg_type != IP_PKTINFO)
-        return arrival;
-    ::in_pktinfo info{};
-    std::memcpy(&info, CMSG_DATA(control), sizeof info);
-    const std::uint32_t to = ntohl(info.ipi_addr.s_addr);
-    if (!IN_MULTICAST(to)) arrival.at = to;
-    arrival.interface = info.ipi_ifindex;
     return arrival;
 }
 
@@ -148,6 +157,7 @@ Result<UdpSocket> UdpSocket::open(boost::asio::io_context& context,
         set_option(fd.get(), level, is_v6 ? IPV6_MULTICAST_ALL : IP_MULTICAST_ALL, 0);
     }
     set_option(fd.get(), level, is_v6 ? IPV6_RECVPKTINFO : IP_PKTINFO, 1);
+    set_option(fd.get(), SOL_SOCKET, SO_TIMESTAMPNS, 1);
     // A dead process shows in milliseconds instead of a lease; read by receive_errors().
     set_option(fd.get(), level, is_v6 ? IPV6_RECVERR : IP_RECVERR, 1);
     // Both are wishes; what was granted is reported by receive_buffer().
@@ -209,6 +219,11 @@ void UdpSocket::arm() {
                                (*ready)();
                                if (*ready && descriptor_) arm();
                            });
+}
+
+bool UdpSocket::has_input() const {
+    ::pollfd entry{descriptor_->native_handle(), POLLIN, 0};
+    return ::poll(&entry, 1, 0) > 0 && (entry.revents & POLLIN) != 0;
 }
 
 std::size_t UdpSocket::receive(ReceiveBuffers& buffers, const Take& take) {

@@ -57,6 +57,7 @@ class UdpSocket {
 
     // Calls `ready` on the loop thread each time there is something to read, until close().
     void wait_readable(std::function<void()> ready);
+    [[nodiscard]] bool has_input() const;
     using Arrival = net::Arrival;
     // Reads at most ReceiveBuffers::count datagrams; `take` sees each, valid until it returns. The
     // number read; 0 when there was nothing.

@@ -5,6 +5,8 @@
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
+#include <csignal>
+
 namespace durability::interop::qos_test {
 namespace {
 
@@ -187,6 +189,34 @@ TEST_CASE("a best-effort durable writer is recorded too") {
         INFO(name(reader));
         CHECK(read(world, reader, "unreliable", samples, {}) == "");
     }
+    world.stop_daemon();
+}
+
+TEST_CASE("a busy daemon records a writer's last samples before it handles the writer's exit") {
+    const Vendor vendor = GENERATE(Vendor::cyclone, Vendor::fastdds);
+    INFO(name(vendor));
+    World world;
+    world.start_daemon();
+    const auto start = [&](const std::string& topic) {
+        Words options{"--topic", topic, "--type", "keyed", "--durability", "transient"};
+        options.insert(options.end(), {"--durability-service", "keep_all", "--count", "1"});
+        options.insert(options.end(), {"--cleanup-delay", "infinite", "--keys", "3"});
+        if (vendor == Vendor::cyclone)
+            options.insert(options.end(), {"--reliability", "best_effort"});
+        auto writer = world.publisher(vendor, options);
+        REQUIRE(not_acknowledged(*writer) == "");
+        return writer;
+    };
+    const auto other = start("other");
+    const auto writer = start("last");
+
+    world.daemon().kill(SIGSTOP);
+    // This exit makes the discovery sockets readable before the socket for user data.
+    meet(*other, Fate::ended);
+    writer->write_line(fmt::format("write {}", samples - 1));
+    meet(*writer, Fate::ended);
+    world.daemon().kill(SIGCONT);
+    CHECK(read(world, Vendor::cyclone, "last", samples, {}) == "");
     world.stop_daemon();
 }
 

@@ -11,6 +11,8 @@ namespace {
 
 // Batches read from one socket before the others, the store and the timers get their turn.
 constexpr int max_receive_batches = 8;
+// Enough for a full socket buffer. The bound matters only if the system clock is set back.
+constexpr int max_merged_batches = 256;
 // One new socket takes the announcements for about ten hosts.
 constexpr int max_new_sockets = 16;
 
@@ -67,19 +69,56 @@ void UdpTransport::poll_errors(std::size_t participant) {
 }
 
 UdpTransport::Amount UdpTransport::read(UdpSocket& socket, std::size_t participant) {
+    const std::size_t receiver = participant == all_participants ? 0 : participant;
+    const UdpSocket& user = *participants_[receiver].user;
     Amount amount;
+    bool has_more = true;
+    for (int batch = 0; batch < max_receive_batches && has_more; ++batch) {
+        has_more = receive_batch(socket, amount);
+        if (batch_.empty()) break;
+        if (&socket != &user && user.has_input()) {
+            merge_with_user_data(participant, receiver, amount);
+        } else {
+            handlers_.on_messages(participant, batch_);
+        }
+    }
+    return amount;
+}
+
+bool UdpTransport::receive_batch(UdpSocket& socket, Amount& amount) {
     const UdpSocket::Take take = [this, &amount](ByteView datagram, const Arrival& arrival) {
         ++amount.datagrams;
         amount.octets += datagram.size();
         batch_.push_back({datagram, arrival});
     };
-    for (int batch = 0; batch < max_receive_batches; ++batch) {
-        batch_.clear();
-        const std::size_t received = socket.receive(buffers_, take);
-        if (received > 0) handlers_.on_messages(participant, batch_);
-        if (received < ReceiveBuffers::count) break;
+    batch_.clear();
+    return socket.receive(buffers_, take) == ReceiveBuffers::count;
+}
+
+// Delivers batch_, which is discovery traffic, and the waiting user data of `receiver` in the order
+// of arrival. Otherwise a writer's deletion would overtake its last samples.
+void UdpTransport::merge_with_user_data(std::size_t participant,
+                                        std::size_t receiver,
+                                        Amount& amount) {
+    // The next system call overwrites the receive buffers.
+    std::vector<Incoming> discovery = batch_;
+    std::vector<Buffer> copies;
+    copies.reserve(discovery.size());
+    for (Incoming& one : discovery)
+        one.message = copies.emplace_back(one.message.begin(), one.message.end());
+
+    std::span<const Incoming> waiting = discovery;
+    bool has_more = true;
+    for (int batch = 0; batch < max_merged_batches && has_more && !waiting.empty(); ++batch) {
+        has_more = receive_batch(*participants_[receiver].user, amount);
+        for (const Incoming& data : batch_) {
+            for (; !waiting.empty() && waiting.front().arrival.time <= data.arrival.time;
+                 waiting = waiting.subspan(1))
+                handlers_.on_messages(participant, waiting.first(1));
+            handlers_.on_messages(receiver, {&data, 1});
+        }
     }
-    return amount;
+    if (!waiting.empty()) handlers_.on_messages(participant, waiting);
 }
 
 void UdpTransport::read_errors(UdpSocket& socket, std::size_t participant) {

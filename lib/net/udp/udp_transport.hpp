@@ -18,7 +18,8 @@ class UdpTransport final : public Transport {
         UdpSocket* metatraffic{nullptr};
         UdpSocket* user{nullptr};
     };
-    // `multicast` may be null.
+    // `multicast` may be null. Its datagrams keep their order with the first participant's user
+    // data.
     UdpTransport(boost::asio::io_context& context,
                  ReceiveBuffers& buffers,
                  std::vector<Ports> participants,
@@ -40,6 +41,9 @@ class UdpTransport final : public Transport {
 
     void watch(UdpSocket& socket, std::size_t participant);
     Amount read(UdpSocket& socket, std::size_t participant);
+    // Replaces batch_. True: the socket may have more.
+    bool receive_batch(UdpSocket& socket, Amount& amount);
+    void merge_with_user_data(std::size_t participant, std::size_t receiver, Amount& amount);
     void read_errors(UdpSocket& socket, std::size_t participant);
     void send_from(UdpSocket& socket, std::span<const Outgoing> messages, SendResult& result);
     void send_from_new_socket(std::vector<Outgoing> messages, SendResult& result);
