@@ -10,6 +10,14 @@
 #include <utility>
 
 namespace durability {
+namespace {
+
+// Release 0.8 ignores address families, and would pass the crash cover of an IPv6 publisher to IPv4
+// readers. So the record says that the cover has ended, and this flag of the location, which 0.8
+// ignores too, says that it has not.
+constexpr std::uint8_t cover_continues_flag = 32;
+
+}  // namespace
 
 bool WriteOrder::is_newer_than(const WriteOrder& other) const {
     if (!written.valid() || !other.written.valid() || written == other.written)
@@ -82,7 +90,13 @@ Buffer encode(const Publisher& publisher) {
     out.u8(publisher.is_of_earlier_boot ? 1 : 0);
     out.u8(static_cast<std::uint8_t>(publisher.outdated_for));
     out.i64(publisher.held_since.time_since_epoch().count());
-    write_sized(out, encode(publisher.location));
+    Buffer location = encode(publisher.location);
+    Publisher::CoverEnd cover_end = publisher.cover_end;
+    if (!publisher.location.has_ipv4 && cover_end == Publisher::CoverEnd::none) {
+        cover_end = Publisher::CoverEnd::launch_ended;
+        location.at(0) |= cover_continues_flag;
+    }
+    write_sized(out, location);
     write_sized_text(out, publisher.node);
     write_sized_text(out, publisher.program);
     out.u32(static_cast<std::uint32_t>(publisher.frames.size()));
@@ -93,7 +107,7 @@ Buffer encode(const Publisher& publisher) {
         out.u32(order.written.fraction);
     }
     const bool needs_format_7 = !publisher.inherited_frames.empty();
-    const bool needs_format_6 = publisher.cover_end != Publisher::CoverEnd::none ||
+    const bool needs_format_6 = cover_end != Publisher::CoverEnd::none ||
                                 publisher.ended_at != MonoTime::min() || needs_format_7;
     const bool has_endpoint = needs_format_6 || publisher.endpoint != Guid{};
     const bool needs_format_5 = publisher.seen_clock != WriterClock::unknown ||
@@ -108,7 +122,7 @@ Buffer encode(const Publisher& publisher) {
     out.bytes(publisher.endpoint.prefix.octets);
     out.u32(publisher.endpoint.entity.value);
     if (!needs_format_6) return value;
-    out.u8(static_cast<std::uint8_t>(publisher.cover_end));
+    out.u8(static_cast<std::uint8_t>(cover_end));
     out.i64(publisher.ended_at.time_since_epoch().count());
     for (const std::string& frame : publisher.inherited_frames)
         write_sized_text(out, frame);
@@ -123,7 +137,8 @@ std::optional<Publisher> decode_publisher(ByteView value) {
     publisher.is_of_earlier_boot = in.u8() != 0;
     publisher.outdated_for = static_cast<Publisher::Readers>(in.u8());
     publisher.held_since = MonoTime{Duration{in.i64()}};
-    auto location = decode_location(read_sized(in));
+    const Buffer stored_location = read_sized(in);
+    auto location = decode_location(stored_location);
     publisher.node = read_sized_text(in);
     publisher.program = read_sized_text(in);
     for (std::uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
@@ -154,6 +169,8 @@ std::optional<Publisher> decode_publisher(ByteView value) {
         publisher.cover_end > Publisher::CoverEnd::replaced)
         return std::nullopt;
     publisher.location = std::move(*location);
+    if ((stored_location.front() & cover_continues_flag) != 0)
+        publisher.cover_end = Publisher::CoverEnd::none;
     return publisher;
 }
 

@@ -27,6 +27,20 @@ TEST_CASE("a publisher's record is read back whole or not at all") {
         CHECK_FALSE(decode_publisher(ByteView(bytes).first(size)).has_value());
 }
 
+TEST_CASE("for release 0.8, the crash cover of a publisher without IPv4 has ended") {
+    using CoverEnd = Publisher::CoverEnd;
+    Publisher publisher{.end = Publisher::End::crash};
+    publisher.location.has_ipv4 = GENERATE(false, true);
+    publisher.cover_end = GENERATE(CoverEnd::none, CoverEnd::launch_ended, CoverEnd::replaced);
+    Buffer bytes = encode(publisher);
+    CHECK(decode_publisher(bytes).value().cover_end == publisher.cover_end);
+    constexpr std::size_t location_flags_at = 16;
+    constexpr std::uint8_t flags_of_0_8 = 31;
+    bytes.at(location_flags_at) &= flags_of_0_8;
+    CHECK((decode_publisher(bytes).value().cover_end == CoverEnd::none) ==
+          (publisher.location.has_ipv4 && publisher.cover_end == CoverEnd::none));
+}
+
 TEST_CASE("a record of store format 2 gives the node and its frames") {
     const Buffer bytes{1, 2, 3, 4, 5, 6, 7, 8, 9, 0, 1, 2, '/', 'n', 0, 'a', 0, 'b'};
     CHECK((decode_author(bytes) == Publisher{.node = "/n", .frames = {{"a", {}}, {"b", {}}}}));
