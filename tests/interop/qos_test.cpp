@@ -193,11 +193,11 @@ TEST_CASE("a best-effort durable writer is recorded too") {
 }
 
 TEST_CASE("a busy daemon records a writer's last samples before it handles the writer's exit") {
-    const Vendor vendor = GENERATE(Vendor::cyclone, Vendor::fastdds);
-    INFO(name(vendor));
+const Vendor tested = GENERATE(Vendor::cyclone, Vendor::fastdds);
+    INFO(name(tested));
     World world;
     world.start_daemon();
-    const auto start = [&](const std::string& topic) {
+    const auto start = [&](Vendor vendor, const std::string& topic) {
         Words options{"--topic", topic, "--type", "keyed", "--durability", "transient"};
         options.insert(options.end(), {"--durability-service", "keep_all", "--count", "1"});
         options.insert(options.end(), {"--cleanup-delay", "infinite", "--keys", "3"});
@@ -207,8 +207,8 @@ TEST_CASE("a busy daemon records a writer's last samples before it handles the w
         REQUIRE(not_acknowledged(*writer) == "");
         return writer;
     };
-    const auto other = start("other");
-    const auto writer = start("last");
+    const auto other = start(Vendor::fastdds, "other");
+    const auto writer = start(tested, "last");
 
     world.daemon().kill(SIGSTOP);
     // This exit makes the discovery sockets readable before the socket for user data.
