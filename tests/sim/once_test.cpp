@@ -163,11 +163,12 @@ TEST_CASE("after an unseen end, only a reader that ignores older values gets a d
 }
 
 TEST_CASE("a reader that a restarted daemon finds after a new writer gets that writer's value") {
+    const std::string mark = GENERATE("", "durabilityd=relies;");
+    CAPTURE(mark);
     OneHost world(1);
-    const EndpointChoice relying{.durability = DurabilityKind::persistent,
-                                 .user_data = "durabilityd=relies;"};
+    const EndpointChoice choice{.durability = DurabilityKind::persistent, .user_data = mark};
     Application& first = world.start(vendor::eclipse);
-    world.write_history(first, 1, relying);
+    world.write_history(first, 1, choice);
     world.end_application(first, Ending::farewell);
     Application& listener = world.start(vendor::eprosima);
     const AppReader& reader = world.create_reader(listener, {});
@@ -180,7 +181,7 @@ TEST_CASE("a reader that a restarted daemon finds after a new writer gets that w
     world.cut(listener);
     world.start_daemon();
     Application& talker = world.start(vendor::eclipse);
-    ModelWriter& writer = world.create_writer(talker, relying);
+    ModelWriter& writer = world.create_writer(talker, choice);
     world.run(30ms);
     world.change(talker, writer, {.value = 2});
     world.run(30ms);

@@ -1,6 +1,5 @@
 #include "service/replay/settling.hpp"
 
-#include "discovery/client_marks.hpp"
 #include "discovery/peer_facts.hpp"
 #include "service/replay/history_search.hpp"
 
@@ -109,8 +108,7 @@ void Settling::on_matched(const Scope& scope, const SourceWriter& writer) {
     if (after(window.since, window.timeout) <= scope.now) return;
     window.after = scope.progress.arrival_at(window.since);
     // A restarted daemon may find a new writer, and store its samples, before it finds the reader.
-    if (scope.reader.entry == LateReader::Entry::stayed && writer.appeared != MonoTime::min() &&
-        discovery::relies_on_service(writer.data)) {
+    if (scope.reader.entry == LateReader::Entry::stayed && writer.appeared != MonoTime::min()) {
         window.after = scope.progress.arrival_at(writer.appeared);
         window.written = {};
     }
