@@ -8,8 +8,8 @@
 namespace durability::bench {
 namespace {
 
-constexpr double sample_target = 56;      // bytes
-constexpr double idle_target = 1.1;       // of a Cyclone DDS participant
+constexpr double sample_target = 56;  // bytes
+constexpr double idle_target = 1.1;   // of a Cyclone DDS participant
 
 // Of a stock writer that holds `count` samples of 100 B itself.
 double writer_kib(const World& world, Vendor vendor, std::uint32_t count) {

@@ -193,7 +193,7 @@ TEST_CASE("a best-effort durable writer is recorded too") {
 }
 
 TEST_CASE("a busy daemon records a writer's last samples before it handles the writer's exit") {
-const Vendor tested = GENERATE(Vendor::cyclone, Vendor::fastdds);
+    const Vendor tested = GENERATE(Vendor::cyclone, Vendor::fastdds);
     INFO(name(tested));
     World world;
     world.start_daemon();

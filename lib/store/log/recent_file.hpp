@@ -60,7 +60,6 @@ class RecentFile {
     void begin_anew();
 
   private:
-
     static constexpr std::uint64_t least = 1U << 20U;
 
     FileSystem* files_{nullptr};
