@@ -108,9 +108,11 @@ void UdpTransport::merge_with_user_data(std::size_t participant,
         one.message = copies.emplace_back(one.message.begin(), one.message.end());
 
     std::span<const Incoming> waiting = discovery;
-    bool has_more = true;
-    for (int batch = 0; batch < max_merged_batches && has_more && !waiting.empty(); ++batch) {
-        has_more = receive_batch(*participants_[receiver].user, amount);
+    UdpSocket& user = *participants_[receiver].user;
+    // A short batch does not show that the socket is empty: a pending ICMP error ends a read too.
+    for (int batch = 0; batch < max_merged_batches && !waiting.empty() && user.has_input();
+         ++batch) {
+        receive_batch(user, amount);
         for (const Incoming& data : batch_) {
             for (; !waiting.empty() && waiting.front().arrival.time <= data.arrival.time;
                  waiting = waiting.subspan(1))
