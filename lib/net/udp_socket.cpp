@@ -22,6 +22,8 @@ namespace {
 // allows.
 constexpr int wanted_receive_buffer = 4 * 1024 * 1024;
 constexpr int wanted_send_buffer = 1024 * 1024;
+// An ICMP error for an earlier datagram makes the next send or receive call fail once.
+constexpr int most_attempts = 4;
 
 bool set_option(int fd, int level, int option, int value) {
     return ::setsockopt(fd, level, option, &value, sizeof value) == 0;
@@ -101,15 +103,12 @@ std::size_t send_batch(int fd,
                        ::mmsghdr* messages,
                        std::span<const Outgoing> batch,
                        std::vector<Outgoing>* blocked) {
-    constexpr int most_attempts = 4;
     std::size_t sent = 0;
     std::size_t done = 0;
     int attempts = 0;  // to send the next one
     while (done < batch.size()) {
         const int count = ::sendmmsg(
             fd, messages + done, static_cast<unsigned>(batch.size() - done), MSG_DONTWAIT);
-        // The kernel says here, too, what became of an earlier datagram: nobody listens, no
-        // such host. This one has not been tried yet then.
         if (count < 0 && errno != EAGAIN && ++attempts < most_attempts) continue;
         attempts = 0;
         if (count < 0 && (errno == EAGAIN || errno == ENOBUFS) && blocked != nullptr)
@@ -240,8 +239,12 @@ std::size_t UdpSocket::receive(ReceiveBuffers& buffers, const Take& take) {
         messages[i].msg_hdr.msg_control = targets[i].bytes.data();
         messages[i].msg_hdr.msg_controllen = targets[i].bytes.size();
     }
-    const int received = ::recvmmsg(
-        descriptor_->native_handle(), messages.data(), messages.size(), MSG_DONTWAIT, nullptr);
+    int received = -1;
+    for (int attempt = 0; attempt < most_attempts; ++attempt) {
+        received = ::recvmmsg(
+            descriptor_->native_handle(), messages.data(), messages.size(), MSG_DONTWAIT, nullptr);
+        if (received >= 0 || errno == EAGAIN) break;
+    }
     if (received <= 0) return 0;
     for (std::size_t i = 0; i < static_cast<std::size_t>(received); ++i) {
         take(ByteView{buffers.at(i), messages[i].msg_len},
@@ -272,8 +275,7 @@ void UdpSocket::receive_errors(const std::function<void(const Locator&)>& take) 
                 (part_of->cmsg_level == IPPROTO_IP && part_of->cmsg_type == IP_RECVERR) ||
                 (part_of->cmsg_level == IPPROTO_IPV6 && part_of->cmsg_type == IPV6_RECVERR);
             if (!is_error) continue;
-            ::sock_extended_err error{};
-            std::memcpy(&error, CMSG_DATA(part_of), sizeof error);
+            const auto error = content_of<::sock_extended_err>(part_of);
             const bool is_icmp =
                 error.ee_origin == SO_EE_ORIGIN_ICMP || error.ee_origin == SO_EE_ORIGIN_ICMP6;
             if (is_icmp && error.ee_errno == ECONNREFUSED) {

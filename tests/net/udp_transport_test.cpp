@@ -18,7 +18,34 @@ void send_number(UdpSocket& from, std::uint16_t port, std::uint8_t number) {
     REQUIRE(from.send(datagrams) == 1);
 }
 
+// The kernel turns timestamps on asynchronously. Until then a datagram has the time of its read.
+void await_timestamps(UdpSocket& socket, ReceiveBuffers& buffers) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{10};
+    for (bool is_on = false; !is_on;) {
+        REQUIRE(std::chrono::steady_clock::now() < deadline);
+        send_number(socket, socket.port(), 0);
+        const auto sent = std::chrono::system_clock::now().time_since_epoch();
+        socket.receive(buffers, [&](ByteView /*datagram*/, const net::Arrival& arrival) {
+            is_on = arrival.time < sent;
+        });
+    }
+}
+
 }  // namespace
+
+TEST_CASE("a pending ICMP error hides no datagram from a read") {
+    boost::asio::io_context context;
+    auto socket = UdpSocket::unicast(context, 0).value();
+    const std::uint16_t closed_port = UdpSocket::unicast(context, 0).value().port();
+    send_number(socket, socket.port(), 1);
+    send_number(socket, closed_port, 0);
+    ReceiveBuffers buffers;
+    CHECK(socket.receive(buffers, [](ByteView /*datagram*/, const net::Arrival& /*arrival*/) {}) ==
+          1);
+    std::vector<std::uint16_t> refused;
+    socket.receive_errors([&](const Locator& port) { refused.push_back(port.physical_port()); });
+    CHECK(refused == std::vector{closed_port});
+}
 
 TEST_CASE("discovery does not overtake user data, also behind an ICMP error") {
     const bool has_error = GENERATE(false, true);
@@ -38,19 +65,13 @@ TEST_CASE("discovery does not overtake user data, also behind an ICMP error") {
     };
     transport.listen(handlers);
 
-    // The kernel turns timestamps on asynchronously.
-    const std::vector<int> expected{1, 2, 3};
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{10};
-    while (order != expected && std::chrono::steady_clock::now() < deadline) {
-        order.clear();
-        send_number(peer, discovery.port(), 1);
-        send_number(peer, user.port(), 2);
-        send_number(peer, discovery.port(), 3);
-        if (has_error) send_number(user, closed_port, 0);
-        transport.poll();
-        user.receive_errors([](const Locator& /*port*/) {});
-    }
-    CHECK(order == expected);
+    await_timestamps(peer, buffers);
+    send_number(peer, discovery.port(), 1);
+    send_number(peer, user.port(), 2);
+    send_number(peer, discovery.port(), 3);
+    if (has_error) send_number(user, closed_port, 0);
+    transport.poll();
+    CHECK(order == std::vector{1, 2, 3});
     transport.close();
 }
 

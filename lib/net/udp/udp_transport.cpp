@@ -109,7 +109,6 @@ void UdpTransport::merge_with_user_data(std::size_t participant,
 
     std::span<const Incoming> waiting = discovery;
     UdpSocket& user = *participants_[receiver].user;
-    // A short batch does not show that the socket is empty: a pending ICMP error ends a read too.
     for (int batch = 0; batch < max_merged_batches && !waiting.empty() && user.has_input();
          ++batch) {
         receive_batch(user, amount);
