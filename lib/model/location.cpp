@@ -3,17 +3,12 @@
 #include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
 #include "model/address_codec.hpp"
+#include "model/location_flags.hpp"
 
 #include <algorithm>
 
 namespace durability {
 namespace {
-
-constexpr unsigned local_flag = 1;
-constexpr unsigned confined_flag = 2;
-constexpr unsigned loopback_flag = 4;
-constexpr unsigned unicast_flag = 8;
-constexpr unsigned container_flag = 16;
 
 bool is_ipv6_network(const Network& network) {
     return network.address.is_v6();
@@ -40,10 +35,11 @@ std::vector<Network> read_networks(ByteReader& in) {
 Buffer encode(const Location& location) {
     Buffer bytes;
     ByteWriter out(bytes);
-    out.varint((location.is_local ? local_flag : 0U) | (location.is_confined ? confined_flag : 0U) |
-               (location.has_only_loopback ? loopback_flag : 0U) |
-               (location.is_unicast_peer ? unicast_flag : 0U) |
-               (location.is_in_container ? container_flag : 0U));
+    out.varint((location.is_local ? location_flag::local : 0U) |
+               (location.is_confined ? location_flag::confined : 0U) |
+               (location.has_only_loopback ? location_flag::loopback : 0U) |
+               (location.is_unicast_peer ? location_flag::unicast : 0U) |
+               (location.is_in_container ? location_flag::container : 0U));
     out.varint(location.host.size());
     for (const char character : location.host)
         out.u8(static_cast<std::uint8_t>(character));
@@ -56,11 +52,11 @@ std::optional<Location> decode_location(ByteView bytes) {
     ByteReader in(bytes);
     Location location;
     const std::uint64_t flags = in.varint();
-    location.is_local = (flags & local_flag) != 0;
-    location.is_confined = (flags & confined_flag) != 0;
-    location.has_only_loopback = (flags & loopback_flag) != 0;
-    location.is_unicast_peer = (flags & unicast_flag) != 0;
-    location.is_in_container = (flags & container_flag) != 0;
+    location.is_local = (flags & location_flag::local) != 0;
+    location.is_confined = (flags & location_flag::confined) != 0;
+    location.has_only_loopback = (flags & location_flag::loopback) != 0;
+    location.is_unicast_peer = (flags & location_flag::unicast) != 0;
+    location.is_in_container = (flags & location_flag::container) != 0;
     const ByteView host = in.take(in.varint());
     location.host.assign(host.begin(), host.end());
     location.networks = read_networks(in);

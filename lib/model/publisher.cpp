@@ -4,20 +4,13 @@
 #include "base/byte_strings.hpp"
 #include "base/byte_writer.hpp"
 #include "model/fleet_names.hpp"
+#include "model/location_flags.hpp"
 #include "model/put_writer.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace durability {
-namespace {
-
-// Release 0.8 ignores address families, and would pass the crash cover of an IPv6 publisher to IPv4
-// readers. So the record says that the cover has ended, and this flag of the location, which 0.8
-// ignores too, says that it has not.
-constexpr std::uint8_t cover_continues_flag = 32;
-
-}  // namespace
 
 bool WriteOrder::is_newer_than(const WriteOrder& other) const {
     if (!written.valid() || !other.written.valid() || written == other.written)
@@ -92,9 +85,11 @@ Buffer encode(const Publisher& publisher) {
     out.i64(publisher.held_since.time_since_epoch().count());
     Buffer location = encode(publisher.location);
     Publisher::CoverEnd cover_end = publisher.cover_end;
+    // Release 0.8 ignores address families, and would pass the crash cover of an IPv6 publisher to
+    // IPv4 readers. So the record says that the cover has ended, and a flag says that it has not.
     if (!publisher.location.has_ipv4 && cover_end == Publisher::CoverEnd::none) {
         cover_end = Publisher::CoverEnd::launch_ended;
-        location.at(0) |= cover_continues_flag;
+        location.at(0) |= location_flag::cover_continues;
     }
     write_sized(out, location);
     write_sized_text(out, publisher.node);
@@ -169,7 +164,7 @@ std::optional<Publisher> decode_publisher(ByteView value) {
         publisher.cover_end > Publisher::CoverEnd::replaced)
         return std::nullopt;
     publisher.location = std::move(*location);
-    if ((stored_location.front() & cover_continues_flag) != 0)
+    if ((stored_location.front() & location_flag::cover_continues) != 0)
         publisher.cover_end = Publisher::CoverEnd::none;
     return publisher;
 }
