@@ -214,7 +214,7 @@ void DomainService::end(Now now) {
         // The last samples are handed over however much the store has to do.
         context_.store_blocked = false;
         turn(now);
-        replay_->save_progress();
+        replay_->on_stop(now.mono);
         ingest_->losses().save_details();
         servers_->goodbye(now.mono);
     }

@@ -399,13 +399,26 @@ class ReaderJudge {
         return false;
     }
 
+    // Whether the link to the reader failed before the write, and stayed down for the daemon to
+    // see.
+    [[nodiscard]] bool is_lost_in_visible_outage(std::size_t operation) const {
+        if (!reader_.is_remote || model_.writer_of(operation).is_remote) return false;
+        const Time written = model_.written(operation);
+        return std::ranges::any_of(model_.outcome.link_down, [&](const Period& down) {
+            const Period last{down.to - 1s, down.to};
+            return down.from <= written && written < last.from &&
+                   std::ranges::none_of(model_.outcome.daemon_down,
+                                        [&](const Period& off) { return off.overlaps(last); });
+        });
+    }
+
     [[nodiscard]] Cause why_lacking(std::size_t operation) const {
         if (model_.received(operation) == never || is_dropped_unseen(operation))
             return Cause::never_received;
         if (reader_.is_remote && model_.may_seem_confined(operation)) return Cause::seemed_confined;
         const bool is_lost =
             is_addressed(operation) && !model_.outcome.operations[operation].is_held;
-        if (is_lost) return Cause::lost_by_writer;
+        if (is_lost && !is_lost_in_visible_outage(operation)) return Cause::lost_by_writer;
         return !announces_log() && may_have_missed_newer(operation) ? Cause::missed_newer
                                                                     : Cause::none;
     }

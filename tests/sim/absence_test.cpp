@@ -192,6 +192,61 @@ TEST_CASE("a reader that was out of reach gets what was written meanwhile, and n
     }
 }
 
+TEST_CASE("a writer that ends around a short link failure reaches the reader behind the link") {
+    const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
+    const Duration down = GENERATE(200ms, 450ms, 700ms);
+    const Ending ending = GENERATE(Ending::farewell, Ending::killed);
+    const bool ends_after_return = GENERATE(false, true);
+    CAPTURE(vendor.value, down / 1ms, ending == Ending::killed, ends_after_return);
+    World world;
+    world.use_hosts(2);
+    world.start_daemon();
+    Application& talker = world.start_application(vendor, Placement{});
+    ModelWriter& writer = world.create_writer(talker, {});
+    Application& laptop = world.start_application(vendor, {.host = 1});
+    const AppReader& remote = world.create_reader(laptop, {});
+    const AppReader& local = world.create_reader(world.start_application(vendor, Placement{}), {});
+    world.run(10s);
+    world.write(writer, 2);
+    world.run(2s);
+
+    world.network.host_link.is_up = false;
+    world.write(writer, 1);
+    world.run(down);
+    world.part(talker, laptop);  // the writer's periodic repair is not due yet
+    if (!ends_after_return) world.end_application(talker, ending);
+    world.network.host_link.is_up = true;
+    world.run(1s);
+    if (ends_after_return) world.end_application(talker, ending);
+    world.run(40s);
+    CHECK(remote.numbers_of(writer.guid()) == numbers(1, 3));
+    CHECK(local.numbers_of(writer.guid()) == numbers(1, 3));
+}
+
+TEST_CASE("a short link failure causes no resend if the writer outlives it or is behind the link") {
+    const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
+    const bool is_beside_reader = GENERATE(false, true);
+    CAPTURE(vendor.value, is_beside_reader);
+    World world;
+    world.use_hosts(2);
+    world.start_daemon();
+    Application& talker = world.start_application(vendor, {.host = is_beside_reader ? 1U : 0U});
+    ModelWriter& writer = world.create_writer(talker, {});
+    ModelWriter& other = world.create_writer(world.start_application(vendor, Placement{}), {});
+    const AppReader& reader = world.create_reader(world.start_application(vendor, {.host = 1}), {});
+    world.run(10s);
+    world.network.host_link.is_up = false;
+    world.write(writer, 1);
+    world.write(other, 1);
+    world.run(450ms);
+    world.network.host_link.is_up = true;
+    REQUIRE(world.run_until_kept(writer));
+    if (!is_beside_reader) world.run(5s);
+    world.end_application(talker, Ending::farewell);
+    world.run(40s);
+    CHECK(reader.count() == 2);
+}
+
 // The machine of the daemon was suspended, or nothing came through one way.
 TEST_CASE("a reader that has lost the daemon gets what comes later, and nothing twice") {
     for (const VendorId vendor : both_vendors) {

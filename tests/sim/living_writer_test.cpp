@@ -87,6 +87,32 @@ TEST_CASE("a reader that comes while a TRANSIENT writer of Cyclone DDS writes mi
     }
 }
 
+// Cyclone DDS repeats a lost announcement after 100 ms, also between two processes of one host.
+TEST_CASE("a reader misses nothing of a TRANSIENT writer that needs a retry to discover it") {
+    const Duration process_age = GENERATE(0s, 5s);
+    CAPTURE(process_age / 1s);
+    World world;
+    world.use_hosts(1);
+    world.start_daemon();
+    Application& talker = world.start_application(vendor::eclipse, Placement{});
+    ModelWriter& writer = world.create_writer(talker, transient);
+    world.run(5s);
+    Application& listener = world.start_application(vendor::eclipse, Placement{});
+    world.run(process_age + 5ms);
+    world.part(talker, listener);
+    const AppReader& reader = world.create_reader(listener, transient);
+    for (int i = 0; i < 100; ++i) {
+        if (i == 18) world.rejoin(listener);
+        world.run(5ms);
+        world.write(writer, 1);
+    }
+    world.run(5s);
+    std::set<std::int64_t> had;
+    for (const Delivered& sample : reader.received)
+        had.insert(sample.id.number.value);
+    CHECK(had.size() == 100);
+}
+
 // The writer drops its samples at the daemon's acknowledgement, also if a new reader's request for
 // them is still to come. So the daemon sends them once more.
 TEST_CASE("what a TRANSIENT writer of Cyclone DDS has just written comes in order, and again") {

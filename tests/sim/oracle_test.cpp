@@ -93,6 +93,7 @@ TEST_CASE("oracle: every reader and the store end as the model says", "[oracle][
 TEST_CASE("oracle: rare situations beyond the usual seeds", "[oracle][rare]") {
     const std::map<std::string_view, std::vector<std::uint64_t>> seeds{
         {"the daemon restarts during discovery or an outage", {4020, 4140, 6033, 6276, 8125, 9393}},
+        {"the link fails just before the daemon stops", {2167}},
         {"the daemon restarts before an order check", {4821, 6311, 9517}},
         {"a writer returns with its database to a reader that stayed", {5427}},
         {"a reader starts while the daemon is down", {2268, 3086, 5718, 7791}},

@@ -24,7 +24,7 @@ struct Covered {
     std::optional<Arrival> unordered_after{};
     // By source: the live writer may not have delivered the samples that arrived after this one, as
     // during discovery or an outage, and its history may still follow newer values. An empty GUID
-    // stands for every source.
+    // stands for every source. So does the reader's own, if the next run cannot reach the reader.
     using Unconfirmed = std::map<Guid, Arrival>;
     Unconfirmed unconfirmed{};
     static constexpr std::size_t most_unconfirmed = 16;

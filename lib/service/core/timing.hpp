@@ -28,14 +28,14 @@ struct Timing {
     // For a new writer to discover its readers, before an acknowledgement lets it exit.
     // Duplicates; absence_test.
     static constexpr Duration first_acknowledgement = Milliseconds{300};
-    // For a participant to answer a probe. On one host, endpoints also match within this time.
-    // Duplicates; random_test.
+    // For a participant to answer a probe. Duplicates; random_test.
     static constexpr Duration probe_answer = Milliseconds{50};
     // For any answer, before a participant counts as unreachable. Also the longest time from a
     // write to the probe of its readers. Duplicates; no_harm_test.
     static constexpr Duration unreachable = Milliseconds{800};
     // For the endpoints of two participants that know each other to match and exchange a small
-    // history, while both answer every probe. Loss; random_test.
+    // history, while both answer every probe. That includes one retry, which Cyclone DDS makes
+    // after 100 ms. Loss; living_writer_test.
     static constexpr Duration endpoint_discovery = Milliseconds{200};
     // For a matched reader's first HEARTBEAT and NACK. Cyclone DDS drops samples until then, and
     // takes up to 100 ms for each step. Loss; no_harm_test, with stock peers.

@@ -156,7 +156,9 @@ void Delivery::recognize(LateReader& reader, MonoTime now) {
         if (known->is_there() && !reader.is_daemon() && group_.policy.resends_in_doubt &&
             now > after(group_.opened, Timing::unreachable)) {
             reader.present_since = group_.opened;
-            reader.settling.on_absence(scope(reader, now), group_.opened);
+            const Arrival opened = progress_.arrival_at(group_.opened);
+            const Arrival reached = known->unconfirmed_after(reader.data.guid).value_or(opened);
+            reader.settling.on_absence(scope(reader, now), std::min(reached, opened));
         }
     }
     reader.settling.start(scope(reader, now), key_.process);
@@ -202,7 +204,8 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
     // A daemon that restarts within its lease has missed at most the samples of that time.
     if (announced.is_daemon() &&
         std::exchange(reader.daemon_run, announced.daemon_run) != announced.daemon_run)
-        reader.settling.on_absence(scope(reader, now), now - context_.config.network_lease);
+        reader.settling.on_absence(scope(reader, now),
+                                   progress_.arrival_at(now - context_.config.network_lease));
 }
 
 bool Delivery::on_known_by(const Guid& reader, bool has_matched) {
@@ -242,6 +245,17 @@ void Delivery::save_progress() {
     for (const auto& [guid, reader] : readers_)
         note_progress(reader);
     progress_.save(key_);
+}
+
+// The probes would not have shown yet that the link to a reader has just failed.
+void Delivery::on_stop(MonoTime now) {
+    const Arrival reached = progress_.arrival_at(now - 2 * Timing::unreachable);
+    for (const auto& [guid, reader] : readers_) {
+        if (group_.policy.resends_in_doubt && is_present(reader) && !reader.is_daemon() &&
+            !reader.location.is_on_this_machine() && reached < progress_.arrival_at(now))
+            progress_.of(key_, guid).add_unconfirmed({{guid, reached}});
+    }
+    save_progress();
 }
 
 void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {

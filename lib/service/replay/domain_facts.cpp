@@ -150,7 +150,10 @@ std::optional<Pair::Traits> DomainFacts::traits(const SourceWriter& writer,
     const bool autodisposes =
         reader.data.vendor == vendor && !reader.is_daemon() &&
         applies_autodispose(*context_.groups.of_writer(writer.data.guid), writer.data);
-    return Pair::Traits{writer.source, vendor, serves_history, is_reliable, autodisposes};
+    const bool crosses_link = !reader.location.is_on_this_machine() &&
+                              !discovery::have_same_host(writer.location, reader.location);
+    return Pair::Traits{
+        writer.source, vendor, serves_history, is_reliable, autodisposes, crosses_link};
 }
 
 Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader) const {
@@ -186,9 +189,11 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
     const bool has_crashed = writer.has_written && !from_.publishers.of(writer.source).is_live();
     window.competes = serves_history && has_history && !has_crashed &&
                       (reader.entry != Entry::before_writers || writer.appeared > reader.appeared);
-    window.if_responsive = window.is_between_hosts || !window.may_drop ? Timing::endpoint_discovery
-                                                                       : Timing::probe_answer;
-    if (keeps_too_little) window.if_responsive += Timing::first_repair;
+    window.if_responsive = Timing::endpoint_discovery;
+    if (keeps_too_little)
+        window.if_responsive =
+            Timing::first_repair +
+            (window.is_between_hosts ? Timing::endpoint_discovery : Timing::probe_answer);
     // A writer that exits on the daemon's first acknowledgement took the daemon for its reader.
     if (!window.may_drop && window.is_writer_new)
         window.if_responsive += Timing::first_acknowledgement;

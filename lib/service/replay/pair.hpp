@@ -61,6 +61,7 @@ class Pair {
         bool serves_history{true};  // it sends this reader what it holds
         bool answers_probes{true};
         bool autodisposes{false};  // the reader disposes its instances at any end of the writer
+        bool crosses_link{false};  // the reader is on neither this machine nor the writer's
     };
 
     Traits traits;  // discovery may change them

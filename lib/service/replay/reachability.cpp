@@ -7,6 +7,8 @@
 namespace durability::service {
 namespace {
 
+// A slow link or occasional packet loss leaves this many probes in a row unanswered.
+constexpr int probes_before_short_outage = 3;
 constexpr auto probes_before_outage = Timing::unreachable / Timing::probe_answer;
 
 }  // namespace
@@ -30,6 +32,7 @@ Reachability::Step Reachability::step(
         if (peer.unanswered > 0 && *heard > peer.heard_before) {
             Answer& answer = result.answers.emplace_back(Answer{participant, {}});
             if (peer.unanswered > 1) answer.silent_since = peer.heard_before;
+            answer.had_short_outage = peer.unanswered > probes_before_short_outage;
             answer.was_unreachable = peer.unanswered > probes_before_outage;
             peer.unanswered = 0;
             peer.answered = *heard;

@@ -31,6 +31,7 @@ class Reachability {
         GuidPrefix participant;
         // When it was last heard before it left a probe unanswered. Nothing: it answered at once.
         std::optional<MonoTime> silent_since;
+        bool had_short_outage{false};  // or a longer one
         bool was_unreachable{false};
     };
     struct Step {

@@ -166,9 +166,9 @@ void Replay::on_record_saved(const store::RecordSaved& saved, Now now) {
     }
 }
 
-void Replay::save_progress() {
+void Replay::on_stop(MonoTime now) {
     for (const auto& [key, delivery] : deliveries_.all())
-        deliveries_.find(key)->save_progress();
+        deliveries_.find(key)->on_stop(now);
 }
 
 // --- time
@@ -206,6 +206,8 @@ void Replay::tick_probes(Now now) {
             // Another daemon drops duplicates, so the shortest outage is reason for a resend.
             const bool was_cut_off =
                 answer.was_unreachable || delivery.readers().at(reader).is_daemon();
+            if (!was_cut_off && answer.had_short_outage && answer.silent_since)
+                delivery.settling(reader).on_short_outage(*answer.silent_since, now.mono);
             if (delivery.on_reader_answered(
                     reader, was_cut_off ? answer.silent_since : std::nullopt, now.mono))
                 deliveries_.wake(delivery);

@@ -56,7 +56,7 @@ Covered::Unconfirmed Settling::unconfirmed(const Scope& scope) const {
     const auto note = std::bind_front(note_unconfirmed, std::ref(sources));
     if (silent_since_ != MonoTime::max()) note(Guid{}, scope.progress.arrival_at(silent_since_));
     // An older outage of the reader is known by now.
-    for (const Guid& source : ended_)
+    for (const auto& [source, heard] : ended_)
         note(source, scope.progress.arrival_at(scope.now - 2 * Timing::unreachable));
     for (const auto& [source, lack] : doubts_.lacks)
         note(source, lack.after);
@@ -124,7 +124,11 @@ void Settling::on_end(const Scope& scope, const EndedWriter& ended) {
     if (pairs_.contains(ended.writer)) pairs_.at(ended.writer).on_end(ended, doubts_);
     if (ended.disposes_after) autodisposing_.erase(ended.source);  // the store has the disposes
     if (ended.group != &scope.group) return;
-    ended_.insert(ended.source);
+    const bool crosses_link =
+        pairs_.contains(ended.writer) && pairs_.at(ended.writer).traits.crosses_link;
+    ended_.emplace(
+        ended.source,
+        crosses_link && scope.group.policy.resends_in_doubt ? ended.last_heard : MonoTime::max());
     // A reader disposes only the instances that it has from the deleted writer itself.
     if (ended.disposes_after && scope.group.meta.key.keyed &&
         (scope.reader.has_replay || scope.reader.state != LateReader::State::done))
@@ -137,15 +141,20 @@ void Settling::on_end(const Scope& scope, const EndedWriter& ended) {
 // Live writers repair the loss themselves, unless they end first or keep too little. Crash cover
 // resends only for a writer that does not answer again.
 bool Settling::on_reader_answered(const Scope& scope, std::optional<MonoTime> outage_since) {
-    const std::set<Guid> ended = std::exchange(ended_, {});
+    const std::map<Guid, MonoTime> ended = std::exchange(ended_, {});
     silent_since_ = MonoTime::max();
+    for (const auto& [source, heard] : ended) {
+        for (const std::optional<MonoTime>& since :
+             {outage_since, short_outages_.unrepaired_since(heard)}) {
+            if (since)
+                doubts_.add(source, {scope.progress.arrival_at(*since)}, resend_after_outage);
+        }
+    }
     if (!outage_since) return !ended.empty() || !unchecked_.empty();
     const Duration repair =
         scope.group.policy.resends_in_doubt ? Timing::periodic_repair : Duration{};
     Window window{scope.now, repair, repair, scope.progress.arrival_at(*outage_since)};
     window.is_outage = true;
-    for (const Guid& source : ended)
-        doubts_.add(source, {window.after}, resend_after_outage);
     for (const ServedGroup* group : scope.facts.rivals(scope.group, scope.reader)) {
         for (const auto& [guid, writer] : group->writers) {
             window.competes = group->authors.contains(writer.source);
@@ -179,9 +188,9 @@ void Settling::on_sent(const LateReader& sender, const store::ListedSample& valu
     }
 }
 
-void Settling::on_absence(const Scope& scope, MonoTime since) {
+void Settling::on_absence(const Scope& scope, Arrival after) {
     for (const Guid& source : scope.group.authors)
-        doubts_.add(source, {scope.progress.arrival_at(since)}, resend_after_restart);
+        doubts_.add(source, {after}, resend_after_restart);
 }
 
 void Settling::ask(const Scope& scope, const SourceWriter& writer) {
@@ -244,7 +253,8 @@ void Settling::complete(const Scope& scope, Claim& claim) {
 
 void Settling::add_share(const Scope& scope, const Guid& writer, Claim& claim) const {
     const Pair& pair = pairs_.at(writer);
-    const auto& [source, vendor, serves_history, answers_probes, autodisposes] = pair.traits;
+    const Guid& source = pair.traits.source;
+    const VendorId vendor = pair.traits.vendor;
     const WriterEvidence known = evidence_of(scope, writer, pair);
     const auto found = scope.group.writers.find(writer);
     const SourceWriter* const own = found == scope.group.writers.end() ? nullptr : &found->second;
@@ -262,7 +272,7 @@ void Settling::add_share(const Scope& scope, const Guid& writer, Claim& claim) c
         share.fence = {};
     if (pair.is_ahead(known) && (own == nullptr || !scope.group.is_outranked(*own)))
         claim.last_word.note_unstored({source, pair.held().last});
-    if (!serves_history && !is_trusted) return;
+    if (!pair.traits.serves_history && !is_trusted) return;
     // What the writer has written since its answer is in its history too.
     share.history = {pair.held().first, std::max(pair.held().last, known.received)};
     if (is_trusted) share.history = {SequenceNumber{1}, max_sequence_number};

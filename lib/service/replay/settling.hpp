@@ -4,6 +4,7 @@
 #include "service/core/covered.hpp"
 #include "service/replay/delivery_facts.hpp"
 #include "service/replay/pair.hpp"
+#include "service/replay/short_outages.hpp"
 
 namespace durability::service {
 
@@ -30,10 +31,12 @@ class Settling {
     void on_answer(const Guid& writer, SequenceRange held, MonoTime now);
     void on_end(const Scope& scope, const EndedWriter& ended);
     void on_reader_silent(MonoTime since) { silent_since_ = std::min(silent_since_, since); }
+    // Precedes the answer.
+    void on_short_outage(MonoTime since, MonoTime now) { short_outages_.note(since, now); }
     // False: nothing was waiting for the answer.
     bool on_reader_answered(const Scope& scope, std::optional<MonoTime> outage_since);
-    // The reader may lack any sample that has arrived since then.
-    void on_absence(const Scope& scope, MonoTime since);
+    // The reader may lack any sample that has arrived after that one.
+    void on_absence(const Scope& scope, Arrival after);
     // The daemon sends a value, in the round of `sender`: the same reader with any group.
     void on_sent(const LateReader& sender, const store::ListedSample& value);
     void on_frame_sent(const std::string& frame, const Guid& source) { frames_[frame] = source; }
@@ -84,7 +87,10 @@ class Settling {
     std::set<Guid> unchecked_;
     MonoTime served_{MonoTime::min()};  // when the reader last acknowledged values of the daemon
     MonoTime silent_since_{MonoTime::max()};
-    std::set<Guid> ended_;  // the sources that have ended since the reader's last answer
+    ShortOutages short_outages_;
+    // The sources that have ended since the reader's last answer, and when each was last heard.
+    // max(): short outages do not concern it.
+    std::map<Guid, MonoTime> ended_;
 };
 
 }  // namespace durability::service

@@ -1,0 +1,43 @@
+// Outages of the link to one reader that are too short for a settling window. A live writer repairs
+// their losses with its next HEARTBEAT; one that ends before then leaves a doubt. Pure.
+#pragma once
+
+#include "base/invariant.hpp"
+#include "service/core/timing.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+namespace durability::service {
+
+class ShortOutages {
+  public:
+    // The reader has answered now, after a silence.
+    void note(MonoTime silent_since, MonoTime now) {
+        invariant(silent_since <= now, "a silence precedes its answer");
+        outages_.push_back({silent_since, after(now, Timing::periodic_repair)});
+        if (outages_.size() <= most_outages) return;
+        outages_[1].since = outages_[0].since;
+        outages_.erase(outages_.begin());
+    }
+
+    // The reader may lack what an ended writer has written since this time. Nothing: the writer has
+    // outlived the outages.
+    [[nodiscard]] std::optional<MonoTime> unrepaired_since(MonoTime writer_last_heard) const {
+        const auto first =
+            std::ranges::upper_bound(outages_, writer_last_heard, {}, &Outage::repaired);
+        return first == outages_.end() ? std::nullopt : std::optional(first->since);
+    }
+
+  private:
+    // A crash may show only after a lease. Older outages are merged, which costs duplicates.
+    static constexpr std::size_t most_outages = 64;
+    struct Outage {
+        MonoTime since;
+        MonoTime repaired;
+    };
+    std::vector<Outage> outages_;  // ascending
+};
+
+}  // namespace durability::service
