@@ -23,11 +23,12 @@ class ShortOutages {
     }
 
     // The reader may lack what an ended writer has written since this time. Nothing: the writer has
-    // outlived the outages.
+    // outlived each outage, or ended before it.
     [[nodiscard]] std::optional<MonoTime> unrepaired_since(MonoTime writer_last_heard) const {
         const auto first =
             std::ranges::upper_bound(outages_, writer_last_heard, {}, &Outage::repaired);
-        return first == outages_.end() ? std::nullopt : std::optional(first->since);
+        if (first == outages_.end() || first->since > writer_last_heard) return std::nullopt;
+        return first->since;
     }
 
   private:
