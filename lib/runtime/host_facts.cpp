@@ -30,7 +30,7 @@ bool has_upper_layer_in_memory(const std::filesystem::path& directory, const str
     const UniqueFd file(::mkostemp(path.data(), O_CLOEXEC));
     if (!file) return false;
     ::unlink(path.c_str());
-    fiemap extents{};
+    auto extents = fiemap();  // with braces, clang warns of its array of length zero
     extents.fm_length = 1;
     return ::ioctl(file.get(), FS_IOC_FIEMAP, &extents) != 0 && errno == EOPNOTSUPP;
 }
