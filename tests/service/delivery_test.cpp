@@ -104,7 +104,7 @@ struct Bench : test::ServiceContext {
     void miss_a_sample() {
         stored.push_back({2, {source_id, SequenceNumber{2}}});
         delivery.on_writer_ended({&group, source_id, source_id, now.mono}, now.mono);
-        delivery.on_reader_answered(reader_id, now.mono, now.mono);
+        delivery.on_reader_answered(reader_id, Outage{now.mono}, now.mono);
         now.mono += 5s;
         run();
     }

@@ -223,6 +223,30 @@ TEST_CASE("a writer that ends around a short link failure reaches the reader beh
     CHECK(local.numbers_of(writer.guid()) == numbers(1, 3));
 }
 
+TEST_CASE("a history is complete although its writer drops samples during a short link failure") {
+    const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
+    const Duration down = GENERATE(450ms, 700ms);
+    CAPTURE(vendor.value, down / 1ms);
+    World world;
+    world.use_hosts(2);
+    world.start_daemon();
+    ModelWriter& writer = world.create_writer(world.start_application(vendor, Placement{}),
+                                              {.depth = 1, .applies_depth = true});
+    const AppReader& reader = world.create_reader(world.start_application(vendor, {.host = 1}), {});
+    world.run(10s);
+    world.network.host_link.is_up = false;
+    for (int i = 0; i < 5; ++i) {
+        world.write(writer, 1);
+        world.run(down / 5);
+    }
+    world.network.host_link.is_up = true;
+    world.run(10s);
+    std::set<std::int64_t> had;
+    for (const Delivered& sample : reader.received)
+        had.insert(sample.id.number.value);
+    CHECK(had == std::set<std::int64_t>{1, 2, 3, 4, 5});
+}
+
 TEST_CASE("a short link failure causes no resend if the writer outlives it or is behind the link") {
     const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
     const bool is_beside_reader = GENERATE(false, true);

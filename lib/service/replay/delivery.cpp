@@ -224,12 +224,10 @@ void Delivery::on_delivered(const Guid& reader, MonoTime now) {
     progress_.save(key_);
 }
 
-bool Delivery::on_reader_answered(const Guid& reader,
-                                  std::optional<MonoTime> outage_since,
-                                  MonoTime now) {
+bool Delivery::on_reader_answered(const Guid& reader, std::optional<Outage> outage, MonoTime now) {
     LateReader& late = readers_.at(reader);
-    if (outage_since) late.link_settles = after(now, Timing::periodic_repair);
-    return late.wants_history() && late.settling.on_reader_answered(scope(late, now), outage_since);
+    if (outage && outage->is_long()) late.link_settles = after(now, Timing::periodic_repair);
+    return late.wants_history() && late.settling.on_reader_answered(scope(late, now), outage);
 }
 
 void Delivery::note_progress(const LateReader& reader) {

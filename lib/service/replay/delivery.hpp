@@ -34,7 +34,7 @@ class Delivery {
     // For news that concerns the reader with all groups of its topic.
     [[nodiscard]] Settling& settling(const Guid& reader) { return readers_.at(reader).settling; }
     // False: nothing was waiting for the answer.
-    bool on_reader_answered(const Guid& reader, std::optional<MonoTime> outage_since, MonoTime now);
+    bool on_reader_answered(const Guid& reader, std::optional<Outage> outage, MonoTime now);
     // Brings the reader's progress up to the time when it was last heard.
     void on_lease_expired(const Guid& reader, MonoTime last_heard);
     void save_progress();

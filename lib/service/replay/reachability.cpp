@@ -7,9 +7,16 @@
 namespace durability::service {
 namespace {
 
-// A slow link or occasional packet loss leaves this many probes in a row unanswered.
 constexpr int probes_before_short_outage = 3;
+constexpr int probes_before_link_failure = 8;
 constexpr auto probes_before_outage = Timing::unreachable / Timing::probe_answer;
+
+Reachability::Silence silence_of(int probes) {
+    using enum Reachability::Silence;
+    if (probes > probes_before_outage) return unreachable;
+    if (probes > probes_before_link_failure) return link_failure;
+    return probes > probes_before_short_outage ? short_outage : none;
+}
 
 }  // namespace
 
@@ -32,8 +39,7 @@ Reachability::Step Reachability::step(
         if (peer.unanswered > 0 && *heard > peer.heard_before) {
             Answer& answer = result.answers.emplace_back(Answer{participant, {}});
             if (peer.unanswered > 1) answer.silent_since = peer.heard_before;
-            answer.had_short_outage = peer.unanswered > probes_before_short_outage;
-            answer.was_unreachable = peer.unanswered > probes_before_outage;
+            answer.silence = silence_of(peer.unanswered);
             peer.unanswered = 0;
             peer.answered = *heard;
             peer.is_monitored = *heard < peer.until;

@@ -27,12 +27,18 @@ class Reachability {
     // `last_heard` is set when the participant's lease has expired.
     void on_lost(const GuidPrefix& participant, std::optional<MonoTime> last_heard);
 
+    // What the number of unanswered probes shows, in ascending order.
+    enum class Silence : std::uint8_t {
+        none,          // at most a slow link or occasional packet loss
+        short_outage,  // heavy packet loss can look the same
+        link_failure,  // or a busy process
+        unreachable
+    };
     struct Answer {
         GuidPrefix participant;
         // When it was last heard before it left a probe unanswered. Nothing: it answered at once.
         std::optional<MonoTime> silent_since;
-        bool had_short_outage{false};  // or a longer one
-        bool was_unreachable{false};
+        Silence silence{Silence::none};
     };
     struct Step {
         std::vector<GuidPrefix> probes;

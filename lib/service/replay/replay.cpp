@@ -204,13 +204,13 @@ void Replay::tick_probes(Now now) {
         for (const auto& [reader, key] : deliveries_.of_participant(answer.participant)) {
             Delivery& delivery = *deliveries_.find(key);
             // Another daemon drops duplicates, so the shortest outage is reason for a resend.
-            const bool was_cut_off =
-                answer.was_unreachable || delivery.readers().at(reader).is_daemon();
-            if (!was_cut_off && answer.had_short_outage && answer.silent_since)
-                delivery.settling(reader).on_short_outage(*answer.silent_since, now.mono);
-            if (delivery.on_reader_answered(
-                    reader, was_cut_off ? answer.silent_since : std::nullopt, now.mono))
-                deliveries_.wake(delivery);
+            const Reachability::Silence silence = delivery.readers().at(reader).is_daemon()
+                                                      ? Reachability::Silence::unreachable
+                                                      : answer.silence;
+            std::optional<Outage> outage;
+            if (answer.silent_since && silence != Reachability::Silence::none)
+                outage = Outage{*answer.silent_since, silence};
+            if (delivery.on_reader_answered(reader, outage, now.mono)) deliveries_.wake(delivery);
         }
     }
     for (const auto& [participant, since] : step.outages) {

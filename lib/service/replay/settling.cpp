@@ -138,32 +138,40 @@ void Settling::on_end(const Scope& scope, const EndedWriter& ended) {
                     resend_after_drop);
 }
 
-// Live writers repair the loss themselves, unless they end first or keep too little. Crash cover
-// resends only for a writer that does not answer again.
-bool Settling::on_reader_answered(const Scope& scope, std::optional<MonoTime> outage_since) {
+bool Settling::on_reader_answered(const Scope& scope, std::optional<Outage> outage) {
     const std::map<Guid, MonoTime> ended = std::exchange(ended_, {});
     silent_since_ = MonoTime::max();
+    const bool is_long = outage && outage->is_long();
+    if (outage && !is_long) short_outages_.note(outage->since, scope.now);
     for (const auto& [source, heard] : ended) {
-        for (const std::optional<MonoTime>& since :
-             {outage_since, short_outages_.unrepaired_since(heard)}) {
-            if (since)
-                doubts_.add(source, {scope.progress.arrival_at(*since)}, resend_after_outage);
-        }
+        std::optional<MonoTime> since = short_outages_.unrepaired_since(heard);
+        if (!since && is_long) since = outage->since;
+        if (since) doubts_.add(source, {scope.progress.arrival_at(*since)}, resend_after_outage);
     }
-    if (!outage_since) return !ended.empty() || !unchecked_.empty();
+    const bool has_link_failed = outage && outage->silence == Reachability::Silence::link_failure &&
+                                 scope.group.policy.resends_in_doubt;
+    if (!is_long && !has_link_failed) return !ended.empty() || !unchecked_.empty();
+    open_windows(scope, *outage);
+    return true;
+}
+
+// Live writers repair the loss themselves, unless they end first or keep too little. Crash cover
+// resends only for a writer that does not answer again.
+void Settling::open_windows(const Scope& scope, const Outage& outage) {
     const Duration repair =
         scope.group.policy.resends_in_doubt ? Timing::periodic_repair : Duration{};
-    Window window{scope.now, repair, repair, scope.progress.arrival_at(*outage_since)};
+    Window window{scope.now, repair, repair, scope.progress.arrival_at(outage.since)};
     window.is_outage = true;
     for (const ServedGroup* group : scope.facts.rivals(scope.group, scope.reader)) {
         for (const auto& [guid, writer] : group->writers) {
             window.competes = group->authors.contains(writer.source);
             window.may_drop = !scope.reader.rule.drops_older() && !scope.reader.is_daemon() &&
                               depth_of(writer.data);
-            if (Pair* const pair = pair_with(scope, writer)) pair->open(window);
+            Pair* const pair = pair_with(scope, writer);
+            if (pair != nullptr && (outage.is_long() || pair->traits.crosses_link))
+                pair->open(window);
         }
     }
-    return true;
 }
 
 void Settling::on_sent(const LateReader& sender, const store::ListedSample& value) {

@@ -4,9 +4,18 @@
 #include "service/core/covered.hpp"
 #include "service/replay/delivery_facts.hpp"
 #include "service/replay/pair.hpp"
+#include "service/replay/reachability.hpp"
 #include "service/replay/short_outages.hpp"
 
 namespace durability::service {
+
+// A time in which a reader has not answered the daemon's probes.
+struct Outage {
+    MonoTime since;
+    Reachability::Silence silence{Reachability::Silence::unreachable};
+
+    [[nodiscard]] bool is_long() const { return silence == Reachability::Silence::unreachable; }
+};
 
 class Settling {
   public:
@@ -31,10 +40,8 @@ class Settling {
     void on_answer(const Guid& writer, SequenceRange held, MonoTime now);
     void on_end(const Scope& scope, const EndedWriter& ended);
     void on_reader_silent(MonoTime since) { silent_since_ = std::min(silent_since_, since); }
-    // Precedes the answer.
-    void on_short_outage(MonoTime since, MonoTime now) { short_outages_.note(since, now); }
     // False: nothing was waiting for the answer.
-    bool on_reader_answered(const Scope& scope, std::optional<MonoTime> outage_since);
+    bool on_reader_answered(const Scope& scope, std::optional<Outage> outage);
     // The reader may lack any sample that has arrived after that one.
     void on_absence(const Scope& scope, Arrival after);
     // The daemon sends a value, in the round of `sender`: the same reader with any group.
@@ -72,6 +79,7 @@ class Settling {
     // Null: the writer does not match the reader.
     [[nodiscard]] Pair* pair_with(const Scope& scope, const SourceWriter& writer);
     void gather_evidence(const Scope& scope, const Guid& writer, MonoTime end = {});
+    void open_windows(const Scope& scope, const Outage& outage);
     void check_backlogs(const Scope& scope);
     void add_share(const Scope& scope, const Guid& writer, Claim& claim) const;
     void add_newer_frames(const Scope& scope, Reordering& order) const;
