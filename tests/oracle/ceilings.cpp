@@ -33,7 +33,7 @@ constexpr auto excuses = std::to_array<Excuse>({
     {Flaw::harm, Cause::unregistered_unseen, {0, 7}},
     {Flaw::stale, Cause::never_received, {286, 2722}},
     {Flaw::stale, Cause::lost_by_writer, {3, 13}},
-    {Flaw::stale, Cause::writers_crossed, {2, 21}},
+    {Flaw::stale, Cause::writers_crossed, {2, 15}},
     {Flaw::stale, Cause::received_in_that_order, {28, 295}},
     {Flaw::stale, Cause::live_owner, {15, 139}},
     {Flaw::stale, Cause::missed_newer, {3, 31}},
