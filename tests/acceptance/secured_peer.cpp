@@ -68,8 +68,8 @@ SecuredPeer::~SecuredPeer() {
     send(take_transmits());
 }
 
-bool SecuredPeer::run_until(const std::function<bool()>& done, Duration patience) {
-    const MonoTime end = after(system_now().mono, patience);
+bool SecuredPeer::run_until(const std::function<bool()>& done, Duration timeout) {
+    const MonoTime end = after(system_now().mono, timeout);
     for (Now now = system_now(); now.mono < end; now = system_now()) {
         participant_.set_wall_time(now);
         participant_.tick(now.mono);

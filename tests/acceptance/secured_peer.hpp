@@ -18,8 +18,8 @@ class SecuredPeer {
     // Says good-bye.
     ~SecuredPeer();
 
-    // False when that took longer than `patience`.
-    [[nodiscard]] bool run_until(const std::function<bool()>& done, Duration patience);
+    // False when that took longer than `timeout`.
+    [[nodiscard]] bool run_until(const std::function<bool()>& done, Duration timeout);
     // Each authenticated participant gets one HEARTBEAT after `later` newer ones.
     void delay_heartbeat(int later);
 
