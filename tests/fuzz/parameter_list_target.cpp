@@ -67,7 +67,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (auto qos = decode_inline_qos(list, order)) {
         Buffer out;
         encode_inline_qos(out, *qos);
+        // Verdicts of the receiver, which no sender encodes.
         qos->has_unknown_must_understand = false;
+        qos->is_for_others = false;
         require(decode_inline_qos(out, std::endian::little) == *qos);
     }
     return 0;
