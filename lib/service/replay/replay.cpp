@@ -4,6 +4,17 @@
 #include <utility>
 
 namespace durability::service {
+namespace {
+
+// Another daemon drops duplicates, so its shortest silence is reason for a resend.
+std::optional<Outage> outage_of(const Reachability::Answer& answer, const LateReader& reader) {
+    if (!answer.silent_since) return std::nullopt;
+    if (reader.is_daemon()) return Outage{*answer.silent_since};
+    if (answer.silence == Reachability::Silence::none) return std::nullopt;
+    return Outage{*answer.silent_since, answer.silence};
+}
+
+}  // namespace
 
 Replay::Replay(Context& context,
                participant::Participant& participant,
@@ -203,13 +214,7 @@ void Replay::tick_probes(Now now) {
     for (const Reachability::Answer& answer : step.answers) {
         for (const auto& [reader, key] : deliveries_.of_participant(answer.participant)) {
             Delivery& delivery = *deliveries_.find(key);
-            // Another daemon drops duplicates, so the shortest outage is reason for a resend.
-            const Reachability::Silence silence = delivery.readers().at(reader).is_daemon()
-                                                      ? Reachability::Silence::unreachable
-                                                      : answer.silence;
-            std::optional<Outage> outage;
-            if (answer.silent_since && silence != Reachability::Silence::none)
-                outage = Outage{*answer.silent_since, silence};
+            const auto outage = outage_of(answer, delivery.readers().at(reader));
             if (delivery.on_reader_answered(reader, outage, now.mono)) deliveries_.wake(delivery);
         }
     }
