@@ -30,7 +30,10 @@ Result<const ContentSample*> SampleDecoder::continue_partial() {
         return fail(Errc::invalid_argument, "a sample is malformed, or names no writer");
     if (header->payload_size > largest_payload_) return too_large(header->payload_size);
     const std::size_t size = header->size + header->payload_size;
-    if (partial_.capacity() < size) {
+    // The size may be wrong, so memory is reserved only once a part of the payload has arrived.
+    constexpr std::size_t most_reserved_per_byte = 64;
+    if (partial_.capacity() < size &&
+        size / most_reserved_per_byte <= partial_.size() + rest_.size()) {
         // Growing in place would hold the old and the new buffer at once.
         partial_.shrink_to_fit();
         partial_.reserve(size);
