@@ -47,13 +47,18 @@ notified() {
         open(my $out, ">", $file) or die "$file: $!";
         $out->autoflush(1);
         if (!(my $reader = fork())) {
-            while (defined $socket->recv(my $said, 4096)) { print $out "$said\n" }
+            while (defined $socket->recv(my $said, 4096)) {
+                last if $said eq "END";
+                print $out "$said\n";
+            }
             exit 0;
         } else {
             my $gone;
             do { $gone = waitpid($child, 0) } while ($gone != $child);
             my $status = $?;
-            kill "KILL", $reader;
+            # The marker follows the last messages of the command, which may still be unread.
+            IO::Socket::UNIX->new(Type => SOCK_DGRAM, Peer => $path)->send("END");
+            waitpid($reader, 0);
             exit($status & 127 ? 128 + ($status & 127) : $status >> 8);
         }' "$file" "$@"
 }
