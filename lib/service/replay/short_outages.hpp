@@ -1,4 +1,4 @@
-// Outages of the link to one reader that are too short for a settling window. A live writer repairs
+// Outages of the link to one reader that end before it counts as unreachable. A live writer repairs
 // their losses with its next HEARTBEAT; one that ends before then leaves a doubt. Pure.
 #pragma once
 
