@@ -27,7 +27,7 @@ std::string rule_of(const oracle::Topic& topic) {
         topic.has_writer_scope ? "writer" : "topic");
 }
 
-Words options_of_writer(const oracle::Scenario& scenario, std::size_t index, bool may_restart) {
+Words options_of_writer(const oracle::Scenario& scenario, std::size_t index) {
     const oracle::Writer& writer = scenario.writers[index];
     Words words;
     const auto add = [&](const char* option, const std::string& value) {
@@ -35,7 +35,7 @@ Words options_of_writer(const oracle::Scenario& scenario, std::size_t index, boo
     };
     const bool is_latched = writer.durability == oracle::Durability::transient_local;
     add("--durability-service", history_word(is_latched ? writer.depth : scenario.topic.depth));
-    if (writer.has_persistence_guid() && (may_restart || writer.program == index)) {
+    if (writer.has_persistence_guid()) {
         add("--persistence-guid",
             fmt::format("77.72.69.74.65.72.5f.70.65.72.73.{:x}|0.0.1.{}",
                         writer.program + 1,
@@ -77,7 +77,7 @@ bool may_be_dropped(const oracle::Scenario& scenario,
 
 class Player {
   public:
-    explicit Player(const oracle::Scenario& scenario)
+    explicit Player(oracle::Scenario& scenario)
         : scenario_(scenario),
           testbed_(scenario.network, rule_of(scenario.topic)),
           outcome_(scenario) {
@@ -198,11 +198,11 @@ class Player {
     }
 
     void start_writer(std::size_t index) {
-        const oracle::Writer& writer = scenario_.writers[index];
-        // A present Fast DDS reader never acknowledges a writer that has lost its database.
-        const bool may_restart = present_readers(writer) == 0;
-        publishers_.push_back(
-            {&peers_.start_writer(options_of_writer(scenario_, index, may_restart))});
+        oracle::Writer& writer = scenario_.writers[index];
+        // A present Fast DDS reader never acknowledges a writer that has lost its database, so
+        // that writer starts as a new program, with a persistence GUID of its own.
+        if (writer.has_persistence_guid() && present_readers(writer) > 0) writer.program = index;
+        publishers_.push_back({&peers_.start_writer(options_of_writer(scenario_, index))});
         await_matches(index);
     }
 
@@ -299,7 +299,7 @@ class Player {
         }
     }
 
-    const oracle::Scenario& scenario_;
+    oracle::Scenario& scenario_;
     Testbed testbed_;
     World& world_{testbed_.world()};
     oracle::Outcome outcome_;
@@ -310,7 +310,7 @@ class Player {
 
 }  // namespace
 
-Played play_with_peers(const oracle::Scenario& scenario) {
+Played play_with_peers(oracle::Scenario& scenario) {
     return Player(scenario).play();
 }
 

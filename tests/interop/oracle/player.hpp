@@ -12,7 +12,8 @@ struct Played {
     std::string logs;  // of the daemon and the readers, if the outcome has a fault
 };
 
-// The scenario must be one for Stage::stock_peers. Throws std::runtime_error if a process fails.
-[[nodiscard]] Played play_with_peers(const oracle::Scenario& scenario);
+// The scenario must be one for Stage::stock_peers. A restart that stock peers cannot play becomes a
+// new program in it. Throws std::runtime_error if a process fails.
+[[nodiscard]] Played play_with_peers(oracle::Scenario& scenario);
 
 }  // namespace durability::interop
