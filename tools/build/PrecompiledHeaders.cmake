@@ -8,11 +8,23 @@ set(durabilityd_common_headers
     <algorithm> <array> <chrono> <cstdint> <cstring> <deque> <functional> <map> <memory> <mutex> <optional> <set> <span>
     <string> <string_view> <unordered_map> <utility> <variant> <vector> <fmt/format.h> <tl/expected.hpp>)
 
-# For code that no sample passes through on its way to the store or to a reader.
+# For code that no sample passes through on its way to the store or to a reader. These targets get a precompiled header of
+# their own: from version 13, g++ refuses one that was compiled with -O2.
 #   durabilityd_optimize_less(TARGET...)
 function(durabilityd_optimize_less)
+    if(NOT CMAKE_BUILD_TYPE MATCHES "^(Release|RelWithDebInfo)$")
+        return()
+    endif()
+    if(NOT TARGET durability_headers_O1)
+        file(CONFIGURE OUTPUT headers_O1.cpp CONTENT "")
+        add_library(durability_headers_O1 OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/headers_O1.cpp)
+        target_link_libraries(durability_headers_O1 PRIVATE durability_warnings durability_base)
+        target_compile_options(durability_headers_O1 PRIVATE -O1)
+        target_precompile_headers(durability_headers_O1 PRIVATE ${durabilityd_common_headers})
+    endif()
     foreach(target IN LISTS ARGN)
-        target_compile_options(${target} PRIVATE $<$<CONFIG:Release,RelWithDebInfo>:-O1>)
+        target_compile_options(${target} PRIVATE -O1)
+        target_precompile_headers(${target} REUSE_FROM durability_headers_O1)
     endforeach()
 endfunction()
 
