@@ -7,6 +7,7 @@
 
 #include "base/byte_strings.hpp"
 #include "base/clock.hpp"
+#include "base/text.hpp"
 #include "exchange/file_stream.hpp"
 #include "wire/occupancy_grid.hpp"
 
