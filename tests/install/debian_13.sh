@@ -12,7 +12,7 @@ case "${1:-}" in
         shift 2
         copy=$layers/root
         cache=$(ccache --get-config cache_dir)
-        mkdir -p "$layers" "$cache" "$root"/build/debian_13/tmp "$root/var"
+        mkdir -p "$layers" "$cache" "$root"/build/debian_13/{store,tmp} "$root/var"
         chmod 1777 "$root/build/debian_13/tmp"
         mount -t tmpfs layers "$layers"
         mkdir "$layers"/{upper,work,root}
@@ -28,12 +28,19 @@ case "${1:-}" in
         mount --bind "$root" "$copy/src"
         mount --bind "$root/build/debian_13" "$copy/src/build"
         mount -t tmpfs var "$copy/src/var"
+        # The daemon warns if its default store is in memory, as the changes to this root are.
+        mkdir "$copy/var/lib/durabilityd"
+        mount --bind "$root/build/debian_13/store" "$copy/var/lib/durabilityd"
         cp /etc/hosts "$copy/etc/hosts"
+        # npm trusts the same authorities as on the host.
+        authorities=/etc/ssl/certs/ca-certificates.crt
+        cp $authorities "$copy$authorities"
         # After a chroot the tests could make no user namespaces.
         pivot_root "$copy" "$copy/old"
         umount -l /old
         cd /src
-        exec /usr/bin/env -i PATH=/usr/sbin:/usr/bin HOME=/root LANG=C.UTF-8 CCACHE_DIR=/ccache CI="${CI:-}" "$@"
+        exec /usr/bin/env -i PATH=/usr/sbin:/usr/bin HOME=/root LANG=C.UTF-8 CCACHE_DIR=/ccache CI="${CI:-}" \
+            NODE_EXTRA_CA_CERTS=$authorities "$@"
         ;;
     --inside)
         tools/test
