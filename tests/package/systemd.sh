@@ -287,7 +287,7 @@ follow_the_security_page() {
 
     # The certificate expires.
     type_in 'rm ~/keystore/enclaves/durabilityd/cert.pem &&
-        CERTIFICATE_DAYS=-1 ros2 security create_enclave ~/keystore /durabilityd'
+        CERTIFICATE_DAYS=0 ros2 security create_enclave ~/keystore /durabilityd'
     cp "$home"/keystore/enclaves/durabilityd/{cert.pem,key.pem,permissions.p7s} "$root$copy"
     type_in 'sudo systemctl restart durabilityd && sudo durabilityctl'
     expect 'remove cert.pem and key.pem'

@@ -298,12 +298,13 @@ case_never_connected() {
     expect 'r1: RevocationIncomplete: was heard'
 }
 
-# expire FILE KEY: signs the certificate again, until yesterday.
+# expire FILE KEY: signs the certificate again, for this second only. OpenSSL 3.5 refuses a negative number of days.
 expire() {
     cp "$1" valid.pem
     openssl x509 -in valid.pem -x509toreq -copy_extensions copy -key "$2" |
         openssl x509 -req -copy_extensions copy -CA r2/fleet-ca.pem -CAkey /etc/durability-fleet/ca.key \
-            -set_serial 1 -days -1 -out "$1"
+            -set_serial 1 -days 0 -out "$1"
+    sleep 1
 }
 case_expired() {
     new_fleet

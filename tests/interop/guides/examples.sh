@@ -212,7 +212,7 @@ case_security_setup() {
 
 case_security_renew() {
     secure_the_nodes
-    CERTIFICATE_DAYS=-1 ros2 security create_enclave ~/keystore /durabilityd
+    CERTIFICATE_DAYS=0 ros2 security create_enclave ~/keystore /durabilityd
     echo '<policy><topics><topic>map</topic></topics></policy>' >policy.xml
     run_example security-renew
     survives_crash /map
