@@ -565,6 +565,9 @@ TEST_CASE("the map changes while the robot is in the lift", "[network]") {
     first->write_line("wait_acks");
     REQUIRE(first->wait_line("ACKED 3", patience));
     meet(*first, Fate::ended);
+    // After a cut in the middle of a resend, the newest sample would come twice.
+    REQUIRE(site.daemon().wait_line("event=WriterRetired", patience));
+    REQUIRE(test::wait_until([&] { return has_settled(site.world(), "chatter"); }, patience));
 
     site.cut();
     const Words nobody{"\"readers\":0"};
