@@ -10,6 +10,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <fstream>
+#include <iterator>
 #include <map>
 #include <sstream>
 #include <stdexcept>
@@ -199,10 +200,8 @@ std::unique_ptr<Process> World::peer(Vendor vendor,
     words.insert(words.end(), {std::string(command), "--domain", std::to_string(domain_)});
     // Of two, the last one counts.
     words.insert(words.end(), {"--timeout", "120"});
-    // Cyclone DDS 0.10 asks a Fast DDS 3 writer once for its type, and at times loses the answer:
-    // the two then never match. A reader that announces no type itself goes by the name.
-    if (has_fastdds_3() && vendor == Vendor::cyclone && command == "sub")
-        words.insert(words.end(), {"--type-information", "no"});
+    if (vendor == Vendor::cyclone && command == "sub")
+        std::ranges::copy(match_by_type_name(), std::back_inserter(words));
     words.insert(words.end(), options.begin(), options.end());
     const auto transient = [](const std::string& word) {
         return word.find("transient") != std::string::npos && word != "transient_local";
@@ -327,6 +326,10 @@ bool await_served(const World& world, const std::string& topic, std::size_t matc
         std::this_thread::sleep_for(20ms);
     }
     return false;
+}
+
+Words match_by_type_name() {
+    return has_fastdds_3() ? Words{"--type-information", "no"} : Words{};
 }
 
 bool has_settled(const World& world, const std::string& topic) {

@@ -116,6 +116,8 @@ void publish_map(const World& world, std::uint32_t aisle = 15) {
                                        "rt/map",
                                        "--type-name",
                                        "nav_msgs::msg::dds_::OccupancyGrid_",
+                                       "--type-information",
+                                       "no",
                                        "--durability",
                                        "transient_local",
                                        "--history",

@@ -16,8 +16,10 @@ void run_tool_ten_times(std::string_view rules) {
     for_each_vendor([&](Site& site, Vendor vendor) {
         constexpr std::uint32_t runs = 10;
         site.robot.start_daemon(rules);
-        const auto reader = site.remote.subscriber(
-            vendor, {"--topic", "order", "--durability", "transient_local", "--stay"});
+        Words subscription = match_by_type_name();
+        subscription.insert(subscription.end(),
+                            {"--topic", "order", "--durability", "transient_local", "--stay"});
+        const auto reader = site.remote.subscriber(vendor, subscription);
         outlast_daemon_startup();
         for (std::uint32_t run = 1; run <= runs; ++run) {
             Words options{"--topic", "order", "--durability", "persistent", "--autodispose", "no"};

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <iterator>
 #include <stdexcept>
 
 namespace durability::interop {
@@ -70,6 +72,7 @@ void Peers::start_reader(const Words& more) {
     const oracle::Reader& reader = scenario_.readers.at(readers_.size());
     Words words = options_of(scenario_.topic, reader);
     words.emplace_back("--stay");
+    std::ranges::copy(match_by_type_name(), std::back_inserter(words));
     words.insert(words.end(), more.begin(), more.end());
     readers_.push_back(testbed_.subscriber(reader, words));
 }

@@ -156,8 +156,11 @@ TEST_CASE("a secured Fast DDS writer is matched after the reader's announcement 
     ProcessPtr writer;
     {
         // Signed messages that are long enough for an announcement.
-        const Loss announcements("announcements",
-                                 from_daemon + octets(20, 1, "0x33") + "udp length > 460");
+        std::string match = from_daemon + octets(20, 1, "0x33") + "udp length > 460 ";
+        // Fast DDS 3 announces no writer until it has the secure SPDP message, which has this key
+        // id.
+        if (has_fastdds_3()) match += octets(92, 4, "!= 0xff0101c2");
+        const Loss announcements("announcements", match);
         writer = world.writer(node, node.topic(), {"--count", "3"});
         world.event("ServedFromDiscovery");
         std::this_thread::sleep_for(2s);  // both intervals grow to their maximum
