@@ -302,6 +302,15 @@ bool Sedp::acknowledged_by(GuidPrefix peer, EntityId id) const {
     return topic.writer.acknowledged_by({peer, topic.reader.id()}, local->second.number);
 }
 
+bool Sedp::lacks_writers_of(const GuidPrefix& prefix) const {
+    return std::ranges::any_of(announcements_, [&](const Announcements& one) {
+        const EntityId announcer = one.topic.writer.id();
+        if (!announces_writers(announcer)) return false;
+        const auto status = one.topic.reader.status({prefix, announcer});
+        return status && (!status->heartbeat_seen || status->received < status->announced_last);
+    });
+}
+
 const EndpointData* Sedp::find_writer(const Guid& guid) const {
     const auto found = table_.writers().find(guid);
     return found == table_.writers().end() ? nullptr : &found->second;

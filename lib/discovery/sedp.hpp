@@ -123,6 +123,8 @@ class Sedp {
     [[nodiscard]] bool has_answered(GuidPrefix prefix) const {
         return endpoints_.has_answered(prefix);
     }
+    // The participant has not said yet how many writers it announces, or some have not arrived.
+    [[nodiscard]] bool lacks_writers_of(const GuidPrefix& prefix) const;
 
     void tick(MonoTime now, rtps::Outbox& outbox);
     // MonoTime::min(): at once; MonoTime::max(): never.

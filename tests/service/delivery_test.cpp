@@ -49,6 +49,7 @@ struct Facts : DeliveryFacts {
     }
     MonoTime returning_until(const ServedGroup&) const override { return MonoTime::min(); }
     MonoTime last_newcomer(const LateReader&) const override { return MonoTime::min(); }
+    bool expects_writers(const LateReader&, MonoTime) const override { return false; }
     Precedence precedence(const ServedGroup&, const LateReader&, MonoTime) const override {
         return {};
     }

@@ -68,6 +68,31 @@ TEST_CASE("a publisher that starts just after the subscriber has the last word")
     CHECK(heard_by(motor).ends_with("2"));
 }
 
+TEST_CASE("a new node's delayed announcement of its publisher keeps the old value back") {
+    const ServeAfter serve_after = GENERATE(ServeAfter::any_end, ServeAfter::crash);
+    Robot robot(serve_after);
+    const Duration delay = GENERATE(Duration{150ms}, Duration{500ms});
+    RosProcess motor(robot.world, {"motor", robot.vendor});
+    RosProcess panel = robot.latch("panel", "/estop", {1});
+    robot.world.run(1s);
+    if (serve_after == ServeAfter::crash) panel.crash();
+    if (serve_after == ServeAfter::any_end) panel.exit();
+    robot.world.run(1s);
+    const MonoTime until = robot.world.now().mono + delay;
+    RosProcess guard(robot.world, {"guard", robot.vendor});
+    ModelWriter& writer = guard.advertise("/estop");
+    robot.world.loses = [&](const Buffer& datagram) {
+        const auto& sender = writer.guid().prefix.octets;
+        return robot.world.now().mono < until &&
+               std::equal(sender.begin(), sender.end(), &datagram[8]) &&
+               !std::ranges::search(datagram, std::string_view("rt/estop")).empty();
+    };
+    guard.publish(writer, {2});
+    const AppReader& reader = motor.subscribe("/estop", {.depth = 10});
+    robot.world.run(10s);
+    CHECK(heard_by(reader) == "2");
+}
+
 TEST_CASE("a subscriber that was unreachable gets what an ended publisher wrote meanwhile") {
     Robot robot(GENERATE(ServeAfter::any_end, ServeAfter::crash));
     const AppReader& viewer = robot.subscribe("/map", {1});

@@ -42,7 +42,7 @@ struct Timing {
     static constexpr Duration first_repair = Milliseconds{400};
     // A writer may take this many times as long as the daemon to discover a reader.
     static constexpr int discovery_margin = 8;
-    // For a participant that has just started to announce its writers. An old value after a new
+    // For a participant that has just started to create its writers. An old value after a new
     // one; no_harm_test.
     static constexpr Duration newcomer_writers = Milliseconds{100};
     // For the periodic announcement or HEARTBEAT of Fast DDS, every 3 s. Operations before their

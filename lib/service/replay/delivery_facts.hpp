@@ -63,6 +63,8 @@ class DeliveryFacts {
     [[nodiscard]] virtual MonoTime returning_until(const ServedGroup& group) const = 0;
     // When the daemon last discovered a participant other than the reader's.
     [[nodiscard]] virtual MonoTime last_newcomer(const LateReader& reader) const = 0;
+    // Whether such a participant, discovered after `since`, may have writers that are unknown.
+    [[nodiscard]] virtual bool expects_writers(const LateReader& reader, MonoTime since) const = 0;
     [[nodiscard]] virtual Precedence precedence(const ServedGroup& group,
                                                 const LateReader& reader,
                                                 MonoTime now) const = 0;

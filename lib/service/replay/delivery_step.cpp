@@ -44,6 +44,16 @@ std::string summary_of(const Decision& decision) {
     return fmt::format("{}", fmt::join(parts, "; "));
 }
 
+// A launch starts publishers beside the reader. A stream of them must not starve it.
+MonoTime newcomers_until(const DeliveryFacts& facts, const LateReader& reader, MonoTime now) {
+    const MonoTime settled = std::max(reader.waiting_since, reader.link_settles);
+    const MonoTime found =
+        std::min(facts.last_newcomer(reader), after(settled, Timing::newcomer_writers));
+    const MonoTime until = after(found, Timing::newcomer_writers);
+    if (now < until || !facts.expects_writers(reader, now - Timing::unreachable)) return until;
+    return std::min(after(now, Timing::probe_answer), after(settled, Timing::unreachable));
+}
+
 void count_resent(ServedGroup& group, LateReader& reader, std::uint64_t samples) {
     reader.resent += samples;
     group.resent += samples;
@@ -215,13 +225,9 @@ Circumstances Delivery::circumstances(const LateReader& reader, MonoTime now) co
         order.is_ruled_out(context_.groups.samples_taken(reader.data.topic)))
         return result;
     if (may_be_outdated || (is_state && is_resend)) {
-        // A launch starts publishers beside the reader. A stream of them must not starve it.
-        const MonoTime settled = std::max(reader.waiting_since, reader.link_settles);
-        const MonoTime newcomer =
-            std::min(facts_.last_newcomer(reader), after(settled, Timing::newcomer_writers));
         writers_until = std::max({writers_until,
                                   order.sent.empty() ? reader.link_settles : MonoTime::min(),
-                                  after(newcomer, Timing::newcomer_writers)});
+                                  newcomers_until(facts_, reader, now)});
     }
     if (is_resend && !(has_lacks && group_.policy.is_cover())) return result;
     result.publisher_until = facts_.hold_until(group_, reader);

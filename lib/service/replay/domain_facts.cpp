@@ -286,6 +286,13 @@ MonoTime DomainFacts::last_newcomer(const LateReader& reader) const {
     return found;
 }
 
+bool DomainFacts::expects_writers(const LateReader& reader, MonoTime since) const {
+    return std::ranges::any_of(from_.writers.participants().participants(), [&](const auto& entry) {
+        return entry.second.found > since && entry.first != reader.data.guid.prefix &&
+               from_.writers.endpoints().lacks_writers_of(entry.first);
+    });
+}
+
 // --- whose samples a reader may get
 
 // Such a writer, a command-line tool for one, may have a value that the daemon cannot see.
