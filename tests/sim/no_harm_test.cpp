@@ -85,7 +85,7 @@ TEST_CASE("a new node's delayed announcement of its publisher keeps the old valu
         const auto& sender = writer.guid().prefix.octets;
         return robot.world.now().mono < until &&
                std::equal(sender.begin(), sender.end(), &datagram[8]) &&
-               !std::ranges::search(datagram, std::string_view("rt/estop")).empty();
+               std::string(datagram.begin(), datagram.end()).find("rt/estop") != std::string::npos;
     };
     guard.publish(writer, {2});
     const AppReader& reader = motor.subscribe("/estop", {.depth = 10});
