@@ -107,7 +107,7 @@ TEST_CASE("without a daemon, readers of both vendors know the instances of every
                                  cell.topic("direct"),
                                  std::string(cell.type.name),
                                  after_keeping(ops, 1),
-                                 has_fastdds_3() ? Words{"--type-information", "no"} : Words{}});
+                                 match_by_type_name()});
         }
     }
     // Newer versions of a type, one of them under a name of its own.
