@@ -9,7 +9,7 @@ set(durabilityd_common_headers
     <string> <string_view> <unordered_map> <utility> <variant> <vector> <fmt/format.h> <tl/expected.hpp>)
 
 # For code that no sample passes through on its way to the store or to a reader. These targets get a precompiled header of
-# their own: from version 13, g++ refuses one that was compiled with -O2.
+# their own: g++ 14 refuses one that was compiled with -O2.
 #   durabilityd_optimize_less(TARGET...)
 function(durabilityd_optimize_less)
     if(NOT CMAKE_BUILD_TYPE MATCHES "^(Release|RelWithDebInfo)$")

@@ -44,7 +44,7 @@ std::string summary_of(const Decision& decision) {
     return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-// A launch starts publishers beside the reader. A stream of them must not starve it.
+// A launch starts publishers beside the reader. The wait is bounded, so the reader cannot starve.
 MonoTime newcomers_until(const DeliveryFacts& facts, const LateReader& reader, MonoTime now) {
     const MonoTime settled = std::max(reader.waiting_since, reader.link_settles);
     const MonoTime found =
