@@ -140,7 +140,7 @@ void Transfers::commit(std::uint64_t id, std::function<void(Result<PutOutcome>)>
     // What live writers have sent so far reaches the store first.
     turn_();
     requests_.send<store::PutAnswered>(
-        service_->puts().commit_command(*found->second),
+        service_->puts().commit_command(*found->second, system_now().mono),
         [this, put = found->second, done = std::move(done)](
             const Result<store::PutResult>& result) {
             abort(put->id);

@@ -239,8 +239,13 @@ void PublisherTable::on_copy(ServedGroup& group,
     lives_.at(source).end_order = ++last_order_;
 }
 
-void PublisherTable::on_put(const Guid& source, const Publisher& publisher, MonoTime now) {
-    lives_[source] = {.publisher = publisher, .first_write = now, .end_order = ++last_order_};
+void PublisherTable::on_put(const Guid& source, const Publisher& publisher, MonoTime written) {
+    lives_[source] = {.publisher = publisher, .first_write = written, .end_order = ++last_order_};
+}
+
+void PublisherTable::look_for_successor(const std::string& topic, const Guid& source) {
+    changed_sources_.insert(source);
+    changed_topics_.insert(topic);
 }
 
 bool PublisherTable::on_imported(const Guid& source, Arrival through) {

@@ -50,8 +50,11 @@ class PublisherTable {
                  const discovery::Location& sender,
                  bool is_daemon,
                  MonoTime now);
-    // The put has stored the publisher's record itself.
-    void on_put(const Guid& source, const Publisher& publisher, MonoTime now);
+    // The put has stored the publisher's record itself. `written`: when its commit began, because
+    // samples that arrive during the commit are newer.
+    void on_put(const Guid& source, const Publisher& publisher, MonoTime written);
+    // The next settle() compares the source with all publishers of the topic.
+    void look_for_successor(const std::string& topic, const Guid& source);
     // See Publisher::is_imported. False: the source's samples reach all local readers anyway.
     bool on_imported(const Guid& source, Arrival through);
     // Takes `count` values of WriteOrder::received, and returns the one before them.

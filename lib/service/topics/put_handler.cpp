@@ -89,8 +89,9 @@ std::set<Guid> PutHandler::live_sources(const std::string& topic) const {
     return live;
 }
 
-store::CommitPut PutHandler::commit_command(PendingPut& put) {
+store::CommitPut PutHandler::commit_command(PendingPut& put, MonoTime now) {
     store::CommitPut command{.id = put.id, .live = live_sources(put.description.topic)};
+    put.commit_began = now;
     put.samples_taken = context_.groups.samples_taken(put.description.topic);
     const std::uint64_t before = publishers_.reserve_frame_order(put.inspected);
     for (std::size_t i = 0; i < put.publishers.size(); ++i) {
@@ -144,15 +145,18 @@ void PutHandler::on_stored(const PendingPut& put, const store::PutResult& result
         for (const store::KnownWriter& writer : group.writers)
             stored.insert(writer.source_writer);
     }
+    const std::string& topic = put.description.topic;
+    const bool is_overtaken = context_.groups.samples_taken(topic) != put.samples_taken;
     for (std::size_t i = 0; i < put.publishers.size(); ++i) {
         const Guid& source = put.description.writers[i].guid;
-        publishers_.on_put(source, put.publishers[i], now.mono);
+        publishers_.on_put(source, put.publishers[i], put.commit_began);
+        if (is_overtaken) publishers_.look_for_successor(topic, source);
         if (!stored.contains(source)) publishers_.forget(source);
     }
     if (phase_ != Phase::offline) restore(undelivered_record(put));
     context_.events.report_always(
         context_.domain_event(EventKind::TopicReplaced,
-                              {{"topic", put.description.topic},
+                              {{"topic", topic},
                                {"origin", put.origin},
                                {"samples", std::to_string(result.revision.samples)},
                                {"revision", to_string(result.revision)}}),

@@ -31,7 +31,7 @@ class PutHandler : private PutHandlerParts {
                                                const PutOptions& options,
                                                std::uint64_t id) const;
     // Without a ticket.
-    [[nodiscard]] store::CommitPut commit_command(PendingPut& put);
+    [[nodiscard]] store::CommitPut commit_command(PendingPut& put, MonoTime now);
     [[nodiscard]] PutOutcome on_answer(const PendingPut& put,
                                        const store::PutResult& result,
                                        Now now);

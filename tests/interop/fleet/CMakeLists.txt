@@ -10,7 +10,7 @@ durabilityd_add_test(fleet_test
     BY_CASE
     SOURCES computer.cpp fault_test.cpp fleet_test.cpp nats_server.cpp rights_test.cpp setup_test.cpp versions_test.cpp
             one_way_test.cpp pins_test.cpp ../networks.cpp ../no_harm/host.cpp
-            ../harness.cpp ../security/secured_world.cpp ../../support/pseudo_terminal.cpp
+            ../faults.cpp ../harness.cpp ../security/secured_world.cpp ../../support/pseudo_terminal.cpp
     LIBS durability_fleet_program durability_test_keystore PkgConfig::LIBLZ4)
 add_dependencies(fleet_test durabilityd durabilityctl durability-fleet peer_cyclone peer_fastdds)
 

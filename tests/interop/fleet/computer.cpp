@@ -111,27 +111,32 @@ test::Ran Computer::roll_back(Words words) const {
     return run(std::move(words));
 }
 
+std::unique_ptr<test::Process> Computer::launch_publisher(const Map& map,
+                                                          const std::string& topic) {
+    return world_->publisher(Vendor::cyclone,
+                             {"--topic",
+                              topic,
+                              "--durability",
+                              "transient_local",
+                              "--history",
+                              "keep_last:1",
+                              "--node",
+                              "map_server",
+                              "--count",
+                              "1",
+                              "--size",
+                              std::to_string(map.size),
+                              "--seed",
+                              std::to_string(map.seed),
+                              "--loopback",
+                              name_ == "site" ? "no" : "yes",
+                              "--wait-matched",
+                              "1"});
+}
+
 std::unique_ptr<test::Process> Computer::start_publisher(const Map& map, const std::string& topic) {
     const Revision before = revision_of(*world_, topic);
-    auto publisher = world_->publisher(Vendor::cyclone,
-                                       {"--topic",
-                                        topic,
-                                        "--durability",
-                                        "transient_local",
-                                        "--history",
-                                        "keep_last:1",
-                                        "--node",
-                                        "map_server",
-                                        "--count",
-                                        "1",
-                                        "--size",
-                                        std::to_string(map.size),
-                                        "--seed",
-                                        std::to_string(map.seed),
-                                        "--loopback",
-                                        name_ == "site" ? "no" : "yes",
-                                        "--wait-matched",
-                                        "1"});
+    auto publisher = launch_publisher(map, topic);
     publisher->write_line("wait_acks");
     if (const std::string said = not_acknowledged(*publisher); !said.empty())
         throw std::runtime_error(said);

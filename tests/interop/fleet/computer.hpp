@@ -48,7 +48,9 @@ class Computer {
     test::Ran roll_back(Words words) const;
     [[nodiscard]] std::string link_directory() const { return world_->directory() / "fleet"; }
 
-    // A stock publisher; returns once the daemon has the map.
+    // A stock publisher; returns at once.
+    std::unique_ptr<test::Process> launch_publisher(const Map& map, const std::string& topic);
+    // The same; returns once the daemon has the map.
     std::unique_ptr<test::Process> start_publisher(const Map& map, const std::string& topic);
     // The same, and the publisher ends.
     void publish(const Map& map, const std::string& topic = "rt/map");

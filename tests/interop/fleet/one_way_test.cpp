@@ -1,5 +1,6 @@
 // State travels one way, although the members' daemons also meet in one DDS domain.
 #include "computer.hpp"
+#include "interop/faults.hpp"
 #include "sim/schedules.hpp"
 
 #include "control/transfer_client.hpp"
@@ -176,6 +177,15 @@ void publish_again(test::Process& publisher, Computer& listener) {
         return !now.empty() && now.back() != before.back();
     };
     REQUIRE(test::wait_until(has_it, patience));
+}
+
+// Whether a put has taken effect on the disk, and its marker is still there.
+bool is_finishing_put(const World& world) {
+    for (const auto& entry : std::filesystem::directory_iterator(world.state_directory() / "0")) {
+        if (entry.is_directory() && std::filesystem::exists(entry.path() / "committed"))
+            return true;
+    }
+    return false;
 }
 
 // Rewrites the records of a stopped daemon as 0.8.3 had them, which named no sender of copies.
@@ -454,6 +464,34 @@ TEST_CASE("a site map that a robot hears only after its delivery is stored once,
     late_number(robot, {1});
     CHECK(test::wait_until([&] { return status_of(servers, "r1").at("problems").empty(); },
                            patience));
+}
+
+TEST_CASE("a map that is published while a delivery is being committed succeeds that delivery") {
+    if (!can_inject()) return;
+    const bool is_at_site = GENERATE(true, false);
+    INFO("published at the site: " << is_at_site);
+    const NatsServers servers;
+    servers.set_up();
+    MapFiles files(servers);
+    Computer site(servers, "site");
+    Computer robot(servers, "r1");
+    site.start_link();
+    robot.start_link();
+    files.import(site, {1}, site_map);
+    robot.await("event=TopicReceived");
+
+    Injection stuck(robot.world().daemon().pid(), "unlink,unlinkat:delay_enter=600000000");
+    files.import(site, {2}, site_map);
+    REQUIRE(test::wait_until([&] { return is_finishing_put(robot.world()); }, patience));
+    const auto before = stored(robot, site_map);
+    const auto publisher = (is_at_site ? site : robot).launch_publisher({3}, site_map);
+    REQUIRE(test::wait_until([&] { return stored(robot, site_map) != before; }, patience));
+    stuck.lift();
+    robot.await("event=TopicReceived");
+
+    REQUIRE(gets_count(robot, site_map, 1));
+    if (!is_at_site) meet(*publisher, Fate::killed);
+    late_number(robot, {3});
 }
 
 TEST_CASE("a delivery that stored nothing outlasts the loss of the records, for its own samples") {
