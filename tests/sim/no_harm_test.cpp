@@ -68,10 +68,10 @@ TEST_CASE("a publisher that starts just after the subscriber has the last word")
     CHECK(heard_by(motor).ends_with("2"));
 }
 
-TEST_CASE("a new node's delayed announcement of its publisher keeps the old value back") {
+TEST_CASE("a new node's delayed announcement keeps the old value back, or is reported") {
     const ServeAfter serve_after = GENERATE(ServeAfter::any_end, ServeAfter::crash);
     Robot robot(serve_after);
-    const Duration delay = GENERATE(Duration{150ms}, Duration{500ms});
+    const Duration delay = GENERATE(Duration{150ms}, Duration{500ms}, Duration{1500ms});
     RosProcess motor(robot.world, {"motor", robot.vendor});
     RosProcess panel = robot.latch("panel", "/estop", {1});
     robot.world.run(1s);
@@ -90,7 +90,10 @@ TEST_CASE("a new node's delayed announcement of its publisher keeps the old valu
     guard.publish(writer, {2});
     const AppReader& reader = motor.subscribe("/estop", {.depth = 10});
     robot.world.run(10s);
-    CHECK(heard_by(reader) == "2");
+    const bool has_timed_out = delay > 800ms;
+    // The newest value is repeated if the old one may have followed it.
+    CHECK(heard_by(reader) == (has_timed_out ? "1 2 2" : "2"));
+    CHECK(robot.world.daemon().events_of(EventKind::OrderUnverified) == (has_timed_out ? 1 : 0));
 }
 
 TEST_CASE("a subscriber that was unreachable gets what an ended publisher wrote meanwhile") {

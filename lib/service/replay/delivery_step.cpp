@@ -54,6 +54,20 @@ MonoTime newcomers_until(const DeliveryFacts& facts, const LateReader& reader, M
     return std::min(after(now, Timing::probe_answer), after(settled, Timing::unreachable));
 }
 
+// Whether the reader must end with the newest value. Another daemon orders the samples itself.
+bool wants_newest(const ServedGroup& group, const LateReader& reader) {
+    return (newest_value_wins(group) || reader.rule.drops_older()) && !reader.is_daemon();
+}
+
+Event order_unverified(const LateReader& reader, std::string writer, std::string effect) {
+    return make_event(EventKind::OrderUnverified,
+                      {{"topic", reader.data.topic},
+                       {"writer", std::move(writer)},
+                       {"delay", "unknown"},
+                       {"effect", std::move(effect)},
+                       {"cure", "publish the current value again"}});
+}
+
 void count_resent(ServedGroup& group, LateReader& reader, std::uint64_t samples) {
     reader.resent += samples;
     group.resent += samples;
@@ -184,13 +198,11 @@ bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
 
 Circumstances Delivery::circumstances(const LateReader& reader, MonoTime now) const {
     // What no live writer sends may be outdated by a sample that the daemon has not seen yet.
-    // Another daemon orders the samples itself.
     const auto is_ours = [&](const Guid& source) {
         const SourceStanding standing = facts_.standing(group_, source, reader);
         return !standing.is_withheld && !(standing.is_live && may_keep_history(group_, source));
     };
-    const bool is_state =
-        (newest_value_wins(group_) || reader.rule.drops_older()) && !reader.is_daemon();
+    const bool is_state = wants_newest(group_, reader);
     const bool may_be_outdated = is_state && std::ranges::any_of(group_.authors, is_ours);
     Circumstances result;
     // The keys of another group's samples show which of this group's they outdate.
@@ -339,12 +351,16 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
         reader.settling.rely_on(scope(reader, now.mono), source, ranges.front().first, is_large);
     if (decision.unverified && reader.rule.kind != OrderingRule::Kind::log) {
         const Event event =
-            make_event(EventKind::OrderUnverified,
-                       {{"topic", reader.data.topic},
-                        {"writer", to_string(*decision.unverified)},
-                        {"delay", "unknown"},
-                        {"effect", "a reader may have had a newer value during an outage"},
-                        {"cure", "publish the current value again"}});
+            order_unverified(reader,
+                             to_string(*decision.unverified),
+                             "a reader may have had a newer value during an outage");
+        context_.report(event, reader.data.topic, now);
+    } else if (decision.has_history && wants_newest(group_, reader) &&
+               facts_.expects_writers(reader, reader.waiting_since - Timing::unreachable)) {
+        const Event event = order_unverified(
+            reader,
+            "unknown",
+            "a new node that has not announced its writers may have a newer value");
         context_.report(event, reader.data.topic, now);
     }
     reader.claim.held.clear();
