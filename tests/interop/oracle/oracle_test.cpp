@@ -12,6 +12,8 @@
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace oracle_test {
 
 using namespace durability;
@@ -24,12 +26,32 @@ struct Run {
     std::string error{};
 };
 
-void play(Run& run) {
+// A Fast DDS 2.9 publisher can spin after an unregister (lib/rtps-interop.md, section 6.7), which
+// leaves no outcome to judge.
+bool has_hung(const Run& run) {
+    const auto is_at_risk = [&](const oracle::Operation& operation) {
+        return operation.change == oracle::Change::unregister &&
+               run.scenario.writers[operation.writer].vendor == oracle::Vendor::fast_dds;
+    };
+    return std::ranges::any_of(run.scenario.operations, is_at_risk) &&
+           (run.error.starts_with("no answer to ops") || run.error.starts_with("the peer spins"));
+}
+
+void play_once(Run& run) {
     try {
+        run.error.clear();
         run.played = interop::play_with_peers(run.scenario);
     } catch (const std::exception& error) {
         run.error = error.what();
     }
+}
+
+// The hang depends on timing, so a second attempt usually has an outcome.
+void play(Run& run) {
+    play_once(run);
+    if (!has_hung(run)) return;
+    fmt::print("seed {}: the Fast DDS publisher hangs; playing again\n", run.scenario.seed);
+    play_once(run);
 }
 
 }  // namespace
@@ -43,13 +65,11 @@ TEST_CASE("oracle: stock readers end as the model says", "[oracle]") {
     interop::side_by_side(runs, play);
     oracle::Tally tally;
     int hung = 0;
-    for (const auto& [scenario, played, error] : runs) {
+    for (const Run& run : runs) {
+        const auto& [scenario, played, error] = run;
         INFO("DURABILITYD_SIM_SEED=" << scenario.seed);
-        // A Fast DDS 2.9 publisher can spin after an unregister, which leaves no outcome to judge.
-        const bool has_hung =
-            error.starts_with("no answer to ops") || error.starts_with("the peer spins");
-        hung += has_hung ? 1 : 0;
-        CHECK((error.empty() || has_hung));
+        hung += has_hung(run) ? 1 : 0;
+        CHECK((error.empty() || has_hung(run)));
         if (!error.empty()) {
             WARN(error << oracle::trace(scenario, oracle::Outcome(scenario), {}));
             continue;
