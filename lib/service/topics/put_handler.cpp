@@ -177,9 +177,18 @@ void PutHandler::on_equal(const PendingPut& put, const store::PutResult& result)
             if (group->authors.contains(source)) replay_.on_put(*group, {&source, 1}, false);
         }
     }
+    // The comparison has left out what the put replaces. A copy may have arrived since.
+    const std::set<Guid> live = live_sources(topic);
     for (const ServedGroup* const group : context_.groups.of_topic(topic)) {
         for (const Guid& source : group->authors) {
-            if (publishers_.of(source).is_displaced) publishers_.purge(*group, source);
+            const bool is_displaced = publishers_.of(source).is_displaced;
+            const bool is_replaced = !live.contains(source) &&
+                                     !result.equal_writers.contains(source) &&
+                                     publishers_.life_of(source).first_write <= put.commit_began;
+            if (is_replaced && !is_displaced)
+                context_.commands.emplace_back(
+                    store::SaveVersion{group->handle, source, result.equal_writers, false});
+            if (is_replaced || is_displaced) publishers_.purge(*group, source);
         }
     }
 }

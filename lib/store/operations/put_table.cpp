@@ -14,13 +14,6 @@ tl::unexpected<Error> unknown_put() {
     return fail(Errc::unavailable, "the put has ended");
 }
 
-// Displaced samples do not count, because the service purges them after an equal put.
-Revision current_revision(const StoreContext& store,
-                          const RecordFile& records,
-                          const std::string& topic) {
-    return state_without(store, topic, displaced_writers(store, records.table(), topic)).revision;
-}
-
 }  // namespace
 
 void PutTable::begin(BeginPut command) {
@@ -90,12 +83,35 @@ Result<std::shared_ptr<Snapshot>> PutTable::snapshot_of(StagedPut& staged) const
                           options_.limits.open_files / 4);
 }
 
+std::set<Guid> PutTable::writers_to_leave_out(const Put& put) const {
+    const BeginPut& request = put.staged.request();
+    const std::string& topic = request.description.topic;
+    std::set<Guid> displaced = displaced_writers(*this, records_.table(), topic);
+    const Revision all = state_without(*this, topic, displaced).revision;
+    if (request.mode != PutMode::replace || all.samples <= put.staged.samples()) return displaced;
+    std::set<Guid> ended = displaced;
+    for (const Group* const group : groups_of_topic(groups_, topic)) {
+        for (const SourceWriter& writer : group->writers) {
+            if (!put.request.live.contains(writer.guid)) ended.insert(writer.guid);
+        }
+    }
+    // An ended writer's later sample may be newer than the put.
+    return state_without(*this, topic, ended).revision.newest == all.newest ? ended : displaced;
+}
+
+Revision PutTable::revision_after(const Put& put) const {
+    const std::string& topic = put.staged.request().description.topic;
+    std::set<Guid> left_out = displaced_writers(*this, records_.table(), topic);
+    if (put.comparison) left_out.insert(put.left_out.begin(), put.left_out.end());
+    return state_without(*this, topic, left_out).revision;
+}
+
 bool PutTable::begin_comparing(Put& put) {
     StagedPut& staged = put.staged;
     const std::string& topic = staged.request().description.topic;
-    const std::set<Guid> displaced = displaced_writers(*this, records_.table(), topic);
-    const FeedTopic state = state_without(*this, topic, displaced);
-    if (state.revision.samples == 0 && !displaced.empty()) return false;
+    put.left_out = writers_to_leave_out(put);
+    const FeedTopic state = state_without(*this, topic, put.left_out);
+    if (state.revision.samples == 0 && !put.left_out.empty()) return false;
     std::uint64_t payload_bytes = 0;
     for (const Group& group : staged.groups()) {
         for (const auto& history : group.histories)
@@ -107,7 +123,7 @@ bool PutTable::begin_comparing(Put& put) {
     if (state.is_damaged || state.revision.samples != staged.samples() ||
         state.payload_bytes != payload_bytes)
         return false;
-    auto stored = snapshot_without(*this, records_.table(), topic, displaced);
+    auto stored = snapshot_without(*this, records_.table(), topic, put.left_out);
     auto given = snapshot_of(staged);
     if (!stored || !given) return false;
     put.comparison = std::make_unique<SnapshotComparison>(*std::move(stored), *std::move(given));
@@ -127,8 +143,7 @@ void PutTable::do_slice(Out& out) {
     Put& put = *found->second;
     const std::optional<bool> is_equal = put.comparison->step();
     if (!is_equal) return;
-    const TopicDescription& compared = put.comparison->first();
-    if (*is_equal && compared.revision == current_revision(*this, records_, compared.topic))
+    if (*is_equal && put.comparison->first().revision == revision_after(put))
         return finish(put, PutOutcome::Kind::same, out);
     put.comparison.reset();
     prepare(put, out);
@@ -334,7 +349,7 @@ void PutTable::finish(Put& put, const Result<PutOutcome::Kind>& kind, Out& out) 
     }
     const BeginPut& request = put.staged.request();
     if (kind) {
-        PutResult result{*kind, current_revision(*this, records_, request.description.topic)};
+        PutResult result{*kind, revision_after(put)};
         if (put.comparison && *kind == PutOutcome::Kind::same && !request.dry_run) {
             for (const ContentWriter& writer : put.comparison->first().writers)
                 result.equal_writers.insert(writer.guid);

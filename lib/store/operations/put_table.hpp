@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 
 namespace durability::store {
 
@@ -60,12 +61,18 @@ class PutTable : private PutTableParts {
         CommitPut request{};
         std::vector<GroupHandle> pinned{};                 // the groups that get samples
         std::unique_ptr<SnapshotComparison> comparison{};  // while comparing
+        std::set<Guid> left_out{};                         // of the comparison
         std::optional<TopicReplacement> replacement{};     // while committing
         bool has_saved{false};  // the state that it replaces was given to the VersionSaver
     };
 
     void proceed(Put& put, Out& out);
     [[nodiscard]] Result<std::shared_ptr<Snapshot>> snapshot_of(StagedPut& staged) const;
+    // The writers whose samples the service purges if the rest equals the put: displaced ones, and
+    // ended ones that precede the live writers' newest sample, if the put is too small for them.
+    [[nodiscard]] std::set<Guid> writers_to_leave_out(const Put& put) const;
+    // The topic's revision without the samples that the service purges after an equal put.
+    [[nodiscard]] Revision revision_after(const Put& put) const;
     [[nodiscard]] bool begin_comparing(Put& put);
     [[nodiscard]] bool must_defer(const Put& put) const;
     void prepare(Put& put, Out& out);

@@ -494,6 +494,66 @@ TEST_CASE("a map that is published while a delivery is being committed succeeds 
     late_number(robot, {3});
 }
 
+TEST_CASE("a delivery follows one from a node of another name, while the publisher lives") {
+    const std::string name = GENERATE("/map", "/site_map");
+    const std::string topic = "rt" + name;
+    const bool is_imported = GENERATE(true, false);
+    INFO(name << ", the first map is imported: " << is_imported);
+    const NatsServers servers;
+    servers.set_up();
+    MapFiles files(servers);
+    Computer site(servers, "site");
+    Computer robot(servers, "r1");
+    site.send(name);
+    robot.send("[]");
+    robot.receive(name);
+    site.start_link();
+    robot.start_link();
+    const Map first{.seed = 1, .node = "slam"};
+    if (is_imported) files.import(site, first, topic);
+    if (!is_imported) site.publish(first, topic);
+    robot.await("event=TopicReceived");
+
+    site.kill_link();
+    const auto publisher = site.start_publisher({2}, topic);
+    const auto is_heard = [&] {
+        const auto hashes = stored(robot, topic);
+        return !hashes.empty() && hashes.back() == stored(site, topic).back();
+    };
+    REQUIRE(test::wait_until(is_heard, patience));
+    site.start_link();
+    robot.await("event=TopicReceived");
+    CHECK(test::wait_until([&] { return stored(robot, topic) == stored(site, topic); }, patience));
+    // Only a map is replaced by that of another node, so other topics keep both values.
+    const bool is_map = name == "/map";
+    const auto confined =
+        subscribe(robot, topic, {"--expect", is_map ? "1" : "2", "--settle", "0.3", "--seed", "2"});
+    REQUIRE(confined->wait(patience));
+    Words samples = confined->lines();
+    std::erase_if(samples, [](const std::string& line) { return !line.starts_with("SAMPLE"); });
+    REQUIRE(samples.size() == (is_map ? 1 : 2));
+    CHECK_THAT(samples.back(), Catch::Contains("ok=1"));
+    if (is_map && is_imported)
+        CHECK(robot.world().daemon().wait_line("event=VersionSaved", patience));
+}
+
+TEST_CASE("a put of a live publisher's value leaves the later value of an ended one") {
+    const NatsServers servers;
+    Computer site(servers, "site");
+    const auto publisher = site.start_publisher({1}, site_map);
+    const std::string file = site.world().directory() / "first.mcap";
+    run_tool(site.world(), {"export", file, "--topic", site_map});
+    site.publish({.seed = 2, .node = "slam"}, site_map);
+    REQUIRE(site.world().daemon().wait_line("event=WriterRetired", patience));
+    const auto both = stored(site, site_map);
+    REQUIRE(both.size() == 2);
+    const test::Ran ran = test::run_program(
+        "durabilityctl", {"import", file, "--socket", socket_of(site).socket_path}, patience);
+    CHECK(ran.status != 0);
+    CHECK_THAT(ran.output, Catch::Contains("/map_server"));
+    CHECK(stored(site, site_map) == both);
+}
+
 TEST_CASE("a delivery that stored nothing outlasts the loss of the records, for its own samples") {
     const NatsServers servers;
     servers.set_up();
