@@ -361,7 +361,8 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
             reader,
             "unknown",
             "a new node that has not announced its writers may have a newer value");
-        context_.report(event, reader.data.topic, now);
+        // Rate-limited on its own, so that it never hides one that names a writer.
+        context_.report(event, reader.data.topic + " unknown", now);
     }
     reader.claim.held.clear();
     const std::vector<ArrivalRange>& missing = reader.claim.missing;

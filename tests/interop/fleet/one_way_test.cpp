@@ -507,11 +507,15 @@ TEST_CASE("a delivery follows one from a node of another name, while the publish
     site.send(name);
     robot.send("[]");
     robot.receive(name);
-    site.start_link();
     robot.start_link();
     const Map first{.seed = 1, .node = "slam"};
-    if (is_imported) files.import(site, first, topic);
-    if (!is_imported) site.publish(first, topic);
+    if (is_imported) {
+        files.import(site, first, topic);
+    } else {
+        site.publish(first, topic);
+        REQUIRE(site.world().daemon().wait_line("event=WriterRetired", patience));
+    }
+    site.start_link();
     robot.await("event=TopicReceived");
 
     site.kill_link();

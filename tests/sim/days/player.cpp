@@ -120,8 +120,7 @@ class DayPlayer {
     void take_events(std::size_t host) {
         if (!world_.has_daemon(host)) return;
         for (const Event& event : world_.daemon(host).events()) {
-            // An event that names no writer is about a value that comes early, which harms no
-            // order.
+            // An event that names no writer excuses no wrong order.
             if (event.kind == EventKind::OrderUnverified && event.fields.at(1).second != "unknown")
                 trace_.unverified_orders.insert(event.fields.front().second);
         }
