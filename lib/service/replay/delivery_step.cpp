@@ -361,7 +361,7 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
             reader,
             "unknown",
             "a new node that has not announced its writers may have a newer value");
-        // Rate-limited on its own, so that it never hides one that names a writer.
+        // This event has its own rate limit, so that it suppresses no event that names a writer.
         context_.report(event, reader.data.topic + " unknown", now);
     }
     reader.claim.held.clear();

@@ -61,7 +61,7 @@ class PutTable : private PutTableParts {
         CommitPut request{};
         std::vector<GroupHandle> pinned{};                 // the groups that get samples
         std::unique_ptr<SnapshotComparison> comparison{};  // while comparing
-        std::set<Guid> left_out{};                         // of the comparison
+        std::set<Guid> left_out{};                         // see writers_to_leave_out()
         std::optional<TopicReplacement> replacement{};     // while committing
         bool has_saved{false};  // the state that it replaces was given to the VersionSaver
     };

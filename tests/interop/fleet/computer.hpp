@@ -16,7 +16,7 @@ namespace durability::interop {
 struct Map {
     unsigned seed{1};
     std::size_t size{100'000};
-    const char* node{"map_server"};  // that publishes it
+    const char* node{"map_server"};  // the publisher's node name
 };
 inline constexpr std::size_t large_map = 30'000'000;
 inline constexpr std::string_view keep_maps = "  - { topic: '/*map', storage: disk }\n";
