@@ -5,7 +5,9 @@
 #include <catch2/catch.hpp>
 
 #include <algorithm>
+#include <optional>
 #include <set>
+#include <utility>
 
 namespace order_test {
 
@@ -185,6 +187,54 @@ TEST_CASE("the newest value comes last when another writer is slow with its hist
     world.run(20s);
     REQUIRE(reader.count() >= 2);
     CHECK(is_of(reader.received.back(), newest));
+}
+
+TEST_CASE("the newest value comes last when a writer has waited only for the daemon") {
+    const bool shares_instance = GENERATE(true, false);
+    const int samples = GENERATE(0, 1, 2);
+    const std::optional<Ending> ending =
+        GENERATE(as<std::optional<Ending>>{}, std::nullopt, Ending::farewell, Ending::killed);
+    CAPTURE(shares_instance, samples, ending.has_value(), ending == Ending::killed);
+    const EndpointChoice table{.depth = 1, .keyed = true, .applies_depth = true};
+    EndpointChoice relying = table;
+    relying.user_data = "durabilityd=relies;";
+    World world;
+    world.use_hosts(1);
+    world.applications_describe_types = true;
+    world.config.default_contract.history = ContractHistory::keep_last;
+    world.config.default_contract.depth = 1;
+    world.start_daemon();
+    Application& listener = world.start_application(vendor::eprosima, Placement{});
+    Application& quick = world.start_application(vendor::eprosima, Placement{});
+    const AppReader& reader = world.create_reader(listener, table);
+    ModelWriter& newer = world.create_writer(quick, table);
+    world.run(10s);
+
+    Application& slow = world.start_application(vendor::eprosima, Placement{});
+    world.part(slow, listener);
+    ModelWriter& older = world.create_writer(slow, relying);
+    const Guid older_guid = older.guid();
+    for (int key = 1; key <= samples; ++key)
+        world.change(slow, older, {.key = static_cast<std::uint8_t>(key), .value = 1});
+    REQUIRE(world.run_until_kept(older));
+    world.run(150ms);
+    world.change(quick, newer, {.key = static_cast<std::uint8_t>(shares_instance ? 1 : 3)});
+    world.run(50ms);
+    world.rejoin(slow);
+    REQUIRE(world.run_until([&] { return std::cmp_equal(of(reader, older_guid), samples); }, 3s));
+    if (ending) world.end_application(slow, *ending);
+    world.run(30s);
+
+    const auto is_newer = [&](const Delivered& sample) { return is_of(sample, newer.guid()); };
+    const auto is_replaced = [&](const Delivered& sample) {
+        return sample.id == SampleId{older_guid, SequenceNumber{1}};
+    };
+    const bool is_reordered = shares_instance && samples > 0;
+    CHECK(std::ranges::count_if(reader.received, is_newer) == (is_reordered ? 2 : 1));
+    if (is_reordered) {
+        const auto replaced = std::ranges::find_if(reader.received, is_replaced);
+        CHECK(std::any_of(replaced, reader.received.end(), is_newer));
+    }
 }
 
 TEST_CASE("where limits count for each writer, the samples of one replace none of another") {

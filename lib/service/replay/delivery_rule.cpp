@@ -119,19 +119,25 @@ bool replaces_kept(const store::ListedSample& sample, const Claim& claim) {
            });
 }
 
+// Whether another writer's value may have replaced one that `competitor` sends the reader. The
+// store does not say what it has evicted, and forgets an ended writer with its last sample.
+bool may_be_replaced(const Guid& competitor, const Claim& claim) {
+    const bool is_overwritten = claim.overwritten.contains(competitor);
+    const auto share = claim.living.find(competitor);
+    if (share == claim.living.end())
+        return is_overwritten || !claim.early_with_samples.contains(competitor);
+    const SequenceRange held = share->second.held;
+    return is_overwritten && share->second.stored <= held.last.value - held.first.value;
+}
+
 // Whether the history of `competitor` may hold an older value of the instance.
 bool competes(const Guid& competitor,
               std::uint64_t instance,
               const OrderedValue& newest,
               const Claim& claim) {
     if (competitor == newest.id.writer || claim.rule.is_per_writer) return false;
-    const auto share = claim.living.find(competitor);
-    // The store does not say what it has evicted.
-    const bool may_be_evicted =
-        claim.evicts && claim.rule.kind != OrderingRule::Kind::log &&
-        (share == claim.living.end() ||
-         (claim.overwritten.contains(competitor) &&
-          share->second.stored <= share->second.held.last.value - share->second.held.first.value));
+    const bool may_be_evicted = claim.evicts && claim.rule.kind != OrderingRule::Kind::log &&
+                                may_be_replaced(competitor, claim);
     // An evicted value can be the newest if its replacement has expired.
     const SourceStanding source = claim.standing(competitor);
     const auto may_follow = [&](const OrderedValue& value) {
@@ -331,6 +337,8 @@ void note_newer(std::span<const store::ListedSample> retained, Claim& claim, boo
             share != claim.living.end() && share->second.held.contains(sample.id.number) &&
             !precedes_restart(sample, claim) && !claim.moved.contains(sample.id.writer))
             ++share->second.stored;
+        if (claim.doubts.order.early_writers.contains(sample.id.writer))
+            claim.early_with_samples.insert(sample.id.writer);
         if (!is_own && claim.moved.contains(sample.id.writer))
             claim.moved.at(sample.id.writer)[{sample.id.number, sample.source_timestamp}] =
                 sample.arrival;

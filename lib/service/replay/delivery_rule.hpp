@@ -112,8 +112,9 @@ struct Claim {
     // Living source writers that match the reader. A writer that is not in here is gone, or does
     // not match: the daemon speaks for it.
     std::unordered_map<Guid, LivingShare> living;
-    std::map<Guid, HeldSamples> held;  // of keyed writers that keep less than a log does
-    std::set<Guid> overwritten;        // see store::SamplesListed
+    std::map<Guid, HeldSamples> held;   // of keyed writers that keep less than a log does
+    std::set<Guid> overwritten;         // see store::SamplesListed
+    std::set<Guid> early_with_samples;  // of Reordering::early_writers, those still in the store
     // Of writers with `autodisposes_after`, the arrival of the last value of each instance. Its
     // dispose has the same rank among the values of other writers.
     std::map<std::pair<Guid, std::uint64_t>, Arrival> autodisposed_values;

@@ -40,6 +40,12 @@ bool is_foreign(const ServedGroup& group, const Publisher& publisher, const Late
     return !discovery::could_discover(publisher.location, reader.location);
 }
 
+Duration time_to_meet(const Window& window, const SourceWriter& writer, const LateReader& reader) {
+    const VendorId present = window.is_writer_new ? reader.data.vendor : writer.data.vendor;
+    const VendorId starting = window.is_writer_new ? writer.data.vendor : reader.data.vendor;
+    return discovery::time_to_meet(present, starting, window.is_between_hosts);
+}
+
 }  // namespace
 
 // --- readers
@@ -189,6 +195,8 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
     const bool has_crashed = writer.has_written && !from_.publishers.of(writer.source).is_live();
     window.competes = serves_history && has_history && !has_crashed &&
                       (reader.entry != Entry::before_writers || writer.appeared > reader.appeared);
+    window.writes_early =
+        serves_history && window.is_writer_new && discovery::relies_on_service(writer.data);
     window.if_responsive = Timing::endpoint_discovery;
     if (keeps_too_little)
         window.if_responsive =
@@ -198,10 +206,7 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
     if (!window.may_drop && window.is_writer_new)
         window.if_responsive += Timing::first_acknowledgement;
     if (is_back) window.if_responsive = Timing::rediscovery;
-    const VendorId present = window.is_writer_new ? reader.data.vendor : writer.data.vendor;
-    const VendorId starting = window.is_writer_new ? writer.data.vendor : reader.data.vendor;
-    window.timeout = std::max(window.if_responsive,
-                              discovery::time_to_meet(present, starting, window.is_between_hosts));
+    window.timeout = std::max(window.if_responsive, time_to_meet(window, writer, reader));
     return window;
 }
 

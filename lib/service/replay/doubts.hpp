@@ -30,6 +30,9 @@ struct Reordering {
     std::unordered_map<std::uint64_t, store::ListedSample> sent{};
     // Sources whose own history may have arrived after the newer values of others.
     std::set<Guid> competing{};
+    // Those of `competing` that the store has recorded from their first sample; see
+    // Window::writes_early.
+    std::set<Guid> early_writers{};
     // Sources of which any value may have been followed by an older one. So may any later arrival.
     std::set<Guid> overtaken{};
     bool has_false_disposes{false};  // one of `overtaken` was taken for ended, and is back

@@ -26,6 +26,7 @@ void Pair::open(const Window& window) {
         window_.written = std::min(earlier.written, window.written);
         window_.may_drop = earlier.may_drop || window.may_drop;
         window_.competes = earlier.competes || window.competes;
+        window_.writes_early = earlier.writes_early || window.writes_early;
     }
     has_window_ = true;
     phase_ = Phase::open;
@@ -65,11 +66,18 @@ void Pair::add_dropped(SequenceRange held, Doubts& doubts) {
                window_.is_outage ? resend_after_drop_in_outage : resend_after_drop);
 }
 
+void Pair::add_competitor(bool has_written, Reordering& order) const {
+    if (!window_.competes && !(window_.writes_early && has_written)) return;
+    if (order.competing.insert(traits.source).second && !window_.competes)
+        order.early_writers.insert(traits.source);
+}
+
 void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
     has_ended_ = true;
     const bool needs_window = ended.group != nullptr && ended.group->policy.resends_in_doubt;
     if (answer_ == Answer::pending || (needs_window && !has_window_)) answer_ = Answer::none;
-    if (window_.competes && is_active()) doubts.order.competing.insert(traits.source);
+    const bool has_written = ended.group != nullptr && ended.group->authors.contains(ended.source);
+    if (is_active()) add_competitor(has_written, doubts.order);
     due_ = MonoTime::max();
     const Phase phase = std::exchange(phase_, Phase::settled);
     if (phase == Phase::settled) return;
@@ -105,8 +113,8 @@ bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now,
             window_.is_trusted = true;
             phase_ = Phase::open;
             due_ = now;
-        } else if (window_.competes && window_.may_await_heartbeat) {
-            doubts.order.competing.insert(traits.source);
+        } else if (window_.may_await_heartbeat) {
+            add_competitor(known.received.value > 0, doubts.order);
         }
     }
     bool probes = false;
@@ -140,11 +148,12 @@ void Pair::conclude(const WriterEvidence& known, MonoTime now, Doubts& doubts) {
         return;
     }
     phase_ = Phase::settled;
-    if (window_.competes) doubts.order.competing.insert(traits.source);
-    if (window_.is_between_hosts && (window_.may_drop || window_.competes) &&
+    add_competitor(known.received.value > 0, doubts.order);
+    if (window_.is_between_hosts && (window_.may_drop || window_.may_reorder()) &&
         now < after(window_.since, window_.timeout))
         due_ = after(window_.since, window_.timeout);
-    if (window_.competes && window_.may_await_heartbeat) due_ = after(now, Timing::periodic_repair);
+    if (window_.may_reorder() && window_.may_await_heartbeat)
+        due_ = after(now, Timing::periodic_repair);
 }
 
 MonoTime Pair::next_deadline(const Timing& timing) const {

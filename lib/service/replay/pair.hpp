@@ -38,6 +38,10 @@ struct Window {
     bool is_trusted{false};           // the reader is taken to have what the writer holds
     bool is_between_hosts{false};     // packets can be lost, so the evidence can mislead
     bool may_await_heartbeat{false};  // see discovery::may_await_periodic_heartbeat()
+    // The writer is new and does not wait for readers, so its first samples may come as a history.
+    bool writes_early{false};
+
+    [[nodiscard]] bool may_reorder() const { return competes || writes_early; }
 };
 
 // max(): the window does not end before the reader answers again.
@@ -101,6 +105,7 @@ class Pair {
   private:
     void conclude(const WriterEvidence& known, MonoTime now, Doubts& doubts);
     void add_dropped(SequenceRange held, Doubts& doubts);
+    void add_competitor(bool has_written, Reordering& order) const;
 
     Window window_;
     Phase phase_{Phase::settled};

@@ -18,7 +18,7 @@ WriterEvidence evidence_of(const Settling::Scope& scope, const Guid& writer, con
 // Probes of both participants are the evidence that ends a window early, or extends it.
 void Settling::gather_evidence(const Scope& scope, const Guid& writer, MonoTime end) {
     const Window& window = pairs_.at(writer).window();
-    const bool watches_loss = window.may_drop || (window.is_between_hosts && window.competes);
+    const bool watches_loss = window.may_drop || (window.is_between_hosts && window.may_reorder());
     const MonoTime until =
         std::max(end, after(window.since, watches_loss ? window.timeout : window.if_responsive));
     if (until <= scope.now || window.if_responsive == window.timeout) return;
@@ -357,6 +357,8 @@ void Settling::step(const Scope& scope) {
         return authors.size() == authors.count(source) || !scope.reader.needs_repeats() ||
                !scope.group.policy.resends_in_doubt;
     });
+    std::erase_if(doubts_.order.early_writers,
+                  [this](const Guid& source) { return !doubts_.order.competing.contains(source); });
 }
 
 // A sample that the daemon receives only now may have reached the reader before the daemon's own.

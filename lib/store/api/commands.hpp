@@ -560,7 +560,7 @@ struct SamplesListed {
     std::vector<ListedSample> samples;
     bool more{false};         // max_entries was reached: go on after the last sample
     Arrival last_arrival{0};  // the greatest arrival number given out so far, retained or not
-    // The live writers that may hold samples which another writer's have replaced in the store.
+    // The writers of this run whose samples another writer's may have replaced in the store.
     std::vector<Guid> overwritten{};
 };
 struct ReadSample {

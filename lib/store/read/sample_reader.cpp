@@ -126,9 +126,8 @@ SamplesListed SampleReader::list(const ListSamples& command) {
     SamplesListed answer{command.ticket, command.group, {}, false, arrivals_.next() - 1};
     if (!groups_.contains(command.group)) return answer;
     Group& group = *groups_[command.group];
-    for (const auto& [guid, live] : group.live_writers) {
-        const auto index = find_index(group, guid);
-        if (index && group.writers[*index].is_overwritten) answer.overwritten.push_back(guid);
+    for (const SourceWriter& writer : group.writers) {
+        if (writer.in_use && writer.is_overwritten) answer.overwritten.push_back(writer.guid);
     }
     std::unordered_map<std::uint64_t, Holders> holders;  // of instances with operations
     for (const auto& history : group.histories) {
