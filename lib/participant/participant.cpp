@@ -43,6 +43,14 @@ discovery::TypeLookupOptions type_lookup_options(const ParticipantOptions& optio
     return type_lookup;
 }
 
+// Whether a HEARTBEAT answers a probe. One that skips missing samples may be forged, so the reader
+// awaits a second one. An empty one that ends below a received sample was sent before that sample.
+bool is_answer(const wire::Heartbeat& heartbeat, const rtps::WriterStatus& status) {
+    const bool is_overtaken = heartbeat.last < heartbeat.first &&
+                              heartbeat.last < status.received && !status.numbering_restarted;
+    return heartbeat.first <= next(status.received) && !is_overtaken;
+}
+
 }  // namespace
 
 Participant::Participant(ParticipantOptions options)
@@ -304,10 +312,8 @@ void Participant::on(const wire::Heartbeat& heartbeat,
     if (!reader->reliable) return;
     note_alias_match(writer, heartbeat);
     reader->reliable->on_heartbeat(writer, heartbeat, now, outbox_, samples_);
-    // One that skips what we miss may be forged; the reader believes the next one that agrees.
     if (const auto probe = probes_.find(writer);
-        probe != probes_.end() &&
-        heartbeat.first <= next(reader->reliable->status(writer)->received)) {
+        probe != probes_.end() && is_answer(heartbeat, *reader->reliable->status(writer))) {
         probes_.erase(probe);
         events_.emplace_back(WriterAnswered{writer, {heartbeat.first, heartbeat.last}});
     }

@@ -114,6 +114,18 @@ TEST_CASE("the first HEARTBEAT is the answer, and says what the writer holds") {
     CHECK(node.events<WriterAnswered>().empty());
 }
 
+TEST_CASE("an empty HEARTBEAT that a sample has overtaken is no answer") {
+    Probing node;
+    node.probe();
+    node.receive(Message(1).heartbeat(1, 0, GENERATE(0, 2)));
+    CHECK(node.events<WriterAnswered>().empty());
+    const SequenceRange held = GENERATE(SequenceRange{{1}, {2}}, SequenceRange{{3}, {2}});
+    node.receive(Message(1).heartbeat(held.first.value, held.last.value, 3));
+    const auto answers = node.events<WriterAnswered>();
+    REQUIRE(answers.size() == 1);
+    CHECK(answers[0].held == held);
+}
+
 TEST_CASE("the words of others are no answer, nor is a sample") {
     Probing node;
     node.meet_writer(2, vendor::eclipse);
