@@ -43,12 +43,13 @@ discovery::TypeLookupOptions type_lookup_options(const ParticipantOptions& optio
     return type_lookup;
 }
 
-// Whether a HEARTBEAT answers a probe. One that skips missing samples may be forged, so the reader
-// awaits a second one. An empty one that ends below a received sample was sent before that sample.
+// Whether a HEARTBEAT answers a probe. A HEARTBEAT that skips missing samples may be forged, so the
+// reader awaits a second one. An empty range that ends below a received sample predates the sample.
 bool is_answer(const wire::Heartbeat& heartbeat, const rtps::WriterStatus& status) {
-    const bool is_overtaken = heartbeat.last < heartbeat.first &&
-                              heartbeat.last < status.received && !status.numbering_restarted;
-    return heartbeat.first <= next(status.received) && !is_overtaken;
+    const SequenceRange held{heartbeat.first, heartbeat.last};
+    const bool is_overtaken =
+        held.empty() && held.last < status.received && !status.numbering_restarted;
+    return held.first <= next(status.received) && !is_overtaken;
 }
 
 }  // namespace
