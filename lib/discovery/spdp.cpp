@@ -636,7 +636,7 @@ void Spdp::set_own(ParticipantData own, MonoTime now) {
 void Spdp::announce(rtps::Outbox& outbox) {
     if (options_.announce_to.empty()) return;
     send(everybody_, {}, announcement_, PayloadKind::data, outbox);
-    // Fast DDS takes the addresses of an endpoint from the latest announcement of its participant.
+    // A participant that has missed the directed announcements has just learned a single address.
     for (const auto& [prefix, remote] : participants_) {
         if (has_several_paths(remote)) announce_to(remote, outbox);
     }
@@ -658,11 +658,10 @@ void Spdp::send(const rtps::DestinationPtr& destination,
     wire::DataFields fields;
     fields.reader = entity::spdp_reader;
     fields.writer = entity::spdp_writer;
-    fields.number = next_number_;
+    fields.number = number_for(destination->prefix);
     fields.inline_qos = inline_qos;
     fields.payload = payload;
     fields.payload_kind = kind;
-    ++next_number_;
     outbox.data(destination, fields, invalid_timestamp);
 }
 

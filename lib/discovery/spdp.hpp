@@ -19,6 +19,7 @@
 #include "wire/qos_parameters.hpp"
 #include "wire/submessage.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -145,6 +146,8 @@ struct RemoteParticipant {
     // sent to, and when that was last counted.
     unsigned times_elsewhere{0};
     MonoTime counted_at{};
+    // has_several_paths() has held at some time: see Spdp::number_for().
+    bool had_several_paths{false};
     Sighting sighting{};
     bool is_listed{false};  // by a discovery server that answers
     // It has sent to an earlier run of the daemon under the present identity.
@@ -312,7 +315,9 @@ class Spdp {
     [[nodiscard]] std::vector<MissedParticipant> missed(MonoTime now) const;
     [[nodiscard]] const ParticipantData& own() const { return own_; }
     // The greatest number any announcement had so far.
-    [[nodiscard]] SequenceNumber last_number() const { return previous(next_number_); }
+    [[nodiscard]] SequenceNumber last_number() const {
+        return std::max(previous(next_number_), last_advanced_number_);
+    }
     // Time between two announcements: a tenth of the lease within 1 s and 3 s, at most a third of
     // it.
     [[nodiscard]] Duration period() const;
@@ -347,6 +352,8 @@ class Spdp {
                       const ParticipantData& data,
                       const std::optional<Locator>& came_from,
                       bool anew) const;
+    // Takes the sequence number for an announcement or a goodbye to that receiver.
+    [[nodiscard]] SequenceNumber number_for(const GuidPrefix& receiver);
     void follow_path(RemoteParticipant& remote, const Locator& came_from, MonoTime now) const;
     // Those of `own` that are on a network which the participant is on too.
     [[nodiscard]] std::vector<Locator> shared_with(const RemoteParticipant& remote,
@@ -430,6 +437,7 @@ class Spdp {
     Buffer announcement_;
     rtps::DestinationPtr everybody_;
     SequenceNumber next_number_;
+    SequenceNumber last_advanced_number_;  // see number_for()
     std::vector<GuidPrefix> ignored_;
     std::map<GuidPrefix, bool> reintroductions_;  // true: with a goodbye
 

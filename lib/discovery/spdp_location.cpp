@@ -91,6 +91,7 @@ void Spdp::locate(RemoteParticipant& remote) const {
     const bool is_local = sighting.sources.empty() ? is_same_host(announced, own_.default_unicast)
                                                    : sighting.is_local;
     remote.metatraffic->is_on_this_host = remote.user->is_on_this_host = is_local;
+    remote.had_several_paths = remote.had_several_paths || has_several_paths(remote);
     const bool chose_loopback =
         keeps_to_loopback(announced) && (!sighting.predates_network || !is_local);
     remote.keeps_to_host =

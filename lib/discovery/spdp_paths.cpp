@@ -54,6 +54,19 @@ void Spdp::announce_to(const RemoteParticipant& remote, rtps::Outbox& outbox) {
     send(remote.metatraffic, {}, encode_participant(own), PayloadKind::data, outbox);
 }
 
+// Fast DDS gives an endpoint the addresses in the latest announcement of its participant, and a
+// multicast announcement names only one. So the directed ones are numbered in advance, and Fast DDS
+// drops the multicast ones as outdated. Other receivers must see rising numbers (fact sheet 1.2).
+SequenceNumber Spdp::number_for(const GuidPrefix& receiver) {
+    // Lasts several periods with 1,000 participants, and fits the numbers reserved for a restart.
+    constexpr std::int64_t advance = 10'000;
+    const SequenceNumber number = take_number();
+    const RemoteParticipant* remote = find(receiver);
+    if (remote == nullptr || !remote->had_several_paths) return number;
+    last_advanced_number_ = SequenceNumber{number.value + advance};
+    return last_advanced_number_;
+}
+
 void Spdp::follow_path(RemoteParticipant& remote, const Locator& came_from, MonoTime now) const {
     // The copies of one message come on all paths within this time. Two may be lost on the way.
     constexpr Duration copies_apart = std::chrono::milliseconds{100};

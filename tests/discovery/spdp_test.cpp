@@ -8,6 +8,7 @@
 #include <catch2/catch.hpp>
 
 #include <algorithm>
+#include <map>
 
 namespace spdp_test {
 
@@ -744,6 +745,39 @@ TEST_CASE("a daemon in two networks that we share stays where it is while it is 
     for (int i = 0; i < 5; ++i)
         CHECK(announce_from({wired, wireless}) == wireless);
     CHECK(bench.events().empty());
+}
+
+TEST_CASE("only a participant with several paths gets numbers above the multicast ones") {
+    Bench bench;
+    ParticipantData own = bench.spdp.own();
+    own.metatraffic_unicast =
+        own.default_unicast = {Locator::udp_v4(wired, 7410), Locator::udp_v4(wireless, 7410)};
+    bench.spdp.set_own(own, bench.now);
+    bench.spdp.set_networks({{wired, 0xffffff00U}, {wireless, 0xffffff00U}});
+    bench.spdp.start(bench.now, bench.outbox);
+    const std::vector<ParticipantData> peers{peer_at(2, {wired + 1, wireless + 1}),
+                                             peer_at(3, {wired + 2})};
+    bench.announce(peers[0], wired + 1);
+    bench.announce(peers[1], wired + 2);
+    for (int second = 0; second < 60; ++second) {
+        if (second == 30) bench.spdp.set_networks({{wired, 0xffffff00U}});
+        bench.advance(1s);
+    }
+    bench.spdp.goodbye(bench.outbox);
+
+    std::map<GuidPrefix, std::vector<std::int64_t>> numbers;
+    std::vector<std::int64_t> heard_with_one_path;
+    for (const rtps::Transmit& transmit : drain(bench.outbox)) {
+        for (const std::int64_t number : numbers_in({transmit})) {
+            numbers[transmit.receiver].push_back(number);
+            if (transmit.receiver != prefix_of(2)) heard_with_one_path.push_back(number);
+        }
+    }
+    REQUIRE(numbers.size() == 3);
+    const std::vector<std::int64_t>& advanced = numbers.at(prefix_of(2));
+    CHECK(std::ranges::is_sorted(advanced));
+    CHECK(std::ranges::max(heard_with_one_path) < advanced.front());
+    CHECK(bench.spdp.last_number().value == advanced.back());
 }
 
 TEST_CASE("who announces an address of this host that is gone is met by those who know it") {

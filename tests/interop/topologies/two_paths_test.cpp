@@ -7,13 +7,41 @@
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
+#include <thread>
+
 namespace durability::interop::topologies::two_paths_test {
 namespace {
 
 enum class Start : std::uint8_t {
     daemon_first,
-    nodes_first
+    nodes_first,
+    // The daemon subscribes while the nodes receive only its multicast announcements.
+    rule_last
 };
+
+void run_script(const Network& network, const std::string& script) {
+    run_in(network, {"sh", "-c", "PATH=$PATH:/usr/sbin; " + script});
+}
+
+void filter_input(const Network& network, const std::string& rule) {
+    run_script(network,
+               fmt::format("nft 'add table ip outage;"
+                           "add chain ip outage in {{ type filter hook input priority 0; }};"
+                           "add rule ip outage in {}'",
+                           rule));
+}
+
+void add_rule_during_unicast_loss(const World& world, const Network& field) {
+    filter_input(field, "ip daddr 10.0.0.0/8 drop");
+    // During the daemon's initial announcements, the next directed one would come too soon.
+    std::this_thread::sleep_for(500ms);
+    filter_input(field, "ip saddr 10.8.0.1 ip daddr 239.255.0.1 counter");
+    run_script(field,
+               "until nft list table ip outage | grep -q 'packets [1-9]'; do sleep 0.1; done");
+    world.configure(keep_map, "");
+    run_tool(world, {"reload"});
+    run_script(field, "nft delete table ip outage");
+}
 
 void check_path_dies(const std::string& dead, Start start) {
     if (const std::string why = no_networks(); !why.empty()) return test::skip_test(why);
@@ -22,13 +50,13 @@ void check_path_dies(const std::string& dead, Start start) {
     const Network field;
     link(home, field, "cable", "10.9.0");
     link(home, field, "wifi", "10.8.0");
-    World world(keep_map);
+    World world(start == Start::rule_last ? "" : keep_map);
     world.use_daemon_interfaces({});
     world.start_daemon_with(home.entry());
     world.start_peers_with(field.entry());
     const Words everywhere{"--loopback", "no", "--shared-memory", "no"};
 
-    if (start == Start::daemon_first) world.start_daemon();
+    if (start != Start::nodes_first) world.start_daemon();
     std::vector<Peer> publishers;
     for (const char* first : {"100", "200", "300"}) {
         publishers.push_back(world.publisher(
@@ -38,17 +66,14 @@ void check_path_dies(const std::string& dead, Start start) {
         REQUIRE(publishers.back()->wait_line("WRITTEN", longest_wait));
     }
     if (start == Start::nodes_first) world.start_daemon();
+    if (start == Start::rule_last) {
+        await_output(world, {"status"}, " 3        0  not kept");  // publishers, readers, state
+        add_rule_during_unicast_loss(world, field);
+    }
     await_kept(world, 3);
 
-    for (const Network* network : {&home, &field}) {
-        run_in(*network,
-               {"sh",
-                "-c",
-                fmt::format("PATH=$PATH:/usr/sbin; nft 'add table ip outage;"
-                            "add chain ip outage in {{ type filter hook input priority 0; }};"
-                            "add rule ip outage in iifname {} drop'",
-                            dead)});
-    }
+    for (const Network* network : {&home, &field})
+        filter_input(*network, fmt::format("iifname {} drop", dead));
     for (const Peer& publisher : publishers)
         publisher->write_line("write 2");
     await_kept(world, 9);
@@ -75,6 +100,10 @@ TEST_CASE("nodes that started before the daemon are recorded and served when the
 
 TEST_CASE("nodes that started before the daemon are recorded and served when Wi-Fi dies") {
     check_path_dies("wifi", Start::nodes_first);
+}
+
+TEST_CASE("a topic that is kept after a loss of unicast is recorded and served when Wi-Fi dies") {
+    check_path_dies("wifi", Start::rule_last);
 }
 
 }  // namespace
