@@ -1,5 +1,5 @@
-// The first DATA of each writer that arrived before the writer was matched. The payload is dropped
-// and requested later; its number shows since when the writer has been sending to this participant.
+// The number of the first DATA of each writer that arrived before the writer was matched. It shows
+// since when the writer has been sending to this participant.
 #pragma once
 
 #include "model/guid.hpp"

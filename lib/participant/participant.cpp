@@ -253,17 +253,39 @@ Participant::IngestReader* Participant::reader_of(const Guid& writer) {
     return source == nullptr ? nullptr : source->reader;
 }
 
-// `receive(reader, writer, samples)` hands a sample, or a part of one, to a reader of either kind.
-template <class Receive>
-void Participant::deliver(const Guid& writer, SequenceNumber number, Receive receive) {
+// Hands a sample, or a part of one, to a reader of either kind.
+template <class Submessage>
+void Participant::deliver(const Guid& writer,
+                          const Submessage& data,
+                          Timestamp timestamp,
+                          MonoTime now) {
     const Source* source = source_of(writer);
-    if (source == nullptr) return early_data_.note(writer, number);
-    if (paused_ || source->paused) return;
-    if (source->reader->reliable) {
-        receive(*source->reader->reliable, writer, samples_);
-    } else {
-        receive(*source->reader->best_effort, writer, samples_);
+    if (source == nullptr) {
+        early_data_.note(writer, data.number);
+        return held_data_.add(writer, data, timestamp);
     }
+    if (paused_ || source->paused) return;
+    const auto hand_to = [&](auto& reader) {
+        if constexpr (std::is_same_v<Submessage, wire::Data>) {
+            reader.on_data(writer, data, timestamp, now, samples_);
+        } else {
+            reader.on_data_frag(writer, data, timestamp, now, samples_);
+        }
+    };
+    if (source->reader->reliable) {
+        hand_to(*source->reader->reliable);
+    } else {
+        hand_to(*source->reader->best_effort);
+    }
+}
+
+HeldData::Copies Participant::release_data(const Guid& writer, MonoTime now) {
+    HeldData::Copies copies = held_data_.take(writer);
+    for (const HeldData::Copy& held : copies) {
+        std::visit([&](const auto& data) { deliver(writer, data, held.timestamp, now); },
+                   held.submessage);
+    }
+    return copies;
 }
 
 template <class Submessage>
@@ -284,22 +306,14 @@ void Participant::on(const wire::Data& data,
         return;
     }
     if (is_taken_by_discovery(data, state, now)) return;
-    deliver({state.source, data.writer},
-            data.number,
-            [&](auto& reader, const Guid& writer, auto& samples) {
-                reader.on_data(writer, data, state.timestamp, now, samples);
-            });
+    deliver({state.source, data.writer}, data, state.timestamp, now);
 }
 
 void Participant::on(const wire::DataFrag& data_frag,
                      const wire::ReceiverState& state,
                      MonoTime now) {
     if (is_taken_by_discovery(data_frag, state, now)) return;
-    deliver({state.source, data_frag.writer},
-            data_frag.number,
-            [&](auto& reader, const Guid& writer, auto& samples) {
-                reader.on_data_frag(writer, data_frag, state.timestamp, now, samples);
-            });
+    deliver({state.source, data_frag.writer}, data_frag, state.timestamp, now);
 }
 
 void Participant::on(const wire::Heartbeat& heartbeat,

@@ -17,6 +17,7 @@
 #include "discovery/stranger_budget.hpp"
 #include "discovery/type_lookup.hpp"
 #include "participant/early_data.hpp"
+#include "participant/held_data.hpp"
 #include "participant/participant_event.hpp"
 #include "participant/reader_aliases.hpp"
 #include "participant/writer_liveliness.hpp"
@@ -218,6 +219,10 @@ class Participant {
                       const discovery::EndpointData& writer,
                       const rtps::MatchOptions& options,
                       MonoTime now);
+    // The writer's samples are held from now until release_data() or unmatch_writer().
+    void hold_data(const Guid& writer) { held_data_.expect(writer); }
+    // After match_writer(): receives the held samples. samples() borrows from the result.
+    [[nodiscard]] HeldData::Copies release_data(const Guid& writer, MonoTime now);
     // `writer` matches this reader of ours as well, by its own decision (partitions overlap, say),
     // and waits for its acknowledgements. The reader receives nothing and acknowledges the same as
     // the one that match_writer() named; where there is none, all that the writer says it wrote.
@@ -396,8 +401,8 @@ class Participant {
     [[nodiscard]] bool is_taken_by_discovery(const Submessage& submessage,
                                              const wire::ReceiverState& state,
                                              MonoTime now);
-    template <class Receive>
-    void deliver(const Guid& writer, SequenceNumber number, Receive receive);
+    template <class Submessage>
+    void deliver(const Guid& writer, const Submessage& data, Timestamp timestamp, MonoTime now);
     void repeat_probes(MonoTime now);
     void ask(IngestReader& reader, const Guid& writer, MonoTime now);
     void touch(EntityId id, Replay& replay);
@@ -423,6 +428,7 @@ class Participant {
     std::unordered_map<Guid, Source> writers_;
     ReaderAliases aliases_{spdp_};
     EarlyData early_data_;
+    HeldData held_data_;
     WriterLiveliness liveliness_;
     std::unordered_map<Guid, Echo> echoes_;             // by writer; none is the rule
     std::int32_t refused_count_{options_.first_count};  // of answers to writers that are refused

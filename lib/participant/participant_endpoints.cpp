@@ -262,6 +262,7 @@ void Participant::answer_refused(const Guid& writer, const wire::Heartbeat& hear
 
 void Participant::unmatch_writer(const Guid& writer, bool may_return) {
     echoes_.erase(writer);
+    held_data_.take(writer);
     const auto source = writers_.find(writer);
     if (source == writers_.end()) return;
     if (IngestReader* reader = reader_of(writer)) {

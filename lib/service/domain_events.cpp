@@ -76,9 +76,13 @@ void DomainService::complete(store::Completion completion, Now now) {
         replay_->on_committed(*committed, now);
         ingest_->on_committed(*committed, now);
     } else if (const auto* resumed = std::get_if<store::WriterResumed>(&completion)) {
-        // Late readers may wait for its answer.
-        if (const auto* writer = ingest_->writers().on_resumed(*resumed, now))
+        if (const auto* writer = ingest_->writers().on_resumed(*resumed, now)) {
+            // Late readers may wait for its answer.
             replay_->on_writer_found(writer->guid, now);
+            // The samples borrow from these copies.
+            const auto copies = participants_[Side::ingest]->release_data(writer->guid, now.mono);
+            if (!copies.empty()) take_samples(now);
+        }
     } else if (auto* listed = std::get_if<store::SamplesListed>(&completion)) {
         replay_->on_listed(*listed, now);
     } else if (auto* read = std::get_if<store::SamplesRead>(&completion)) {

@@ -3,6 +3,8 @@
 
 #include <catch2/catch.hpp>
 
+#include <algorithm>
+
 namespace ingest_test {
 
 using namespace durability;
@@ -103,6 +105,31 @@ TEST_CASE("DATA_FRAG and HEARTBEAT_FRAG reach the reader") {
     REQUIRE(node.participant.samples().size() == 1);
     const ByteView received = node.participant.samples()[0].payload.view();
     CHECK(Buffer(received.begin(), received.end()) == sample);
+}
+
+TEST_CASE("held samples are received after the match, as far as the limit allows") {
+    Ingesting node;
+    node.meet(2);
+    const Buffer sample = payload(60'000);
+    const bool is_forgotten_first = GENERATE(false, true);
+    const auto flood = [&] {
+        node.participant.hold_data(remote_writer(2));
+        for (std::int64_t number = 1; number <= 200; ++number)
+            node.receive(Message(2).data(writer_entity, number, sample));
+        node.datagrams.clear();
+    };
+    if (is_forgotten_first) {
+        flood();
+        node.participant.unmatch_writer(remote_writer(2));
+    }
+    flood();
+    CHECK(node.samples().empty());
+    node.match(2);
+    const auto copies = node.participant.release_data(remote_writer(2), node.now);
+    const auto& samples = node.participant.samples();
+    REQUIRE(samples.size() == HeldData::max_bytes / sample.size());
+    CHECK(samples.front().number == SequenceNumber{1});
+    CHECK(std::ranges::equal(samples.back().payload.view(), sample));
 }
 
 TEST_CASE("the deadline of a reader is one of the participant") {

@@ -97,7 +97,7 @@ void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
     const Guid& guid = writer.data.guid;
     parts_.gate.add_writer(guid, writer.appeared);
     parts_.publishers.on_alive(group, writer, describe(writer));
-    // The reader is announced now, so the writer keeps what it writes until the store answers.
+    // The reader is announced before the store answers, so that the writer sends to it early.
     parts_.readers.reader_for(group, writer.data.qos.reliability);
     parts_.recorder.begin_again(group.handle, guid);
     parts_.recorder.submit();
@@ -110,7 +110,11 @@ void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
                                                        qos_of(group, writer, group.meta.contract),
                                                        writer.source != guid});
     // A best-effort writer repeats nothing, so it cannot wait.
-    if (writer.data.qos.reliability == ReliabilityKind::best_effort) match(group, writer, {}, now);
+    if (writer.data.qos.reliability == ReliabilityKind::best_effort) {
+        match(group, writer, {}, now);
+    } else {
+        participant_.hold_data(guid);
+    }
 }
 
 const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResumed& resumed,
