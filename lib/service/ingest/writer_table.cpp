@@ -112,7 +112,8 @@ void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
     // A best-effort writer repeats nothing, so it cannot wait.
     if (writer.data.qos.reliability == ReliabilityKind::best_effort) {
         match(group, writer, {}, now);
-    } else {
+    } else if (writer.data.qos.history.kind == HistoryKind::keep_last) {
+        // Also the default, for a writer that announces no history. Others resend on request.
         participant_.hold_data(guid);
     }
 }
