@@ -18,7 +18,7 @@ Node::Node(const Host& host,
            const std::string& node_name,
            const Words& options,
            const Node* sibling)
-    : label_(fmt::format("{} ({})", node_name, name(vendor))) {
+    : node_name_(node_name), label_(fmt::format("{} ({})", node_name, name(vendor))) {
     Words command{test::program_path(fmt::format("ros_node_{}", name(vendor))),
                   node_name,
                   fmt::format("lease={}", node_lease.count())};

@@ -18,6 +18,8 @@ class Node {
          const Words& options = {},
          const Node* sibling = nullptr);
 
+    [[nodiscard]] const std::string& node_name() const { return node_name_; }
+
     // Both return the endpoint's GUID.
     std::string advertise(const std::string& topic, const std::string& qos = "");
     std::string subscribe(const std::string& topic, const std::string& qos = "depth=10");
@@ -54,6 +56,7 @@ class Node {
   private:
     std::string ask(const std::string& command);
 
+    std::string node_name_;
     std::string label_;
     std::unique_ptr<test::Process> process_;
 };

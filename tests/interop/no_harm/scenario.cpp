@@ -116,6 +116,8 @@ void latch_and_end(
     const Host& host, Node node, const std::string& topic, const std::string& value, Fate fate) {
     node.latch(topic, value);
     host.await_stored(topic, value.substr(0, value.find('=')));
+    // The graph message can come after the value, and a node without a name has other successors.
+    host.await_output({"explain", topic}, "/" + node.node_name());
     node.end(fate);
 }
 

@@ -43,7 +43,7 @@ void expect_late_subscribers(const Host& host,
                              const std::string& qos = "depth=10",
                              const std::string& repeatable = "");
 
-// Latches a value, waits until the host's daemon has stored it, and ends the node.
+// Latches a value, waits until the host's daemon has it and the node's name, and ends the node.
 void latch_and_end(
     const Host& host, Node node, const std::string& topic, const std::string& value, Fate fate);
 
