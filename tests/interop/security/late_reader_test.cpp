@@ -67,6 +67,7 @@ TEST_CASE("secured late readers get everything, in both GUID orders and across v
     world.record(writers, 12, all_sizes());
     CHECK(world.late_flaws(writers, writers, 12) == "");
     CHECK(world.late_flaws({writers.rbegin(), writers.rend()}, writers, 12) == "");
+    INFO(world.daemon().output());
     CHECK_FALSE(world.daemon().wait_line("event=AuthenticationFailed", 0ms));
     CHECK_FALSE(world.daemon().wait_line("event=MessageRejected", 0ms));
     world.stop_daemon();
