@@ -16,7 +16,9 @@ enum class Start : std::uint8_t {
     daemon_first,
     nodes_first,
     // The daemon subscribes while the nodes receive only its multicast announcements.
-    rule_last
+    rule_last,
+    // The nodes still hold the high sequence numbers of the killed daemon's announcements.
+    daemon_again
 };
 
 void run_script(const Network& network, const std::string& script) {
@@ -66,10 +68,13 @@ void check_path_dies(const std::string& dead, Start start) {
         REQUIRE(publishers.back()->wait_line("WRITTEN", longest_wait));
     }
     if (start == Start::nodes_first) world.start_daemon();
-    if (start == Start::rule_last) {
-        await_output(world, {"status"}, " 3        0  not kept");  // publishers, readers, state
-        add_rule_during_unicast_loss(world, field);
+    if (start == Start::daemon_again) {
+        await_kept(world, 3);
+        world.kill_daemon();
+        world.start_daemon();
     }
+    await_output(world, {"topics", "--json"}, R"("publishers":3)");
+    if (start == Start::rule_last) add_rule_during_unicast_loss(world, field);
     await_kept(world, 3);
 
     for (const Network* network : {&home, &field})
@@ -100,6 +105,14 @@ TEST_CASE("nodes that started before the daemon are recorded and served when the
 
 TEST_CASE("nodes that started before the daemon are recorded and served when Wi-Fi dies") {
     check_path_dies("wifi", Start::nodes_first);
+}
+
+TEST_CASE("a restarted daemon records and serves the nodes when the cable dies") {
+    check_path_dies("cable", Start::daemon_again);
+}
+
+TEST_CASE("a restarted daemon records and serves the nodes when Wi-Fi dies") {
+    check_path_dies("wifi", Start::daemon_again);
 }
 
 TEST_CASE("a topic that is kept after a loss of unicast is recorded and served when Wi-Fi dies") {
