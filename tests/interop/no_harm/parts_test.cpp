@@ -10,8 +10,7 @@ namespace {
 constexpr std::string_view each_node = "  - {topic: /markers, each_node: true, hold: 10min}\n";
 
 Node mark(const Site& site, Node node, const std::string& value) {
-    node.latch("/markers", value);
-    site.robot.await_stored("/markers", value);
+    latch_named(site.robot, node, "/markers", value);
     return node;
 }
 
@@ -99,8 +98,6 @@ TEST_CASE("an import restores the parts of all nodes but the live ones", "[parts
         robot.start_daemon(each_node);
         Node lift = mark(site, {robot, vendor, "lift"}, "up");
         Node door = mark(site, {robot, vendor, "door"}, "open");
-        for (const char* node : {"/lift", "/door"})
-            robot.await_output({"writers", "/markers"}, node);
         const std::string file = (robot.world().directory() / "markers.mcap").string();
         robot.await_output({"export", file}, "/markers");
         lift.publish("/markers", "down");

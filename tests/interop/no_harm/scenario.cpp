@@ -112,12 +112,16 @@ void expect_late_subscribers(const Host& host,
     }
 }
 
-void latch_and_end(
-    const Host& host, Node node, const std::string& topic, const std::string& value, Fate fate) {
+void latch_named(const Host& host, Node& node, const std::string& topic, const std::string& value) {
     node.latch(topic, value);
     host.await_stored(topic, value.substr(0, value.find('=')));
     // The graph message can come after the value, and a node without a name has other successors.
     host.await_output({"explain", topic}, "/" + node.node_name());
+}
+
+void latch_and_end(
+    const Host& host, Node node, const std::string& topic, const std::string& value, Fate fate) {
+    latch_named(host, node, topic, value);
     node.end(fate);
 }
 

@@ -43,7 +43,10 @@ void expect_late_subscribers(const Host& host,
                              const std::string& qos = "depth=10",
                              const std::string& repeatable = "");
 
-// Latches a value, waits until the host's daemon has it and the node's name, and ends the node.
+// Latches a value, and waits until the host's daemon has the value and the node's name.
+// nameless_test.cpp covers a node that ends sooner.
+void latch_named(const Host& host, Node& node, const std::string& topic, const std::string& value);
+// The same, and then ends the node.
 void latch_and_end(
     const Host& host, Node node, const std::string& topic, const std::string& value, Fate fate);
 

@@ -1,7 +1,9 @@
 // A scripted stand-in for a ROS 2 node, with the names, QoS and graph messages of a real one.
 //
-//   ros_node_VENDOR NAME [iron] [lease=MS] [localhost_only | localhost_range | initial_peer |
-//       profile]
+//   ros_node_VENDOR NAME [iron] [nameless] [lease=MS] [localhost_only | localhost_range |
+//       initial_peer | profile]
+//
+// A nameless node sends no graph message, like one that ends before its first has arrived.
 //
 // The node prints READY, then answers each command on stdin with "DONE RESULT":
 //
@@ -28,6 +30,7 @@
 #include <iostream>
 #include <iterator>
 #include <map>
+#include <optional>
 #include <sstream>
 #include <stdexcept>
 
@@ -82,7 +85,7 @@ Words values_of(const std::string& topic, const Message& message, std::size_t gi
 
 class Node {
   public:
-    Node(std::string name, bool is_iron, const ParticipantSettings& settings)
+    Node(std::optional<std::string> name, bool is_iron, const ParticipantSettings& settings)
         : name_(std::move(name)),
           is_iron_(is_iron),
           middleware_(make_middleware(settings)),
@@ -120,7 +123,7 @@ class Node {
             const auto leaving = publishers_.extract(publishers_.begin());
             announce();
         }
-        graph_writer_->publish(encode_graph(middleware_->gid(), {}, gid_size()));
+        if (name_) graph_writer_->publish(encode_graph(middleware_->gid(), {}, gid_size()));
     }
 
   private:
@@ -158,7 +161,8 @@ class Node {
     }
 
     void announce() {
-        NodeEntities node{name_, {}, {}};
+        if (!name_) return;
+        NodeEntities node{*name_, {}, {}};
         for (const auto& [topic, subscription] : subscriptions_)
             node.readers.push_back(subscription->gid());
         for (const auto& [topic, publisher] : publishers_)
@@ -166,7 +170,7 @@ class Node {
         graph_writer_->publish(encode_graph(middleware_->gid(), {node}, gid_size()));
     }
 
-    std::string name_;
+    std::optional<std::string> name_;
     bool is_iron_;
     std::unique_ptr<Middleware> middleware_;
     std::unique_ptr<Publisher> graph_writer_;
@@ -183,9 +187,10 @@ void run_node(const std::string& name, Flags flags) {
     if (flags.take("initial_peer") != 0) settings.discovery = Discovery::initial_peer;
     if (flags.take("profile") != 0) settings.discovery = Discovery::profile;
     const bool is_iron = flags.take("iron") != 0;
+    const bool is_nameless = flags.take("nameless") != 0;
     flags.refuse_rest();
 
-    Node node(name, is_iron, settings);
+    Node node(is_nameless ? std::nullopt : std::optional(name), is_iron, settings);
     emit("READY");
     for (std::string line; std::getline(std::cin, line) && line != "exit";) {
         std::istringstream in(line);
