@@ -72,9 +72,12 @@ void check_path_dies(const std::string& dead, Start start) {
         await_kept(world, 3);
         world.kill_daemon();
         world.start_daemon();
+        await_output(world, {"topics", "--json"}, R"("publishers":3)");
     }
-    await_output(world, {"topics", "--json"}, R"("publishers":3)");
-    if (start == Start::rule_last) add_rule_during_unicast_loss(world, field);
+    if (start == Start::rule_last) {
+        await_output(world, {"status"}, " 3        0  not kept");  // publishers, readers, state
+        add_rule_during_unicast_loss(world, field);
+    }
     await_kept(world, 3);
 
     for (const Network* network : {&home, &field})
