@@ -1,6 +1,7 @@
 #include "steps.hpp"
 
 #include <catch2/catch.hpp>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <thread>
@@ -98,6 +99,22 @@ void run_in(const Network& network, const Words& command) {
     const auto ended = process.wait(longest_wait);
     INFO(process.output());
     REQUIRE((ended && ended->status == 0));
+}
+
+void run_script(const Network& network, const std::string& script) {
+    run_in(network, {"sh", "-c", "PATH=$PATH:/usr/sbin; " + script});
+}
+
+void filter_input(const Network& network, const std::string& rule) {
+    run_script(network,
+               fmt::format("nft 'add table ip outage;"
+                           "add chain ip outage in {{ type filter hook input priority 0; }};"
+                           "add rule ip outage in {}'",
+                           rule));
+}
+
+void remove_filters(const Network& network) {
+    run_script(network, "nft delete table ip outage");
 }
 
 void link(const Network& one,

@@ -21,18 +21,6 @@ enum class Start : std::uint8_t {
     daemon_again
 };
 
-void run_script(const Network& network, const std::string& script) {
-    run_in(network, {"sh", "-c", "PATH=$PATH:/usr/sbin; " + script});
-}
-
-void filter_input(const Network& network, const std::string& rule) {
-    run_script(network,
-               fmt::format("nft 'add table ip outage;"
-                           "add chain ip outage in {{ type filter hook input priority 0; }};"
-                           "add rule ip outage in {}'",
-                           rule));
-}
-
 void add_rule_during_unicast_loss(const World& world, const Network& field) {
     filter_input(field, "ip daddr 10.0.0.0/8 drop");
     // During the daemon's initial announcements, the next directed one would come too soon.
@@ -42,7 +30,7 @@ void add_rule_during_unicast_loss(const World& world, const Network& field) {
                "until nft list table ip outage | grep -q 'packets [1-9]'; do sleep 0.1; done");
     world.configure(keep_map, "");
     run_tool(world, {"reload"});
-    run_script(field, "nft delete table ip outage");
+    remove_filters(field);
 }
 
 void check_path_dies(const std::string& dead, Start start) {
@@ -89,8 +77,10 @@ void check_path_dies(const std::string& dead, Start start) {
     for (const Peer& publisher : publishers) {
         publisher->write_line("wait_acks");
         REQUIRE(publisher->wait_line("ACKED 3", longest_wait));
-        meet(*publisher, Fate::killed);
+        meet(*publisher, Fate::ended);
     }
+    // So do the goodbyes. silent_writers_test.cpp has publishers whose end is not known yet.
+    await_output(world, {"topics", "--json"}, R"("publishers":0)");
     expect_exactly(*subscribe(world, everywhere), 9);
 }
 
