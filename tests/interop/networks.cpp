@@ -52,6 +52,24 @@ std::string Network::ip(std::vector<std::string> words) const {
     return run(std::move(all));
 }
 
+void Network::shell(const std::string& script) const {
+    std::vector<std::string> words = entry();
+    words.insert(words.end(), {"sh", "-ec", "PATH=$PATH:/usr/sbin; " + script});
+    run(std::move(words));
+}
+
+void Network::filter_input(const std::string& rule) const {
+    shell(
+        fmt::format("nft 'add table ip outage;"
+                    "add chain ip outage input {{ type filter hook input priority 0; }};"
+                    "add rule ip outage input {}'",
+                    rule));
+}
+
+void Network::remove_filters() const {
+    shell("nft delete table ip outage");
+}
+
 void connect(const Network& one,
              const std::string& near,
              const Network& other,

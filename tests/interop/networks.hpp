@@ -22,6 +22,12 @@ class Network {
     // Runs `ip` with these words in it, and returns what it said. Throws std::runtime_error with
     // that on failure.
     std::string ip(std::vector<std::string> words) const;
+    // Runs a script in the network. Throws std::runtime_error unless every command succeeds.
+    void shell(const std::string& script) const;
+
+    // Adds an nft(8) rule for the packets that the network receives, to the table "ip outage".
+    void filter_input(const std::string& rule) const;
+    void remove_filters() const;
 
   private:
     test::Process process_;

@@ -125,15 +125,12 @@ void Host::renumber(int number) {
 
 void Host::drop_incoming() const {
     // The host's own multicast is looped back through eth0, and must pass.
-    shell(fmt::format(
-        "nft 'add table ip outage;"
-        "add chain ip outage input {{ type filter hook input priority 0; }};"
-        "add rule ip outage input iifname eth0 ip saddr != 192.0.2.{} ip protocol udp drop'",
-        number_));
+    network_.filter_input(
+        fmt::format("iifname eth0 ip saddr != 192.0.2.{} ip protocol udp drop", number_));
 }
 
 void Host::accept_incoming() const {
-    shell("nft delete table ip outage");
+    network_.remove_filters();
 }
 
 void Host::start_daemon(std::string_view rules, std::string_view more) {

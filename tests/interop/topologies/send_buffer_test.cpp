@@ -29,7 +29,7 @@ TEST_CASE("twenty peers that do not answer ARP keep no publisher from being reco
         peers += fmt::format("10.9.0.{}, ", host);
     Robot robot(fmt::format("network: {{ multicast: false, peers: [{}10.9.0.2] }}\n", peers));
     // ARP then keeps its queues for the whole test, where it would empty them every three seconds.
-    run_in(robot.home, {"sh", "-c", "echo 60000 > /proc/sys/net/ipv4/neigh/cable/retrans_time_ms"});
+    robot.home.shell("echo 60000 > /proc/sys/net/ipv4/neigh/cable/retrans_time_ms");
     robot.world.start_daemon_with(
         robot.home.entry() +
         Words{"env", "LD_PRELOAD=" + cap, "ASAN_OPTIONS=verify_asan_link_order=0"});
@@ -53,17 +53,14 @@ TEST_CASE("datagrams that a slow link drops are reported and sent again") {
     const Words remote{"--address", "10.9.0.2"};
     meet(*publish(robot.world, remote + Words{"--size", "1000"}, 200), Fate::ended);
 
-    run_in(robot.home,
-           {"sh",
-            "-c",
-            "PATH=$PATH:/usr/sbin; tc qdisc add dev cable root tbf rate 1mbit burst 4k limit 8k"});
+    robot.home.shell("tc qdisc add dev cable root tbf rate 1mbit burst 4k limit 8k");
     const Peer late = subscribe(robot.world, remote);
     await_log(robot.world, "event=DatagramsDropped");
     await_log(robot.world, "destination=10.9.0.2:");
     await_output(robot.world, {"status", "--json"}, R"("datagrams_dropped":)");
     CHECK(ask_daemon(robot.world, {"status"}).find(R"("datagrams_dropped":0)") ==
           std::string::npos);
-    run_in(robot.home, {"sh", "-c", "PATH=$PATH:/usr/sbin; tc qdisc del dev cable root"});
+    robot.home.shell("tc qdisc del dev cable root");
     expect_exactly(*late, 200);
 }
 

@@ -1,6 +1,7 @@
 // Publishers on another host are killed, and the ICMP errors that show it come late. Linux sends
 // one per second, and a firewall may drop them. Until then the daemon cannot tell a dead publisher
 // from one that still reaches the subscriber.
+#include "interop/sample_line.hpp"
 #include "steps.hpp"
 
 #include "support/skip.hpp"
@@ -10,15 +11,6 @@
 
 namespace durability::interop::topologies::silent_writers_test {
 namespace {
-
-std::vector<int> received_numbers(test::Process& subscriber) {
-    std::vector<int> numbers;
-    for (const std::string& line : subscriber.lines()) {
-        if (line.starts_with("SAMPLE "))
-            numbers.push_back(std::stoi(line.substr(line.find(" seq=") + 5)));
-    }
-    return numbers;
-}
 
 TEST_CASE("silent publishers are stood in for, and their end repeats only the newest sample") {
     if (const std::string why = no_networks(); !why.empty()) return test::skip_test(why);
@@ -35,25 +27,27 @@ TEST_CASE("silent publishers are stood in for, and their end repeats only the ne
     for (const int first : {1, 3, 5})
         publishers.push_back(publish(world, remote, 2, first));
 
-    filter_input(home, "icmp type destination-unreachable drop");
+    home.filter_input("icmp type destination-unreachable drop");
     for (const Peer& publisher : publishers)
         meet(*publisher, Fate::killed);
     const Peer subscriber = subscribe(world, remote);
     await_samples(*subscriber, 6);
 
     // An older history may have reached the subscriber after the replay (rule H2).
-    remove_filters(home);
+    home.remove_filters();
     await_output(world, {"topics", "--json"}, R"("publishers":0)");
     await_samples(*subscriber, 7);
-    std::vector<int> numbers;
+    std::vector<std::uint32_t> numbers;
     const auto are_repeats_reported = [&] {
         if (!has_settled(world, "map")) return false;
-        numbers = received_numbers(*subscriber);
+        numbers.clear();
+        for (const SampleLine& sample : sample_lines(*subscriber))
+            numbers.push_back(sample.number);
         const std::string report = fmt::format(" {} resent: ", numbers.size() - 6);
         return run_tool(world, {"explain", "map"}).find(report) != std::string::npos;
     };
     REQUIRE(test::wait_until(are_repeats_reported, longest_wait));
-    std::vector expected{1, 2, 3, 4, 5, 6};
+    std::vector<std::uint32_t> expected{1, 2, 3, 4, 5, 6};
     CHECK(numbers.size() <= expected.size() + publishers.size());
     expected.resize(numbers.size(), 6);
     CHECK(numbers == expected);

@@ -1,7 +1,6 @@
 #include "steps.hpp"
 
 #include <catch2/catch.hpp>
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <thread>
@@ -91,30 +90,6 @@ void await_output(const World& world, const Words& command, const std::string& t
     });
     INFO(text << " is missing in\n" << output << world.daemon().output());
     REQUIRE(output.find(text) != std::string::npos);
-}
-
-void run_in(const Network& network, const Words& command) {
-    const Words words = network.entry() + command;
-    test::Process process({words.front(), {words.begin() + 1, words.end()}, {}});
-    const auto ended = process.wait(longest_wait);
-    INFO(process.output());
-    REQUIRE((ended && ended->status == 0));
-}
-
-void run_script(const Network& network, const std::string& script) {
-    run_in(network, {"sh", "-c", "PATH=$PATH:/usr/sbin; " + script});
-}
-
-void filter_input(const Network& network, const std::string& rule) {
-    run_script(network,
-               fmt::format("nft 'add table ip outage;"
-                           "add chain ip outage in {{ type filter hook input priority 0; }};"
-                           "add rule ip outage in {}'",
-                           rule));
-}
-
-void remove_filters(const Network& network) {
-    run_script(network, "nft delete table ip outage");
 }
 
 void link(const Network& one,

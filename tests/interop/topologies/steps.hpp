@@ -33,12 +33,6 @@ void await_log(const World& world, const std::string& text, std::size_t from = 0
 // Waits until the output of a durabilityctl command contains `text`.
 void await_output(const World& world, const Words& command, const std::string& text);
 
-// Runs a command in the network, and requires success.
-void run_in(const Network& network, const Words& command);
-void run_script(const Network& network, const std::string& script);
-// Adds an nft(8) rule for the packets that the network receives, to the table "ip outage".
-void filter_input(const Network& network, const std::string& rule);
-void remove_filters(const Network& network);
 // Joins two networks by interfaces of that name, with the addresses SUBNET.1/24 and SUBNET.2/24.
 void link(const Network& one,
           const Network& two,

@@ -22,18 +22,17 @@ enum class Start : std::uint8_t {
 };
 
 void add_rule_during_unicast_loss(const World& world, const Network& field) {
-    filter_input(field, "ip daddr 10.0.0.0/8 drop");
+    field.filter_input("ip daddr 10.0.0.0/8 drop");
     // During the daemon's initial announcements, the next directed one would come too soon.
     std::this_thread::sleep_for(500ms);
-    filter_input(field, "ip saddr 10.8.0.1 ip daddr 239.255.0.1 counter");
-    run_script(field,
-               "until nft list table ip outage | grep -q 'packets [1-9]'; do sleep 0.1; done");
+    field.filter_input("ip saddr 10.8.0.1 ip daddr 239.255.0.1 counter");
+    field.shell("until nft list table ip outage | grep -q 'packets [1-9]'; do sleep 0.1; done");
     world.configure(keep_map, "");
     run_tool(world, {"reload"});
-    remove_filters(field);
+    field.remove_filters();
 }
 
-void check_path_dies(const std::string& dead, Start start) {
+void check_path_dies(const std::string& dead, Start start, Fate fate = Fate::ended) {
     if (const std::string why = no_networks(); !why.empty()) return test::skip_test(why);
     CAPTURE(dead, start);
     const Network home;
@@ -69,7 +68,7 @@ void check_path_dies(const std::string& dead, Start start) {
     await_kept(world, 3);
 
     for (const Network* network : {&home, &field})
-        filter_input(*network, fmt::format("iifname {} drop", dead));
+        network->filter_input(fmt::format("iifname {} drop", dead));
     for (const Peer& publisher : publishers)
         publisher->write_line("write 2");
     await_kept(world, 9);
@@ -77,9 +76,9 @@ void check_path_dies(const std::string& dead, Start start) {
     for (const Peer& publisher : publishers) {
         publisher->write_line("wait_acks");
         REQUIRE(publisher->wait_line("ACKED 3", longest_wait));
-        meet(*publisher, Fate::ended);
+        meet(*publisher, fate);
     }
-    // So do the goodbyes. silent_writers_test.cpp has publishers whose end is not known yet.
+    // silent_writers_test.cpp has publishers whose end is not known yet.
     await_output(world, {"topics", "--json"}, R"("publishers":0)");
     expect_exactly(*subscribe(world, everywhere), 9);
 }
@@ -106,6 +105,14 @@ TEST_CASE("a restarted daemon records and serves the nodes when the cable dies")
 
 TEST_CASE("a restarted daemon records and serves the nodes when Wi-Fi dies") {
     check_path_dies("wifi", Start::daemon_again);
+}
+
+TEST_CASE("nodes that are killed after the cable has died are served") {
+    check_path_dies("cable", Start::daemon_again, Fate::killed);
+}
+
+TEST_CASE("nodes that are killed after Wi-Fi has died are served") {
+    check_path_dies("wifi", Start::nodes_first, Fate::killed);
 }
 
 TEST_CASE("a topic that is kept after a loss of unicast is recorded and served when Wi-Fi dies") {
