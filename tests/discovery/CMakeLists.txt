@@ -13,6 +13,7 @@ durabilityd_add_test(discovery_test LABELS unit
         server_link_test.cpp
         socket_poll_pace_test.cpp
         spdp_test.cpp
+        stranger_budget_test.cpp
         type_answers_test.cpp
         type_lookup_message_test.cpp
         type_lookup_test.cpp
