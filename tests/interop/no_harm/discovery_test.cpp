@@ -149,10 +149,7 @@ TEST_CASE("known nodes are still recorded when multicast stops working", "[multi
         };
         record(local, "/first");
         record(remote, "/second");
-        site.robot.shell(
-            "nft 'add table ip lossy; add chain ip lossy input { type filter hook input priority "
-            "0; };"
-            "add rule ip lossy input ip saddr 192.0.2.2 ip daddr 224.0.0.0/4 drop'");
+        site.robot.network().filter_input("ip saddr 192.0.2.2 ip daddr 224.0.0.0/4 drop");
         record(remote, "/over_a_lossy_link");
         site.robot.world().stop_daemon();
         site.robot.start_daemon(requested, "network: {multicast: false}\n");

@@ -39,6 +39,7 @@ class Host {
     // Restarts the daemon with an empty runtime directory.
     void reboot();
     [[nodiscard]] World& world() { return world_; }
+    [[nodiscard]] const Network& network() const { return network_; }
 
     // Waits until the output of a durabilityctl command contains `text`.
     void await_output(const Words& command, const std::string& text) const;

@@ -26,7 +26,10 @@ void add_rule_during_unicast_loss(const World& world, const Network& field) {
     // During the daemon's initial announcements, the next directed one would come too soon.
     std::this_thread::sleep_for(500ms);
     field.filter_input("ip saddr 10.8.0.1 ip daddr 239.255.0.1 counter");
-    field.shell("until nft list table ip outage | grep -q 'packets [1-9]'; do sleep 0.1; done");
+    field.shell(fmt::format(
+        R"(timeout {} sh -c "until nft list table ip outage | grep -q 'packets [1-9]'; do
+                                 sleep 0.1; done")",
+        longest_wait.count()));
     world.configure(keep_map, "");
     run_tool(world, {"reload"});
     field.remove_filters();
