@@ -3,7 +3,8 @@
 add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=)
 
 # So ccache, where it is installed, takes what was compiled before from its cache, for a clone in another folder too.
-find_program(DURABILITYD_CCACHE ccache)
+# The launcher looks for ccache at each call: if the commands depended on it, installing it would recompile everything.
+set(DURABILITYD_CCACHE ccache CACHE STRING "The compiler cache, which is used if it is installed; OFF: none")
 if(DURABILITYD_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
     # ccache rewrites the paths below the folder that holds both the sources and the build.
     set(cache_base ${PROJECT_SOURCE_DIR})
@@ -13,7 +14,6 @@ if(DURABILITYD_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
         cmake_path(IS_PREFIX cache_base ${PROJECT_BINARY_DIR} holds_build)
     endwhile()
     foreach(language C CXX)
-        set(CMAKE_${language}_COMPILER_LAUNCHER env CCACHE_BASEDIR=${cache_base} CCACHE_NOHASHDIR=1
-            CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${DURABILITYD_CCACHE})
+        set(CMAKE_${language}_COMPILER_LAUNCHER sh ${CMAKE_CURRENT_LIST_DIR}/use-cache ${DURABILITYD_CCACHE} ${cache_base})
     endforeach()
 endif()
