@@ -12,6 +12,7 @@ target_precompile_headers(acceptance REUSE_FROM durability_test_processes)
 durabilityd_add_test(acceptance_test
     PRIVATE_NETWORK
     LABELS acceptance
+    BY_CASE
     SOURCES acceptance_test.cpp
-    LIBS nlohmann_json::nlohmann_json)
-add_dependencies(acceptance_test acceptance durabilityd durabilityctl)
+    LIBS nlohmann_json::nlohmann_json
+    STARTS acceptance durabilityd durabilityctl)

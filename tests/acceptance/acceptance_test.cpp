@@ -47,7 +47,8 @@ UniqueFd occupy(std::uint16_t port) {
 
 }  // namespace
 
-TEST_CASE("an acceptance run fills every limit, gives all back, and says so in its report") {
+TEST_CASE("an acceptance run fills every limit, gives all back, and says so in its report",
+          "[cpu:50]") {
     const ScratchFolder folder;
     const Ran made = run(
         folder, {"--cycles", "3", "--rounds", "3", "--topics", "300", "--served-groups", "100"});

@@ -17,7 +17,8 @@ using namespace durability::test;
 using namespace std::chrono_literals;
 using Catch::Contains;
 
-TEST_CASE("each deprecated option gives one warning, and is on its own manual page only") {
+TEST_CASE("each deprecated option gives one warning, and is on its own manual page only",
+          "[docs]") {
     const Loaded all =
         accepted(content_of(source_path("tests/released/b994c7c/config/every-option.yaml")));
     CHECK(all.warnings.size() == 15);

@@ -117,7 +117,7 @@ TEST_CASE("the shipped file as it is means the defaults") {
     CHECK(loaded->origins.empty());
 }
 
-TEST_CASE("the shipped file has the options of the main page, each at its default") {
+TEST_CASE("the shipped file has the options of the main page, each at its default", "[docs]") {
     const auto loaded =
         load_text("durabilityd.yaml", uncommented(read(source / "config/durabilityd.yaml")));
     if (!loaded) FAIL(to_text(loaded.error()));
@@ -153,7 +153,8 @@ TEST_CASE("every example loads without a warning") {
     CHECK(count == 4);
 }
 
-TEST_CASE("every option is described on one page, with its default and the words of the table") {
+TEST_CASE("every option is described on one page, with its default and the words of the table",
+          "[docs]") {
     std::map<std::string, std::string> pages;
     for (const char* const name : {main_page, dds_page, limits_page, daemon_page}) {
         for (const std::string& path : described_in(name))
@@ -175,7 +176,7 @@ TEST_CASE("every option is described on one page, with its default and the words
 }
 
 // The list is written anew where DURABILITYD_UPDATE_GOLDEN is set.
-TEST_CASE("the page of limits is the table of limits") {
+TEST_CASE("the page of limits is the table of limits", "[docs]") {
     std::string list;
     for (const Option& option : options()) {
         if (option.path.starts_with("limits.")) list += entry(option);
@@ -189,7 +190,7 @@ TEST_CASE("the page of limits is the table of limits") {
     CHECK(page(limits_page) == text);
 }
 
-TEST_CASE("the page of threads shows settings that builds with them take") {
+TEST_CASE("the page of threads shows settings that builds with them take", "[docs]") {
     const std::string text = page("durabilityd-threads.5");
     const auto begin = text.find("threads:\n");
     REQUIRE(begin != std::string::npos);

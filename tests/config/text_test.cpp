@@ -11,7 +11,7 @@ namespace text_test {
 using namespace durability;
 using namespace std::chrono_literals;
 
-TEST_CASE("durations are read with their unit") {
+TEST_CASE("durations in the configuration are read with their unit") {
     CHECK(parse_duration("250ms") == Duration(250ms));
     CHECK(parse_duration("10s") == Duration(10s));
     CHECK(parse_duration("5min") == Duration(5min));
@@ -24,7 +24,7 @@ TEST_CASE("durations are read with their unit") {
     CHECK(parse_duration("infinite") == infinite_duration);
 }
 
-TEST_CASE("what is no duration is refused") {
+TEST_CASE("what is no duration is refused in the configuration") {
     for (const char* text : {"",
                              "5",
                              "5x",

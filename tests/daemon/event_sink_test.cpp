@@ -55,7 +55,7 @@ TEST_CASE("fields have names the journal takes") {
     CHECK(journal_field("odd-key") == "DURABILITY_ODD_KEY");
 }
 
-TEST_CASE("every kind of event has an id of its own and stands in the manual page") {
+TEST_CASE("every kind of event has an id of its own and stands in the manual page", "[docs]") {
     const std::string manual = test::content_of(test::source_path("man/durabilityd-events.7"));
     std::set<std::string_view> ids;
     for (std::size_t i = 0; i < event_kind_count; ++i) {

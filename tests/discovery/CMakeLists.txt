@@ -1,4 +1,4 @@
-durabilityd_add_test(discovery_test LABELS unit
+durabilityd_add_test(discovery_test PROGRAM unit_tests LABELS unit
     SOURCES
         captured.cpp
         endpoint_data_test.cpp

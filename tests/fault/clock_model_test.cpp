@@ -139,7 +139,7 @@ class Timeline {
 
 }  // namespace
 
-TEST_CASE("no wrong or stepping clock expires a sample early") {
+TEST_CASE("no wrong or stepping clock expires a sample early", "[generator]") {
     run_schedules(200, [](std::uint64_t seed) { return Timeline(seed).run(); });
 }
 

@@ -189,7 +189,8 @@ class Trial {
 
 }  // namespace
 
-TEST_CASE("with a flush interval a kill loses nothing, and a power cut at most that interval") {
+TEST_CASE("with a flush interval a kill loses nothing, and a power cut at most that interval",
+          "[generator]") {
     for (const std::uint64_t seed : chosen_seeds(300)) {
         INFO("DURABILITYD_SIM_SEED=" << seed);
         Trial(seed).run();

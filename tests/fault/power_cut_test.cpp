@@ -306,7 +306,8 @@ TEST_CASE("the folders may be taken away at any call: nothing is promised that i
     }
 }
 
-TEST_CASE("any one call may fail: nothing committed is lost, and the store heals by itself") {
+TEST_CASE("any one call may fail: nothing committed is lost, and the store heals by itself",
+          "[full]") {
     const std::uint64_t calls = calls_of_script();
     for (const int reason : {ENOSPC, EDQUOT, EIO, EROFS}) {
         for (std::uint64_t number = 1; number <= calls; ++number) {
@@ -331,7 +332,7 @@ TEST_CASE("any one call may fail: nothing committed is lost, and the store heals
     }
 }
 
-TEST_CASE("one call may fail, and the power go before all is well again") {
+TEST_CASE("one call may fail, and the power go before all is well again", "[full]") {
     const std::uint64_t calls = calls_of_script();
     for (std::uint64_t number = 1; number <= calls; ++number) {
         for (const std::uint64_t later : {2U, 7U, 25U}) {

@@ -287,7 +287,7 @@ class Schedule {
 
 }  // namespace
 
-TEST_CASE("whatever the disk refuses and when, what was acknowledged is there") {
+TEST_CASE("whatever the disk refuses and when, what was acknowledged is there", "[generator]") {
     run_schedules(100, [](std::uint64_t seed) { return Schedule(seed).run(); });
 }
 

@@ -1,5 +1,6 @@
 // Runs a fuzz target over seeds without a fuzzer, so that the corpus is part of every test run.
-// Arguments: files of one input each, .hex files of one input a line, directories of either.
+// Arguments: the target's name, then files of one input each, .hex files of one input a line, or
+// directories of either.
 // --unpack DIRECTORY writes the inputs as single files for libFuzzer instead of running them.
 #include "support/hex_file.hpp"
 
@@ -12,11 +13,19 @@
 #include <string>
 #include <vector>
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
+#include <dlfcn.h>
 
 namespace {
 
 using durability::Buffer;
+
+using Target = int (*)(const std::uint8_t* data, std::size_t size);
+
+Target target_named(const std::string& name) {
+    void* const function = ::dlsym(RTLD_DEFAULT, ("fuzz_" + name + "_input").c_str());
+    if (function == nullptr) throw std::runtime_error("there is no fuzz target " + name);
+    return reinterpret_cast<Target>(function);
+}
 
 void add_file(const std::filesystem::path& path, std::vector<Buffer>& inputs) {
     if (path.extension() == ".hex") {
@@ -54,9 +63,11 @@ void unpack(const std::filesystem::path& directory, const std::vector<Buffer>& i
 }
 
 int run(const std::vector<std::string>& arguments) {
+    if (arguments.empty()) throw std::runtime_error("the first argument names the fuzz target");
+    const Target target = target_named(arguments.front());
     std::vector<Buffer> inputs;
     std::string target_directory;
-    for (std::size_t i = 0; i < arguments.size(); ++i) {
+    for (std::size_t i = 1; i < arguments.size(); ++i) {
         if (arguments[i] == "--unpack" && i + 1 < arguments.size()) {
             target_directory = arguments[++i];
         } else {
@@ -69,7 +80,7 @@ int run(const std::vector<std::string>& arguments) {
     } else {
         // Buffers have the size of their input: a sanitizer sees the first octet too many.
         for (const Buffer& input : inputs)
-            (void)LLVMFuzzerTestOneInput(input.data(), input.size());
+            (void)target(input.data(), input.size());
     }
     std::printf("%zu inputs\n", inputs.size());
     return 0;

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# tools/run and tools/test on Debian 13, with its compiler, libraries and DDS implementations, in a root of that release.
+# tools/run and tools/test --full on Debian 13, with its compiler, libraries and DDS implementations, in a root of that release.
 #   debian_13.sh [COMMAND...]    a command runs instead of those two
 # The root sees this source tree, with build/debian_13 as its build folder. Changes to the root itself are discarded.
 set -euo pipefail
@@ -43,7 +43,7 @@ case "${1:-}" in
             NODE_EXTRA_CA_CERTS=$authorities "$@"
         ;;
     --inside)
-        tools/test
+        tools/test --full
         tools/run --version
         unshare -n tests/install/serves_late_reader.sh build/release/bin tools/run
         exit

@@ -84,7 +84,7 @@ TEST_CASE("calls that are interrupted or fail now and then lose nothing") {
     world.stop_daemon();
 }
 
-TEST_CASE("renames that fail for a while cost no sample") {
+TEST_CASE("renames that fail for a while cost no sample", "[cpu:5]") {
     if (!can_inject()) return;
     World world;
     world.start_daemon();

@@ -105,7 +105,7 @@ TEST_CASE("a full disk holds its topics up until there is room again") {
     check_healed(world, held, "filling", from);
 }
 
-TEST_CASE("more writers than file descriptors") {
+TEST_CASE("more writers than file descriptors", "[cpu:50]") {
     constexpr std::size_t descriptors = 64;
     constexpr std::size_t topics = 80;
     World world;
@@ -148,7 +148,7 @@ TEST_CASE("more writers than file descriptors") {
 
 constexpr int exit_io = 74;
 
-TEST_CASE("a daemon that loses its state directory ends, and its next start serves") {
+TEST_CASE("a daemon that loses its state directory ends, and its next start serves", "[cpu:5]") {
     World world;
     world.start_daemon();
     Source held(world, "held", Kind::persistent, 5, "100");

@@ -98,7 +98,8 @@ void check_writers(const World& world) {
     says("live", "durability: offered VOLATILE, requested TRANSIENT_LOCAL");
 }
 
-TEST_CASE("every writer and reader of either vendor is told why it is served or not", "[explain]") {
+TEST_CASE("every writer and reader of either vendor is told why it is served or not",
+          "[explain][quick]") {
     World world("  - { topic: secret, serve: never }\n");
     world.start_daemon();
     check_readers(world);

@@ -108,7 +108,7 @@ TEST_CASE("samples of every size reach a Fast DDS reader with a small maxMessage
     world.stop_daemon();
 }
 
-TEST_CASE("two hundred late joins of each vendor, none short of a sample") {
+TEST_CASE("two hundred late joins of each vendor, none short of a sample", "[cpu:50]") {
     constexpr std::size_t joins_per_process = 100;
     constexpr std::size_t samples = 20;
     World world(serve_latched);
@@ -235,7 +235,8 @@ TEST_CASE(
     world.stop_daemon();
 }
 
-TEST_CASE("what was acknowledged survives a kill of daemon and writer at that very moment") {
+TEST_CASE("what was acknowledged survives a kill of daemon and writer at that very moment",
+          "[quick]") {
     constexpr std::size_t samples = 500;
     World world;
     world.start_daemon();

@@ -75,7 +75,8 @@ void write(const World& world,
     writer.meet(Fate::ended);
 }
 
-TEST_CASE("without a daemon, readers of both vendors know the instances of every type", "[keys]") {
+TEST_CASE("without a daemon, readers of both vendors know the instances of every type",
+          "[keys][cpu:100]") {
     // The comparison itself, with living transient-local writers. Cyclone DDS keeps a sample of
     // each instance there, Fast DDS all of them.
     constexpr std::string_view ops = "w1 w2 w3";
@@ -122,7 +123,8 @@ TEST_CASE("without a daemon, readers of both vendors know the instances of every
     readers.finish("keys, no daemon");
 }
 
-TEST_CASE("keep last 1 keeps the newest sample of each instance, for every type of key", "[keys]") {
+TEST_CASE("keep last 1 keeps the newest sample of each instance, for every type of key",
+          "[keys][cpu:50]") {
     constexpr std::string_view ops = "w1 w2 w3 w1 w2 w3 w3 w1";
     World world(
         "  - topic: \"last_*\"\n"

@@ -273,7 +273,7 @@ void besiege(const std::vector<Lane>& lanes, std::string_view sync, std::size_t 
         seed);
 }
 
-TEST_CASE("hundreds of kills under full load lose nothing that was acknowledged") {
+TEST_CASE("hundreds of kills under full load lose nothing that was acknowledged", "[cpu:50]") {
     const std::vector<Lane> lanes{
         {"all",
          everything,

@@ -183,13 +183,13 @@ void read_late(const World& world,
 }
 
 TEST_CASE("without a daemon, a reader that is there from the start sees every operation",
-          "[lifecycle]") {
+          "[lifecycle][cpu:100]") {
     const World world;
     live_through(world, all_cells(), 0);
 }
 
 TEST_CASE("a late reader knows every instance as a reader that was there from the start",
-          "[lifecycle]") {
+          "[lifecycle][cpu:100]") {
     World world(keep_everything);
     world.start_daemon();
     live_through(world, all_cells(), 1);
@@ -211,7 +211,8 @@ std::vector<Cell> few_cells(OpsOf ops_of) {
     return cells;
 }
 
-TEST_CASE("a reader that comes while the writer lives knows the instances too", "[lifecycle]") {
+TEST_CASE("a reader that comes while the writer lives knows the instances too",
+          "[lifecycle][cpu:5]") {
     World world(keep_everything);
     world.start_daemon();
     const auto cells = few_cells(basic_ops);

@@ -194,7 +194,8 @@ void check_example(const std::string& name, const Said& said) {
     }
 }
 
-TEST_CASE("what the manual prints for those in trouble is what the programs say", "[manual]") {
+TEST_CASE("what the manual prints for those in trouble is what the programs say",
+          "[manual][docs]") {
     Said said;
     World world;
     std::filesystem::copy(test::source_path("config/conf.d"), world.directory() / "conf.d");

@@ -143,7 +143,7 @@ void read_all(const World& world, std::string_view daemon_state) {
 }
 
 TEST_CASE("every late reader has everything once, whatever became of writer and daemon",
-          "[pairs]") {
+          "[pairs][cpu:100]") {
     World world(
         "  - topic: \"transient_local_*\"\n"
         "    serve: transient_local\n"

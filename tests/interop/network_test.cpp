@@ -389,21 +389,21 @@ bool can_run() {
 }
 
 TEST_CASE("a daemon found by multicast follows addresses and interfaces that come and go",
-          "[network]") {
+          "[network][cpu:5]") {
     if (!can_run()) return;
     Site site("", Loopback::up);
     check_site(site);
 }
 
 TEST_CASE("a daemon that started without any interface is found by multicast once there is one",
-          "[network]") {
+          "[network][cpu:5]") {
     if (!can_run()) return;
     Site site("", Loopback::down);
     check_site(site);
 }
 
 TEST_CASE("a daemon found by unicast follows addresses and interfaces that come and go",
-          "[network]") {
+          "[network][cpu:5]") {
     if (!can_run()) return;
     Site site(fmt::format("network: {{ multicast: false, peers: [{}] }}\n", field_address),
               Loopback::down);
@@ -534,7 +534,7 @@ TEST_CASE("a node of Fast DDS that runs on while the address changes is recorded
     });
 }
 
-TEST_CASE("a robot that leaves its dock is recorded and served by radio", "[network]") {
+TEST_CASE("a robot that leaves its dock is recorded and served by radio", "[network][cpu:5]") {
     if (!can_run()) return;
     Site site("", Loopback::up);
     start_with_network(site);

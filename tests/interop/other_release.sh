@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a command in which the peers of interop_test are on the DDS implementations of another release of Debian: they are
+# Runs a command in which the peers of interop_tests are on the DDS implementations of another release of Debian: they are
 # built and live in a root of that release, and are kept beside it until their sources change. The daemon is that of this build.
 #   other_release.sh BUILD_DIRECTORY RELEASE COMMAND...
 # Status 77, with a message, where something that it needs is missing.

@@ -67,7 +67,7 @@ void play(std::uint64_t seed, bool capture, Totals& totals) {
 TEST_CASE(
     "random lives of writers, readers and daemon: everybody has everything, and only the overlap "
     "twice",
-    "[random]") {
+    "[random][cpu:50]") {
     const auto given = from_environment("DURABILITYD_RANDOM_SEED");
     const std::uint64_t first = given.value_or(test::run_seed() % 1'000'000'000);
     const std::uint64_t runs =

@@ -281,7 +281,7 @@ TEST_CASE("a topic that is not served any more holds up nobody", "[restart]") {
     world.stop_daemon();
 }
 
-TEST_CASE("writers and readers that were exchanged meanwhile are told apart", "[restart]") {
+TEST_CASE("writers and readers that were exchanged meanwhile are told apart", "[restart][cpu:5]") {
     World world(serve_latched);
     world.start_daemon();
     for (const Vendor vendor : both_vendors) {

@@ -169,7 +169,8 @@ void check_rviz(const World& world, const RosTopic& of, std::uint64_t number) {
     }
 }
 
-TEST_CASE("a robot's day: what RViz shows is what the newest life of the node said", "[ros]") {
+TEST_CASE("a robot's day: what RViz shows is what the newest life of the node said",
+          "[ros][cpu:5]") {
     const Vendor vendor = GENERATE(Vendor::cyclone, Vendor::fastdds);
     CAPTURE(name(vendor));
     World world;

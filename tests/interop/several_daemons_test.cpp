@@ -76,7 +76,7 @@ std::unique_ptr<test::Process> start_publisher(const World& world,
 }
 
 TEST_CASE("of two daemons one serves a late reader, and the other takes over when it is killed",
-          "[daemons]") {
+          "[daemons][quick][cpu:5]") {
     for (const auto vendor : both_vendors) {
         World better(topics, settings(2));
         World worse(better.domain(), topics, settings(1));
@@ -136,7 +136,7 @@ TEST_CASE("a daemon that was away gets from the other what was published meanwhi
     }
 }
 
-TEST_CASE("readers that stay while two daemons come and go get nothing twice", "[daemons]") {
+TEST_CASE("readers that stay while two daemons come and go get nothing twice", "[daemons][cpu:5]") {
     World better(topics, settings(2));
     World worse(better.domain(), topics, settings(1));
     better.start_daemon();
@@ -194,7 +194,7 @@ void set_up(const Network& robot, World& world, const std::string& address) {
 }
 
 TEST_CASE("two robots whose daemons see each other and whose nodes do not: each serves its own",
-          "[daemons][network]") {
+          "[daemons][network][cpu:5]") {
     const std::string reason = no_networks();
     if (!reason.empty()) {
         test::skip_test("no network namespaces: " + reason);

@@ -150,7 +150,8 @@ std::unique_ptr<Process> read_map_late(const World& world) {
     return reader;
 }
 
-TEST_CASE("a page tells of a topic what it is, who published it and who got it late", "[web]") {
+TEST_CASE("a page tells of a topic what it is, who published it and who got it late",
+          "[web][quick][cpu:5]") {
     World world(all_latched);
     world.start_daemon();
     Web web(world);
@@ -255,7 +256,7 @@ std::string layout_at_400_px(const World& world, std::string drawn) {
         world, "file://" + (world.directory() / "frame.html").string(), {"--dump-dom"});
 }
 
-TEST_CASE("a browser shows the versions of a map side by side", "[web]") {
+TEST_CASE("a browser shows the versions of a map side by side", "[web][cpu:50]") {
     if (std::system("command -v chromium >/dev/null") != 0) {  // NOLINT(concurrency-mt-unsafe)
         test::skip_test("chromium is not installed");
         return;
@@ -277,7 +278,7 @@ TEST_CASE("a browser shows the versions of a map side by side", "[web]") {
     CHECK_THAT(layout_at_400_px(world, drawn), Contains("<title>400 px: fits</title>"));
 }
 
-TEST_CASE("a browser shows the topics, and one of them with its map", "[web]") {
+TEST_CASE("a browser shows the topics, and one of them with its map", "[web][cpu:100]") {
     if (std::system("command -v chromium >/dev/null") != 0) {  // NOLINT(concurrency-mt-unsafe)
         test::skip_test("chromium is not installed");
         return;

@@ -19,7 +19,7 @@
 
 #include <algorithm>
 
-namespace durability::test {
+namespace durability::test::inline participant_fixture {
 
 Buffer payload(std::size_t size) {
     Buffer bytes{0x00, 0x01, 0x00, 0x00};
@@ -279,4 +279,4 @@ std::string ParticipantUnderTest::samples() {
     return text;
 }
 
-}  // namespace durability::test
+}  // namespace durability::test::inline participant_fixture

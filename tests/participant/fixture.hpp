@@ -20,7 +20,8 @@
 #include <variant>
 #include <vector>
 
-namespace durability::test {
+// Inline, because another fixture in the same program has some of these names.
+namespace durability::test::inline participant_fixture {
 
 using namespace std::chrono_literals;
 using Lines = std::vector<std::string>;
@@ -125,4 +126,4 @@ struct ParticipantUnderTest {
     std::int64_t spdp_number{0};
 };
 
-}  // namespace durability::test
+}  // namespace durability::test::inline participant_fixture

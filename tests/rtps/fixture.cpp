@@ -9,7 +9,7 @@
 #include <memory>
 #include <variant>
 
-namespace durability::test {
+namespace durability::test::inline rtps_fixture {
 
 GuidPrefix prefix(std::uint8_t which) {
     GuidPrefix result;
@@ -186,4 +186,4 @@ std::string ReaderUnderTest::delivered() {
     return text;
 }
 
-}  // namespace durability::test
+}  // namespace durability::test::inline rtps_fixture

@@ -15,7 +15,8 @@
 #include <string>
 #include <vector>
 
-namespace durability::test {
+// Inline, because another fixture in the same program has some of these names.
+namespace durability::test::inline rtps_fixture {
 
 using namespace std::chrono_literals;
 
@@ -101,4 +102,4 @@ struct ReaderUnderTest {
     std::vector<rtps::ReceivedSample> samples;
 };
 
-}  // namespace durability::test
+}  // namespace durability::test::inline rtps_fixture

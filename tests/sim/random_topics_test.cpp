@@ -238,7 +238,7 @@ class TopicSchedule {
 
 }  // namespace
 
-TEST_CASE("topics come and go at random, and the daemon has those that are needed") {
+TEST_CASE("topics come and go at random, and the daemon has those that are needed", "[generator]") {
     run_schedules(500, [](std::uint64_t seed) { return TopicSchedule(seed).run(); });
 }
 

@@ -147,7 +147,7 @@ void check_known_limits(std::size_t played, decltype(Tally::seeds_by_fault)& see
 
 }  // namespace
 
-TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[days]") {
+TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[days][generator]") {
     auto [played, situations, seeds_by_fault] =
         play_days(1'000, packaged_config(), Rules::crash_cover, generate_day_with_launches);
     check_known_limits(played, seeds_by_fault);
@@ -158,7 +158,8 @@ TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[d
     }
 }
 
-TEST_CASE("robot days: launchers, units and sessions, with and without process groups", "[days]") {
+TEST_CASE("robot days: launchers, units and sessions, with and without process groups",
+          "[days][generator]") {
     auto [played, situations, seeds_by_fault] = play_days(
         days_with_launchers, packaged_config(), Rules::crash_cover, generate_day_with_launchers);
     check_known_limits(played, seeds_by_fault);
@@ -183,7 +184,8 @@ TEST_CASE("robot days: repeats under crash cover repair only what was replayed",
     CHECK(report(plan, without, with, findings) == "");
 }
 
-TEST_CASE("robot days: kept topics outlast every end, and the newest value comes last", "[days]") {
+TEST_CASE("robot days: kept topics outlast every end, and the newest value comes last",
+          "[days][generator]") {
     auto [played, situations, seeds_by_fault] =
         play_days(500, keeping_config(), Rules::keep, generate_day);
     CHECK(seeds_by_fault["unseen_newer"].size() <= 1 + played / 25);

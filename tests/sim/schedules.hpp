@@ -1,9 +1,10 @@
-// Which schedules made at random are played: usually the first ones; others by DURABILITYD_SIM_SEED
-// and DURABILITYD_SIM_RUNS.
+// Which seeds a generator plays: usually the first ones. tests/README.md has the variables that
+// choose others.
 #pragma once
 
 #include <catch2/catch.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <cstdlib>
 #include <numeric>
@@ -18,9 +19,12 @@ inline std::uint64_t number_from_environment(const char* variable, std::uint64_t
 
 inline std::vector<std::uint64_t> chosen_seeds(std::uint64_t usual) {
     const bool is_chosen = std::getenv("DURABILITYD_SIM_SEED") != nullptr;
+    const std::uint64_t limited =
+        std::min(usual, number_from_environment("DURABILITYD_SIM_LIMIT", usual));
     std::vector<std::uint64_t> seeds(
-        number_from_environment("DURABILITYD_SIM_RUNS", is_chosen ? 1 : usual));
-    std::iota(seeds.begin(), seeds.end(), number_from_environment("DURABILITYD_SIM_SEED", 1));
+        number_from_environment("DURABILITYD_SIM_RUNS", is_chosen ? 1 : limited));
+    const std::uint64_t start = number_from_environment("DURABILITYD_SIM_START", 1);
+    std::iota(seeds.begin(), seeds.end(), number_from_environment("DURABILITYD_SIM_SEED", start));
     return seeds;
 }
 

@@ -544,7 +544,7 @@ TEST_CASE("three daemons: two that end within one lease leave the reader to the 
     }
 }
 
-TEST_CASE("more daemons than each takes notice of: one serves") {
+TEST_CASE("more daemons than each takes notice of: one serves", "[full]") {
 #ifdef __SANITIZE_ADDRESS__
     constexpr std::uint64_t seeds = 1;  // each takes minutes with instrumented code
 #else

@@ -196,11 +196,12 @@ class Schedule {
 
 }  // namespace
 
-TEST_CASE("and so it is on two robots whose daemons see each other", "[two_robots]") {
+TEST_CASE("and so it is on two robots whose daemons see each other", "[two_robots][generator]") {
     run_schedules(200, [](std::uint64_t seed) { return Schedule(seed, false).run(); });
 }
 
-TEST_CASE("and so it is while the robots lose each other, and meet again", "[two_robots]") {
+TEST_CASE("and so it is while the robots lose each other, and meet again",
+          "[two_robots][generator]") {
     run_schedules(200, [](std::uint64_t seed) { return Schedule(seed, true).run(); });
 }
 

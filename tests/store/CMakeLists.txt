@@ -1,10 +1,7 @@
-add_library(durability_store_world STATIC
-    store_world.cpp ../support/faulty_file_system.cpp)
-target_include_directories(durability_store_world PUBLIC
-    ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests)
-target_link_libraries(durability_store_world PUBLIC durability::store PRIVATE durability_warnings)
+durabilityd_add_test_library(durability_store_world SOURCES store_world.cpp LIBS durability_test_files)
+target_include_directories(durability_store_world PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 
-durabilityd_add_test(durability_store_test LABELS unit
+durabilityd_add_test(durability_store_test PROGRAM unit_tests LABELS unit
     SOURCES store_test.cpp log_damage_test.cpp log_format_test.cpp retention_test.cpp lifetime_test.cpp operator_test.cpp
         stuck_disk_test.cpp model_test.cpp repair_test.cpp instance_test.cpp set_test.cpp room_test.cpp
         group_removal_test.cpp resume_test.cpp moving_test.cpp recent_test.cpp healing_test.cpp
@@ -13,6 +10,6 @@ durabilityd_add_test(durability_store_test LABELS unit
         memory_version_test.cpp
     LIBS durability_store_world durability::service)
 
-durabilityd_add_test(durability_store_thread_test LABELS unit threads
+durabilityd_add_test(durability_store_thread_test PROGRAM thread_tests LABELS unit threads
     SOURCES store_thread_test.cpp
     LIBS durability_store_world)

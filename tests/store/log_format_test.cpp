@@ -59,7 +59,7 @@ struct Seen final : FrameSink {
 
 }  // namespace
 
-TEST_CASE("the example of LOG-FORMAT.md is what the page says it is") {
+TEST_CASE("the example of LOG-FORMAT.md is what the page says it is", "[docs]") {
     FaultyFileSystem files;
     files.put("example", example_of_the_page());
     auto file = files.open("example", OpenMode::read_only);

@@ -2,6 +2,7 @@
 // point. Equal sets, in equal order. Limits over all topics are reached, raised and lowered
 // meanwhile: then a writer has to wait, and what it sent comes again.
 #include "retention_model.hpp"
+#include "sim/schedules.hpp"
 #include "store_world.hpp"
 
 #include <catch2/catch.hpp>
@@ -279,9 +280,10 @@ class Trial {
 
 }  // namespace
 
-TEST_CASE("model, living store and recovered store keep the same, whatever the contract") {
-    for (std::uint64_t seed = 1; seed <= 400; ++seed) {
-        INFO("seed " << seed);
+TEST_CASE("model, living store and recovered store keep the same, whatever the contract",
+          "[generator]") {
+    for (const std::uint64_t seed : chosen_seeds(400)) {
+        INFO("DURABILITYD_SIM_SEED=" << seed);
         Trial(seed).run();
     }
 }

@@ -16,11 +16,3 @@ else()
     target_link_libraries(client_fastdds PRIVATE fastrtps)
 endif()
 target_link_libraries(client_fastdds PRIVATE peer_common fastcdr durability::client durability_warnings)
-
-durabilityd_add_test(client_test
-    PRIVATE_NETWORK
-    LABELS interop
-    BY_CASE
-    SOURCES examples_test.cpp filter_test.cpp wire_test.cpp ../harness.cpp
-    LIBS durability::base durability::client durability_test_keystore)
-add_dependencies(client_test durabilityd durabilityctl client_cyclone client_fastdds hot_standby order_log)

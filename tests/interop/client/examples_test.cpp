@@ -27,7 +27,7 @@ int status_of(test::Process& process) {
     return status;
 }
 
-TEST_CASE("the order log has each order once across a restart") {
+TEST_CASE("the order log has each order once across a restart", "[quick]") {
     World world;
     world.start_daemon();
     auto first = run(world, "order_log", {"1", "bolts"});

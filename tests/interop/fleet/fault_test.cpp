@@ -39,7 +39,7 @@ std::string begin_second_upload(const NatsServers& servers,
     return hash;
 }
 
-TEST_CASE("a map survives a kill of the fleet program in the middle of its upload") {
+TEST_CASE("a map survives a kill of the fleet program in the middle of its upload", "[cpu:50]") {
     const NatsServers servers;
     servers.set_up();
     Computer robot(servers, "r1");
@@ -85,7 +85,8 @@ TEST_CASE("a map survives a cut link on its way up and on its way back") {
     CHECK(replacement.flaws_of(new_map) == "");
 }
 
-TEST_CASE("a map survives a full stream, and its successor goes up once there is room") {
+TEST_CASE("a map survives a full stream, and its successor goes up once there is room",
+          "[cpu:100]") {
     const NatsServers servers;
     servers.set_up({"--max-bytes", "40MB"});
     Computer robot(servers, "r1");
@@ -104,7 +105,8 @@ TEST_CASE("a map survives a full stream, and its successor goes up once there is
     CHECK(flaws_after_new_card(servers, new_map) == "");
 }
 
-TEST_CASE("a map survives a copied card, which the site sees, and which restores after adopt") {
+TEST_CASE("a map survives a copied card, which the site sees, and which restores after adopt",
+          "[cpu:50]") {
     const NatsServers servers;
     servers.set_up();
     Computer robot(servers, "r1");
@@ -141,7 +143,8 @@ TEST_CASE("a map survives a copied card, which the site sees, and which restores
     robot.await("event=NameInUse");
 }
 
-TEST_CASE("a link that goes silent in the TLS handshake says so, and connects again", "[servers]") {
+TEST_CASE("a link that goes silent in the TLS handshake says so, and connects again",
+          "[servers][cpu:5]") {
     const NatsServers servers;
     servers.set_up();
     // The server's greeting passes. The client's hello is lost, and so is the server's close.
@@ -157,7 +160,7 @@ TEST_CASE("a link that goes silent in the TLS handshake says so, and connects ag
     robot.await("event=LinkUp");
 }
 
-TEST_CASE("a map of 0.6 MB crosses a link of 100 kbit/s in each direction", "[servers]") {
+TEST_CASE("a map of 0.6 MB crosses a link of 100 kbit/s in each direction", "[servers][cpu:5]") {
     const Map map{4, 600'000};
     const NatsServers servers;
     servers.set_up();

@@ -494,7 +494,8 @@ TEST_CASE("a map that is published while a delivery is being committed succeeds 
     late_number(robot, {3});
 }
 
-TEST_CASE("a delivery follows one from a node of another name, while the publisher lives") {
+TEST_CASE("a delivery follows one from a node of another name, while the publisher lives",
+          "[cpu:50]") {
     const std::string name = GENERATE("/map", "/site_map");
     const std::string topic = "rt" + name;
     const bool is_imported = GENERATE(true, false);

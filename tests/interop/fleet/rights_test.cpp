@@ -7,7 +7,7 @@
 #include <fstream>
 #include <set>
 
-namespace durability::interop::rights_test {
+namespace durability::interop::fleet_rights_test {
 
 using Catch::Contains;
 
@@ -161,4 +161,4 @@ TEST_CASE("one thread reads and writes the TLS session") {
     CHECK(threads.size() == 1);
 }
 
-}  // namespace durability::interop::rights_test
+}  // namespace durability::interop::fleet_rights_test

@@ -9,7 +9,7 @@
 #include <cstdlib>
 #include <fstream>
 
-namespace durability::interop::versions_test {
+namespace durability::interop::fleet_versions_test {
 
 using Catch::Contains;
 
@@ -277,4 +277,4 @@ TEST_CASE("an export is decoded by a reader of other authors", "[.][reader]") {
                Contains("profile \"\"") && Contains("laser"));
 }
 
-}  // namespace durability::interop::versions_test
+}  // namespace durability::interop::fleet_versions_test

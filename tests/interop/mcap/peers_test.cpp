@@ -59,7 +59,7 @@ void check_late_readers(const World& world) {
         CHECK(flaws(*reader, 5) == "");
 }
 
-TEST_CASE("an imported backup reaches present and late readers") {
+TEST_CASE("an imported backup reaches present and late readers", "[quick]") {
     World robot(serve_latched);
     const std::string file = export_robot(robot);
     World replacement(serve_latched);
@@ -110,7 +110,7 @@ TEST_CASE("play serves an exported file to present and late readers") {
     CHECK(play.wait(patience).value_or(test::Ended{}).status == 0);
 }
 
-TEST_CASE("play serves the state that a bag had at a moment") {
+TEST_CASE("play serves the state that a bag had at a moment", "[quick]") {
     // The peers check the payload of each sample, so a stock writer makes the messages.
     World robot("  - {topic: /map, contract: {depth: 3}}\n");
     robot.start_daemon();

@@ -13,7 +13,7 @@ namespace {
 constexpr const char* long_lease = "lease=300000";
 
 TEST_CASE("a killed publisher is served before its lease expires and after daemon restarts",
-          "[cover]") {
+          "[cover][quick][cpu:5]") {
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon();
         latch_and_end(site.robot,
@@ -82,7 +82,8 @@ TEST_CASE("crash cover ends at a reboot even if the runtime directory is on a di
     });
 }
 
-TEST_CASE("after a clean exit the message is withheld until the operator keeps it", "[cover]") {
+TEST_CASE("after a clean exit the message is withheld until the operator keeps it",
+          "[cover][quick]") {
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon();
         latch_and_end(site.robot, {site.robot, vendor, "map_server"}, "/map", "floor", Fate::ended);

@@ -37,7 +37,8 @@ void expect_alarms(Host& host, const Words& values) {
     expect_late_subscribers(host, {{"/alarms", values}}, "depth=100");
 }
 
-TEST_CASE("the manual's rule for /alarms keeps them across a restart of the node", "[history]") {
+TEST_CASE("the manual's rule for /alarms keeps them across a restart of the node",
+          "[history][quick]") {
     for_each_vendor_and_end([](Site& site, Vendor vendor, Fate fate) {
         Host& robot = site.robot;
         robot.start_daemon(alarms_rule("depth: 100, max_age: 7d"));

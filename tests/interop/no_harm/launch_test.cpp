@@ -14,7 +14,8 @@ const Words& long_lease() {
     return options;
 }
 
-TEST_CASE("a closed terminal ends the cover of its launch, although a viewer stays", "[launch]") {
+TEST_CASE("a closed terminal ends the cover of its launch, although a viewer stays",
+          "[launch][quick]") {
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon();
         // Only the process groups tell the viewer from the launch.
@@ -104,7 +105,8 @@ TEST_CASE("a closed session of separate programs leaves nothing for the next run
     });
 }
 
-TEST_CASE("without the socket table no old value follows that of a respawned node", "[launch]") {
+TEST_CASE("without the socket table no old value follows that of a respawned node",
+          "[launch][cpu:50]") {
     for_each_vendor_and_confinement([](Site& site, Vendor vendor, const Words& confined) {
         site.robot.hide_proc();
         site.robot.start_daemon();

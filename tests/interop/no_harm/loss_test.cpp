@@ -39,7 +39,7 @@ TEST_CASE("every acknowledged sample is stored after a fading link and an expire
     });
 }
 
-TEST_CASE("a subscriber that was unreachable gets the map published meanwhile", "[loss]") {
+TEST_CASE("a subscriber that was unreachable gets the map published meanwhile", "[loss][cpu:5]") {
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon(requested);
         const Words stock_lease{"lease=0"};

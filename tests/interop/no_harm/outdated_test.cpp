@@ -36,7 +36,7 @@ void go_then_stop(std::string_view rules) {
     });
 }
 
-TEST_CASE("a volatile subscriber gets no second GO after STOP: packaged", "[H1]") {
+TEST_CASE("a volatile subscriber gets no second GO after STOP: packaged", "[H1][quick]") {
     go_then_stop("");
 }
 
@@ -62,7 +62,7 @@ void released_then_pressed(std::string_view rules) {
     });
 }
 
-TEST_CASE("a late subscriber gets only the live publisher's newer value: packaged", "[H2]") {
+TEST_CASE("a late subscriber gets only the live publisher's newer value: packaged", "[H2][quick]") {
     released_then_pressed("");
 }
 
@@ -124,7 +124,7 @@ TEST_CASE("a relaunch delivers only the new robot description", "[H7]") {
     });
 }
 
-TEST_CASE("hold counts from the first subscriber after a reboot", "[H7]") {
+TEST_CASE("hold counts from the first subscriber after a reboot", "[H7][cpu:5]") {
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon();
         site.robot.await_output({"keep", description}, "will be kept");

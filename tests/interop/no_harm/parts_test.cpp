@@ -161,11 +161,13 @@ void two_broadcasters(std::string_view rules) {
     });
 }
 
-TEST_CASE("two broadcasters that live and crash together are both served: packaged", "[parts]") {
+TEST_CASE("two broadcasters that live and crash together are both served: packaged",
+          "[parts][cpu:5]") {
     two_broadcasters("");
 }
 
-TEST_CASE("two broadcasters that live and crash together are both served: requested", "[parts]") {
+TEST_CASE("two broadcasters that live and crash together are both served: requested",
+          "[parts][cpu:5]") {
     two_broadcasters(requested);
 }
 

@@ -65,7 +65,7 @@ TEST_CASE("a Cyclone DDS day without crashes is the same with the daemon", "[day
     compare_day({1, Vendor::cyclone, false, {}});
 }
 
-TEST_CASE("a Fast DDS day with crashes gains only last values", "[days]") {
+TEST_CASE("a Fast DDS day with crashes gains only last values", "[days][cpu:50]") {
     compare_day({2, Vendor::fastdds, true, {}});
 }
 

@@ -28,7 +28,8 @@ std::string on_disk(Host& host, const std::string& topic) {
     return dump->output();
 }
 
-TEST_CASE("with keep --flush the newest value survives its publisher and the daemon", "[flush]") {
+TEST_CASE("with keep --flush the newest value survives its publisher and the daemon",
+          "[flush][quick]") {
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon();
         site.robot.await_output({"keep", "--flush", "1h", "/map"}, "loses at most its last 1h");

@@ -79,7 +79,7 @@ void write_acknowledged(test::Process& writer, int count) {
 
 }  // namespace
 
-TEST_CASE("what keep and forget have confirmed survives a power cut") {
+TEST_CASE("what keep and forget have confirmed survives a power cut", "[slow]") {
     if (const std::string why = test::LoopDisk::obstacle(); !why.empty())
         return test::skip_test(why);
     Robot robot;
@@ -93,7 +93,7 @@ TEST_CASE("what keep and forget have confirmed survives a power cut") {
     CHECK_FALSE(fs::exists(robot.world.directory() / "conf.d/keep-map.yaml"));
 }
 
-TEST_CASE("a power cut leaves the last flushed value of a topic with a flush interval") {
+TEST_CASE("a power cut leaves the last flushed value of a topic with a flush interval", "[slow]") {
     if (const std::string why = test::LoopDisk::obstacle(); !why.empty())
         return test::skip_test(why);
     Robot robot;
@@ -111,7 +111,8 @@ TEST_CASE("a power cut leaves the last flushed value of a topic with a flush int
     CHECK((found == 5 || found == 6));
 }
 
-TEST_CASE("power cuts amid the writes of several topics lose nothing that was acknowledged") {
+TEST_CASE("power cuts amid the writes of several topics lose nothing that was acknowledged",
+          "[slow]") {
     if (const std::string why = test::LoopDisk::obstacle(); !why.empty())
         return test::skip_test(why);
     Robot robot;

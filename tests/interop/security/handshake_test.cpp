@@ -54,7 +54,8 @@ TEST_CASE("a secured Fast DDS node works with the maxMessageSize of the manual")
     CHECK(flaws(*reader, 3) == "");
 }
 
-TEST_CASE("a secured stock peer that cannot receive is sent at most ten times what it sent") {
+TEST_CASE("a secured stock peer that cannot receive is sent at most ten times what it sent",
+          "[cpu:5]") {
     const Node node{GENERATE(Vendor::cyclone, Vendor::fastdds), higher_enclave};
     SecuredWorld world;
     // The vendor id follows the UDP header, "RTPS" and the version. The daemon's is 0x017f.

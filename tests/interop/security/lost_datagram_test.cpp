@@ -116,12 +116,13 @@ void check_healing(World& world, int reader_offset, const Words& security) {
 
 }  // namespace
 
-TEST_CASE("a stalled match with stock writers is healed, and stays so after a restart", "[lost]") {
+TEST_CASE("a stalled match with stock writers is healed, and stays so after a restart",
+          "[lost][cpu:5]") {
     World world(serve_latched);
     check_healing(world, 40, {});  // behind INFO_DST and the header of the ACKNACK
 }
 
-TEST_CASE("a stalled match with secured stock writers is healed", "[lost]") {
+TEST_CASE("a stalled match with secured stock writers is healed", "[lost][cpu:5]") {
     SecuredWorld world;
     // The key id in the first SEC_PREFIX is the id of the reader.
     check_healing(world, 92, {"--enclave", world.keystore.folder(lower_enclave)});

@@ -53,7 +53,7 @@ std::size_t written_before_replay(const test::Process& reader) {
     return numbers.size();
 }
 
-TEST_CASE("late readers get the last 100 samples beside a PERSISTENT writer at 50 Hz") {
+TEST_CASE("late readers get the last 100 samples beside a PERSISTENT writer at 50 Hz", "[cpu:50]") {
     constexpr std::uint32_t depth = 100;
     World world;
     world.start_daemon();

@@ -17,7 +17,8 @@ std::size_t distinct_values(const test::Process& reader) {
 // Cyclone DDS drops a TRANSIENT sample that all matched readers have acknowledged. So only the
 // daemon has what is written while the writer and a reader discover each other. The readers start
 // at once, which keeps the machine busy and makes that take long.
-TEST_CASE("thirty late Fast DDS readers of a Cyclone DDS writer at 100 Hz lack nothing") {
+TEST_CASE("thirty late Fast DDS readers of a Cyclone DDS writer at 100 Hz lack nothing",
+          "[cpu:100]") {
     World world;
     world.start_daemon();
     std::size_t written = 50;

@@ -7,7 +7,8 @@
 namespace durability::interop::state::table_test {
 namespace {
 
-TEST_CASE("five alive keys outlast any number of disposed ones, and nothing is reported as lost") {
+TEST_CASE("five alive keys outlast any number of disposed ones, and nothing is reported as lost",
+          "[cpu:50]") {
     const bool unregisters = GENERATE(false, true);
     CAPTURE(unregisters);
     World world;

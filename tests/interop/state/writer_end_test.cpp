@@ -54,7 +54,7 @@ TEST_CASE("a rule with autodispose: false keeps the instances of a deleted write
     world.stop_daemon();
 }
 
-TEST_CASE("the expired lease of a writer with autodispose disposes nothing") {
+TEST_CASE("the expired lease of a writer with autodispose disposes nothing", "[cpu:50]") {
     World world;
     world.start_daemon();
     end_last_writer(world, *write_table(world, "table"), "table", Fate::killed);
@@ -107,7 +107,8 @@ TEST_CASE("the daemon revives no instance that a reader has disposed at its writ
     world.stop_daemon();
 }
 
-TEST_CASE("cleanup_delay removes alive instances and says so, unless cleanup is disposed") {
+TEST_CASE("cleanup_delay removes alive instances and says so, unless cleanup is disposed",
+          "[cpu:5]") {
     World world(
         "  - {topic: ended, autodispose: false, contract: {cleanup_delay: 1s}}\n"
         "  - {topic: disposed, autodispose: false, contract: {cleanup_delay: 1s, cleanup: "

@@ -18,7 +18,7 @@ void follow(const Console& console, const std::string& text, std::size_t count) 
         console.type(command);
 }
 
-TEST_CASE("the commands in the warnings about wear end them") {
+TEST_CASE("the commands in the warnings about wear end them", "[quick]") {
     run_once([](Site& site) {
         const Console console(site.robot);
         console.restart_after("mount -t tmpfs none run");
@@ -51,7 +51,7 @@ TEST_CASE("the commands in the warnings about wear end them") {
     });
 }
 
-TEST_CASE("the commands for a withheld and for a covered map keep them") {
+TEST_CASE("the commands for a withheld and for a covered map keep them", "[cpu:5]") {
     run_once([](Site& site) {
         const Console console(site.robot);
         latch_and_end(

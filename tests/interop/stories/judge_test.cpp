@@ -9,7 +9,8 @@
 
 namespace judge_test {
 
-using namespace durability;
+namespace interop = durability::interop;
+namespace test = durability::test;
 using namespace stories;
 using namespace std::chrono_literals;
 using enum Action;

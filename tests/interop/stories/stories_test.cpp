@@ -58,7 +58,7 @@ Story one_setting(std::uint64_t number, const std::vector<Step>& steps) {
 
 }  // namespace
 
-TEST_CASE("stories: no lost sample, duplicate, wrong state or false status", "[seeds]") {
+TEST_CASE("stories: no lost sample, duplicate, wrong state or false status", "[seeds][cpu:100]") {
     std::vector<Run> runs;
     for (const std::uint64_t seed : test::chosen_seeds(2 * plot_count)) {
         runs.push_back({generate(seed)});

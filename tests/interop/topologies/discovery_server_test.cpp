@@ -16,7 +16,7 @@ namespace durability::interop::topologies::discovery_server_test {
 namespace {
 
 TEST_CASE("clients are recorded and served while their server is away and after its restart",
-          "[server]") {
+          "[server][cpu:5]") {
     if (!has_server_program()) return;
     Server server;
     World world(keep_map, server.setting());

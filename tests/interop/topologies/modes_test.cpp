@@ -40,7 +40,7 @@ void check_once_through_kills(World& world, const Words& mode) {
     world.stop_daemon();
 }
 
-TEST_CASE("clients of a discovery server get a killed publisher's samples once", "[modes]") {
+TEST_CASE("clients of a discovery server get a killed publisher's samples once", "[modes][cpu:5]") {
     if (!has_server_program()) return;
     Server server;
     server.start();
@@ -49,7 +49,7 @@ TEST_CASE("clients of a discovery server get a killed publisher's samples once",
     check_once_through_kills(world, server.client());
 }
 
-TEST_CASE("LARGE_DATA nodes get a killed publisher's samples once", "[modes]") {
+TEST_CASE("LARGE_DATA nodes get a killed publisher's samples once", "[modes][quick]") {
     World world(keep_map);
     world.start_daemon();
     check_once_through_kills(world, large_data);

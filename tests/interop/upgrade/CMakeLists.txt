@@ -11,14 +11,5 @@ target_link_libraries(released_types PUBLIC CycloneDDS::ddsc)
 add_executable(released_reader released_reader.cpp)
 target_link_libraries(released_reader PRIVATE released_types durability_warnings)
 
-durabilityd_add_test(upgrade_test
-    PRIVATE_NETWORK
-    LABELS interop
-    BY_CASE
-    SOURCES names_test.cpp progress_test.cpp rollback_test.cpp stores_test.cpp released.cpp ../harness.cpp ../faults.cpp
-    LIBS durability::service durability::control nlohmann_json::nlohmann_json)
-add_dependencies(upgrade_test durabilityd durabilityctl released_reader peer_cyclone peer_fastdds)
-
-add_test(NAME "upgrade_test: rollback to 0.8.3"
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/roll_back.sh $<TARGET_FILE:upgrade_test> ${CMAKE_CURRENT_BINARY_DIR})
-set_tests_properties("upgrade_test: rollback to 0.8.3" PROPERTIES LABELS slow PROCESSORS 4 TIMEOUT 3600 SKIP_RETURN_CODE 77)
+durabilityd_add_command_test("interop/upgrade: rollback to 0.8.3" LABELS slow CPU 200
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/roll_back.sh ${interop_tests} ${CMAKE_CURRENT_BINARY_DIR})

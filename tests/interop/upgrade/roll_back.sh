@@ -18,4 +18,4 @@ if [ -z "${DURABILITYD_OLDER_RELEASE:-}" ]; then
     cmake --build "$work/build" --target durabilityd --parallel "$(nproc)"
     export DURABILITYD_OLDER_RELEASE=$work/build/bin
 fi
-exec "$1" --warn NoTests '[older_release]'
+exec "$1" '[older_release]'

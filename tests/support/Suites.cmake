@@ -1,0 +1,123 @@
+# Test cases are compiled in suites, and the suites are linked into a few programs. CTest asks each program for its cases
+# (ctest_entries.cmake).
+include(${CMAKE_CURRENT_LIST_DIR}/DescribeEntry.cmake)
+
+# A static library of test support code.
+#   durabilityd_add_test_library(NAME SOURCES a.cpp LIBS durability::base)
+function(durabilityd_add_test_library name)
+    cmake_parse_arguments(ARG "" "TYPE" "SOURCES;LIBS" ${ARGN})
+    if(NOT ARG_TYPE)
+        set(ARG_TYPE STATIC)
+    endif()
+    add_library(${name} ${ARG_TYPE} EXCLUDE_FROM_ALL ${ARG_SOURCES})
+    target_link_libraries(${name} PRIVATE durability_warnings PUBLIC durability_test_processes Catch2::Catch2 ${ARG_LIBS})
+    target_precompile_headers(${name} REUSE_FROM durability_test_processes)
+endfunction()
+
+foreach(main catch_main private_network_main)
+    add_library(durability_${main} OBJECT support/${main}.cpp)
+    target_include_directories(durability_${main} PRIVATE ${CMAKE_SOURCE_DIR}/tests)
+    target_link_libraries(durability_${main} PRIVATE durability_warnings)
+endforeach()
+
+# A Catch2 program without cases. With PRIVATE_NETWORK it runs in a network namespace of its own.
+#   durabilityd_add_test_program(NAME [PRIVATE_NETWORK])
+function(durabilityd_add_test_program name)
+    set(main durability_catch_main)
+    if("PRIVATE_NETWORK" IN_LIST ARGN)
+        set(main durability_private_network_main)
+    endif()
+    add_executable(${name} EXCLUDE_FROM_ALL)
+    target_link_libraries(${name} PRIVATE ${main} durability_catch_session durability_test_processes)
+    set_target_properties(${name} PROPERTIES DURABILITYD_OPTIONS "${ARGN}")
+endfunction()
+
+# Makes the target tests_LABEL, for each label, build these targets.
+function(durabilityd_build_for_labels labels)
+    foreach(label IN LISTS labels)
+        if(NOT TARGET tests_${label})
+            add_custom_target(tests_${label})
+        endif()
+        add_dependencies(tests_${label} ${ARGN})
+    endforeach()
+endfunction()
+
+# Registers with CTest the cases that PROGRAM has from SOURCES, and makes the default target build the program.
+#   durabilityd_register_cases(PROGRAM SOURCES a_test.cpp LABELS unit [BY_CASE] [WITH TAG | WITHOUT TAG] [ENVIRONMENT A=B])
+function(durabilityd_register_cases program)
+    cmake_parse_arguments(ARG "BY_CASE" "WITH;WITHOUT" "SOURCES;LABELS;ENVIRONMENT" ${ARGN})
+    durabilityd_build_for_labels("${ARG_LABELS}" ${program})
+    # The exhaustive and acceptance suites take too long with sanitizers.
+    if(DURABILITYD_SANITIZE AND ARG_LABELS MATCHES "exhaustive|acceptance")
+        return()
+    endif()
+    set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL FALSE)
+    set(files)
+    foreach(source IN LISTS ARG_SOURCES)
+        cmake_path(ABSOLUTE_PATH source)
+        cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${CMAKE_SOURCE_DIR}/tests)
+        cmake_path(REMOVE_EXTENSION source)
+        list(APPEND files ${source})
+    endforeach()
+    get_property(scripts DIRECTORY PROPERTY TEST_INCLUDE_FILES)
+    list(LENGTH scripts number)
+    set(script ${CMAKE_CURRENT_BINARY_DIR}/entries_${number}.cmake)
+    file(GENERATE OUTPUT ${script} CONTENT "
+        set(program [[$<TARGET_FILE:${program}>]])
+        set(files [[${files}]])
+        set(labels [[${ARG_LABELS}]])
+        set(environment [[${ARG_ENVIRONMENT}]])
+        set(by_case ${ARG_BY_CASE})
+        set(with_tag [[${ARG_WITH}]])
+        set(without_tag [[${ARG_WITHOUT}]])
+        set(DURABILITYD_SANITIZE [[${DURABILITYD_SANITIZE}]])
+        include([[${CMAKE_CURRENT_FUNCTION_LIST_DIR}/ctest_entries.cmake]])")
+    set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${script})
+endfunction()
+
+# Adds a suite.
+#   durabilityd_add_test(NAME [PROGRAM unit_tests | PRIVATE_NETWORK] LABELS unit SOURCES a_test.cpp LIBS durability::base
+#                        [STARTS durabilityd] [BY_CASE] [ENVIRONMENT A=B])
+# The target NAME is a program with only this suite, for work on it. CTest runs the suite in PROGRAM, if one is named.
+# LABELS: a suite with the label unit or sim is in the first tier, whose label is quick.
+# STARTS: the programs that the cases start.
+# BY_CASE: each case is an entry of CTest, for cases that wait. Otherwise each file is.
+function(durabilityd_add_test name)
+    cmake_parse_arguments(ARG "PRIVATE_NETWORK;BY_CASE" "PROGRAM" "LABELS;SOURCES;LIBS;STARTS;ENVIRONMENT" ${ARGN})
+    set(options)
+    if(ARG_PROGRAM)
+        get_target_property(options ${ARG_PROGRAM} DURABILITYD_OPTIONS)
+    else()
+        set(ARG_PROGRAM ${name})
+    endif()
+    if(ARG_PRIVATE_NETWORK)
+        set(options PRIVATE_NETWORK)
+    endif()
+    durabilityd_add_test_library(${name}_cases TYPE OBJECT SOURCES ${ARG_SOURCES} LIBS ${ARG_LIBS})
+    durabilityd_add_test_program(${name} ${options})
+    set(programs ${name} ${ARG_PROGRAM})
+    list(REMOVE_DUPLICATES programs)
+    foreach(program IN LISTS programs)
+        target_link_libraries(${program} PRIVATE ${name}_cases)
+        if(ARG_STARTS)
+            add_dependencies(${program} ${ARG_STARTS})
+        endif()
+    endforeach()
+    if("unit" IN_LIST ARG_LABELS OR "sim" IN_LIST ARG_LABELS)
+        list(APPEND ARG_LABELS quick)
+    endif()
+    set(by_case)
+    if(ARG_BY_CASE)
+        set(by_case BY_CASE)
+    endif()
+    durabilityd_register_cases(${ARG_PROGRAM} ${by_case}
+        SOURCES ${ARG_SOURCES} LABELS ${ARG_LABELS} ENVIRONMENT ${ARG_ENVIRONMENT})
+endfunction()
+
+# Adds a script, or a program with other arguments, as an entry of CTest. CPU is its load, as in the tag [cpu:N].
+#   durabilityd_add_command_test(NAME LABELS interop [CPU 100] [ENVIRONMENT A=B] COMMAND PROGRAM ARGUMENT...)
+function(durabilityd_add_command_test name)
+    cmake_parse_arguments(PARSE_ARGV 1 ARG "" "CPU" "LABELS;ENVIRONMENT;COMMAND")
+    add_test(NAME ${name} COMMAND ${ARG_COMMAND})
+    durabilityd_describe_entry(${name} "${ARG_LABELS}" "${ARG_CPU}" "${ARG_ENVIRONMENT}")
+endfunction()
