@@ -1,11 +1,11 @@
-// How often each excuse may be needed in the simulator's scenarios. A ceiling only falls.
+// How often each excuse may be needed in the simulator's scenarios. A rate here only falls.
 #pragma once
 
-#include "oracle/report.hpp"
+#include "oracle/tally.hpp"
 
 namespace oracle {
 
-// One line for each ceiling that is exceeded. `tally` is of the seeds from 1 on.
+// One line for each ceiling that is exceeded. Faults have no ceiling: each one fails its scenario.
 [[nodiscard]] std::string above_ceilings(const Tally& tally);
 
 }  // namespace oracle

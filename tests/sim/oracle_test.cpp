@@ -42,6 +42,18 @@ bool is_caught(Flaw flaw,
     return false;
 }
 
+// Whether the ceilings alone reveal the tampering, through findings that have an excuse.
+bool exceeds_a_ceiling(const Tampering& tampering) {
+    const Enclaves enclaves;
+    oracle::Tally tally;
+    for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+        const oracle::Scenario scenario = oracle::generate(seed, oracle::Stage::simulator);
+        tally.add(scenario, oracle::judge(scenario, play_scenario(scenario, enclaves, tampering)));
+        if (!oracle::above_ceilings(tally).empty()) return true;
+    }
+    return false;
+}
+
 // The daemon acknowledges the chosen samples without storing them.
 Tampering dropping(bool (*is_chosen)(const SampleMeta&)) {
     return {.command = [is_chosen](store::Command& command) {
@@ -74,7 +86,8 @@ Tampering listing(void (*change)(store::ListedSample&)) {
 
 }  // namespace
 
-TEST_CASE("oracle: every reader and the store end as the model says", "[oracle][scenarios]") {
+TEST_CASE("oracle: every reader and the store end as the model says",
+          "[oracle][scenarios][generator]") {
     const Enclaves enclaves;
     oracle::Tally tally;
     run_schedules(1'000, [&](std::uint64_t seed) {
@@ -87,7 +100,7 @@ TEST_CASE("oracle: every reader and the store end as the model says", "[oracle][
         return oracle::faults(findings);
     });
     fmt::print("{}", tally.table());
-    if (std::getenv("DURABILITYD_SIM_SEED") == nullptr) CHECK(oracle::above_ceilings(tally) == "");
+    CHECK(oracle::above_ceilings(tally) == "");
 }
 
 TEST_CASE("oracle: rare situations beyond the usual seeds", "[oracle][rare]") {
@@ -144,30 +157,37 @@ TEST_CASE("oracle: only a writer's own dispose proves that it owns an instance a
           (sender == oracle::Sender::writer ? Cause::live_owner : Cause::none));
 }
 
-TEST_CASE("oracle: catches a daemon that drops disposes", "[oracle][injected]") {
-    CHECK(is_caught(Flaw::stale, dropping([](const SampleMeta& sample) {
-                        return sample.lifecycle == Lifecycle::dispose;
-                    })));
+TEST_CASE("oracle: an untouched daemon exceeds no ceiling", "[oracle][injected][full]") {
+    CHECK_FALSE(exceeds_a_ceiling({}));
+}
+
+TEST_CASE("oracle: catches a daemon that drops disposes", "[oracle][injected][full]") {
+    const Tampering tampering =
+        dropping([](const SampleMeta& sample) { return sample.lifecycle == Lifecycle::dispose; });
+    CHECK(is_caught(Flaw::stale, tampering));
+    CHECK(exceeds_a_ceiling(tampering));
 }
 
 TEST_CASE("oracle: catches a daemon that acknowledges a sample and does not store it",
-          "[oracle][injected]") {
+          "[oracle][injected][full]") {
     const Tampering tampering =
         dropping([](const SampleMeta& sample) { return sample.id.number.value == 3; });
     CHECK(is_caught(Flaw::hole, tampering));
     CHECK(is_caught(Flaw::not_stored, tampering));
+    CHECK(exceeds_a_ceiling(tampering));
 }
 
 TEST_CASE("oracle: catches a daemon that sends an old value behind a newer one",
-          "[oracle][injected]") {
+          "[oracle][injected][full]") {
     const Tampering tampering =
         listing([](store::ListedSample& sample) { sample.instance = 100 + sample.arrival; });
     CHECK(is_caught(Flaw::stale, tampering));
     CHECK(is_caught(Flaw::harm, tampering));
     CHECK(is_caught(Flaw::inversion, tampering));
+    CHECK(exceeds_a_ceiling(tampering));
 }
 
-TEST_CASE("oracle: catches a daemon that ignores ownership strength", "[oracle][injected]") {
+TEST_CASE("oracle: catches a daemon that ignores ownership strength", "[oracle][injected][full]") {
     CHECK(is_caught(Flaw::forbidden, {.command = [](store::Command& command) {
                         auto* resume = std::get_if<store::ResumeWriter>(&command);
                         if (resume != nullptr && resume->qos)
@@ -175,7 +195,7 @@ TEST_CASE("oracle: catches a daemon that ignores ownership strength", "[oracle][
                     }}));
 }
 
-TEST_CASE("oracle: catches a daemon that ignores autodispose", "[oracle][injected]") {
+TEST_CASE("oracle: catches a daemon that ignores autodispose", "[oracle][injected][full]") {
     CHECK(is_caught(Flaw::stale,
                     {.command =
                          [](store::Command& command) {
@@ -190,7 +210,7 @@ TEST_CASE("oracle: catches a daemon that ignores autodispose", "[oracle][injecte
 }
 
 TEST_CASE("oracle: catches a daemon that revives the instances of a crashed writer",
-          "[oracle][injected]") {
+          "[oracle][injected][full]") {
     CHECK(is_caught(Flaw::harm, {.revives = true}, [](const oracle::Scenario& scenario) {
         return std::ranges::any_of(scenario.steps, [&](const oracle::Step& step) {
             return step.action == oracle::Action::crash_writer &&
@@ -200,15 +220,18 @@ TEST_CASE("oracle: catches a daemon that revives the instances of a crashed writ
     }));
 }
 
-TEST_CASE("oracle: catches a daemon that loses its store at a restart", "[oracle][injected]") {
-    CHECK(is_caught(Flaw::absent, {.before_start = [](World& world) {
-                        for (const std::string& path : world.files().files())
-                            REQUIRE(world.files().remove(path).has_value());
-                    }}));
+TEST_CASE("oracle: catches a daemon that loses its store at a restart",
+          "[oracle][injected][full]") {
+    const Tampering tampering{.before_start = [](World& world) {
+        for (const std::string& path : world.files().files())
+            REQUIRE(world.files().remove(path).has_value());
+    }};
+    CHECK(is_caught(Flaw::absent, tampering));
+    CHECK(exceeds_a_ceiling(tampering));
 }
 
 TEST_CASE("oracle: catches a daemon that hears no KEEP_LAST writer which later ends",
-          "[oracle][injected]") {
+          "[oracle][injected][full]") {
     const Tampering tampering{
         .is_deaf_to = [](const oracle::Scenario& scenario, std::size_t writer) {
             const auto ends = [writer](const oracle::Step& step) {
@@ -220,19 +243,21 @@ TEST_CASE("oracle: catches a daemon that hears no KEEP_LAST writer which later e
         }};
     CHECK(is_caught(Flaw::not_received, tampering));
     CHECK(is_caught(Flaw::absent, tampering));
+    CHECK(exceeds_a_ceiling(tampering));
 }
 
-TEST_CASE("oracle: catches a daemon that sends everything twice", "[oracle][injected]") {
+TEST_CASE("oracle: catches a daemon that sends everything twice", "[oracle][injected][full]") {
     CHECK(is_caught(Flaw::duplicate, {.sends_twice = true}, [](const oracle::Scenario& scenario) {
         return scenario.topic.depth == 1;
     }));
     CHECK(is_caught(Flaw::duplicate, {.sends_twice = true}, [](const oracle::Scenario& scenario) {
         return scenario.topic.depth == oracle::keep_all;
     }));
+    CHECK(exceeds_a_ceiling({.sends_twice = true}));
 }
 
 TEST_CASE("oracle: catches a daemon that sends only the newest sample of a history",
-          "[oracle][injected]") {
+          "[oracle][injected][full]") {
     const Tampering tampering{.completion = [](store::Completion& completion) {
         auto* listed = std::get_if<store::SamplesListed>(&completion);
         if (listed != nullptr && listed->samples.size() > 1)
@@ -247,6 +272,7 @@ TEST_CASE("oracle: catches a daemon that sends only the newest sample of a histo
         return scenario.topic.depth > 1 && scenario.topic.keys == 0 &&
                std::ranges::none_of(scenario.steps, ends);
     }));
+    CHECK(exceeds_a_ceiling(tampering));
 }
 
 }  // namespace oracle_test

@@ -2,6 +2,7 @@
 // write, leave and die, the daemon is stopped, killed and cut off for less and more than a lease,
 // the network loses and reorders. Whatever happens, every reader ends up with what it is entitled
 // to, once, and in the order of each writer.
+#include "oracle/rate.hpp"
 #include "sim/enclaves.hpp"
 #include "sim/forgeries.hpp"
 #include "sim/schedules.hpp"
@@ -618,30 +619,37 @@ class Schedule {
     std::set<std::pair<const Guid*, Forgery>> forged_;
 };
 
-// Plays the schedules, and fails when more than `most` pairs of the usual seeds get a duplicate,
-// or any pair gets its samples out of order.
+// Plays the schedules, and fails when pairs get a duplicate more often than `duplicates` allows, or
+// any pair gets its samples out of order. The rates are of the seeds from 10,000,001.
 template <class Choose>
-void play(std::uint64_t usual, std::uint64_t most, const Choose& ingredients_of) {
+void play(std::uint64_t usual, const oracle::Rate& duplicates, const Choose& ingredients_of) {
     Tally tally;
+    oracle::EventCount duplicated;
+    std::size_t played = 0;
     run_schedules(usual, [&](std::uint64_t seed) {
         Schedule schedule(seed, ingredients_of(seed));
         std::string complaint = schedule.run();
-        if (seed <= usual) schedule.count(tally);
+        const std::uint64_t before = tally.duplicated;
+        schedule.count(tally);
+        duplicated.add_seed(tally.duplicated - before);
+        ++played;
         return complaint;
     });
-    WARN(fmt::format("duplicates: {} of {} pairs, {} of them unobserved; out of order: {}",
+    WARN(fmt::format("duplicates: {} of {} pairs, {}, {} of them unobserved; out of order: {}",
                      tally.duplicated,
                      tally.pairs,
+                     text_of(duplicated.rate(played)),
                      tally.unobserved,
                      tally.disordered));
-    CHECK(tally.duplicated <= most);
+    CHECK(duplicated.excess(duplicates, played) == "");
     CHECK(tally.disordered == 0);
 }
 
 }  // namespace
 
-TEST_CASE("whatever happens, every reader has what it is entitled to, once and in order") {
-    play(2'000, 1'120, [](std::uint64_t) { return Ingredients{}; });
+TEST_CASE("whatever happens, every reader has what it is entitled to, once and in order",
+          "[generator]") {
+    play(2'000, {508, 4.1, 1'500}, [](std::uint64_t) { return Ingredients{}; });
 }
 
 // Daemon and writer lost within one window; a living writer that was met too late after a restart;
@@ -653,47 +661,48 @@ TEST_CASE("schedules in which a reader once had too little or too much") {
     }
 }
 
-TEST_CASE("and so it is while the topic is taken out of the rules and put back") {
-    play(500, 245, [](std::uint64_t) { return Ingredients{.reloads = true}; });
+TEST_CASE("and so it is while the topic is taken out of the rules and put back", "[generator]") {
+    play(500, {488, 4.2, 1'500}, [](std::uint64_t) { return Ingredients{.reloads = true}; });
 }
 
-TEST_CASE("and so it is while disks stall, the power fails and what is gone expires") {
-    play(500, 265, [](std::uint64_t seed) {
+TEST_CASE("and so it is while disks stall, the power fails and what is gone expires",
+          "[generator]") {
+    play(500, {485, 5.0, 1'500}, [](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 2 == 0, .hardships = true};
     });
 }
 
-TEST_CASE("and so it is while the daemon has to become other participants") {
-    play(500, 295, [](std::uint64_t) { return Ingredients{.replacements = true}; });
+TEST_CASE("and so it is while the daemon has to become other participants", "[generator]") {
+    play(500, {645, 4.7, 1'500}, [](std::uint64_t) { return Ingredients{.replacements = true}; });
 }
 
-TEST_CASE("and so it is while the store has no room, and has room again") {
-    play(500, 255, [](std::uint64_t) { return Ingredients{.fills = true}; });
+TEST_CASE("and so it is while the store has no room, and has room again", "[generator]") {
+    play(500, {479, 3.8, 1'500}, [](std::uint64_t) { return Ingredients{.fills = true}; });
 }
 
-TEST_CASE("and so it is while readers are out of everybody's reach, and back") {
-    play(500, 425, [](std::uint64_t) { return Ingredients{.lifts = true}; });
+TEST_CASE("and so it is while readers are out of everybody's reach, and back", "[generator]") {
+    play(500, {923, 4.7, 1'500}, [](std::uint64_t) { return Ingredients{.lifts = true}; });
 }
 
-TEST_CASE("and so it is while the daemon has no time") {
-    play(500, 240, [](std::uint64_t seed) {
+TEST_CASE("and so it is while the daemon has no time", "[generator]") {
+    play(500, {461, 4.6, 1'500}, [](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 4 == 0, .haste = true};
     });
 }
 
-TEST_CASE("and so it is while somebody forges messages") {
-    play(500, 255, [](std::uint64_t seed) {
+TEST_CASE("and so it is while somebody forges messages", "[generator]") {
+    play(500, {465, 4.6, 1'500}, [](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 4 == 0, .forgeries = true};
     });
 }
 
-TEST_CASE("and so it is where writers are silent once everything is acknowledged") {
-    play(200, 80, [](std::uint64_t) { return Ingredients{.silence = true}; });
+TEST_CASE("and so it is where writers are silent once everything is acknowledged", "[generator]") {
+    play(200, {434, 4.4, 1'500}, [](std::uint64_t) { return Ingredients{.silence = true}; });
 }
 
-TEST_CASE("and so it is under DDS Security") {
+TEST_CASE("and so it is under DDS Security", "[generator]") {
     const Enclaves enclaves;
-    play(42, 18, [&](std::uint64_t seed) {
+    play(42, {630, 3.8, 200}, [&](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 5 == 0,
                            .replacements = seed % 7 == 0,
                            .lifts = seed % 2 == 0,
@@ -708,8 +717,8 @@ TEST_CASE("a secured schedule in which a retracted reader once returned without 
           "");
 }
 
-TEST_CASE("and so it is when several of these come together") {
-    play(500, 265, [](std::uint64_t seed) {
+TEST_CASE("and so it is when several of these come together", "[generator]") {
+    play(500, {483, 4.9, 1'500}, [](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 2 == 0,
                            .replacements = seed % 3 != 0,
                            .fills = seed % 5 < 3,

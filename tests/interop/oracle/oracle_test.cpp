@@ -3,6 +3,7 @@
 #include "interop/no_harm/host.hpp"
 #include "oracle/generator.hpp"
 #include "oracle/report.hpp"
+#include "oracle/tally.hpp"
 #include "player.hpp"
 #include "side_by_side.hpp"
 #include "sim/schedules.hpp"
@@ -56,7 +57,7 @@ void play(Run& run) {
 
 }  // namespace
 
-TEST_CASE("oracle: stock readers end as the model says", "[oracle]") {
+TEST_CASE("oracle: stock readers end as the model says", "[oracle][cpu:200]") {
     if (const std::string reason = interop::no_harm::no_hosts(); !reason.empty())
         return test::skip_test(reason);
     std::vector<Run> runs;
