@@ -1,6 +1,5 @@
 durabilityd_add_test(discovery_test PROGRAM unit_tests LABELS unit
     SOURCES
-        captured.cpp
         endpoint_data_test.cpp
         ipv6_test.cpp
         locator_choice_test.cpp

@@ -1,7 +1,7 @@
 #include "discovery/endpoint_data.hpp"
 
-#include "discovery/captured.hpp"
 #include "discovery/messages.hpp"
+#include "golden/datagrams.hpp"
 
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
@@ -10,7 +10,9 @@ namespace endpoint_data_test {
 
 using namespace durability;
 using namespace durability::discovery;
-using captured::from_hex;
+using test::from_hex;
+using test::golden::constructed;
+using test::golden::from_cyclone;
 
 namespace {
 
@@ -76,16 +78,16 @@ EndpointData full_writer() {
 
 }  // namespace
 
-TEST_CASE("publications of Cyclone DDS are read") {
+TEST_CASE("several publications in one message are read") {
     const auto endpoints =
-        decode_message(captured::cyclone_sedp_writers(), entity::publications_writer);
+        decode_message(constructed("five publications"), entity::publications_writer);
     REQUIRE(endpoints.size() == 5);
     const EndpointData& info = endpoints[0];
     CHECK(info.topic == "ros_discovery_info");
-    CHECK(info.type == "rmw_dds_common::msg::dds_::ParticipantEntitiesInfo_");
-    CHECK(to_string(info.guid) == "5ab810011636c7d51895c54e:00000403");
+    CHECK(info.type == "Graph");
+    CHECK(to_string(info.guid) == "0110aaaabbbbccccdddd0003:00000103");
     // Cyclone DDS leaves the participant GUID out.
-    CHECK(to_string(info.participant) == "5ab810011636c7d51895c54e:000001c1");
+    CHECK(to_string(info.participant) == "0110aaaabbbbccccdddd0003:000001c1");
     CHECK(info.is_writer());
     CHECK_FALSE(info.is_keyed());
     CHECK(info.qos.durability == DurabilityKind::transient_local);
@@ -97,26 +99,27 @@ TEST_CASE("publications of Cyclone DDS are read") {
     REQUIRE(rosout.qos.durability_service.has_value());
     CHECK(rosout.qos.durability_service->history == History{HistoryKind::keep_last, 1000});
     CHECK(rosout.qos.lifespan == QosDuration{10, 0});
-    CHECK(endpoints[2].topic == "rr/listener/get_parametersReply");
-    CHECK(endpoints[2].qos.user_data.size() == 53);
+    CHECK(endpoints[2].topic == "rr/arm/homeReply");
+    CHECK(endpoints[2].qos.user_data.size() == 9);
 }
 
-TEST_CASE("subscriptions of Cyclone DDS are read") {
+TEST_CASE("several subscriptions in one message are read") {
     const auto endpoints =
-        decode_message(captured::cyclone_sedp_readers(), entity::subscriptions_writer);
+        decode_message(constructed("subscriptions 6 to 9"), entity::subscriptions_writer);
     REQUIRE(endpoints.size() == 4);
-    CHECK(endpoints[3].topic == "rt/chatter");
-    CHECK(endpoints[3].type == "std_msgs::msg::dds_::String_");
+    CHECK(endpoints[3].topic == "rt/status");
+    CHECK(endpoints[3].type == "Text");
     CHECK(endpoints[3].is_reader());
     CHECK(endpoints[3].qos.durability == DurabilityKind::volatile_);
     CHECK(endpoints[3].qos.history.depth == 10);
 }
 
-TEST_CASE("endpoints in a public capture of RTI Connext are read") {
-    const auto writers = decode_message(captured::rti_sedp_writer(), entity::publications_writer);
+TEST_CASE("endpoints with the vendor id and virtual GUID of RTI Connext are read") {
+    const auto writers = decode_message(
+        constructed("writer with a virtual GUID and no RELIABILITY"), entity::publications_writer);
     REQUIRE(writers.size() == 1);
-    CHECK(writers[0].topic == "Example HelloWorld");
-    CHECK(writers[0].type == "HelloWorld");
+    CHECK(writers[0].topic == "Belt speed");
+    CHECK(writers[0].type == "Speed");
     CHECK(writers[0].vendor == vendor::rti);
     // Its virtual GUID.
     REQUIRE(writers[0].persistence_guid.has_value());
@@ -124,9 +127,10 @@ TEST_CASE("endpoints in a public capture of RTI Connext are read") {
     // Not announced: a writer is reliable then, a reader is not.
     CHECK(writers[0].qos.reliability == ReliabilityKind::reliable);
 
-    const auto readers = decode_message(captured::rti_sedp_reader(), entity::subscriptions_writer);
+    const auto readers = decode_message(
+        constructed("reader with a virtual GUID and no RELIABILITY"), entity::subscriptions_writer);
     REQUIRE(readers.size() == 1);
-    CHECK(to_string(readers[0].guid) == "010177355f9be2d8a101c1bd:80000004");
+    CHECK(to_string(readers[0].guid) == "0101aaaabbbbccccdddd0001:80000204");
     CHECK(readers[0].qos.reliability == ReliabilityKind::best_effort);
 }
 
@@ -286,12 +290,12 @@ TEST_CASE("the key of an endpoint dispose") {
     REQUIRE(ours.has_value());
     CHECK(*ours == expected);
 
-    const Buffer message = captured::cyclone_reader_dispose();
+    const Buffer message = from_cyclone("reader's process: DATA subscriptions 2");
     const auto cyclone = data_of(message, entity::subscriptions_writer);
     REQUIRE(cyclone.size() == 1);
     const auto key = key_in(cyclone[0].data.payload, wire::pid::endpoint_guid);
     REQUIRE(key.has_value());
-    CHECK(to_string(*key) == "57631001d6ab407f5bd9bb1c:00000107");
+    CHECK(to_string(*key) == "0110cb8667ba1d28b5d79ed1:00000207");
 }
 
 TEST_CASE("a policy that decides no match counts as not set when its value means nothing") {

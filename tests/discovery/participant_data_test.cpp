@@ -1,7 +1,7 @@
 #include "discovery/participant_data.hpp"
 
-#include "discovery/captured.hpp"
 #include "discovery/messages.hpp"
+#include "golden/datagrams.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -9,7 +9,9 @@ namespace participant_data_test {
 
 using namespace durability;
 using namespace durability::discovery;
-using captured::from_hex;
+using test::from_hex;
+using test::golden::constructed;
+using test::golden::from_cyclone;
 
 namespace {
 
@@ -57,36 +59,39 @@ ParticipantData full_participant() {
 }  // namespace
 
 TEST_CASE("SPDP of Cyclone DDS is read") {
-    const auto data = decode_message(captured::cyclone_spdp());
+    const auto data = decode_message(from_cyclone("writer's process: DATA SPDP 1"));
     REQUIRE(data.has_value());
-    CHECK(to_string(data->guid) == "5ab810011636c7d51895c54e:000001c1");
-    CHECK(data->version == ProtocolVersion{2, 1});
+    CHECK(to_string(data->guid) == "0110186d5a969acceb146574:000001c1");
+    CHECK(data->version == ProtocolVersion{2, 5});
     CHECK(data->vendor == vendor::eclipse);
     CHECK(data->lease == QosDuration{10, 0});
-    CHECK(data->builtin_endpoints == 0x0c3fU);
+    CHECK(data->builtin_endpoints == 0xfc3fU);
     CHECK(data->domain_id == 0U);
-    CHECK(data->default_unicast == std::vector{Locator::udp_v4(0x0a00002e, 58584)});
-    CHECK(data->metatraffic_unicast == std::vector{Locator::udp_v4(0x0a00002e, 58584)});
+    CHECK(data->default_unicast == std::vector{Locator::udp_v4(0x0a4d0101, 50069)});
+    CHECK(data->metatraffic_unicast == std::vector{Locator::udp_v4(0x0a4d0101, 50069)});
 }
 
-TEST_CASE("captured SPDP of RTI Connext is read, other locator kinds are left out") {
-    const auto data = decode_message(captured::rti_spdp());
+TEST_CASE("SPDP with vendor-specific parameters is read, other locator kinds are left out") {
+    const char* const name = GENERATE("participant with vendor-specific parameters",
+                                      "the same participant, directed and big-endian");
+    CAPTURE(name);
+    const auto data = decode_message(constructed(name));
     REQUIRE(data.has_value());
-    CHECK(to_string(data->guid) == "010128b5e6d3a577f2aa0d00:000001c1");
+    CHECK(to_string(data->guid) == "0101aaaabbbbccccdddd0001:000001c1");
     CHECK(data->vendor == vendor::rti);
-    CHECK(data->lease == QosDuration{100, 0});
-    CHECK(data->metatraffic_unicast == std::vector{Locator::udp_v4(0xc0a848b3, 7412)});
-    CHECK(data->default_unicast == std::vector{Locator::udp_v4(0xc0a848b3, 7413)});
-    CHECK(data->entity_name == "Connector Shape Example");
+    CHECK(data->lease == QosDuration{90, 0});
+    CHECK(data->metatraffic_unicast == std::vector{Locator::udp_v4(0xc0000201, 7412)});
+    CHECK(data->default_unicast == std::vector{Locator::udp_v4(0xc0000201, 7413)});
+    CHECK(data->entity_name == "conveyor");
 }
 
-TEST_CASE("SPDP of OpenDDS is read") {
-    const auto data = decode_message(captured::opendds_spdp());
+TEST_CASE("SPDP in a DATA of length 0 is read") {
+    const auto data = decode_message(constructed("participant in domain 42"));
     REQUIRE(data.has_value());
     CHECK(data->vendor == vendor::opendds);
     CHECK(data->domain_id == 42U);
-    CHECK(data->lease == QosDuration{300, 0});
-    CHECK(data->metatraffic_unicast == std::vector{Locator::udp_v4(0xac110064, 47324)});
+    CHECK(data->lease == QosDuration{240, 0});
+    CHECK(data->metatraffic_unicast == std::vector{Locator::udp_v4(0xc0000202, 50000)});
 }
 
 TEST_CASE("what is written is read back") {
@@ -235,13 +240,13 @@ TEST_CASE("the key of a participant dispose in its three payload forms") {
     REQUIRE(ours.has_value());
     CHECK(*ours == expected);
 
-    const Buffer message = captured::cyclone_participant_dispose();
+    const Buffer message = from_cyclone("writer's process: DATA SPDP 2");
     const auto cyclone = data_of(message, entity::spdp_writer);
     REQUIRE(cyclone.size() == 1);
     CHECK(cyclone[0].data.has_key);
     const auto key = key_in(cyclone[0].data.payload, wire::pid::participant_guid);
     REQUIRE(key.has_value());
-    CHECK(to_string(*key) == "57631001d6ab407f5bd9bb1c:000001c1");
+    CHECK(to_string(*key) == "0110186d5a969acceb146574:000001c1");
 
     const auto plain =
         key_in(from_hex("00000000 010f01020304050607080900 000001c1"), wire::pid::participant_guid);

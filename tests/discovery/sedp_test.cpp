@@ -1,7 +1,7 @@
 #include "discovery/sedp.hpp"
 
-#include "discovery/captured.hpp"
 #include "discovery/messages.hpp"
+#include "golden/datagrams.hpp"
 #include "wire/inline_qos.hpp"
 #include "wire/message_builder.hpp"
 
@@ -15,6 +15,8 @@ namespace sedp_test {
 using namespace durability;
 using namespace durability::discovery;
 using namespace std::chrono_literals;
+using test::golden::constructed;
+using test::golden::from_cyclone;
 
 namespace {
 
@@ -708,13 +710,28 @@ TEST_CASE("a participant takes its endpoints with it, and no others") {
 TEST_CASE("SEDP of Cyclone DDS as recorded is taken in") {
     Node node(1, vendor::own);
     const MonoTime now{1h};
+    const Buffer message = from_cyclone(
+        "writer's process: DATA publications 1, DATA liveliness 1, HEARTBEAT publications, "
+        "HEARTBEAT liveliness");
+    const auto submessages = submessages_of(message);
+    ParticipantFound found = Node(2, vendor::eclipse).as_found();
+    found.data.guid.prefix = submessages.at(0).state.source;
+    node.sedp.add_participant(found, now, node.outbox);
+    for (const SeenSubmessage& seen : submessages) {
+        node.dispatch(seen, now);
+    }
+    CHECK(only<WriterFound>(node.events()).size() == 1);
+}
+
+TEST_CASE("SEDP messages with several announcements are taken in, in order") {
+    Node node(1, vendor::own);
+    const MonoTime now{1h};
     ParticipantFound found = Node(2, vendor::eclipse).as_found();
     found.data.guid.prefix =
-        GuidPrefix{{0x5a, 0xb8, 0x10, 0x01, 0x16, 0x36, 0xc7, 0xd5, 0x18, 0x95, 0xc5, 0x4e}};
+        GuidPrefix{{0x01, 0x10, 0xaa, 0xaa, 0xbb, 0xbb, 0xcc, 0xcc, 0xdd, 0xdd, 0x00, 0x03}};
     node.sedp.add_participant(found, now, node.outbox);
-    const Buffer publications = captured::cyclone_sedp_writers();
-    const Buffer subscriptions = captured::cyclone_sedp_readers();
-    // The recorded messages are directed to somebody else; what they hold is what counts here.
+    const Buffer publications = constructed("five publications");
+    const Buffer subscriptions = constructed("subscriptions 6 to 9");
     for (const SeenSubmessage& seen : submessages_of(publications)) {
         node.dispatch(seen, now);
     }

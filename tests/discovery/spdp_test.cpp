@@ -1,7 +1,7 @@
 #include "discovery/spdp.hpp"
 
-#include "discovery/captured.hpp"
 #include "discovery/messages.hpp"
+#include "golden/datagrams.hpp"
 #include "wire/inline_qos.hpp"
 #include "wire/message_builder.hpp"
 
@@ -15,6 +15,8 @@ namespace spdp_test {
 using namespace durability;
 using namespace durability::discovery;
 using namespace std::chrono_literals;
+using test::golden::constructed;
+using test::golden::from_cyclone;
 
 namespace {
 
@@ -294,13 +296,13 @@ TEST_CASE("the answer is repeated until the new participant shows that it knows 
     }
 }
 
-TEST_CASE("participants of other implementations are found by their own messages") {
+TEST_CASE("participants of other implementations are found once, and only in our domain") {
     Bench bench;
-    bench.receive(captured::cyclone_spdp());
-    bench.receive(captured::cyclone_spdp_directed());
-    bench.receive(captured::rti_spdp());
-    // OpenDDS in domain 42 is somebody else's.
-    bench.receive(captured::opendds_spdp());
+    bench.receive(from_cyclone("writer's process: DATA SPDP 1"));
+    bench.receive(constructed("participant with vendor-specific parameters"));
+    bench.receive(constructed("the same participant, directed and big-endian"));
+    // Domain 42 is somebody else's.
+    bench.receive(constructed("participant in domain 42"));
     const auto found = bench.events_of<ParticipantFound>();
     REQUIRE(found.size() == 2);
     CHECK(found[0].metatraffic->vendor == vendor::eclipse);
@@ -375,7 +377,7 @@ TEST_CASE("a malformed announcement creates nothing and is reported") {
 
 TEST_CASE("inline QoS that must be understood and is not makes the sample void") {
     Bench bench;
-    const Buffer qos = captured::from_hex("7f410400 00000000 01000000");
+    const Buffer qos = test::from_hex("7f410400 00000000 01000000");
     bench.receive(
         prefix_of(2), vendor::eprosima, encode_participant(peer(2)), PayloadKind::data, qos);
     CHECK(bench.spdp.participants().empty());
@@ -459,8 +461,7 @@ TEST_CASE("good-bye is understood in every form that is in use") {
     }
     SECTION("key hash with the parameter of Fast DDS in front") {
         bench.announce(peer(2));
-        Buffer qos =
-            captured::from_hex("0f801800 010f02000000000000000000000000c2 00000000 02000000");
+        Buffer qos = test::from_hex("0f801800 010f02000000000000000000000000c2 00000000 02000000");
         const Buffer rest = departure_qos(guid);
         qos.insert(qos.end(), rest.begin(), rest.end());
         bench.receive(prefix_of(2), vendor::eprosima, {}, PayloadKind::none, qos);
@@ -489,16 +490,13 @@ TEST_CASE("good-bye is understood in every form that is in use") {
     CHECK(bench.spdp.next_deadline() == MonoTime::max());
 }
 
-TEST_CASE("the good-byes of Cyclone DDS and RTI Connext on record are understood") {
+TEST_CASE("whole good-bye messages with a key payload or only a key hash are understood") {
     Bench bench;
-    ParticipantData cyclone = peer(2);
-    cyclone.guid.prefix =
-        GuidPrefix{{0x57, 0x63, 0x10, 0x01, 0xd6, 0xab, 0x40, 0x7f, 0x5b, 0xd9, 0xbb, 0x1c}};
-    bench.announce(cyclone);
-    bench.receive(captured::rti_spdp());
+    bench.receive(from_cyclone("writer's process: DATA SPDP 1"));
+    bench.receive(constructed("participant with vendor-specific parameters"));
     CHECK(bench.spdp.participants().size() == 2);
-    bench.receive(captured::cyclone_participant_dispose());
-    bench.receive(captured::rti_participant_dispose());
+    bench.receive(from_cyclone("writer's process: DATA SPDP 2"));
+    bench.receive(constructed("participant dispose with only a key hash"));
     CHECK(bench.events_of<ParticipantLost>().size() == 2);
     CHECK(bench.spdp.participants().empty());
 }
