@@ -1,8 +1,11 @@
 // A parameter list: the first octet chooses the byte order, the rest is the list. Reads it as
 // inline QoS, as QoS of an endpoint and value by value, and checks that what is accepted can be
-// sent and read again.
+// sent and read again. If the input is an RTPS message, the lists in its DATA are checked too, so
+// that recorded datagrams serve as seeds.
+#include "wire/cdr.hpp"
 #include "wire/inline_qos.hpp"
 #include "wire/locator.hpp"
+#include "wire/message_reader.hpp"
 #include "wire/qos_parameters.hpp"
 
 #include <cstdlib>
@@ -56,13 +59,7 @@ void check_qos(EndpointQos qos) {
     require(again == qos);
 }
 
-}  // namespace
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-    if (size == 0) return 0;
-    const std::endian order = (data[0] & 1U) != 0 ? std::endian::big : std::endian::little;
-    const ByteView list(data + 1, size - 1);
+void check_list(ByteView list, std::endian order) {
     check_qos(read_qos(list, order));
     if (auto qos = decode_inline_qos(list, order)) {
         Buffer out;
@@ -72,5 +69,28 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         qos->is_for_others = false;
         require(decode_inline_qos(out, std::endian::little) == *qos);
     }
+}
+
+void check_lists_in_message(ByteView message) {
+    MessageReader reader(message);
+    while (const auto submessage = reader.next()) {
+        const Data* const data = *submessage ? std::get_if<Data>(&**submessage) : nullptr;
+        if (data == nullptr) continue;
+        check_list(data->inline_qos, data->order);
+        const auto header = decode_encapsulation(data->payload);
+        if (header && header->is_parameter_list())
+            check_list(data->payload.subspan(encapsulation_size), header->order());
+    }
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    if (size == 0) return 0;
+    const std::endian order = (data[0] & 1U) != 0 ? std::endian::big : std::endian::little;
+    const ByteView list(data + 1, size - 1);
+    check_list(list, order);
+    check_lists_in_message(ByteView(data, size));
     return 0;
 }

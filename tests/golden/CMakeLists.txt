@@ -1,5 +1,5 @@
 durabilityd_add_test(golden_test PROGRAM unit_tests LABELS unit
-    SOURCES messages_test.cpp parameters_test.cpp releases_test.cpp
+    SOURCES messages_test.cpp parameters_test.cpp releases_test.cpp seeds_test.cpp
     LIBS durability::discovery)
 
 # Captures by other authors, which are not part of the repository:
