@@ -45,10 +45,12 @@ domain: 0
 )");
 }
 
-TEST_CASE("the settings of release 0.8.3 mean what they meant") {
+TEST_CASE("the settings of releases 0.8.3 and 0.9.0 mean what they meant") {
+    const std::string file =
+        GENERATE("tests/released/fe44bb8/fleet.yaml", "tests/released/8b536544/fleet.yaml");
+    CAPTURE(file);
     const auto settings =
-        parse_settings("/etc/d/fleet.yaml",
-                       test::content_of(test::source_path("tests/released/fe44bb8/fleet.yaml")));
+        parse_settings("/etc/d/fleet.yaml", test::content_of(test::source_path(file)));
     REQUIRE(settings);
     CHECK(to_text(*settings) == R"(name: "r17"
 servers: ["a.example:4222"]

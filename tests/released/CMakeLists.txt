@@ -4,7 +4,7 @@ durabilityd_add_test(released_test PROGRAM daemon_tests LABELS daemon
     LIBS durability::config
     STARTS durabilityd durabilityctl)
 
-foreach(release b994c7c abe10f1 04dbdaa fe44bb8)
+foreach(release b994c7c abe10f1 04dbdaa fe44bb8 8b536544)
     add_executable(program_${release} ${release}/program.cpp)
     target_link_libraries(program_${release} PRIVATE durability::runtime)
     add_dependencies(released_test_cases program_${release})
@@ -14,3 +14,4 @@ target_compile_options(program_b994c7c PRIVATE -Wno-deprecated-declarations)
 target_compile_options(program_abe10f1 PRIVATE -Werror=deprecated-declarations)
 target_compile_options(program_04dbdaa PRIVATE -Werror=deprecated-declarations)
 target_compile_options(program_fe44bb8 PRIVATE -Werror=deprecated-declarations)
+target_compile_options(program_8b536544 PRIVATE -Werror=deprecated-declarations)

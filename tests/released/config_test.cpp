@@ -13,7 +13,7 @@ namespace fs = std::filesystem;
 
 TEST_CASE("the daemon starts with every configuration of each release") {
     std::size_t count = 0;
-    for (const std::string release : {"b994c7c", "abe10f1", "04dbdaa", "fe44bb8"}) {
+    for (const std::string release : {"b994c7c", "abe10f1", "04dbdaa", "fe44bb8", "8b536544"}) {
         for (const auto& entry : fs::recursive_directory_iterator(
                  source_path("tests/released/" + release + "/config"))) {
             if (!entry.is_regular_file()) continue;
@@ -28,7 +28,7 @@ TEST_CASE("the daemon starts with every configuration of each release") {
             ++count;
         }
     }
-    CHECK(count == 29);
+    CHECK(count == 39);
 }
 
 TEST_CASE("deprecated options take effect, and warn at the start, at a reload and in a check") {

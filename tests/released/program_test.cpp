@@ -12,8 +12,11 @@ using namespace durability;
 using namespace std::chrono_literals;
 
 TEST_CASE("the program of each release runs") {
-    const std::string program =
-        GENERATE("program_b994c7c", "program_abe10f1", "program_04dbdaa", "program_fe44bb8");
+    const std::string program = GENERATE("program_b994c7c",
+                                         "program_abe10f1",
+                                         "program_04dbdaa",
+                                         "program_fe44bb8",
+                                         "program_8b536544");
     const test::ScratchFolder folder;
     const test::Ran ran = test::run_program(program, {folder.path().string()}, test::patience);
     CAPTURE(program, ran.output);

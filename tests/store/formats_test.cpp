@@ -91,7 +91,9 @@ TEST_CASE("stores of the releases open whole, and stay whole when their writers 
                                       "released/04dbdaa/store-sigterm",
                                       "released/04dbdaa/store-sigkill",
                                       "released/fe44bb8/store-sigterm",
-                                      "released/fe44bb8/store-sigkill");
+                                      "released/fe44bb8/store-sigkill",
+                                      "released/8b536544/store-sigterm",
+                                      "released/8b536544/store-sigkill");
     CAPTURE(name);
     Unpacked old(name);
     CHECK(old.samples() == listing(name));
