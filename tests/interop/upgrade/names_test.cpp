@@ -1,5 +1,6 @@
 // The JSON members, metrics, event fields and exit statuses of all releases are still there.
 #include "interop/faults.hpp"
+#include "interop/json_members.hpp"
 #include "released.hpp"
 
 #include "control/client.hpp"
@@ -107,12 +108,7 @@ class Observed {
     }
 
     void add_members(const std::string& path, const json& value) {
-        if (value.is_string()) add(path + " text");
-        if (value.is_number()) add(path + " number");
-        if (value.is_boolean()) add(path + " bool");
-        if (!value.is_structured()) return;
-        for (const auto& item : value.items())
-            add_members(value.is_array() ? path + "[]" : path + '.' + item.key(), item.value());
+        lines_.merge(json_members(path, value));
     }
 
     void add_metric(const std::string& line) {
@@ -141,12 +137,13 @@ Lines names_of_releases() {
     names.merge(released_lines("abe10f1/names.txt"));
     names.merge(released_lines("04dbdaa/names.txt"));
     names.merge(released_lines("fe44bb8/names.txt"));
+    names.merge(released_lines("8b536544/names.txt"));
     return names;
 }
 
 enum class Stage {
     reading,
-    purging,
+    removing,
     stopping,
     offline
 };
@@ -156,7 +153,9 @@ std::set<std::string> commands_of(const Lines& names, Stage stage) {
         if (command.ends_with("--state-dir") || command.ends_with("without a daemon"))
             return Stage::offline;
         if (command.starts_with("stop")) return Stage::stopping;
-        return command.starts_with("purge") ? Stage::purging : Stage::reading;
+        const bool removes = command.starts_with("purge") || command.starts_with("dismiss") ||
+                             command.starts_with("forget");
+        return removes ? Stage::removing : Stage::reading;
     };
     std::set<std::string> commands;
     for (const std::string& line : names) {
@@ -181,7 +180,11 @@ Lines column(const World& world, const std::string& table, const char* member) {
 
 TEST_CASE("every output name of the releases is still there") {
     const Lines names = names_of_releases();
-    ReleasedWorld world("fe44bb8/store-sigterm");
+    ReleasedWorld world("8b536544/store-sigterm");
+    std::filesystem::create_directory(world.directory() / "conf.d");  // for `keep`
+    // The store has each writer's end as a monotonic time, and `ended_ns` is omitted for a time in
+    // the future. A year is more than the uptime of the machine that recorded the store.
+    world.start_daemon_with({"unshare", "--time", "--monotonic", "31536000"});
     world.start_daemon();
     const auto publisher =
         publish(world,
@@ -199,7 +202,7 @@ TEST_CASE("every output name of the releases is still there") {
     };
     run(Stage::reading);
     observed.ask_socket();
-    run(Stage::purging);
+    run(Stage::removing);
     observed.add(fmt::format("kept after `purge live` {}", kept_samples(world, "live")));
     run(Stage::stopping);
     observed.add(fmt::format("exit `the daemon` {}",

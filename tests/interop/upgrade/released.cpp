@@ -8,6 +8,7 @@
 
 #include <fstream>
 #include <iterator>
+#include <map>
 #include <sstream>
 
 namespace durability::interop {
@@ -50,6 +51,34 @@ std::unique_ptr<test::Process> publish(const World& world,
             fmt::format("--durability transient_local --wait-matched {} {}", readers, options)));
     REQUIRE(not_acknowledged(*publisher) == "");
     return publisher;
+}
+
+void check_served(const World& world, const Lines& expected) {
+    std::map<std::string, test::Process> readers;
+    for (const std::string& line : expected)
+        readers.try_emplace(
+            line,
+            test::Launch{test::program_path("released_reader"), {split_words(line).at(1)}, {}});
+    for (auto& entry : readers) {
+        const std::string& line = entry.first;
+        test::Process& reader = entry.second;
+        REQUIRE(await_served(world, split_words(line).at(1), 1));
+        std::string received;
+        // Cyclone DDS may acknowledge a sample before the application can take it.
+        const bool is_as_expected = test::wait_until(
+            [&] {
+                const std::size_t from = reader.line_count();
+                reader.write_line("");
+                received = reader.wait_line("served ", patience, from).value_or(reader.output());
+                return received == line;
+            },
+            30s);
+        CAPTURE(line, received);
+        CHECK(is_as_expected);
+        reader.close_stdin();
+    }
+    for (auto& [line, reader] : readers)
+        REQUIRE(reader.wait(patience));
 }
 
 }  // namespace durability::interop

@@ -31,4 +31,7 @@ std::unique_ptr<test::Process> publish(const World& world,
                                        const std::string& options,
                                        int readers = 1);
 
+// Checks that a late reader of each topic gets what its `served` line of store-*.txt says.
+void check_served(const World& world, const Lines& expected);
+
 }  // namespace durability::interop

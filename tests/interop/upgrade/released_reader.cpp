@@ -15,6 +15,7 @@
 namespace {
 
 const dds_topic_descriptor_t* type_of(const std::string& topic) {
+    if (topic == "rt/parts" || topic == "rt/alarms") return &std_msgs_msg_dds__String__desc;
     if (topic == "long_key") return &peers_BigKey_desc;
     const bool is_plain = topic == "unkeyed" || topic == "fragmented" || topic.starts_with("rt/");
     return is_plain ? &peers_Plain_desc : &peers_Keyed_desc;
@@ -35,6 +36,24 @@ Value value_of(const dds_topic_descriptor_t* type, const void* sample) {
 void append(std::string& list, const std::string& item) {
     if (!list.empty()) list += ',';
     list += item;
+}
+
+// Strings are listed in the order of their arrival.
+void report_strings_on_request(const std::string& topic, dds_entity_t reader) {
+    std::size_t count = 0;
+    std::string received;
+    for (std::string line; std::getline(std::cin, line);) {
+        dds_sample_info_t info{};
+        for (void* sample = nullptr; dds_take(reader, &sample, &info, 1, 1) == 1;
+             sample = nullptr) {
+            if (info.valid_data) {
+                append(received, static_cast<const std_msgs_msg_dds__String_*>(sample)->data);
+                ++count;
+            }
+            dds_return_loan(reader, &sample, 1);
+        }
+        std::cout << "served " << topic << ' ' << count << ' ' << received << '\n' << std::flush;
+    }
 }
 
 void report_on_request(const std::string& topic, dds_entity_t reader) {
@@ -87,6 +106,10 @@ int main(int argc, char** argv) {
         std::cerr << "cannot create the reader: " << dds_strretcode(reader) << '\n';
         return 1;
     }
-    report_on_request(argv[1], reader);
+    if (type_of(argv[1]) == &std_msgs_msg_dds__String__desc) {
+        report_strings_on_request(argv[1], reader);
+    } else {
+        report_on_request(argv[1], reader);
+    }
     dds_delete(domain);
 }

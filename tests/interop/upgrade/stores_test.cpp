@@ -74,41 +74,24 @@ Lines listed_versions(const World& world, const std::string& topic) {
 Lines ended_writers(const World& world, const std::string& topic) {
     const auto reply = nlohmann::json::parse(ask_daemon(world, {"writers", topic}));
     Lines lines;
-    for (const auto& writer : reply.at("writers"))
+    for (const auto& writer : reply.at("writers")) {
+        // A replaced writer is still listed, without samples and without an end.
+        if (!writer.contains("end") && writer.at("retained_samples") == 0) continue;
         lines.insert(fmt::format("ended {} writer={} end={} served={}",
                                  topic,
                                  writer.value("guid", ""),
                                  writer.value("end", ""),
                                  writer.value("served", false) ? "True" : "None"));
+    }
     return lines;
 }
 
-void check_served(const World& world, const Lines& expected) {
-    std::map<std::string, test::Process> readers;
-    for (const std::string& line : expected)
-        readers.try_emplace(
-            line,
-            test::Launch{test::program_path("released_reader"), {split_words(line).at(1)}, {}});
-    for (auto& entry : readers) {
-        const std::string& line = entry.first;
-        test::Process& reader = entry.second;
-        REQUIRE(await_served(world, split_words(line).at(1), 1));
-        std::string received;
-        // Cyclone DDS may acknowledge a sample before the application can take it.
-        const bool is_as_expected = test::wait_until(
-            [&] {
-                const std::size_t from = reader.line_count();
-                reader.write_line("");
-                received = reader.wait_line("served ", patience, from).value_or(reader.output());
-                return received == line;
-            },
-            30s);
-        CAPTURE(line, received);
-        CHECK(is_as_expected);
-        reader.close_stdin();
-    }
-    for (auto& [line, reader] : readers)
-        REQUIRE(reader.wait(patience));
+Lines topic_states(const World& world, const std::string& topic) {
+    const auto reply = nlohmann::json::parse(ask_daemon(world, {"show", topic}));
+    Lines lines;
+    for (const auto& group : reply.at("shown"))
+        lines.insert(fmt::format("state {} {}", topic, group.value("state", "")));
+    return lines;
 }
 
 }  // namespace
@@ -123,17 +106,23 @@ TEST_CASE("the stores of all releases are dumped and served whole") {
                                        "04dbdaa/store-sigterm",
                                        "04dbdaa/store-sigkill",
                                        "fe44bb8/store-sigterm",
-                                       "fe44bb8/store-sigkill");
+                                       "fe44bb8/store-sigkill",
+                                       "8b536544/store-sigterm",
+                                       "8b536544/store-sigkill");
     CAPTURE(store);
     ReleasedWorld world(store);
     world.start_daemon();
     check_served(world, released_lines(store + ".txt", "served "));
     check_stored(world, released_lines(store + ".txt", "stored "));
-    if (store.starts_with("fe44bb8")) {
+    if (store.starts_with("fe44bb8") || store.starts_with("8b536544")) {
         for (const auto& [topic, lines] : by_topic(released_lines(store + ".txt", "version ")))
             CHECK(listed_versions(world, topic) == lines);
         for (const auto& [topic, lines] : by_topic(released_lines(store + ".txt", "ended ")))
             CHECK(ended_writers(world, topic) == lines);
+    }
+    if (store.starts_with("8b536544")) {
+        for (const auto& [topic, lines] : by_topic(released_lines(store + ".txt", "state ")))
+            CHECK(topic_states(world, topic) == lines);
     }
     world.stop_daemon();
 }
@@ -147,7 +136,8 @@ TEST_CASE("the file that a release exported is imported whole") {
             rest.insert(std::regex_replace(line, identity, ""));
         return rest;
     };
-    const std::string release = GENERATE("04dbdaa", "fe44bb8");
+    const std::string release = GENERATE("04dbdaa", "fe44bb8", "8b536544");
+    CAPTURE(release);
     // Without the rules for crash cover, under which an import is refused.
     World world(0, "", released_config("04dbdaa"));
     world.start_daemon();
