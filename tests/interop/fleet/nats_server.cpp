@@ -33,9 +33,9 @@ std::string need_success(const test::Launch& launch) {
     throw std::runtime_error(fmt::format("{} failed:\n{}", launch.program, process.output()));
 }
 
-NatsServers::NatsServers(std::size_t count) : nodes_(count) {
+NatsServers::NatsServers(std::size_t count, const std::string& first_robot) : nodes_(count) {
     need_success({test::source_path("tests/interop/fleet/make_certificates.sh"),
-                  {folder_.path(), "site", "r1", "r2", "stranger"},
+                  {folder_.path(), "site", first_robot, "r2", "stranger"},
                   {}});
     is_version_2_9_ =
         need_success({server_program(), {"--version"}, {}}).find("v2.9.") != std::string::npos;
@@ -44,9 +44,10 @@ NatsServers::NatsServers(std::size_t count) : nodes_(count) {
     std::string common =
         need_success({"sh",
                       {"-c",
-                       R"(PATH=${1%/*}:$PATH; exec "$0" server-config r1 r2 2>/dev/null)",
+                       R"(PATH=${1%/*}:$PATH; exec "$0" server-config "$2" r2 2>/dev/null)",
                        test::program_path("durability-fleet"),
-                       server_program()},
+                       server_program(),
+                       first_robot},
                       {}});
     replace_all(common, "/etc/nats/", path(""));
     std::string routes;

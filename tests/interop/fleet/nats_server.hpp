@@ -16,7 +16,8 @@ namespace durability::interop {
 class NatsServers {
   public:
     // More than one form a cluster. DURABILITYD_NATS_SERVER names another program than Debian's.
-    explicit NatsServers(std::size_t count = 1);
+    // `first_robot` takes the place of r1.
+    explicit NatsServers(std::size_t count = 1, const std::string& first_robot = "r1");
 
     void start(std::size_t node);
     void kill(std::size_t node);
