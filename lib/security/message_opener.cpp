@@ -166,7 +166,6 @@ MessageOpener::Outcome MessageOpener::admit_from(Link& link,
                                                  const wire::FrameEndpoints& endpoints,
                                                  const Proof& proof,
                                                  const Cursor& cursor) {
-    const GuidPrefix& peer = cursor.state.source;
     const EntityId sender = endpoints.sender;
     const EntityId receiver = endpoints.receiver;
     const std::optional<EndpointProtection> due = protection_due(link, endpoints);
@@ -179,7 +178,7 @@ MessageOpener::Outcome MessageOpener::admit_from(Link& link,
     const EntityId owner = is_key_endpoint(sender) ? wire::secure_entity::key_writer : sender;
     if ((needs_message_protection(link, frame, sender) && !is_signed) ||
         proof.level.kind < due->submessage.kind || (is_sealed && proof.owner != owner)) {
-        reject(peer, too_weak);
+        reject_weak(link, endpoints, proof);
         return {};
     }
     // Without a tag for one of our endpoints, it was meant for somebody else.
@@ -224,6 +223,9 @@ void MessageOpener::check_freshness(Link& link, const EndpointPair& pair) {
     OpenedSubmessage& opened = opened_.back();
     const Freshness freshness = link.replay_guard().accept(pair, opened.submessage);
     opened.proves_life = freshness == Freshness::fresh;
+    // The reader lives on, so its deletion does not explain what reject_weak() has excused.
+    if (opened.proves_life && link.departing_readers().erase(pair.remote) > 0)
+        reject(opened.state.source, too_weak);
     if (freshness == Freshness::too_old) {
         notices_.push_back({Notice::Kind::limit_reached,
                             {},
@@ -271,6 +273,18 @@ MessageOpener::Outcome MessageOpener::pass(const wire::Frame& frame,
 
 std::uint8_t* MessageOpener::allocate(std::size_t size) {
     return clear_text_.data() + std::exchange(used_, used_ + size);
+}
+
+// While it is being deleted, a Cyclone DDS reader sends ACKNACK and NACK_FRAG without protection
+// (rtps-interop.md, 13.2). Only a later, protected submessage of that reader reveals a forgery.
+void MessageOpener::reject_weak(Link& link,
+                                const wire::FrameEndpoints& endpoints,
+                                const Proof& proof) {
+    const discovery::ParticipantData& peer = link.data();
+    if (peer.vendor != vendor::eclipse || !endpoints.is_from_reader || proof.level.is_protected())
+        return reject(peer.guid.prefix, too_weak);
+    link.departing_readers().insert(endpoints.sender);
+    notices_.push_back({Notice::Kind::message_excused, {}, {peer.guid.prefix, endpoints.sender}});
 }
 
 void MessageOpener::reject(const GuidPrefix& peer, std::string_view reason) {

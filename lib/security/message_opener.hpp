@@ -84,6 +84,8 @@ class MessageOpener {
                                                           ProtectionKind due);
     [[nodiscard]] Outcome pass(const wire::Frame& frame, EntityId sender, const Cursor& cursor);
     [[nodiscard]] std::uint8_t* allocate(std::size_t size);
+    // For a submessage that has less protection than is due.
+    void reject_weak(Link& link, const wire::FrameEndpoints& endpoints, const Proof& proof);
     void reject(const GuidPrefix& peer, std::string_view reason);
 
     GuidPrefix own_prefix_;

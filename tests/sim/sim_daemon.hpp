@@ -83,6 +83,10 @@ class SimDaemon {
         return service::explain_topic({service_->view(), store_->status(), now_}, topic);
     }
     [[nodiscard]] std::size_t events_of(EventKind kind) const;
+    // As the metric events_total has it: with the suppressed ones.
+    [[nodiscard]] std::uint64_t total_of(EventKind kind) const {
+        return events_.counts().at(static_cast<std::size_t>(kind));
+    }
     [[nodiscard]] std::vector<Event> events() const { return events_.latest(); }
     // What the next run would find.
     [[nodiscard]] store::Inventory inventory() const { return store_->inventory(); }

@@ -21,6 +21,7 @@ struct Notice {
         authentication_failed,
         access_denied,
         message_rejected,
+        message_excused,  // rejected too, but a stock peer sends such messages
         limit_reached
     };
     Kind kind{};

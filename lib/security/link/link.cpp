@@ -47,6 +47,7 @@ void Link::set_data(discovery::ParticipantData data) {
 
 void Link::remove_endpoint(EntityId remote, bool may_return) {
     endpoints_.erase(remote);
+    departing_readers_.erase(remote);
     if (may_return) return;
     forget_matches([remote](const EndpointPair& pair) { return pair.remote == remote; });
 }

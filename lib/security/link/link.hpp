@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 namespace durability::security {
@@ -70,6 +71,8 @@ class Link {
     // --- received messages
     [[nodiscard]] PeerKeys::Key* find_key(std::uint32_t id) { return keys_.find(id); }
     [[nodiscard]] ReplayGuard& replay_guard() { return guard_; }
+    // The peer's readers that were last heard without the protection that is due.
+    [[nodiscard]] std::unordered_set<EntityId>& departing_readers() { return departing_readers_; }
 
     // --- restarts
     // Nothing if the record is the same as at the last call.
@@ -101,6 +104,7 @@ class Link {
     PeerKeys keys_;
     ReplayGuard guard_;
     std::unordered_map<EntityId, const TopicGovernance*> endpoints_;
+    std::unordered_set<EntityId> departing_readers_;
     SharedKeys shared_;
     SequenceNumber last_builtin_{0};  // the last token of share_builtin_keys()
     bool has_changed_{true};

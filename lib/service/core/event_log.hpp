@@ -33,6 +33,8 @@ class EventLog {
     void report(Event event, std::string_view subject, Now now);
     // An event that happens rarely and must not be held back.
     void report_always(Event event, Now now);
+    // Counts an event without reporting it.
+    void count(EventKind kind);
     // Sends out counts whose quiet time is over; forgets silent subjects.
     void tick(Now now);
     [[nodiscard]] MonoTime next_deadline() const { return due_; }
@@ -45,7 +47,7 @@ class EventLog {
     [[nodiscard]] std::vector<Event> latest() const { return {ring_.begin(), ring_.end()}; }
     // The number of the newest event; 0 before the first.
     [[nodiscard]] std::uint64_t last_number() const { return last_number_; }
-    // How often each kind was reported, whatever the rate limit made of it; by EventKind.
+    // How often each kind occurred, including suppressed events; by EventKind.
     [[nodiscard]] const std::array<std::uint64_t, event_kind_count>& counts() const {
         return counts_;
     }
@@ -65,8 +67,6 @@ class EventLog {
     MonoTime due_{MonoTime::max()};  // when the first suppressed count may go out
     MonoTime pruned_{};              // when silent subjects were last forgotten
     std::deque<Event> outgoing_;
-    void count(EventKind kind);
-
     boost::circular_buffer<Event> ring_{kept};
     std::uint64_t last_number_{0};
     std::array<std::uint64_t, event_kind_count> counts_{};

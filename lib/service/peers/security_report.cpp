@@ -28,8 +28,8 @@ std::string describe_peer(const discovery::Spdp& spdp, const GuidPrefix& prefix)
 // Both participants notice most things. One of them reports each.
 bool is_reported_by(Side side, const security::Notice& notice, const GuidPrefix& own) {
     using Kind = security::Notice::Kind;
-    if (notice.kind == Kind::message_rejected || notice.name == "limits.replay_window" ||
-        notice.subject.prefix == own)
+    if (notice.kind == Kind::message_rejected || notice.kind == Kind::message_excused ||
+        notice.name == "limits.replay_window" || notice.subject.prefix == own)
         return true;
     const bool is_about_reader =
         notice.kind == Kind::access_denied && notice.subject.entity.is_reader();
@@ -68,6 +68,8 @@ void report_security(Context& context,
             return report(EventKind::AuthenticationFailed, peer_fields(), peer);
         case Kind::message_rejected:
             return report(EventKind::MessageRejected, peer_fields(), peer);
+        case Kind::message_excused:
+            return context.events.count(EventKind::MessageRejected);
         case Kind::access_denied:
             return report(EventKind::AccessDenied,
                           {{"topic", notice.name},
