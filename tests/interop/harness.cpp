@@ -200,6 +200,8 @@ std::unique_ptr<Process> World::peer(Vendor vendor,
     words.insert(words.end(), {std::string(command), "--domain", std::to_string(domain_)});
     // Of two, the last one counts.
     words.insert(words.end(), {"--timeout", "120"});
+    // A typed reader would match a Fast DDS 3 writer only after a type lookup, when that writer may
+    // have begun to write.
     if (vendor == Vendor::cyclone && command == "sub")
         std::ranges::copy(match_by_type_name(), std::back_inserter(words));
     words.insert(words.end(), options.begin(), options.end());

@@ -38,9 +38,7 @@ inline constexpr std::array both_vendors{Vendor::cyclone, Vendor::fastdds};
 
 // The Fast DDS peers are of version 3: those of another release (other_release.sh).
 bool has_fastdds_3();
-// The options of a reader that must match Cyclone DDS writers, or is one of Cyclone DDS. Version
-// 0.10 asks a Fast DDS 3 endpoint once for its type, and at times loses the answer: the two then
-// never match. If the reader announces no type, they go by the name.
+// The options of a reader that announces no type beside Fast DDS 3, and so matches by type name.
 Words match_by_type_name();
 
 // The rule file that is packaged with the daemon under test.

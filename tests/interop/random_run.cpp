@@ -10,7 +10,6 @@
 #include <csignal>
 #include <cstdlib>
 #include <fstream>
-#include <iterator>
 #include <stdexcept>
 #include <thread>
 #include <utility>
@@ -190,25 +189,20 @@ void RandomRun::start_readers(const ProcessPlan& plan) {
         kinds.emplace_back(name(kind));
     Readers& readers = readers_.emplace_back();
     readers.plan = plan;
-    Words options{"--topic",
-                  topic_name(plan.topic),
-                  "--type",
-                  plan_.keyed[plan.topic] ? "keyed" : "unkeyed",
-                  "--readers",
-                  std::to_string(plan.readers.size()),
-                  "--reader-delay",
-                  std::to_string(plan.apart.count()),
-                  "--reader-durability",
-                  fmt::format("{}", fmt::join(kinds, ",")),
-                  "--stay",
-                  "--timeout",
-                  "900"};
-    const auto is_cyclone_writer = [&](const WriterPlan& writer) {
-        return writer.topic == plan.topic && writer.vendor == Vendor::cyclone;
-    };
-    if (std::ranges::any_of(plan_.writers, is_cyclone_writer))
-        std::ranges::copy(match_by_type_name(), std::back_inserter(options));
-    readers.process = world_.subscriber(plan.vendor, options);
+    readers.process = world_.subscriber(plan.vendor,
+                                        {"--topic",
+                                         topic_name(plan.topic),
+                                         "--type",
+                                         plan_.keyed[plan.topic] ? "keyed" : "unkeyed",
+                                         "--readers",
+                                         std::to_string(plan.readers.size()),
+                                         "--reader-delay",
+                                         std::to_string(plan.apart.count()),
+                                         "--reader-durability",
+                                         fmt::format("{}", fmt::join(kinds, ",")),
+                                         "--stay",
+                                         "--timeout",
+                                         "900"});
 }
 
 void RandomRun::end_daemon(bool kill) {

@@ -52,7 +52,7 @@ add_dependencies(peers_cyclone_types peers_idl_generate)
 target_include_directories(peers_cyclone_types SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR})
 target_link_libraries(peers_cyclone_types PUBLIC CycloneDDS::ddsc)
 
-add_executable(peer_cyclone cyclone_peer.cpp cyclone_types.cpp)
+add_executable(peer_cyclone cyclone_peer.cpp cyclone_type_resolver.cpp cyclone_types.cpp)
 target_link_libraries(peer_cyclone PRIVATE peer_common peers_cyclone_types)
 target_compile_definitions(peer_cyclone PRIVATE
     CYCLONE_HAS_BATCHING_QOS=$<VERSION_GREATER_EQUAL:${CycloneDDS_VERSION},0.10.5>)

@@ -1,4 +1,5 @@
 // peer_cyclone: the test peer on an unmodified Cyclone DDS.
+#include "cyclone_type_resolver.hpp"
 #include "cyclone_types.hpp"
 #include "enclave.hpp"
 #include "endpoint.hpp"
@@ -9,6 +10,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <optional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -201,8 +203,12 @@ class CycloneParticipant final : public Participant {
         topic_ = need(
             dds_create_topic(participant_, &descriptor, options.topic.c_str(), qos.get(), nullptr),
             "create topic");
+        if constexpr (needs_type_resolver) {
+            if (options.type_information) type_resolver_.emplace(participant_, options);
+        }
     }
     ~CycloneParticipant() override {
+        type_resolver_.reset();
         if (namer_.joinable()) namer_.join();
         dds_delete(participant_);
     }
@@ -219,6 +225,7 @@ class CycloneParticipant final : public Participant {
     dds_entity_t participant_{};
     dds_entity_t topic_{};
     std::thread namer_;
+    std::optional<TypeResolver> type_resolver_;
 };
 
 void listen_to_writer(dds_listener_t* listener) {

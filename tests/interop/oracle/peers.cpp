@@ -10,7 +10,7 @@ namespace durability::interop {
 namespace {
 
 // A peer numbers its values from a start of the test's choice.
-constexpr std::size_t numbers_per_writer = 10'000;
+constexpr std::size_t numbers_of_a_writer = 10'000;
 
 Words options_of(const oracle::Topic& topic, const oracle::Endpoint& endpoint) {
     static const Words kinds{"volatile", "transient_local", "transient", "persistent"};
@@ -62,7 +62,7 @@ test::Process& Peers::start_writer(const Words& more) {
     Words words = options_of(scenario_.topic, writer);
     words.insert(words.end(), {"--ownership-strength", std::to_string(writer.strength)});
     words.insert(words.end(), {"--autodispose", writer.autodispose ? "yes" : "no"});
-    words.insert(words.end(), {"--start-seq", std::to_string(index * numbers_per_writer + 1)});
+    words.insert(words.end(), {"--start-seq", std::to_string(index * numbers_of_a_writer + 1)});
     words.insert(words.end(), {"--wait-matched", "0"});
     words.insert(words.end(), more.begin(), more.end());
     return *writers_.emplace_back(testbed_.publisher(writer, words));
@@ -83,12 +83,12 @@ std::vector<SampleLine> Peers::samples(std::size_t index) const {
 }
 
 std::optional<std::size_t> Peers::operation_of(const SampleLine& sample) const {
-    const std::size_t author = sample.number / numbers_per_writer;
+    const std::size_t author = sample.number / numbers_of_a_writer;
     std::size_t values = 0;
     for (std::size_t index = 0; index < scenario_.operations.size(); ++index) {
         const oracle::Operation& operation = scenario_.operations[index];
         if (operation.writer != author || operation.change != oracle::Change::write) continue;
-        if (++values == sample.number % numbers_per_writer) return index;
+        if (++values == sample.number % numbers_of_a_writer) return index;
     }
     return std::nullopt;
 }
