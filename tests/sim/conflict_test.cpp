@@ -124,6 +124,18 @@ TEST_CASE("a later writer's smaller resource limit is reported, and does not app
     CHECK(read_late(world, limited, {first, later}) == Lines{"4", "1 2 3 4"});
 }
 
+TEST_CASE("a conflict in the cleanup delay alone shows that delay") {
+    World world;
+    world.start_daemon();
+    publish(world, keeping_last(5));
+    EndpointChoice delayed = keeping_last(5);
+    delayed.service = DurabilityServiceQos{.service_cleanup_delay = {.seconds = 45},
+                                           .history = {HistoryKind::keep_last, 5}};
+    const Guid later = publish(world, delayed);
+    CHECK(reported(world) ==
+          Lines{conflict(later, contract_text(5) + " cleanup_delay 45s", contract_text(5))});
+}
+
 TEST_CASE("a writer with the first one's type and DURABILITY_SERVICE, or none, is not reported") {
     const EndpointChoice choice =
         GENERATE(keeping_last(2), EndpointChoice{.durability = DurabilityKind::persistent});

@@ -1,5 +1,6 @@
 #include "service/ingest/group_opener.hpp"
 
+#include "base/text.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
 
@@ -27,6 +28,8 @@ std::string describe(const Contract& contract) {
     if (contract.max_bytes != unlimited) text += fmt::format(" max_bytes {}", contract.max_bytes);
     if (contract.max_age != infinite_duration)
         text += fmt::format(" max_age {}s", contract.max_age / std::chrono::seconds{1});
+    if (contract.cleanup_delay != infinite_duration)
+        text += " cleanup_delay " + format_duration(contract.cleanup_delay);
     return text;
 }
 
