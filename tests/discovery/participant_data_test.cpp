@@ -1,7 +1,8 @@
 #include "discovery/participant_data.hpp"
 
-#include "discovery/messages.hpp"
 #include "golden/datagrams.hpp"
+
+#include "discovery/messages.hpp"
 
 #include <catch2/catch.hpp>
 

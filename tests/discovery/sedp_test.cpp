@@ -1,7 +1,8 @@
 #include "discovery/sedp.hpp"
 
-#include "discovery/messages.hpp"
 #include "golden/datagrams.hpp"
+
+#include "discovery/messages.hpp"
 #include "wire/inline_qos.hpp"
 #include "wire/message_builder.hpp"
 

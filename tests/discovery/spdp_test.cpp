@@ -1,7 +1,8 @@
 #include "discovery/spdp.hpp"
 
-#include "discovery/messages.hpp"
 #include "golden/datagrams.hpp"
+
+#include "discovery/messages.hpp"
 #include "wire/inline_qos.hpp"
 #include "wire/message_builder.hpp"
 

@@ -23,9 +23,10 @@ function(durabilityd_add_fuzz_target name)
         target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer LINKER:--defsym=LLVMFuzzerTestOneInput=fuzz_${name}_input)
         add_dependencies(fuzzers fuzz_${name})
         add_test(NAME fuzz_seeds_${name} COMMAND fuzz_replay ${name} --unpack seeds_${name} ${ARG_CORPUS})
-        add_test(NAME fuzz_${name} COMMAND fuzz_${name} -max_total_time=120 -timeout=25 -artifact_prefix=${name}- seeds_${name})
+        durabilityd_add_command_test(fuzz_${name} LABELS fuzz
+            COMMAND fuzz_${name} -max_total_time=120 -timeout=25 -artifact_prefix=${name}- seeds_${name})
         set_tests_properties(fuzz_seeds_${name} PROPERTIES FIXTURES_SETUP seeds_${name})
-        set_tests_properties(fuzz_${name} PROPERTIES LABELS fuzz FIXTURES_REQUIRED seeds_${name})
+        set_tests_properties(fuzz_${name} PROPERTIES FIXTURES_REQUIRED seeds_${name})
     endif()
 endfunction()
 

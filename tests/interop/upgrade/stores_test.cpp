@@ -96,7 +96,7 @@ Lines topic_states(const World& world, const std::string& topic) {
 
 }  // namespace
 
-TEST_CASE("the stores of all releases are dumped and served whole") {
+TEST_CASE("the stores of all releases are dumped and served whole", "[cpu:50]") {
     const std::string store = GENERATE("b994c7c/store-sigterm",
                                        "b994c7c/store-sigkill",
                                        "abe10f1/store-sigterm",
@@ -127,7 +127,7 @@ TEST_CASE("the stores of all releases are dumped and served whole") {
     world.stop_daemon();
 }
 
-TEST_CASE("the file that a release exported is imported whole") {
+TEST_CASE("the file that a release exported is imported whole", "[cpu:50]") {
     // An import gives the samples new writers and sequence numbers.
     const auto without_writers = [](const Lines& lines) {
         static const std::regex identity(" writer=[^ ]* number=[0-9]*");
