@@ -197,4 +197,10 @@ TEST_CASE("with a flush interval a kill loses nothing, and a power cut at most t
     }
 }
 
+// In this schedule max_bytes evicts a value in front of a dispose, a later value follows the
+// dispose, and the write buffer is rewritten without the evicted value before a kill.
+TEST_CASE("a dispose between an evicted value and a later one is retained alike after a kill") {
+    Trial(40'707'907).run();
+}
+
 }  // namespace flush_model_test

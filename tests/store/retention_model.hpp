@@ -53,9 +53,9 @@ class RetentionModel {
                remove_ended(item.instance)) {
         }
         while (has_too_many(1))
-            items.pop_front();
+            remove_oldest(item.instance);
         while (bytes() + item.bytes > contract_.max_bytes)
-            items.pop_front();
+            remove_oldest(item.instance);
         items.push_back(item);
         return true;
     }
@@ -81,9 +81,9 @@ class RetentionModel {
         while ((has_too_many(0) || bytes() > contract_.max_bytes) && remove_ended()) {
         }
         while (has_too_many(0))
-            items.pop_front();
+            remove_oldest();
         while (bytes() > contract_.max_bytes)
-            items.pop_front();
+            remove_oldest();
     }
 
     [[nodiscard]] std::uint64_t instances() const {
@@ -154,8 +154,16 @@ class RetentionModel {
         while (is_full() && remove_ended()) {
         }
         while (is_full())
-            items.pop_front();
+            remove_oldest();
         return true;
+    }
+    // No operation stays in front of an instance's first value. `arriving` is about to get a value.
+    void remove_oldest(std::optional<std::uint32_t> arriving = {}) {
+        const Item oldest = items.front();
+        items.pop_front();
+        if (oldest.operation == 0 &&
+            (oldest.instance == arriving || values_of(oldest.instance) > 0))
+            remove_leading_operations(oldest.instance);
     }
     void remove_leading_operations(std::optional<std::uint32_t> instance) {
         if (!instance) return;

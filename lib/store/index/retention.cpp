@@ -4,6 +4,8 @@
 #include <limits>
 #include <map>
 #include <optional>
+#include <set>
+#include <vector>
 
 namespace durability::store {
 namespace {
@@ -127,6 +129,9 @@ void displace_oldest(SampleIndex& index,
     displaced.limit = limit;
     ++displaced.values;
     displaced.fewest_left = std::min(displaced.fewest_left, left);
+    // Recovery, which may not find the evicted value, would drop these operations too.
+    while (left > 0 && begins_with_operation(index, entry.instance))
+        evicted.push_back(index.pop_oldest_of(entry.instance));
 }
 
 void displace_oldest_instance(SampleIndex& index, Evicted& evicted, Displaced& displaced) {
@@ -152,6 +157,19 @@ void evict_one_instance(SampleIndex& index,
     evict_ended(index, SampleIndex::none, evicted, displaced, [&] {
         return index.instance_count() == before;
     });
+}
+
+// The operations that displace_oldest() evicts together with `value`.
+std::vector<SampleIndex::Position> operations_going_with(const SampleIndex& index,
+                                                         const SampleIndex::Entry& value,
+                                                         bool is_refilled) {
+    std::vector<SampleIndex::Position> operations;
+    if (value.instance == SampleIndex::none || index.is_operation(value)) return operations;
+    SampleIndex::Position at = value.next;
+    for (; at != SampleIndex::none && index.is_operation(index.at(at)); at = index.at(at).next)
+        operations.push_back(at);
+    if (at == SampleIndex::none && !is_refilled) operations.clear();
+    return operations;
 }
 
 // What a history must have room for, beside its samples.
@@ -316,12 +334,18 @@ Replaced replaced_by(SampleIndex& index, const Contract& contract, const Arrivin
              at = index.at(at).next)
             take(index.at(at));
     }
+    std::set<SampleIndex::Position> taken_early;
     for (auto at = index.begin_position(); is_full(); ++at) {
         const SampleIndex::Entry& one = index.at(at);
-        if (one.dead) continue;
+        if (one.dead || taken_early.contains(at)) continue;
         const bool has_ended =
             one.instance != SampleIndex::none && index.instance(one.instance).has_ended;
-        if (one.instance == id ? one.arrival >= kept : !has_ended) take(one);
+        if (one.instance == id ? one.arrival < kept : has_ended) continue;
+        take(one);
+        for (const auto operation : operations_going_with(index, one, one.instance == id)) {
+            take(index.at(operation));
+            taken_early.insert(operation);
+        }
     }
     return replaced;
 }
