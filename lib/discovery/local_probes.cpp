@@ -41,7 +41,11 @@ std::vector<LocalProbes::Probe> LocalProbes::take_due(MonoTime now) {
     for (Target& target : targets_) {
         if (target.due > now) continue;
         const bool is_guessed = target.socket.is_guessed;
-        probes.push_back({target.socket.locator, is_guessed ? now : target.opened});
+        // Most nodes answer the first probe, and then keep the path over loopback.
+        const bool is_repeat = now >= after(target.opened, min_probe_interval);
+        probes.push_back({target.socket.locator,
+                          is_guessed ? now : target.opened,
+                          is_guessed || (target.socket.has_every_address && is_repeat)});
         const Duration longest = is_guessed ? for_guesses : max_probe_interval;
         target.due =
             after(now, std::clamp<Duration>(now - target.opened, min_probe_interval, longest));

@@ -17,6 +17,7 @@ struct LocalSocket {
     std::uint64_t id{0};  // changes when another process takes the port
     bool is_guessed{
         false};  // without the socket table: the port may be closed, or change its owner
+    bool has_every_address{false};  // `locator` names loopback, but the socket is bound to all
     friend bool operator==(const LocalSocket&, const LocalSocket&) = default;
 };
 
@@ -25,6 +26,9 @@ class LocalProbes {
     struct Probe {
         Locator to;
         MonoTime opened{};  // when the socket was first seen; a guessed one may be new each time
+        // The probe also goes to that port of the host's other addresses. Cyclone DDS 11 drops an
+        // announcement that arrives on loopback unless it uses that interface.
+        bool is_for_every_address{false};
     };
 
     // A new socket is due at once, and then at growing intervals.

@@ -573,7 +573,12 @@ void Spdp::probe_local_sockets(MonoTime now, rtps::Outbox& outbox) {
             return remote.knows_us && remote.heard > probe.opened && remote.user->is_on_this_host &&
                    remote.metatraffic->locators.front().port == probe.to.port;
         });
-        if (!is_known) unanswered.push_back(probe.to);
+        if (is_known) continue;
+        unanswered.push_back(probe.to);
+        for (const Network& own : networks_) {
+            if (probe.is_for_every_address && own.address.family() == probe.to.ip().family())
+                unanswered.push_back(Locator::udp(own.address, probe.to.physical_port()));
+        }
     }
     const bool is_announcing = next_announcement_ != MonoTime::max();
     if (unanswered.empty() || !is_announcing) return;
