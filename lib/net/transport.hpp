@@ -22,6 +22,7 @@ struct Arrival {
     IpAddress at{};                    // the address of this machine; unspecified: a group
     int interface { 0 };               // its index; 0 if the transport does not tell
     std::chrono::nanoseconds time{0};  // the kernel's timestamp, which orders a host's datagrams
+    IpAddress group{};                 // to which the datagram was sent; unspecified: to none
 };
 
 struct Incoming {

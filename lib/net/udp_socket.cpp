@@ -87,11 +87,11 @@ UdpSocket::Arrival arrival_of(::msghdr& header, const SocketAddress& source) {
             const auto info = content_of<::in6_pktinfo>(control);
             arrival.interface = static_cast<int>(info.ipi6_ifindex);
             const IpAddress to = from_in6(info.ipi6_addr).in_zone(arrival.interface);
-            if (!to.is_multicast()) arrival.at = to;
+            (to.is_multicast() ? arrival.group : arrival.at) = to;
         } else if (control->cmsg_level == IPPROTO_IP && control->cmsg_type == IP_PKTINFO) {
             const auto info = content_of<::in_pktinfo>(control);
             const std::uint32_t to = ntohl(info.ipi_addr.s_addr);
-            if (!IN_MULTICAST(to)) arrival.at = to;
+            (IN_MULTICAST(to) ? arrival.group : arrival.at) = to;
             arrival.interface = info.ipi_ifindex;
         }
     }
@@ -201,6 +201,14 @@ Status UdpSocket::join(IpAddress group, const Interface& interface) {
 void UdpSocket::leave(IpAddress group, const Interface& interface) {
     // Where it was not a member nothing is left to do.
     std::ignore = set_membership(descriptor_->native_handle(), group, interface.index, false);
+}
+
+void UdpSocket::share_memberships(IpFamily family) {
+    const bool is_v6 = family == IpFamily::v6;
+    set_option(descriptor_->native_handle(),
+               is_v6 ? int{IPPROTO_IPV6} : int{IPPROTO_IP},
+               is_v6 ? IPV6_MULTICAST_ALL : IP_MULTICAST_ALL,
+               1);
 }
 
 void UdpSocket::wait_readable(std::function<void()> ready) {

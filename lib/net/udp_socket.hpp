@@ -51,6 +51,9 @@ class UdpSocket {
     // Leaves it again; an interface that is gone, too.
     void leave(IpAddress group, const Interface& interface);
 
+    // From now on a socket of multicast() also receives the groups that other sockets have joined.
+    void share_memberships(IpFamily family);
+
     [[nodiscard]] std::uint16_t port() const { return port_; }
     // Octets the kernel granted for receiving.
     [[nodiscard]] std::size_t receive_buffer() const { return receive_buffer_; }

@@ -311,8 +311,9 @@ void DomainRuntime::look_at_network() {
     }
     const NetworkChange change =
         judge_change(known_addresses_, sockets_.interfaces, *available, chosen, peers);
+    if (change != NetworkChange::none) sockets_.interfaces = std::move(chosen);
+    if (groups_) groups_->on_links_changed();
     if (change == NetworkChange::none) return;
-    sockets_.use(std::move(chosen));
     report_network();
     // Participants that are about to begin find the addresses there.
     if (replacing_) return;

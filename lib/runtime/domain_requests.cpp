@@ -7,6 +7,8 @@
 #include "service/core/timing.hpp"
 #include "service/rules/key_finders.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace durability::runtime {
@@ -59,6 +61,10 @@ void DomainRuntime::status(std::function<void(DomainStatus)> done) {
         if (transports_) {
             status.datagrams_sent = transports_->sent();
             status.datagrams_dropped = transports_->dropped();
+        }
+        if (groups_) {
+            const discovery::Spdp& spdp = service_->participant_of(service::Side::ingest).spdp();
+            std::ranges::move(groups_->remarks(spdp), std::back_inserter(status.hidden));
         }
         status.clock = clock_state_name(clock_state());
         status.sync_times = store_->sync_times();

@@ -145,6 +145,12 @@ Status DomainRuntime::connect(service::DomainOptions& options, store::Store& sto
     keys_.emplace(config.store.runtime_directory, domain_);
     if (auto chosen = choose_identity(options); !chosen) return tl::unexpected(chosen.error());
     transports_.emplace(shared_.context, shared_.buffers, sockets_, shared_.max_connections);
+    if (sockets_.multicast) {
+        const auto announce = [this](const std::set<int>& links) {
+            if (service_ && service_->announced()) transports_->repeat_announcements(links);
+        };
+        groups_.emplace(shared_.context, sockets_, !wanted_interfaces_.empty(), announce);
+    }
     auto announce_to = announce_locators(config.network, domain_, sockets_.port_base);
     if (!announce_to) return tl::unexpected(announce_to.error());
     options.announce_to = std::move(*announce_to);
@@ -208,6 +214,7 @@ void DomainRuntime::note_refused(std::size_t participant, std::span<const Locato
 // The sockets are bound to every address. Programs of this machine are heard at each: the kernel
 // names the interface that has it, not loopback.
 bool DomainRuntime::is_to_be_heard(const net::Arrival& arrival) const {
+    if (arrival.group.is_multicast() && !is_discovery_group(arrival.group)) return false;
     // The daemon opens TCP connections only to participants that it has heard of.
     if (wanted_interfaces_.empty() || arrival.from.is_tcp_v4()) return true;
     const std::vector<net::Interface>& used = sockets_.interfaces;
@@ -259,6 +266,10 @@ void DomainRuntime::turn() {
     if (listening_ && now.mono >= after(std::exchange(last_turn_, now.mono), stopped)) {
         transports_->poll();
         now = system_now();
+    }
+    if (groups_) {
+        groups_->on_participants(
+            service_->participant_of(service::Side::ingest).spdp().participants().size());
     }
     service_->turn(now);
     submit_commands();
@@ -378,6 +389,7 @@ void DomainRuntime::stop(bool goodbye) {
     answer_open();
     timer_.cancel();
     local_sockets_.stop();
+    groups_.reset();
     if (transports_) transports_->close();
     resolver_.reset();
     // False: the disk did not answer in time, and the store ends when it does. What was

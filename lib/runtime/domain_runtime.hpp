@@ -8,6 +8,7 @@
 #include "durability/config.hpp"
 #include "durability/error.hpp"
 #include "net/asio.hpp"
+#include "runtime/discovery_groups.hpp"
 #include "runtime/domain_sockets.hpp"
 #include "runtime/domain_transports.hpp"
 #include "runtime/key_files.hpp"
@@ -158,6 +159,7 @@ class DomainRuntime {
     std::unique_ptr<store::StoreThread> store_;
     DomainSockets sockets_;
     std::optional<DomainTransports> transports_;  // set when the sockets are bound
+    std::optional<DiscoveryGroups> groups_;       // likewise, with network.multicast
     std::optional<HostResolver> resolver_;
     std::optional<KeyFiles> keys_;  // set when the sockets are bound
     std::vector<std::string> wanted_interfaces_;

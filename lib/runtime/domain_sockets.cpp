@@ -168,11 +168,6 @@ std::vector<IpAddress> addresses_of_host(const HostPort& entry, const ResolvedHo
     return {entry.address->in_zone(zone)};
 }
 
-std::vector<IpAddress> spdp_groups(IpFamily family) {
-    if (family == IpFamily::v4) return {IpAddress(wire::spdp_multicast_address)};
-    return {wire::spdp_ipv6_groups.begin(), wire::spdp_ipv6_groups.end()};
-}
-
 // The socket table shows neither the zone of an address, nor one for a socket that has all.
 IpAddress address_to_probe(const IpAddress& bound, std::span<const net::Interface> interfaces) {
     if (bound.is_unspecified()) return IpAddress::loopback(bound.family());
@@ -214,27 +209,6 @@ std::vector<Locator> DomainSockets::user_locators(service::Side side) const {
     return locators;
 }
 
-void DomainSockets::use(std::vector<net::Interface> chosen) {
-    if (multicast) {
-        const auto socket_of = [this](const IpAddress& group) {
-            return (group.is_v6() ? multicast_v6 : multicast).get();
-        };
-        // A membership goes with the interface's index, and there may be few: those of interfaces
-        // that were removed are given back as well.
-        for (const net::Interface& interface : interfaces) {
-            for (const IpAddress& group : spdp_groups(interface.address.family()))
-                socket_of(group)->leave(group, interface);
-        }
-        // One that cannot be joined leaves unicast peers to find each other.
-        for (const net::Interface& interface : chosen) {
-            if (!interface.has_groups()) continue;
-            for (const IpAddress& group : spdp_groups(interface.address.family()))
-                std::ignore = socket_of(group)->join(group, interface);
-        }
-    }
-    interfaces = std::move(chosen);
-}
-
 bool DomainSockets::has_ports_of(service::Side side,
                                  const service::ParticipantIdentity& identity) const {
     const SideSockets& own = sides[side];
@@ -273,7 +247,8 @@ std::vector<discovery::LocalSocket> DomainSockets::local_discovery_sockets(
             return side.metatraffic->port() == socket.port;
         });
         const Locator at = Locator::udp(address_to_probe(socket.address, interfaces), socket.port);
-        if (!is_own && !at.is_multicast()) found.push_back({at, socket.inode});
+        if (!is_own && !at.is_multicast())
+            found.push_back({at, socket.inode, false, socket.address.is_unspecified()});
     }
     return found;
 }
@@ -313,7 +288,6 @@ Result<DomainSockets> open_sockets(
     const Status bound =
         binder.bind(net::UdpSocket::multicast, *port, sockets.multicast, sockets.multicast_v6);
     if (!bound) return tl::unexpected(bound.error());
-    sockets.use(sockets.interfaces);
     return sockets;
 }
 

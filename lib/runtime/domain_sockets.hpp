@@ -37,8 +37,6 @@ struct DomainSockets {
     std::uint16_t port_base{0};
     bool has_ipv6{false};  // network.ipv6 is set, and the kernel has IPv6
 
-    // These instead of those in use.
-    void use(std::vector<net::Interface> chosen);
     [[nodiscard]] std::vector<Locator> metatraffic_locators(service::Side side) const;
     [[nodiscard]] std::vector<Locator> user_locators(service::Side side) const;
     // The discovery ports of the domain that other participants on this host have open. If the

@@ -3,6 +3,9 @@
 #include "discovery/locator_choice.hpp"
 #include "discovery/named_address.hpp"
 
+#include <algorithm>
+#include <functional>
+
 namespace durability::runtime {
 namespace {
 
@@ -84,6 +87,23 @@ void DomainTransports::add(const rtps::Transmit& transmit,
 
 net::SendResult DomainTransports::send(service::Side side,
                                        std::span<const rtps::Transmit> transmits) {
+    for (const rtps::Transmit& transmit : transmits) {
+        if (!transmit.is_announcement || std::ranges::none_of(transmit.to, &Locator::is_multicast))
+            continue;
+        last_announcements_[side] = transmit;
+        std::erase_if(last_announcements_[side].to, std::not_fn(&Locator::is_multicast));
+    }
+    return send(side, transmits, nullptr);
+}
+
+void DomainTransports::repeat_announcements(const std::set<int>& links) {
+    for (const service::Side side : {service::Side::ingest, service::Side::replay})
+        send(side, {&last_announcements_[side], 1}, &links);
+}
+
+net::SendResult DomainTransports::send(service::Side side,
+                                       std::span<const rtps::Transmit> transmits,
+                                       const std::set<int>* links) {
     datagrams_.clear();
     datagrams_v6_.clear();
     frames_.clear();
@@ -99,7 +119,8 @@ net::SendResult DomainTransports::send(service::Side side,
             // use the first one, and the copy on loopback names every address.
             const std::vector<net::Interface>& used = sockets_.interfaces;
             for (auto interface = used.rbegin(); interface != used.rend(); ++interface) {
-                if (interface->has_groups() && interface->address.family() == to.ip().family())
+                if (interface->has_groups() && interface->address.family() == to.ip().family() &&
+                    (links == nullptr || links->contains(interface->index)))
                     add(transmit, to, &*interface);
             }
         }

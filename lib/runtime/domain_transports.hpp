@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -31,11 +32,18 @@ class DomainTransports {
     // Reports the closed ports that the network has told of so far.
     void poll_errors(service::Side side);
     net::SendResult send(service::Side side, std::span<const rtps::Transmit> transmits);
+    // Sends each participant's last multicast announcement again, on the interfaces with these
+    // indexes.
+    void repeat_announcements(const std::set<int>& links);
 
     [[nodiscard]] std::uint64_t sent() const { return sent_; }
     [[nodiscard]] std::uint64_t dropped() const { return dropped_; }
 
   private:
+    // `links` restricts multicast to the interfaces with these indexes. Null: all in use.
+    net::SendResult send(service::Side side,
+                         std::span<const rtps::Transmit> transmits,
+                         const std::set<int>* links);
     void add(const rtps::Transmit& transmit, const Locator& to, const net::Interface* interface);
     // The address of this machine that the kernel sends from to `address`.
     [[nodiscard]] IpAddress source_towards(IpAddress address);
@@ -44,6 +52,7 @@ class DomainTransports {
     net::UdpTransport udp_;
     std::optional<net::UdpTransport> udp_v6_;
     net::TcpTransport tcp_;
+    service::PerSide<rtps::Transmit> last_announcements_;  // with their multicast locators only
     // These five hold the current call of send().
     std::vector<net::Outgoing> datagrams_;
     std::vector<net::Outgoing> datagrams_v6_;

@@ -2,6 +2,7 @@ durabilityd_add_test(discovery_test PROGRAM unit_tests LABELS unit
     SOURCES
         endpoint_data_test.cpp
         ipv6_test.cpp
+        join_policy_test.cpp
         locator_choice_test.cpp
         matching_test.cpp
         mismatch_test.cpp
