@@ -61,13 +61,8 @@ TEST_CASE("a group is empty when its samples have expired, and goes when it is t
         world.sync();
         CHECK(found_empty(world).empty());
         world.tell(WriterGone{topic, w1, wall_at(1'800'000'000)});
-        // Its history expires with this sweep; on disk it is gone a little later.
-        std::vector<GroupKey> empty = found_empty(world);
-        if (storage == StorageKind::disk) {
-            CHECK(empty.empty());
-            empty = found_empty(world);
-        }
-        CHECK(empty == std::vector{meta.key});
+        // Its history expires with this sweep, and the group is reported when the files are gone.
+        CHECK(found_empty(world) == std::vector{meta.key});
 
         world.tell(RemoveGroup{meta.key});
         CHECK(count_of<GroupKept>(world.out) == 0);

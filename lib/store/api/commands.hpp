@@ -59,6 +59,7 @@ class AppendBatch {
         bool must_be_newest{false};
         bool reports_win{false};      // see SamplesWon
         bool reports_storage{false};  // see SamplesStored
+        bool is_moved{false};         // from another group, so it is exempt from the quota
         // So many entries from this one on were joined; 0 for one that stands alone, and for those
         // behind the first.
         std::uint32_t joined{0};
@@ -95,6 +96,7 @@ class AppendBatch {
     // Sets Entry::reports_win of the sample added last.
     void report_win() { entries_.back().reports_win = true; }
     void report_storage() { entries_.back().reports_storage = true; }
+    void mark_as_moved() { entries_.back().is_moved = true; }
     // Sets Entry::clock_error of the sample added last.
     void trust_timestamp(Duration error) { entries_.back().clock_error = error; }
     // A number of that writer that needs no storing (a duplicate, a gap): only its mark moves, in
@@ -210,6 +212,9 @@ struct WriterGone {
     std::string node{};
     std::string_view end{};
     bool is_final{false};  // the writer has exited or died, and has no persistence GUID
+    // The writer belongs to another group now. This one drops its samples at once, without an
+    // event, and answers with WriterForgotten if it has stored any.
+    bool has_moved{false};
 };
 using durability::WriterQos;
 // Somebody is there who sends samples of that writer: what is kept of it has no date any more.
@@ -380,6 +385,17 @@ struct CloneWriter {
     Guid source;
     Guid clone;
 };
+// Appends the retained samples of `source` in the group `from` to the group `to`, as a backlog of
+// that writer, and answers with WriterCopied. Samples that `to` has passed already are left out.
+struct CopyWriter {
+    GroupHandle from{0};
+    GroupHandle to{0};
+    Guid source;
+    Arrival restarted_after{0};  // see Publisher::restarted_after
+    // Set: the writer is matched, with this QoS. Empty: it has ended or is absent, and keeps its
+    // QoS.
+    std::optional<WriterQos> qos{};
+};
 // An operator's request about a topic's versions. It waits for versions that are being saved, and
 // a change is answered when a power cut cannot undo it.
 struct AskVersions {
@@ -427,6 +443,7 @@ using Command = std::variant<OpenGroup,
                              AbortPut,
                              SaveVersion,
                              CloneWriter,
+                             CopyWriter,
                              AskVersions>;
 
 struct KnownWriter {
@@ -460,6 +477,13 @@ struct EmptyGroups {
 struct WriterForgotten {
     GroupHandle group{0};
     Guid source_writer;
+};
+// The copies are durable once a Committed names `source_writer` in the new group, through `last`.
+struct WriterCopied {
+    Guid source_writer;
+    bool is_complete{false};     // false: a sample could not be read
+    SequenceNumber last{};       // 0: there was nothing to copy
+    Arrival restarted_after{0};  // among the copies; 0: their numbers do not begin anew
 };
 struct GroupKept {
     GroupMeta meta;
@@ -695,6 +719,7 @@ struct VersionsAnswered {
 using Completion = std::variant<GroupOpened,
                                 EmptyGroups,
                                 WriterForgotten,
+                                WriterCopied,
                                 GroupKept,
                                 WriterResumed,
                                 Committed,

@@ -61,6 +61,7 @@ void DeferredInput::add(std::span<const AppendBatch::Entry> entries) {
         if (entry.must_be_newest) batch.keep_if_newest();
         if (entry.reports_win) batch.report_win();
         if (entry.reports_storage) batch.report_storage();
+        if (entry.is_moved) batch.mark_as_moved();
         batch.trust_timestamp(entry.clock_error);
     }
     if (entries.size() > 1) batch.join(entries.size());

@@ -209,7 +209,13 @@ void WriterLifecycle::retire(Group& group, const WriterGone& command, Out& out) 
     if (!index) return;
     SourceWriter& writer = group.writers[*index];
     if (!writer.buffers.empty()) buffer_.flush(group, out);
-    if (writer.retired || segments_.is_leaving(writer)) return;
+    if (segments_.is_leaving(writer)) return;
+    if (command.has_moved) {
+        expire_writers(group, {*index});
+        group.work.expired.back().samples = 0;
+        return;
+    }
+    if (writer.retired) return;
     const Duration delay = delay_of(group, writer);
     if (delay <= Duration::zero()) return expire_writers(group, {*index});
     if (writer.logs.empty() && writer.buffers.empty()) {
@@ -337,6 +343,7 @@ void WriterLifecycle::finish_expiry(Group& group, const GroupWork::Expired& expi
     if (writer.logs.empty() && writer.buffers.empty()) {
         out.push_back(WriterForgotten{group.handle, writer.guid});
         groups_.forget_writer(group, expired.writer);
+        groups_.note_possibly_empty(group.handle);
     } else {
         // It came back meanwhile, and may have left once more.
         writer.leaving = segments_.is_leaving(writer);

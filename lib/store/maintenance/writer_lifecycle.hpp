@@ -39,12 +39,12 @@ class WriterLifecycle : private WriterLifecycleParts {
     void expire_writers(Group& group, const std::vector<WriterIndex>& writers);
     // Forgets an expired writer after the removal of its segments, unless it has returned.
     void finish_expiry(Group& group, const GroupWork::Expired& expired, Out& out);
+    // Takes the unconfirmed owners of the group for gone, and stores what has waited for them.
+    void stop_deferring(Group& group, Out& out);
 
   private:
     void store_qos(Group& group, WriterIndex index, const WriterQos& qos, Out& out);
     void change_qos(Group& group, WriterIndex index, const WriterQos& qos, Out& out);
-    // Takes the unconfirmed owners of the group for gone, and stores what has waited for them.
-    void stop_deferring(Group& group, Out& out);
     void retry_deferred(Group& group, Out& out);
     void apply(const std::vector<DeferredInput::Item>& items, Out& out);
     void retire(Group& group, const WriterGone& command, Out& out);

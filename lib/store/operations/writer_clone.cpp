@@ -1,6 +1,7 @@
 #include "store/operations/writer_clone.hpp"
 
 #include <algorithm>
+#include <functional>
 
 namespace durability::store {
 namespace {
@@ -15,6 +16,50 @@ bool can_clone(const WriterCloneParts& store, const Group& group, const SourceWr
            !group.is_being_replaced && store.quota_.exceeded_limit(group, cost).empty();
 }
 
+std::vector<Arrival> arrivals_of(const WriterCloneParts& store, Group& group, WriterIndex writer) {
+    std::vector<Arrival> arrivals;
+    history_of(group, group.writers[writer]).index.for_each([&](const SampleIndex::Entry& entry) {
+        if (store.segments_[entry.log].writer == writer) arrivals.push_back(entry.arrival);
+    });
+    return arrivals;
+}
+
+// Reads the samples a few megabytes at a time, and appends what `add` puts into the batch for each.
+// False: some could not be read.
+bool append_again(const WriterCloneParts& store,
+                  GroupHandle group,
+                  std::vector<Arrival> arrivals,
+                  const std::function<void(ReadSample&, AppendBatch&)>& add,
+                  Out& out) {
+    constexpr std::size_t bytes_at_once = 4U << 20U;
+    ReadSamples rest{0, group, std::move(arrivals), bytes_at_once};
+    bool is_complete = true;
+    while (!rest.arrivals.empty()) {
+        SamplesRead read = store.reader_.read(rest, out);
+        if (read.samples.empty()) return false;
+        AppendBatch batch;
+        for (ReadSample& sample : read.samples) {
+            is_complete = is_complete && sample.retained;
+            if (sample.retained) add(sample, batch);
+        }
+        store.writers_.append(batch, out);
+        rest.arrivals.erase(rest.arrivals.begin(),
+                            rest.arrivals.begin() + std::ssize(read.samples));
+    }
+    return is_complete;
+}
+
+void add_as_written(GroupHandle group, const ReadSample& sample, AppendBatch& batch) {
+    const SampleId& id = sample.meta.id;
+    batch.add(group,
+              id.writer,
+              id.number,
+              sample.meta,
+              sample.received,
+              Payload::borrowed(sample.payload),
+              true);
+}
+
 }  // namespace
 
 void clone_writer(const WriterCloneParts& store, const CloneWriter& command, Out& out) {
@@ -25,33 +70,58 @@ void clone_writer(const WriterCloneParts& store, const CloneWriter& command, Out
         out.emplace_back(WriterForgotten{group.handle, command.clone});
         return;
     }
-    constexpr std::size_t bytes_at_once = 4U << 20U;
-    ReadSamples rest{0, group.handle, {}, bytes_at_once};
-    history_of(group, *source).index.for_each([&](const SampleIndex::Entry& entry) {
-        rest.arrivals.push_back(entry.arrival);
-    });
+    std::vector<Arrival> arrivals = arrivals_of(store, group, *find_index(group, command.source));
     Out unanswered;
     store.writers_.resume({0, group.handle, command.clone, source->policies.qos()}, 0, unanswered);
-    while (!rest.arrivals.empty()) {
-        SamplesRead read = store.reader_.read(rest, out);
-        if (read.samples.empty()) break;
-        AppendBatch batch;
-        for (ReadSample& sample : read.samples) {
-            if (!sample.retained) continue;
-            sample.meta.id.writer = command.clone;
-            batch.add(group.handle,
-                      command.clone,
-                      sample.meta.id.number,
-                      sample.meta,
-                      sample.received,
-                      Payload::borrowed(sample.payload),
-                      true);
-        }
-        store.writers_.append(batch, out);
-        rest.arrivals.erase(rest.arrivals.begin(),
-                            rest.arrivals.begin() + std::ssize(read.samples));
-    }
+    const auto add = [&](ReadSample& sample, AppendBatch& batch) {
+        sample.meta.id.writer = command.clone;
+        add_as_written(group.handle, sample, batch);
+    };
+    append_again(store, group.handle, std::move(arrivals), add, out);
     store.writers_.gone({group.handle, command.clone, store.reporter_.now()}, out);
+}
+
+WriterCopied copy_writer(const WriterCloneParts& store,
+                         const ArrivalCounter& arrivals,
+                         const CopyWriter& command,
+                         Out& out) {
+    const Guid& source = command.source;
+    WriterCopied answer{source};
+    if (!store.groups_.contains(command.from) || !store.groups_.contains(command.to)) return answer;
+    Group& from = *store.groups_[command.from];
+    store.writers_.stop_deferring(from, out);
+    const auto index = find_index(from, source);
+    std::optional<WriterQos> qos = command.qos;
+    if (!qos && index) qos = from.writers[*index].policies.qos();
+    Out unanswered;
+    store.writers_.resume({command.qos ? 1U : 0U, command.to, source, qos}, 0, unanswered);
+    answer.is_complete = true;
+    if (!index) return answer;
+
+    // A move that a crash has interrupted is done again.
+    const SourceWriter* const known = find_writer(*store.groups_[command.to], source);
+    const SequenceNumber passed = known == nullptr ? SequenceNumber{} : known->known.greatest();
+    const auto add = [&](const ReadSample& sample, AppendBatch& batch) {
+        const SequenceNumber number = sample.meta.id.number;
+        answer.last = std::max(answer.last, number);
+        if (number <= passed) return batch.mark(command.to, source, number);
+        add_as_written(command.to, sample, batch);
+        batch.mark_as_moved();
+        // Only the writers of this host move, so their timestamps are from the daemon's clock.
+        if (sample.meta.source_timestamp.valid()) batch.trust_timestamp(Duration{});
+    };
+    std::vector<Arrival> later = arrivals_of(store, from, *index);
+    const auto restart = std::ranges::upper_bound(later, command.restarted_after);
+    if (restart != later.begin() && known == nullptr) {
+        answer.is_complete = append_again(store, command.from, {later.begin(), restart}, add, out);
+        answer.restarted_after = arrivals.next() - 1;
+        answer.last = {};
+        store.writers_.restarted({command.to, source, source}, out);
+    }
+    later.erase(later.begin(), restart);
+    if (!append_again(store, command.from, std::move(later), add, out)) answer.is_complete = false;
+    if (answer.restarted_after != 0 && answer.last == SequenceNumber{}) answer.is_complete = false;
+    return answer;
 }
 
 }  // namespace durability::store

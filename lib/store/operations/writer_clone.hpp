@@ -1,4 +1,4 @@
-// Carries out CloneWriter.
+// Stores a writer's samples a second time: carries out CloneWriter and CopyWriter.
 #pragma once
 
 #include "store/maintenance/writer_lifecycle.hpp"
@@ -14,5 +14,9 @@ struct WriterCloneParts : StoreContext {
 };
 
 void clone_writer(const WriterCloneParts& store, const CloneWriter& command, Out& out);
+[[nodiscard]] WriterCopied copy_writer(const WriterCloneParts& store,
+                                       const ArrivalCounter& arrivals,
+                                       const CopyWriter& command,
+                                       Out& out);
 
 }  // namespace durability::store

@@ -127,7 +127,7 @@ bool Appender::store_sample(Group& group,
         discard(group, sample);
         return true;
     }
-    if (!quota_.exceeded_limit(group, {1, sample.size, sample.size}).empty()) {
+    if (!entry.is_moved && !quota_.exceeded_limit(group, {1, sample.size, sample.size}).empty()) {
         const Cost cost = cost_of(group, sample);
         const std::string_view limit = quota_.exceeded_limit(group, cost);
         if (!limit.empty()) return handle_over_quota(group, sample, cost, limit, out);
