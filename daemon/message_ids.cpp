@@ -76,6 +76,7 @@ constexpr Row rows[] = {
     {EventKind::NewerStoreFormat, "7c41d09be2a84f6d93b5e8107af2c654"},
     {EventKind::NoSocketTable, "0180b04b8853408e8a2c0c083a5c6bf1"},
     {EventKind::Ipv6Unused, "b7e3a1c94f0d4862a5d81e6c37f29b04"},
+    {EventKind::WriterMoved, "5d2c8f1a73b94e06a1c47e92d0b36f58"},
 };
 static_assert(std::size(rows) == event_kind_count);
 

@@ -13,7 +13,8 @@ namespace durability::config {
 
 bool is_left_as_internal(const TopicRule* rule, std::string_view topic) {
     if (internal_topic(topic) == InternalTopic::none) return false;
-    return rule == nullptr ||
+    // The samples of a buffer channel are kept under its parent topic.
+    return rule == nullptr || parent_topic(topic) != topic ||
            !(names_internal_topic(rule->topic, topic) || exact_name(rule->topic) == topic);
 }
 

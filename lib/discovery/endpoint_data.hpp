@@ -41,7 +41,8 @@ struct EndpointData {
     // A Cyclone DDS writer whose deletion disposes its instances (0x8003; true when absent).
     bool autodispose{false};
     // The source timestamp of its first announcement, which is not in the payload. Cyclone DDS and
-    // Fast DDS send the time of the endpoint's creation, also when they repeat it.
+    // Fast DDS send the time of the endpoint's creation, also when they repeat it. Invalid for
+    // other vendors.
     Timestamp created{invalid_timestamp};
     friend bool operator==(const EndpointData&, const EndpointData&) = default;
 

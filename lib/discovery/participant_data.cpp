@@ -1,6 +1,8 @@
 #include "discovery/participant_data.hpp"
 
+#include "discovery/locator_choice.hpp"
 #include "discovery/parameter_walk.hpp"
+#include "discovery/peer_facts.hpp"
 #include "wire/parameter_id.hpp"
 #include "wire/security_message.hpp"
 
@@ -100,6 +102,10 @@ class ParticipantDecoder {
         if (data_.guid.entity != entity::participant || data_.guid.prefix == unknown_prefix) {
             return wire::decode_failure(wire::DecodeError::bad_parameter);
         }
+        const bool has_placeholder = peer_facts(data_.vendor).has_placeholder_locator &&
+                                     keeps_to_loopback(data_.default_unicast) &&
+                                     !data_.metatraffic_unicast.empty();
+        if (has_placeholder) data_.default_unicast = data_.metatraffic_unicast;
         return std::move(data_);
     }
 

@@ -14,16 +14,40 @@ PeerFacts peer_facts(VendorId vendor) {
         facts.shares_position = true;        // ddsi_entity_match.c, q_receive.c; seen on the wire
         facts.drops_unregistered = true;     // of TRANSIENT_LOCAL writers; seen on the wire
         facts.ignores_coherent_sets = true;  // ddsi_plist.c reads the parameter, nobody uses it
+        facts.announces_depth = true;
     }
     if (vendor == vendor::eprosima) {
-        facts.orders_by_source_timestamp = true;  // DataReaderHistory.cpp; seen on the wire
         facts.dispose_form = DisposeForm::key_hash_only;
         facts.drops_unregistered = true;  // seen on the wire, 2.9.1
         facts.ignores_coherent_sets = true;
     }
+    if (vendor == vendor::eclipse || vendor == vendor::eprosima || vendor == vendor::own)
+        facts.dates_endpoints = facts.announces_first_held = facts.takes_repeats = true;
     if (vendor == vendor::own) facts.names_one_address = true;
-    if (vendor == vendor::opendds) facts.ignores_coherent_sets = true;  // not over RTPS
+    if (vendor == vendor::opendds) {
+        facts.ignores_coherent_sets = true;  // not over RTPS
+        facts.takes_repeats = facts.has_placeholder_locator = true;
+    }
+    if (vendor == vendor::dust_dds || vendor == vendor::rust_dds) facts.announces_first_held = true;
     return facts;
+}
+
+SequenceNumber first_held(VendorId vendor, SequenceRange announced) {
+    return peer_facts(vendor).announces_first_held ? announced.first
+                                                   : std::max(announced.first, announced.last);
+}
+
+std::optional<DurabilityServiceQos> requested_retention(VendorId vendor,
+                                                        const EndpointQos& offered) {
+    DurabilityServiceQos service = offered.durability_service.value_or(DurabilityServiceQos{});
+    if (offered.durability != DurabilityKind::transient_local || vendor == vendor::eclipse ||
+        service.history != History{} || offered.history == History{})
+        return offered.durability_service;
+    // At a resource limit that it does not announce, a KEEP_ALL writer drops its oldest sample. A
+    // KEEP_ALL contract would reject the newest. This is the default limit of Fast DDS.
+    constexpr History longest{HistoryKind::keep_last, 5'000};
+    service.history = offered.history.kind == HistoryKind::keep_all ? longest : offered.history;
+    return service;
 }
 
 bool is_fastdds_3(const ParticipantData& participant) {
@@ -81,7 +105,9 @@ Duration time_to_meet(VendorId there, VendorId starts, bool is_between_hosts) {
     // Its answer comes a little later, and once more after a second.
     if (there == vendor::eclipse && !is_between_hosts)
         return milliseconds{starts == vendor::eclipse ? 300 : 1'300};
-    return milliseconds{3'300};  // Fast DDS announces itself every three seconds
+    // Fast DDS announces itself every three seconds. The periods of other vendors are longer.
+    const bool is_known = there == vendor::eclipse || there == vendor::eprosima;
+    return milliseconds{is_known ? 3'300 : 15'000};
 }
 
 bool may_await_periodic_heartbeat(VendorId reader, VendorId writer) {
@@ -106,7 +132,8 @@ bool forgets_acknowledged(VendorId vendor, DurabilityKind offered) {
 bool understands_operations(VendorId reader, VendorId writer) {
     // Fast DDS sends a key hash alone, which others understand for short keys only, and takes the
     // key payload of others for another instance. Both seen on the wire.
-    return reader == writer || (reader != vendor::eprosima && writer != vendor::eprosima);
+    const bool sends_key = writer == vendor::eclipse || writer == vendor::opendds;
+    return reader == writer || (reader != vendor::eprosima && sends_key);
 }
 
 bool reader_pulls_history(VendorId vendor, DurabilityKind requested) {

@@ -1,14 +1,17 @@
 // How the implementations differ where the standard leaves room, as a table by vendor id. Pure.
 // Every entry was seen on the wire or read in the sources; the fact sheet (lib/rtps-interop.md)
-// has the sections cited here. Vendors that are not listed get the behaviour of the standard.
+// has the sections cited here. For a vendor that is not listed, each entry has the value that loses
+// nothing and does no harm.
 #pragma once
 
 #include "base/time.hpp"
 #include "discovery/participant_data.hpp"
 #include "model/guid.hpp"
 #include "model/qos.hpp"
+#include "model/sequence_number.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,10 +28,20 @@ enum class DisposeForm : std::uint8_t {
 struct PeerFacts {
     // All readers of a process share one view of a remote writer, and one expected number (12.1).
     bool shares_position{false};
-    // A KEEP_LAST history is ordered by source timestamp, not by arrival (5.4).
-    bool orders_by_source_timestamp{false};
+    // An endpoint announces both HISTORY and RESOURCE_LIMITS, unless they have their defaults.
+    // False: its announcement does not tell how many samples it keeps (2.4).
+    bool announces_depth{false};
+    // The source timestamp of an endpoint's announcement is the time of its creation (2.1).
+    bool dates_endpoints{false};
+    // A HEARTBEAT begins with the oldest sample that the writer still holds (5.5).
+    bool announces_first_held{false};
+    // A reader delivers a sample although it has had one with that PID_ORIGINAL_WRITER_INFO (5.2).
+    bool takes_repeats{false};
+    // A participant's default locator is a placeholder. Only its endpoints have true ones (1.3).
+    bool has_placeholder_locator{false};
     DisposeForm dispose_form{DisposeForm::key_payload_and_hash};
-    // A writer forgets an instance it unregisters: late readers hear nothing of it (4.1).
+    // A writer is known to forget an instance that it unregisters, and then to announce a lower
+    // last number (4.1).
     bool drops_unregistered{false};
     // A reader takes no notice of coherent sets, and needs nothing that ends one (7).
     bool ignores_coherent_sets{false};
@@ -37,6 +50,14 @@ struct PeerFacts {
 };
 
 [[nodiscard]] PeerFacts peer_facts(VendorId vendor);
+
+// The first number that a writer is certain to hold if its HEARTBEAT has that range.
+[[nodiscard]] SequenceNumber first_held(VendorId vendor, SequenceRange announced);
+
+// What a writer asks a service to keep: its DURABILITY_SERVICE. If that names no history, a
+// TRANSIENT_LOCAL writer asks for the history that it gives late readers itself (4.1).
+[[nodiscard]] std::optional<DurabilityServiceQos> requested_retention(VendorId vendor,
+                                                                      const EndpointQos& offered);
 
 // It makes key hashes by another rule than Fast DDS 2 (6.5).
 [[nodiscard]] bool is_fastdds_3(const ParticipantData& participant);

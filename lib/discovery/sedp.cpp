@@ -2,6 +2,7 @@
 
 #include "base/invariant.hpp"
 #include "discovery/departure.hpp"
+#include "discovery/peer_facts.hpp"
 #include "wire/parameter_id.hpp"
 #include "wire/security_message.hpp"
 
@@ -420,7 +421,8 @@ void Sedp::take_announcement(const rtps::ReceivedSample& sample, const Remote& r
         return;
     }
     const EndpointData* known = find(data->guid);
-    data->created = known == nullptr ? sample.source_timestamp : known->created;
+    if (peer_facts(data->vendor).dates_endpoints)
+        data->created = known == nullptr ? sample.source_timestamp : known->created;
     table_.put(std::move(*data), events_);
 }
 

@@ -76,6 +76,7 @@ constexpr Row rows[] = {
     {EventKind::NewerStoreFormat, "NewerStoreFormat", Severity::error},
     {EventKind::NoSocketTable, "NoSocketTable", Severity::warning},
     {EventKind::Ipv6Unused, "Ipv6Unused", Severity::warning},
+    {EventKind::WriterMoved, "WriterMoved", Severity::info},
 };
 static_assert(std::size(rows) == event_kind_count);
 

@@ -144,6 +144,7 @@ enum class SourceRecord : std::uint8_t {
     launch = 'G',     // the GUID is a participant's: see LaunchMember
     imported = 'I',   // present while Publisher::is_imported
     displaced = 'D',  // present while Publisher::is_displaced
+    moving = 'M',     // present while its samples move out of a confined group: see WriterMoves
 };
 [[nodiscard]] Buffer source_key(SourceRecord kind, const Guid& source);
 // Nothing for a key of another kind.

@@ -9,6 +9,8 @@ namespace {
 
 constexpr std::string_view topic_prefix = "rt";
 constexpr std::string_view action_part = "/_action/";
+constexpr std::string_view cpu_buffer_suffix = "/_buf_cpu";
+constexpr std::string_view device_buffer_part = "/_buf/";
 constexpr std::string_view type_part = "::dds_::";
 
 bool is_digit(char c) {
@@ -123,15 +125,28 @@ std::optional<RosNameProblem> check_ros_type(std::string_view text) {
     return RosNameProblem{"a ROS type name is package/msg/Type", type_hint(text)};
 }
 
+std::optional<std::string> buffer_channel_of(std::string_view topic) {
+    if (!ros_topic_of_dds(topic)) return std::nullopt;
+    return std::string(topic) + std::string(cpu_buffer_suffix);
+}
+
+std::string parent_topic(std::string_view topic) {
+    if (!topic.ends_with(cpu_buffer_suffix)) return std::string(topic);
+    const std::string_view parent = topic.substr(0, topic.size() - cpu_buffer_suffix.size());
+    return std::string(ros_topic_of_dds(parent) ? parent : topic);
+}
+
 InternalTopic internal_topic(std::string_view topic) {
     if (topic.starts_with("DCPS")) return InternalTopic::middleware;
     if (topic == "ros_discovery_info") return InternalTopic::ros_graph;
     if (topic.starts_with("rq/") || topic.starts_with("rr/")) return InternalTopic::ros_service;
     if (topic == "rt/rosout") return InternalTopic::ros_log;
     if (topic == "rt/parameter_events") return InternalTopic::ros_parameters;
-    const bool action =
-        ros_topic_of_dds(topic) && topic.find(action_part) != std::string_view::npos;
-    return action ? InternalTopic::ros_action : InternalTopic::none;
+    if (!ros_topic_of_dds(topic)) return InternalTopic::none;
+    if (topic.find(action_part) != std::string_view::npos) return InternalTopic::ros_action;
+    const bool is_buffer =
+        parent_topic(topic) != topic || topic.find(device_buffer_part) != std::string_view::npos;
+    return is_buffer ? InternalTopic::ros_buffer : InternalTopic::none;
 }
 
 bool names_internal_topic(std::string_view rule, std::string_view topic) {

@@ -32,6 +32,13 @@ struct RosNameProblem {
 // package/msg/Type, with globs or without; or "*".
 [[nodiscard]] std::optional<RosNameProblem> check_ros_type(std::string_view text);
 
+// From ROS 2 Lyrical on, rmw_fastrtps may send a message with a uint8[] field on a second topic,
+// its CPU buffer channel: "rt/cloud" -> "rt/cloud/_buf_cpu". Nothing for a topic that is none of
+// ROS 2.
+[[nodiscard]] std::optional<std::string> buffer_channel_of(std::string_view topic);
+// The way back. Any other topic is its own parent.
+[[nodiscard]] std::string parent_topic(std::string_view topic);
+
 // What a topic is to ROS 2 or DDS itself. All but `none` mean nothing to a reader that comes late.
 enum class InternalTopic : std::uint8_t {
     none,
@@ -41,6 +48,7 @@ enum class InternalTopic : std::uint8_t {
     ros_action,      // rt/NAME/_action/...: feedback and the state of goals
     ros_log,         // rt/rosout
     ros_parameters,  // rt/parameter_events
+    ros_buffer,      // rt/NAME/_buf_cpu, and rt/NAME/_buf/GID for one subscriber's device memory
 };
 [[nodiscard]] InternalTopic internal_topic(std::string_view topic);
 

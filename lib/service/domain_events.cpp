@@ -95,7 +95,10 @@ void DomainService::complete(store::Completion completion, Now now) {
     } else if (auto* empty = std::get_if<store::EmptyGroups>(&completion)) {
         topics_->remove_unneeded(*empty, now);
     } else if (const auto* forgotten = std::get_if<store::WriterForgotten>(&completion)) {
+        ingest_->moves().on_forgotten(*forgotten);
         ingest_->writers().on_forgotten(*forgotten);
+    } else if (const auto* copied = std::get_if<store::WriterCopied>(&completion)) {
+        ingest_->moves().on_copied(*copied, now);
     } else if (auto* kept = std::get_if<store::GroupKept>(&completion)) {
         topics_->on_group_kept(*kept, now);
     } else if (auto* backlog = std::get_if<store::GroupBacklog>(&completion)) {
@@ -274,8 +277,9 @@ void DomainService::turn(Now now) {
     }
     take_samples(now);
     for (const discovery::EndpointData& stream : ingest_->take_streams(now.mono))
-        topics_->on_stream(stream.topic, now);
+        topics_->on_stream(group_key(stream).topic, now);
     topics_->on_writers_admitted(ingest_->admit_waiting(now), now);
+    if (serving()) topics_->on_writers_admitted(ingest_->move_writers(now), now);
     for (const auto& [group, writer] : ingest_->recorder().take_keyless())
         types_->on_keyless_sample(*group, writer, now);
     ingest_->flush(now);

@@ -24,9 +24,32 @@ TEST_CASE("Fast DDS gets disposes without a payload") {
     CHECK(peer_facts(vendor::opendds).dispose_form == DisposeForm::key_payload_and_hash);
 }
 
-TEST_CASE("Fast DDS orders by source timestamp") {
-    CHECK(peer_facts(vendor::eprosima).orders_by_source_timestamp);
-    CHECK_FALSE(peer_facts(vendor::eclipse).orders_by_source_timestamp);
+TEST_CASE("of an unknown vendor, a missing policy, a HEARTBEAT and a silence prove nothing") {
+    const PeerFacts facts = peer_facts(unassigned);
+    CHECK_FALSE(facts.announces_depth);
+    CHECK_FALSE(facts.dates_endpoints);
+    CHECK_FALSE(facts.takes_repeats);
+    const SequenceRange announced{SequenceNumber{3}, SequenceNumber{9}};
+    CHECK(first_held(unassigned, announced) == SequenceNumber{9});
+    CHECK(first_held(vendor::eprosima, announced) == SequenceNumber{3});
+    CHECK(first_held(unassigned, {SequenceNumber{10}, SequenceNumber{9}}) == SequenceNumber{10});
+    CHECK(time_to_meet(unassigned, vendor::eclipse, false) > 10s);
+    CHECK_FALSE(understands_operations(vendor::eclipse, unassigned));
+    CHECK(understands_operations(unassigned, vendor::eclipse));
+}
+
+TEST_CASE("a latched writer asks for its own history, unless it is of Cyclone DDS") {
+    EndpointQos qos;
+    qos.durability = DurabilityKind::transient_local;
+    CHECK_FALSE(requested_retention(vendor::eprosima, qos).has_value());
+    qos.history = {HistoryKind::keep_last, 10};
+    CHECK(requested_retention(vendor::eprosima, qos).value().history == qos.history);
+    CHECK_FALSE(requested_retention(vendor::eclipse, qos).has_value());
+    qos.durability_service.emplace().history.depth = 3;
+    CHECK(requested_retention(vendor::eprosima, qos) == qos.durability_service);
+    qos.durability_service.reset();
+    qos.durability = DurabilityKind::transient;
+    CHECK_FALSE(requested_retention(vendor::eprosima, qos).has_value());
 }
 
 TEST_CASE("a Cyclone writer keeps what is acknowledged only when it is TRANSIENT_LOCAL") {

@@ -79,11 +79,6 @@ struct Reader : Claim {
         living[writer(which)].history = numbers(first, last);
         return *this;
     }
-    Reader that_drops_unregistered() && {
-        for (auto& [guid, share] : living)
-            share.drops_unregistered = true;
-        return *this;
-    }
     Reader that_it_does_not_understand() && {
         for (auto& [guid, share] : living)
             share.operations_understood = false;
@@ -252,12 +247,8 @@ TEST_CASE("each stored sample is owed to a late reader, or there is one reason w
          Verdict::owed},
         {"it dropped what it has unregistered",
          Stored(5, 1, 5).left(),
-         new_reader().writer_sends(1, 1, 9).that_drops_unregistered(),
-         Verdict::owed},
-        {"it keeps what it has unregistered",
-         Stored(5, 1, 5).left(),
          new_reader().writer_sends(1, 1, 9),
-         Verdict::living_writer},
+         Verdict::owed},
         {"the reader understands its dispose",
          Stored(5, 1, 5).disposes(),
          new_reader().writer_sends(1, 1, 9),

@@ -83,7 +83,7 @@ TEST_CASE("with encrypted payloads a short key is named by its MD5, and stays th
 TEST_CASE("a replayed dispose has the key hash that the present protection demands") {
     const bool was_encrypted = GENERATE(false, true);
     const bool is_encrypted = GENERATE(false, true);
-    const HashForm form{GENERATE(false, true), GENERATE(false, true)};
+    const SampleForm form{GENERATE(false, true), GENERATE(false, true)};
     CAPTURE(was_encrypted, is_encrypted, form.is_from_fastdds, form.is_to_fastdds_3);
     const ServedGroup group = keyed_group(was_encrypted ? strictest() : Protection{},
                                           is_encrypted ? strictest() : Protection{});

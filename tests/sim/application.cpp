@@ -177,6 +177,12 @@ void Application::announce_shared_memory_only(Now now) {
                   now.mono);
 }
 
+void Application::announce_placeholder_locator(Now now) {
+    discovery::ParticipantData data = spdp_.own();
+    data.default_unicast = {Locator::udp(IpAddress::loopback(IpFamily::v4), 12'345)};
+    spdp_.set_own(std::move(data), now.mono);
+}
+
 void Application::announce_identity(Now now) {
     discovery::ParticipantData data = spdp_.own();
     data.is_secured = true;
@@ -214,6 +220,8 @@ discovery::EndpointData Application::announce(const EndpointChoice& choice,
     data.qos.partitions = choice.partitions;
     data.qos.user_data.assign(choice.user_data.begin(), choice.user_data.end());
     if (choice.applies_depth) announce_depth_as_ros(data);
+    if (data.is_writer() && vendor_ != vendor::eclipse) data.qos.history = {};
+    if (vendor_ == vendor::opendds) data.unicast = {locator_};
     if (choice.adjust) choice.adjust(data);
     sedp_.announce(security_ ? security_->endpoints().add_local(data).value() : data);
     return data;

@@ -52,7 +52,8 @@ struct EndpointChoice {
     // Of a keyed one: its type id is another one, as where vendors describe one type differently.
     bool describes_type_otherwise{false};
     // `depth` works as in ROS 2: a writer evicts older samples, Cyclone DDS repeats the depth in
-    // DURABILITY_SERVICE, and Fast DDS does not announce it. Otherwise it is only announced.
+    // DURABILITY_SERVICE, and Fast DDS does not announce it. Otherwise it is only announced, by
+    // readers and by Cyclone DDS writers.
     bool applies_depth{false};
     std::string user_data{};
     // Sets any other policy, just before the endpoint is announced.
@@ -134,6 +135,8 @@ class Application {
     void describe_types(Now now);
     // In place of its UDP address it names one that only its own machine can use.
     void announce_shared_memory_only(Now now);
+    // As OpenDDS does, it announces 127.0.0.1:12345 as its default locator.
+    void announce_placeholder_locator(Now now);
     // It has an identity to prove, and talks to those who have none as well.
     void announce_identity(Now now);
     // Disposes every endpoint, as an orderly shutdown does before goodbye().

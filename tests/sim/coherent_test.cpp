@@ -189,6 +189,7 @@ TEST_CASE("a set that began before the daemon is dropped, and its writer need no
     REQUIRE(world.run_until([&] { return writer.all_acknowledged(); }, 10s));
     CHECK(reason_of_drop(world.daemon()) == "the beginning of the set was lost");
     CHECK(world.daemon().status().writers.at(0).lost >= 2);
+    world.run(5s);
     const AppReader& reader =
         world.create_reader(world.start_application(vendor::rti), transient_coherent);
     world.run(5s);
@@ -208,6 +209,7 @@ TEST_CASE("a set above its limit is dropped, and its writer need not wait") {
     world.write_set(writer, 5, true, 1'000);
     REQUIRE(world.run_until_kept(writer));
     CHECK(reason_of_drop(world.daemon()) == "limits.buffers: the set is too large");
+    world.run(5s);
     const AppReader& reader =
         world.create_reader(world.start_application(vendor::rti), transient_coherent);
     world.run(5s);

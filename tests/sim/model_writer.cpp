@@ -263,7 +263,8 @@ void ModelWriter::send_heartbeat(const Guid& reader, Remote& remote, Now now, rt
     wire::Heartbeat heartbeat;
     heartbeat.reader = reader.entity;
     heartbeat.writer = data_.guid.entity;
-    heartbeat.first = SequenceNumber{first()};
+    // OpenDDS answers the requests for what it has dropped with GAPs.
+    heartbeat.first = SequenceNumber{data_.vendor == vendor::opendds ? 1 : first()};
     heartbeat.last = SequenceNumber{last_};
     heartbeat.count = ++count_;
     heartbeat.final = remote.base > last_;

@@ -17,8 +17,8 @@
 
 namespace durability::test {
 
-inline constexpr VendorId rust_dds{0x0112};
-inline constexpr VendorId dust_dds{0x0114};
+using vendor::dust_dds;
+using vendor::rust_dds;
 
 // A write, dispose or unregister of a chosen instance.
 struct InstanceChange {

@@ -271,6 +271,7 @@ Application& World::start_application(VendorId vendor,
                                       0,
                                       choice);
     if (applications_describe_types) process->application->describe_types(now_);
+    if (vendor == vendor::opendds) process->application->announce_placeholder_locator(now_);
     if (reveals_process_groups) process_groups_[process->application->prefix()] = group;
     locators_.push_back(Locator::udp_v4(address, port));
     processes_.push_back(std::move(process));

@@ -83,8 +83,10 @@ enum class EventKind : std::uint8_t {
     NewerStoreFormat,
     NoSocketTable,
     Ipv6Unused,
+    WriterMoved,
 };
-inline constexpr std::size_t event_kind_count = static_cast<std::size_t>(EventKind::Ipv6Unused) + 1;
+inline constexpr std::size_t event_kind_count =
+    static_cast<std::size_t>(EventKind::WriterMoved) + 1;
 
 struct Event {
     EventKind kind{};

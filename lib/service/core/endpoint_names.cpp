@@ -2,6 +2,7 @@
 
 #include "base/md5.hpp"
 #include "model/group_codec.hpp"
+#include "model/ros_names.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -48,10 +49,18 @@ std::string writer_name(const GroupKey& key) {
 std::vector<std::string> endpoint_names(Side side, const GroupKey& key) {
     if (side == Side::replay) return {writer_name(key)};
     std::vector<std::string> names;
-    for (const ReliabilityKind reliability :
-         {ReliabilityKind::reliable, ReliabilityKind::best_effort}) {
-        names.push_back(reader_name(key, reliability));
-        names.push_back(reader_name_apart(names.back(), key.durability));
+    const auto add_readers = [&names](const GroupKey& read) {
+        for (const ReliabilityKind reliability :
+             {ReliabilityKind::reliable, ReliabilityKind::best_effort}) {
+            names.push_back(reader_name(read, reliability));
+            names.push_back(reader_name_apart(names.back(), read.durability));
+        }
+    };
+    add_readers(key);
+    if (auto channel = buffer_channel_of(key.topic)) {
+        GroupKey of_channel = key;
+        of_channel.topic = *std::move(channel);
+        add_readers(of_channel);
     }
     return names;
 }

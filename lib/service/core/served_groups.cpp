@@ -117,7 +117,7 @@ const std::vector<ServedGroup*>& ServedGroups::of_topic(const std::string& topic
 
 GroupKey group_key(const discovery::EndpointData& writer) {
     GroupKey key;
-    key.topic = writer.topic;
+    key.topic = parent_topic(writer.topic);
     key.type = writer.type;
     key.keyed = writer.is_keyed();
     key.partitions = writer.qos.partitions;

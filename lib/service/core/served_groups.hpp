@@ -217,7 +217,8 @@ class ServedGroups {
 [[nodiscard]] bool have_other_type_hash(const EndpointQos& one, const EndpointQos& other);
 // What an endpoint of ours says in USER_DATA for such a writer.
 [[nodiscard]] Buffer own_user_data(const GroupMeta& meta);
-// The group a writer belongs to (semantics.md, section 2), its type's description aside.
+// The group a writer belongs to (semantics.md, section 2), its type's description aside. The writer
+// of a buffer channel belongs to the parent topic.
 [[nodiscard]] GroupKey group_key(const discovery::EndpointData& writer);
 // How the replay writer of a group is announced: what decides matching is mirrored, what would lie
 // about a replay is not (fact sheet 3.5). The entity id is filled in by the caller.

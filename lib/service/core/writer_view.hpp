@@ -10,6 +10,13 @@
 
 namespace durability::service {
 
+// The writer may have dropped its samples below this number.
+[[nodiscard]] inline SequenceNumber first_held(const SourceWriter& writer,
+                                               const rtps::WriterStatus& status) {
+    return discovery::first_held(writer.data.vendor,
+                                 {status.announced_first, status.announced_last});
+}
+
 class WriterView {
   public:
     explicit WriterView(const participant::Participant& ingest) : ingest_(ingest) {}

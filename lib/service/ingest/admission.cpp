@@ -3,6 +3,8 @@
 #include "types/type_information.hpp"
 
 #include "base/byte_writer.hpp"
+#include "discovery/endpoint_location.hpp"
+#include "service/ros/buffer_channels.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
 
@@ -43,12 +45,22 @@ Buffer type_hash_of(const EndpointQos& qos) {
 
 // A reader may match one writer of a topic and not another. So a writer whose type description or
 // offered QoS differs from the first writer's gets a group, and a replay writer, of its own.
+bool is_listed_after_crash(const discovery::EndpointData& writer,
+                           const discovery::Spdp& spdp,
+                           const PublisherTable& publishers) {
+    const discovery::RemoteParticipant* const owner = spdp.find(writer.guid.prefix);
+    const Publisher& known = publishers.of(writer.persistence_guid.value_or(writer.guid));
+    return owner != nullptr && owner->is_client() && known.end == Publisher::End::crash &&
+           (!writer.persistence_guid || known.endpoint == writer.guid);
+}
+
 GroupKey Admission::key_for(const discovery::EndpointData& writer) const {
     GroupKey key = group_key(writer);
     key.protection = context_.access.protection_of(key.topic);
     const auto is_member = [&] {
         const ServedGroup* group = context_.groups.find(key);
-        return group != nullptr && group->knows(writer);
+        const Guid source = writer.persistence_guid.value_or(writer.guid);
+        return group != nullptr && (group->knows(writer) || group->authors.contains(source));
     };
     const auto split_by = [&](Buffer GroupKey::*member, Buffer own, const auto& value_of) {
         GroupKey apart = key;
@@ -60,8 +72,7 @@ GroupKey Admission::key_for(const discovery::EndpointData& writer) const {
         if (is_apart) key = std::move(apart);
     };
     // A recorded writer stays in its group, or its samples would be stored twice.
-    const discovery::RemoteParticipant* owner = spdp_.find(writer.guid.prefix);
-    key.stays_on_host = owner != nullptr && owner->keeps_to_host && !is_member();
+    key.stays_on_host = discovery::location_of(spdp_, writer).is_confined && !is_member();
     split_by(&GroupKey::type_hash, type_hash_of(writer.qos), [](const GroupMeta& meta) {
         return type_hash_of(meta.qos);
     });
@@ -83,18 +94,20 @@ Admission::Candidate Admission::judge(const discovery::EndpointData& writer) con
     Candidate result{writer,
                      judge_beside(context_.groups, rule, key, writer.qos),
                      rule,
-                     spdp_.location_of(writer.guid.prefix)};
+                     discovery::location_of(spdp_, writer)};
     if (result.verdict == ServeVerdict::serve && result.location.is_confined &&
         !result.location.is_local)
         result.verdict = ServeVerdict::confined_elsewhere;
-    if (result.verdict == ServeVerdict::serve && context_.access.denial(key))
+    if (result.verdict == ServeVerdict::serve &&
+        (context_.access.denial(key) || context_.access.denial(announced_key(writer))))
         result.verdict = ServeVerdict::access_denied;
     const ServePolicy policy = policy_of(rule, key.durability);
     if (result.verdict != ServeVerdict::serve || !policy.is_cover()) return result;
     const RosGraph::Kind kind = graph_.kind_of(writer.guid.prefix);
     if (kind == RosGraph::Kind::tool) {
         result.verdict = ServeVerdict::command_line_tool;
-    } else if (kind == RosGraph::Kind::pending) {
+    } else if (kind == RosGraph::Kind::pending &&
+               !is_listed_after_crash(writer, spdp_, publishers_)) {
         result.verdict = ServeVerdict::unnamed_node;
     } else if (policy.skips_streams && streams_.contains(key.topic)) {
         result.verdict = ServeVerdict::stream;

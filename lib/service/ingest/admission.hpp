@@ -4,6 +4,7 @@
 
 #include "discovery/spdp.hpp"
 #include "service/core/context.hpp"
+#include "service/ros/publisher_table.hpp"
 #include "service/ros/ros_graph.hpp"
 #include "service/rules/contract_resolver.hpp"
 
@@ -18,6 +19,11 @@ namespace durability::service {
 [[nodiscard]] Buffer type_hash_of(const EndpointQos& qos);
 // See GroupKey::offer.
 [[nodiscard]] Buffer offer_of_group(const GroupMeta& meta);
+// A discovery server lists a crashed client until its lease expires, also for a restarted daemon.
+// Only an answer or a sample of such a writer shows that it lives.
+[[nodiscard]] bool is_listed_after_crash(const discovery::EndpointData& writer,
+                                         const discovery::Spdp& spdp,
+                                         const PublisherTable& publishers);
 
 class Admission {
   public:
@@ -28,8 +34,11 @@ class Admission {
         discovery::Location location;
     };
 
-    Admission(Context& context, const discovery::Spdp& spdp, const RosGraph& graph)
-        : context_(context), spdp_(spdp), graph_(graph) {}
+    Admission(Context& context,
+              const discovery::Spdp& spdp,
+              const RosGraph& graph,
+              const PublisherTable& publishers)
+        : context_(context), spdp_(spdp), graph_(graph), publishers_(publishers) {}
 
     [[nodiscard]] GroupKey key_for(const discovery::EndpointData& writer) const;
     [[nodiscard]] Candidate judge(const discovery::EndpointData& writer) const;
@@ -38,7 +47,7 @@ class Admission {
     std::optional<Candidate> forget(const Guid& writer);
     // Between these two, crash cover leaves the writer's topic alone. See StreamWatch.
     void on_stream(const discovery::EndpointData& writer) {
-        streams_.emplace(writer.topic, writer.guid);
+        streams_.emplace(group_key(writer).topic, writer.guid);
     }
     void on_stream_ended(const Guid& writer);
     // The writers that crash cover refused may be judged otherwise now.
@@ -55,6 +64,7 @@ class Admission {
     Context& context_;
     const discovery::Spdp& spdp_;
     const RosGraph& graph_;
+    const PublisherTable& publishers_;
     std::map<Guid, Candidate> refused_;
     std::set<Guid> provisional_;                // of these, the verdict can change without a reload
     std::multimap<std::string, Guid> streams_;  // by topic

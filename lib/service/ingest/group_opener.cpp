@@ -1,6 +1,7 @@
 #include "service/ingest/group_opener.hpp"
 
 #include "base/text.hpp"
+#include "discovery/peer_facts.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
 
@@ -75,6 +76,7 @@ ServedGroup GroupOpener::unopened(const discovery::EndpointData& writer,
     meta.key = key;
     set_rule(group, find_rule(context_.config.topics, key));
     meta.qos = writer.qos;
+    meta.qos.durability_service = discovery::requested_retention(writer.vendor, writer.qos);
     meta.disable_positive_acks = writer.disable_positive_acks;
     resolve_group(group.rule, meta, context_.config.default_contract).apply_to(meta);
     meta.storage = resolve_storage(group.rule, writer.qos.durability);
@@ -135,7 +137,7 @@ ServedGroup* GroupOpener::on_group_opened(const store::GroupOpened& opened, Now 
     context_.groups.set_open(group, opened.result->handle);
     if (group.origin == ServedGroup::Origin::store) {
         // The readers must exist for writers that never noticed our absence.
-        readers_.reader_for(group, ReliabilityKind::reliable);
+        readers_.reader_for(group, group.meta.key.topic, ReliabilityKind::reliable);
     }
     return &group;
 }

@@ -2,8 +2,11 @@
 
 #include "security/security.hpp"
 
+#include "discovery/endpoint_location.hpp"
 #include "model/map_topics.hpp"
+#include "model/ros_names.hpp"
 #include "service/peers/peer_services.hpp"
+#include "service/ros/buffer_channels.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -25,15 +28,17 @@ Ingest::Ingest(Context& context,
           return group != nullptr && group->types.holds_up_keyless_writers() &&
                  group->writers.at(writer).is_keyless;
       }),
-      admission_(context, participant.spdp(), graph),
+      admission_(context, participant.spdp(), graph, publishers),
       readers_(context, participant),
       standby_(participant, readers_),
       streams_(context, participant, admission_, readers_),
       opener_(context, readers_),
       recorder_(context, participant, publishers, relayed_, losses_),
-      writers_(context,
-               participant,
-               {graph, publishers, relayed_, readers_, recorder_, gate_, losses_, standby_}) {}
+      moves_(context, publishers),
+      writers_(
+          context,
+          participant,
+          {graph, publishers, relayed_, readers_, recorder_, gate_, losses_, standby_, moves_}) {}
 
 // --- writers
 
@@ -59,7 +64,7 @@ void Ingest::on_writer_found(const discovery::EndpointData& writer, Now now) {
     if (group == nullptr) {
         admission_.refuse(candidate);
         if (candidate.verdict == ServeVerdict::access_denied)
-            opener_.report_denial(group_key(writer), now);
+            opener_.report_denial(announced_key(writer), now);
         // A writer that waits for its node's name is recorded soon, and must not be acknowledged.
         if (candidate.verdict == ServeVerdict::unnamed_node) return;
         readers_.marks().review(writer, nullptr, now.mono);
@@ -88,18 +93,70 @@ void Ingest::on_writer_changed(const discovery::EndpointData& writer, Now now) {
 
 void Ingest::on_participant_changed(const GuidPrefix& participant, Now now) {
     admission_.invalidate();
-    const discovery::Location location = participant_.spdp().location_of(participant);
     const auto& writers = participant_.sedp().writers();
     for (auto at = writers.lower_bound({participant, {}});
          at != writers.end() && at->first.prefix == participant;
          ++at) {
         ServedGroup* const group = context_.groups.of_writer(at->first);
-        if (group == nullptr ||
-            std::exchange(group->writers.at(at->first).location, location) == location)
-            continue;
+        if (group == nullptr) continue;
+        SourceWriter& writer = group->writers.at(at->first);
+        const discovery::Location location = location_of(participant_.spdp(), at->second);
+        if (std::exchange(writer.location, location) == location) continue;
+        const bool moves = group->meta.key.stays_on_host && !location.is_confined;
+        if (moves) moves_.begin(group->meta.key.topic, writer.source);
         writers_.on_described(at->first);
-        on_writer_changed(at->second, now);
+        if (!moves) on_writer_changed(at->second, now);
     }
+}
+
+std::vector<discovery::EndpointData> Ingest::move_writers(Now now) {
+    std::vector<discovery::EndpointData> moved;
+    for (const std::string& topic : moves_.take_topics()) {
+        const std::vector<ServedGroup*> groups = context_.groups.of_topic(topic);  // moves add some
+        for (ServedGroup* group : groups) {
+            if (!group->meta.key.stays_on_host || group->state != ServedGroup::State::open)
+                continue;
+            std::vector<discovery::EndpointData> live;
+            for (const auto& [guid, writer] : group->writers) {
+                if (moves_.is_waiting(writer.source)) live.push_back(writer.data);
+            }
+            for (const discovery::EndpointData& writer : live) {
+                if (move_live(*group, writer, now)) moved.push_back(writer);
+            }
+            const std::set<Guid> sources = group->authors;  // a move erases its source there
+            for (const Guid& source : sources) {
+                if (!group->has_writer_of(source)) move_absent(*group, source, now);
+            }
+        }
+    }
+    return moved;
+}
+
+// The writer is recorded in its old group until the new one is open.
+bool Ingest::move_live(ServedGroup& confined, const discovery::EndpointData& writer, Now now) {
+    const GroupKey key = admission_.key_for(writer);
+    if (key.stays_on_host || admission_.judge(writer).verdict != ServeVerdict::serve) return false;
+    const ServedGroup* const group = opener_.open_for(writer, key, now);
+    if (group == nullptr || group->state != ServedGroup::State::open) return false;
+    const Guid source = confined.writers.at(writer.guid).source;
+    writers_.release(confined, writer.guid, now);
+    if (!confined.authors.contains(source)) moves_.leave(confined, source, now);
+    on_writer_found(writer, now);
+    return true;
+}
+
+void Ingest::move_absent(ServedGroup& confined, const Guid& source, Now now) {
+    if (!moves_.is_waiting(source)) return moves_.drop_if_outdated(confined, source, now);
+    ServedGroup* const group = moves_.destination(confined, source);
+    if (group == nullptr) {
+        GroupMeta meta = confined.meta;
+        meta.key.stays_on_host = false;
+        return opener_.open(std::move(meta), ServedGroup::Origin::store, now);
+    }
+    if (group->state != ServedGroup::State::open) return;
+    recorder_.submit();
+    if (moves_.bring_along(*group, source, std::nullopt) && !group->returning.contains(source))
+        writers_.retire(*group, source, now);
 }
 
 std::optional<EndedWriter> Ingest::on_writer_lost(const discovery::WriterLost& lost, Now now) {
@@ -116,7 +173,7 @@ std::optional<EndedWriter> Ingest::on_writer_lost(const discovery::WriterLost& l
     readers_.marks().forget(lost.guid);
     const auto refused = admission_.forget(lost.guid);
     if (refused && refused->data.qos.durability != DurabilityKind::volatile_)
-        publishers_.on_unrecorded_writer(refused->data.topic, refused->location);
+        publishers_.on_unrecorded_writer(group_key(refused->data).topic, refused->location);
     const auto ended = writers_.remove(lost.guid, end, last_heard, now);
     if (ended) ++changes_;
     return ended;
@@ -230,6 +287,9 @@ ServedGroup* Ingest::on_group_opened(const store::GroupOpened& opened, Now now) 
     }
     read_daemons(group->meta.key.topic, now);
     admission_.invalidate(participant_.sedp().of_topic(group->meta.key.topic));
+    if (const auto channel = buffer_channel_of(group->meta.key.topic))
+        admission_.invalidate(participant_.sedp().of_topic(*channel));
+    moves_.review(group->meta.key.topic);
     return group;
 }
 
@@ -277,6 +337,7 @@ void Ingest::on_committed(const store::Committed& committed, Now now) {
         if (gate_.may_acknowledge(mark.transport_writer, mark.through, now.mono))
             participant_.committed(mark.transport_writer, mark.through, now.mono);
     }
+    moves_.on_committed(committed, now);
 }
 
 void Ingest::send_delayed_acknowledgements(Now now) {

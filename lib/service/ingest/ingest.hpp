@@ -25,6 +25,7 @@ class Ingest {
     void restore(const store::Record& record) {
         relayed_.restore(record);
         losses_.restore(record);
+        moves_.restore(record);
         writers_.owners().restore(record);
         recorder_.copies().restore(record);
     }
@@ -51,6 +52,9 @@ class Ingest {
     // the rules have changed, or those that waited for a node name or a local publisher.
     std::vector<discovery::EndpointData> follow_rules(Now now);
     std::vector<discovery::EndpointData> admit_waiting(Now now);
+    // Moves what has turned out not to be confined, and returns the live writers among that. All
+    // stored groups must have been opened.
+    std::vector<discovery::EndpointData> move_writers(Now now);
 
     // See GroupOpener::on_group_opened().
     ServedGroup* on_group_opened(const store::GroupOpened& opened, Now now);
@@ -78,6 +82,7 @@ class Ingest {
     [[nodiscard]] const AckGate& gate() const { return gate_; }
     [[nodiscard]] LossTable& losses() { return losses_; }
     [[nodiscard]] const LossTable& losses() const { return losses_; }
+    [[nodiscard]] WriterMoves& moves() { return moves_; }
     [[nodiscard]] StandbyWriters& standby() { return standby_; }
     [[nodiscard]] const StreamWatch& streams() const { return streams_; }
     [[nodiscard]] GroupOpener& opener() { return opener_; }
@@ -89,6 +94,9 @@ class Ingest {
 
   private:
     [[nodiscard]] std::vector<Guid> covered_writers() const;
+    // False: the writer stays in its confined group for now.
+    bool move_live(ServedGroup& confined, const discovery::EndpointData& writer, Now now);
+    void move_absent(ServedGroup& confined, const Guid& source, Now now);
     void read_daemon(const discovery::EndpointData& replay_writer, Now now);
     void read_daemons(const std::string& topic, Now now);
 
@@ -104,6 +112,7 @@ class Ingest {
     StreamWatch streams_;
     GroupOpener opener_;
     Recorder recorder_;
+    WriterMoves moves_;
     WriterTable writers_;
     std::uint64_t changes_{0};
     std::uint64_t refused_by_buffers_{0};                    // reported so far

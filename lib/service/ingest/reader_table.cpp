@@ -40,17 +40,18 @@ std::vector<discovery::EndpointData*> readers_of_topic(
 
 // Groups share a reader, which requests the weakest durability that the rule serves. DURABILITY is
 // immutable, so after a rule has become wider, the weaker groups get a reader of their own.
-ReaderTable::ReaderName ReaderTable::name_reader(const ServedGroup& group,
+ReaderTable::ReaderName ReaderTable::name_reader(const GroupKey& key,
+                                                 const TopicRule* rule,
                                                  ReliabilityKind reliability) const {
-    const DurabilityKind offered = group.meta.key.durability;
-    const std::string shared = reader_name(group.meta.key, reliability);
+    const DurabilityKind offered = key.durability;
+    const std::string shared = reader_name(key, reliability);
     const std::string apart = reader_name_apart(shared, offered);
     if (const auto known = readers_.find(shared); known != readers_.end()) {
         const DurabilityKind requests = known->second.qos.durability;
         return requests <= offered ? ReaderName{shared, requests} : ReaderName{apart, offered};
     }
     if (context_.entities.all(Side::ingest).contains(apart)) return {apart, offered};
-    DurabilityKind requests = weakest_served(group.rule);
+    DurabilityKind requests = weakest_served(rule);
     if (requests > offered) return {apart, offered};
     const auto has_own_reader = [&](DurabilityKind kind) {
         return context_.entities.all(Side::ingest).contains(reader_name_apart(shared, kind));
@@ -61,10 +62,9 @@ ReaderTable::ReaderName ReaderTable::name_reader(const ServedGroup& group,
     return {shared, requests};
 }
 
-EntityId ReaderTable::claim(const ServedGroup& group, ReliabilityKind reliability) {
-    const EntityKind kind =
-        group.meta.key.keyed ? EntityKind::reader_with_key : EntityKind::reader_no_key;
-    return context_.claim(Side::ingest, name_reader(group, reliability).description, kind);
+EntityId ReaderTable::claim(const GroupKey& key, const std::string& name) {
+    return context_.claim(
+        Side::ingest, name, key.keyed ? EntityKind::reader_with_key : EntityKind::reader_no_key);
 }
 
 discovery::EndpointData ReaderTable::describe(const GroupKey& key,
@@ -86,15 +86,18 @@ discovery::EndpointData ReaderTable::describe(const GroupKey& key,
     return data;
 }
 
-EntityId ReaderTable::reader_for(const ServedGroup& group, ReliabilityKind reliability) {
-    const GroupKey& key = group.meta.key;
-    const auto [description, requests] = name_reader(group, reliability);
+EntityId ReaderTable::reader_for(const ServedGroup& group,
+                                 const std::string& topic,
+                                 ReliabilityKind reliability) {
+    GroupKey key = group.meta.key;
+    key.topic = topic;
+    const auto [description, requests] = name_reader(key, group.rule, reliability);
     if (const auto known = readers_.find(description); known != readers_.end()) {
         participant_.refresh_audience(known->second.guid.entity);
         return known->second.guid.entity;
     }
 
-    const EntityId id = claim(group, reliability);
+    const EntityId id = claim(key, description);
     discovery::EndpointData data = describe(key, id, reliability);
     data.qos.durability = requests;
     if (ros_topic_of_dds(key.topic)) data.qos.user_data = own_user_data(group.meta);
@@ -108,7 +111,7 @@ EntityId ReaderTable::reader_for(const ServedGroup& group, ReliabilityKind relia
 // A writer matches every reader that its participant knows of, and a tool that waits for one
 // subscriber would publish at once. So crash cover shows its reader only to recorded publishers.
 bool ReaderTable::is_announced_to(const std::string& topic, const GuidPrefix& peer) const {
-    const std::vector<ServedGroup*>& groups = context_.groups.of_topic(topic);
+    const std::vector<ServedGroup*>& groups = context_.groups.of_topic(parent_topic(topic));
     // Without a group, the reader is that of a standby writer.
     return groups.empty() || std::ranges::any_of(groups, [&](const ServedGroup* group) {
                const auto writer = group->writers.lower_bound({peer, {}});
@@ -173,7 +176,8 @@ void ReaderTable::attach_echoes(const discovery::EndpointData& writer, EntityId 
 void ReaderTable::withdraw_cover() {
     std::erase_if(readers_, [this](const auto& entry) {
         const auto& [name, reader] = entry;
-        const std::vector<ServedGroup*>& groups = context_.groups.of_topic(reader.topic);
+        const std::vector<ServedGroup*>& groups =
+            context_.groups.of_topic(parent_topic(reader.topic));
         const auto is_cover = [](const ServedGroup* group) { return group->policy.is_cover(); };
         if (groups.empty() || !std::ranges::all_of(groups, is_cover)) return false;
         participant_.remove(reader.guid.entity);

@@ -17,9 +17,18 @@ class ReaderTable {
         : context_(context), participant_(participant), marks_(context, participant.sedp()) {}
 
     // Stores the entity id of the group's reliable reader, before any peer hears of it.
-    void reserve(const ServedGroup& group) { claim(group, ReliabilityKind::reliable); }
-    // Creates and announces the reader when it is first needed.
-    EntityId reader_for(const ServedGroup& group, ReliabilityKind reliability);
+    void reserve(const ServedGroup& group) {
+        claim(group.meta.key,
+              name_reader(group.meta.key, group.rule, ReliabilityKind::reliable).description);
+    }
+    // Creates and announces the reader when it is first needed. `topic` is the group's, or its
+    // buffer channel.
+    EntityId reader_for(const ServedGroup& group,
+                        const std::string& topic,
+                        ReliabilityKind reliability);
+    EntityId reader_for(const ServedGroup& group, const discovery::EndpointData& writer) {
+        return reader_for(group, writer.topic, writer.qos.reliability);
+    }
     // A writer waits for every reader that it matches. The readers other than `recording` receive
     // nothing, and acknowledge what that one does; everything, when it is entity::unknown.
     void attach_echoes(const discovery::EndpointData& writer, EntityId recording = entity::unknown);
@@ -42,9 +51,10 @@ class ReaderTable {
         std::string description;
         DurabilityKind requests{DurabilityKind::transient};
     };
-    [[nodiscard]] ReaderName name_reader(const ServedGroup& group,
+    [[nodiscard]] ReaderName name_reader(const GroupKey& key,
+                                         const TopicRule* rule,
                                          ReliabilityKind reliability) const;
-    EntityId claim(const ServedGroup& group, ReliabilityKind reliability);
+    EntityId claim(const GroupKey& key, const std::string& name);
     [[nodiscard]] bool is_announced_to(const std::string& topic, const GuidPrefix& peer) const;
     [[nodiscard]] discovery::Audience audience_of(const std::string& topic) const;
     void attach_known_writers(const discovery::EndpointData& reader);

@@ -128,9 +128,7 @@ void Recorder::skip(ServedGroup& group,
             group, source, *loss, static_cast<std::uint64_t>(last.value - range.number.value), now);
     // A writer drops a sample for its depth only when it has a later one of the instance.
     const bool is_unreplaced =
-        (loss && loss->cause == Loss::Cause::before_match) ||
-        (last == range.number &&
-         (loss || discovery::peer_facts(source.data.vendor).drops_unregistered));
+        (loss && loss->cause == Loss::Cause::before_match) || last == range.number;
     if (is_unreplaced && !range.too_large && !group.is_outranked(source) &&
         !group.policy.is_cover())
         group.missed.add({{source.source, range.number}, now, source.location});

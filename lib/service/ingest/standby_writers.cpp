@@ -6,7 +6,7 @@ void StandbyWriters::add(const discovery::EndpointData& writer,
                          const ServedGroup& unopened,
                          MonoTime now) {
     if (!keys_.try_emplace(writer.guid, unopened.meta.key).second) return;
-    const EntityId reader = readers_.reader_for(unopened, writer.qos.reliability);
+    const EntityId reader = readers_.reader_for(unopened, writer);
     // A new reader begins as an echo of the writer, which would acknowledge everything.
     participant_.unmatch_writer(writer.guid, true);
     participant_.match_writer(reader, writer, {}, now);

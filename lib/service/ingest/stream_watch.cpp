@@ -1,6 +1,7 @@
 #include "service/ingest/stream_watch.hpp"
 
 #include "service/core/sample_pace.hpp"
+#include "service/ros/buffer_channels.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -36,7 +37,7 @@ void StreamWatch::begin_count(const discovery::EndpointData& writer, Stream& str
               context_.claim(Side::ingest, name_of_counter(writer.guid), EntityKind::reader_no_key),
               now};
     discovery::EndpointData reader =
-        readers_.describe(group_key(writer), stream.reader, ReliabilityKind::best_effort);
+        readers_.describe(announced_key(writer), stream.reader, ReliabilityKind::best_effort);
     reader.qos.durability = DurabilityKind::volatile_;
     reader.qos.user_data = type_hash_in(writer.qos.user_data);
     participant_.add_reader(

@@ -1,10 +1,13 @@
 #include "service/ingest/writer_table.hpp"
 
 #include "base/invariant.hpp"
+#include "discovery/endpoint_location.hpp"
 #include "discovery/meeting.hpp"
 #include "discovery/peer_facts.hpp"
 #include "service/core/timing.hpp"
 #include "service/core/writer_view.hpp"
+#include "service/ingest/admission.hpp"
+#include "service/ros/buffer_channels.hpp"
 #include "service/rules/contract_resolver.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/topic_kind.hpp"
@@ -32,12 +35,6 @@ void note_missed(ServedGroup& group,
                           writer.location});
 }
 
-// The writer has dropped its samples below this number.
-SequenceNumber first_held(const participant::Participant& ingest, const SourceWriter& writer) {
-    const auto status = ingest.writer_status(writer.data.guid);
-    return status ? status->announced_first : SequenceNumber{};
-}
-
 }  // namespace
 
 SourceWriter& WriterTable::add(ServedGroup& group, const discovery::EndpointData& writer, Now now) {
@@ -46,7 +43,7 @@ SourceWriter& WriterTable::add(ServedGroup& group, const discovery::EndpointData
     SourceWriter& source = group.writers[writer.guid];
     source.data = writer;
     source.source = writer.persistence_guid.value_or(writer.guid);
-    source.location = participant_.spdp().location_of(writer.guid.prefix);
+    source.location = discovery::location_of(participant_.spdp(), writer);
     // A writer on another host that answers late may have been out of the readers' reach too.
     const bool has_stayed =
         group.returning.erase(source.source) != 0 &&
@@ -57,8 +54,9 @@ SourceWriter& WriterTable::add(ServedGroup& group, const discovery::EndpointData
 }
 
 Publisher WriterTable::describe(const SourceWriter& writer) const {
-    Publisher publisher{.location = writer.location,
-                        .node = parts_.graph.node_of(writer.data.guid)};
+    Publisher publisher{
+        .location = writer.location,
+        .node = parts_.graph.node_of(parent_writer(participant_.sedp(), writer.data))};
     if (const auto* owner = participant_.spdp().find(writer.data.guid.prefix))
         publisher.program = program_of(owner->data);
     if (!discovery::is_fastdds(writer.source.prefix) && writer.data.vendor == vendor::eprosima)
@@ -67,15 +65,15 @@ Publisher WriterTable::describe(const SourceWriter& writer) const {
 }
 
 // The first writer's DURABILITY_SERVICE holds for a TRANSIENT or PERSISTENT topic. A
-// TRANSIENT_LOCAL writer announces its own depth there.
+// TRANSIENT_LOCAL writer keeps its own depth.
 store::WriterQos WriterTable::qos_of(const ServedGroup& group,
                                      const SourceWriter& writer,
                                      const Contract& contract) const {
     const EndpointQos& offered = writer.data.qos;
     store::WriterQos qos{offered.lifespan, offered.ownership_strength};
     if (offered.durability != DurabilityKind::transient_local) return qos;
-    const Contract own =
-        resolve(group.rule, offered.durability_service, context_.config.default_contract).contract;
+    const auto requested = discovery::requested_retention(writer.data.vendor, offered);
+    const Contract own = resolve(group.rule, requested, context_.config.default_contract).contract;
     if (own.history == contract.history && own.depth == contract.depth) return qos;
     constexpr std::uint64_t deepest = std::numeric_limits<std::int32_t>::max();
     qos.history = History{
@@ -96,19 +94,21 @@ void WriterTable::update_qos(const ServedGroup& group,
 void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
     const Guid& guid = writer.data.guid;
     parts_.gate.add_writer(guid, writer.appeared);
-    parts_.publishers.on_alive(group, writer, describe(writer));
+    const store::WriterQos qos = qos_of(group, writer, group.meta.contract);
+    parts_.recorder.submit();
+    const std::optional<GroupHandle> left = parts_.moves.bring_along(group, writer.source, qos);
+    if (!is_listed_after_crash(writer.data, participant_.spdp(), parts_.publishers))
+        parts_.publishers.on_alive(group, writer, describe(writer));
     // The reader is announced before the store answers, so that the writer sends to it early.
-    parts_.readers.reader_for(group, writer.data.qos.reliability);
+    parts_.readers.reader_for(group, writer.data);
     parts_.recorder.begin_again(group.handle, guid);
     parts_.recorder.submit();
     owners_.add_writer(group, writer, now);
     const std::uint64_t ticket = context_.next_ticket();
     resuming_.emplace(ticket, guid);
-    context_.commands.emplace_back(store::ResumeWriter{ticket,
-                                                       group.handle,
-                                                       writer.source,
-                                                       qos_of(group, writer, group.meta.contract),
-                                                       writer.source != guid});
+    // Until the moved samples are committed, only the group that they leave vouches for them.
+    context_.commands.emplace_back(store::ResumeWriter{
+        ticket, left.value_or(group.handle), writer.source, qos, writer.source != guid});
     // A best-effort writer repeats nothing, so it cannot wait.
     if (writer.data.qos.reliability == ReliabilityKind::best_effort) {
         match(group, writer, {}, now);
@@ -140,6 +140,8 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
     if (is_checked) checks_.insert_or_assign(writer.data.guid, IncarnationCheck(resumed));
     match(
         group, writer, is_relayed || is_checked ? SequenceNumber{} : resumed.writer.last_safe, now);
+    if (is_listed_after_crash(writer.data, participant_.spdp(), parts_.publishers))
+        participant_.probe_writer(writer.data.guid, now.mono);
     return &writer.data;
 }
 
@@ -147,7 +149,7 @@ void WriterTable::match(ServedGroup& group,
                         SourceWriter& writer,
                         SequenceNumber last_safe,
                         Now now) {
-    writer.ingest_reader = parts_.readers.reader_for(group, writer.data.qos.reliability);
+    writer.ingest_reader = parts_.readers.reader_for(group, writer.data);
     writer.sets = WriterSets{last_safe};
     rtps::MatchOptions options;
     options.resume_after = last_safe;
@@ -162,7 +164,7 @@ void WriterTable::add_daemon_writer(const ServedGroup& group,
                                     Now now) {
     if (!daemon_writers_.emplace(writer.guid, group.handle).second) return;
     participant_.unmatch_writer(writer.guid);
-    const EntityId reader = parts_.readers.reader_for(group, writer.qos.reliability);
+    const EntityId reader = parts_.readers.reader_for(group, writer);
     participant_.match_writer(reader, writer, {}, now.mono);
     parts_.readers.attach_echoes(writer, reader);
 }
@@ -238,9 +240,16 @@ void WriterTable::on_answered(const Guid& writer) {
 void WriterTable::on_described(const Guid& writer) {
     const ServedGroup* group = context_.groups.of_writer(writer);
     if (group == nullptr) return;
-    const SourceWriter& source = group->writers.at(writer);
-    if (!group->authors.contains(source.source) || parts_.publishers.of(source.source).is_live())
-        parts_.publishers.on_alive(*group, source, describe(source));
+    for (auto at = group->writers.find(writer);
+         at != group->writers.end() && at->first.prefix == writer.prefix;
+         ++at) {
+        const SourceWriter& source = at->second;
+        const bool is_concerned =
+            at->first == writer || parent_writer(participant_.sedp(), source.data) == writer;
+        if (is_concerned && (!group->authors.contains(source.source) ||
+                             parts_.publishers.of(source.source).is_live()))
+            parts_.publishers.on_alive(*group, source, describe(source));
+    }
 }
 
 std::optional<EndedWriter> WriterTable::on_port_closed(const Guid& writer) {
@@ -255,7 +264,8 @@ std::optional<EndedWriter> WriterTable::on_port_closed(const Guid& writer) {
         closed_.try_emplace(source, ending_of(source));
     }
     EndedWriter ended{group, writer, source, owner->heard};
-    ended.first_held = first_held(participant_, group->writers.at(writer));
+    if (const auto status = participant_.writer_status(writer))
+        ended.first_held = first_held(group->writers.at(writer), *status);
     return ended;
 }
 
@@ -288,7 +298,7 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     report_unreceived(*group, source, status, ended, now);
     if (!checks_.contains(writer))
         note_missed(*group, source, status, {last_heard, now.wall - (now.mono - last_heard)});
-    ended.first_held = first_held(participant_, source);
+    if (status) ended.first_held = first_held(source, *status);
     ended.relies_on_service = discovery::relies_on_service(source.data);
     // A writer that was discovered again may end before its next HEARTBEAT.
     const SequenceNumber last =
@@ -298,7 +308,7 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
         ended.disposes_after = last;
     if (WriterView(participant_).is_unheard(source) ||
         (!source.has_written && status && status->announced_last > status->received))
-        parts_.publishers.on_unrecorded_writer(source.data.topic, source.location);
+        parts_.publishers.on_unrecorded_writer(group->meta.key.topic, source.location);
     // A writer that returns is resumed behind its last stored sample, so no gap may precede that.
     const bool may_return = end != Publisher::End::exit || source.source != writer;
     participant_.unmatch_writer(writer, may_return);
@@ -317,6 +327,16 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     for (const Guid& one : sources)
         retire(*group, one, now, one == ended.source ? &ended : nullptr);
     return ended;
+}
+
+void WriterTable::release(ServedGroup& group, const Guid& writer, Now now) {
+    participant_.unmatch_writer(writer, true);
+    take_samples(now);
+    SourceWriter& source = group.writers.at(writer);
+    detach(group, source, "the writer moves to another group", now);
+    owners_.remove_writer(group, source, true, now);
+    group.writers.erase(writer);
+    parts_.recorder.submit();
 }
 
 void WriterTable::report_unreceived(const ServedGroup& group,

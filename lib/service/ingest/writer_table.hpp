@@ -8,6 +8,7 @@
 #include "service/ingest/reader_table.hpp"
 #include "service/ingest/recorder.hpp"
 #include "service/ingest/standby_writers.hpp"
+#include "service/ingest/writer_moves.hpp"
 #include "service/ros/publisher_table.hpp"
 #include "service/ros/ros_graph.hpp"
 
@@ -30,6 +31,7 @@ class WriterTable {
         AckGate& gate;
         LossTable& losses;
         StandbyWriters& standby;
+        WriterMoves& moves;
     };
     WriterTable(Context& context, participant::Participant& participant, const Parts& parts)
         : context_(context),
@@ -61,6 +63,8 @@ class WriterTable {
                                       Publisher::End end,
                                       MonoTime last_heard,
                                       Now now);
+    // Takes a writer that has not ended out of its group, so that it can join another one.
+    void release(ServedGroup& group, const Guid& writer, Now now);
     // Stops recording the group. Its stored samples stay.
     void withdraw(ServedGroup& group, Now now);
     // Purges a withdrawn group, and retires its sources.

@@ -38,8 +38,8 @@ const Guid* living_sender(const store::ListedSample& sample, const Claim& claim)
     const auto found = claim.living.find(sample.id.writer);
     if (found == claim.living.end() || precedes_restart(sample, claim)) return nullptr;
     const LivingShare& share = found->second;
-    const bool is_dropped = sample.is_left && share.drops_unregistered;
-    if (!is_dropped && is_held(sample, claim, share.history)) return &found->first;
+    // A writer may have dropped an instance that it has unregistered.
+    if (!sample.is_left && is_held(sample, claim, share.history)) return &found->first;
     const auto relayed = std::ranges::find_if(
         share.relayed, [&](const auto& part) { return part.numbers.contains(sample.id.number); });
     return relayed == share.relayed.end() ? nullptr : &relayed->by;

@@ -47,11 +47,10 @@ struct LivingShare {
     SequenceRange history{};
     // Its later samples reach the reader after all that the daemon has sent in earlier rounds.
     SequenceNumber fence{max_sequence_number};
-    SequenceRange held{};            // by its answer, whether or not the reader can count on that
-    std::int64_t stored{0};          // samples of `held` that the store retains
-    bool outranks_daemon{false};     // by EXCLUSIVE ownership, at a reader that has `history`
-    bool is_sent{false};             // it has had the time to send `history`
-    bool drops_unregistered{false};  // from `history`
+    SequenceRange held{};         // by its answer, whether or not the reader can count on that
+    std::int64_t stored{0};       // samples of `held` that the store retains
+    bool outranks_daemon{false};  // by EXCLUSIVE ownership, at a reader that has `history`
+    bool is_sent{false};          // it has had the time to send `history`
     // The reader finds the right instance for its disposes and unregisters.
     bool operations_understood{true};
     // What others that live send of its samples, in its name.

@@ -1,9 +1,11 @@
 #include "service/replay/domain_facts.hpp"
 
+#include "discovery/endpoint_location.hpp"
 #include "discovery/matching.hpp"
 #include "discovery/meeting.hpp"
 #include "discovery/peer_facts.hpp"
 #include "service/replay/history_search.hpp"
+#include "service/ros/buffer_channels.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
 
@@ -76,7 +78,7 @@ LateReader DomainFacts::describe(const ServedGroup& group,
     const discovery::Spdp& spdp = from_.replay.spdp();
     LateReader late;
     late.data = reader;
-    late.location = spdp.location_of(prefix);
+    late.location = discovery::location_of(spdp, reader);
     if (const auto daemon = service_of(from_.replay, prefix);
         daemon && daemon->role == ServiceRole::ingest)
         late.daemon_run = daemon->run;
@@ -142,7 +144,7 @@ std::string DomainFacts::describe_daemon(const GuidPrefix& daemon) const {
 
 std::optional<Pair::Traits> DomainFacts::traits(const SourceWriter& writer,
                                                 const LateReader& reader) const {
-    if (discovery::match(writer.data, reader.data) != discovery::MismatchReason::none ||
+    if (!matches_as_parent(writer.data, reader.data) ||
         !discovery::could_discover(writer.location, reader.location))
         return std::nullopt;
     const VendorId vendor = writer.data.vendor;
@@ -151,6 +153,7 @@ std::optional<Pair::Traits> DomainFacts::traits(const SourceWriter& writer,
     const bool serves_history =
         is_reliable && !discovery::forgets_acknowledged(vendor, writer.data.qos.durability) &&
         reader.data.qos.reliability == ReliabilityKind::reliable &&
+        reads_topic_of(from_.replay.sedp(), reader.data, writer.data) &&
         from_.replay.spdp().can_meet(writer.data.guid.prefix, reader.data.guid.prefix) &&
         (reader.asks_for_history() || vendor == reader.data.vendor || !reader.shares_position());
     const bool autodisposes =
@@ -253,13 +256,10 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
         (!source.location.is_local || !reader.location.is_local) &&
         (has_skipped || after(source.first_written, Timing::endpoint_discovery) < source.appeared);
     known.is_responsive = known.is_responsive && !known.has_backlog;
-    // Without a HEARTBEAT, as after a restart, only the writer's QoS says what it holds. Cyclone
-    // DDS keeps another history than it announces.
-    const bool keeps_all = source.data.qos.history.kind == HistoryKind::keep_all &&
-                           source.data.vendor != vendor::eclipse;
-    SequenceNumber first =
-        std::max(keeps_all ? SequenceNumber{} : status->received, SequenceNumber{1});
-    if (status->heartbeat_seen) first = status->announced_first;
+    // Without a HEARTBEAT, as after a restart, the writer is taken to hold only its last sample.
+    const SequenceNumber first = status->heartbeat_seen
+                                     ? first_held(source, *status)
+                                     : std::max(status->received, SequenceNumber{1});
     known.held = {first, status->received};
     return known;
 }

@@ -15,7 +15,7 @@ namespace durability::service {
 // What is known of a writer's depth for each instance.
 struct WriterDepth {
     std::size_t at_least{1};
-    bool is_exact{false};  // Fast DDS announces no history
+    bool is_exact{false};  // see discovery::PeerFacts::announces_depth
 };
 
 class HeldSamples {

@@ -89,12 +89,12 @@ OrderingRule ordering_rule(const ServedGroup& group, const LateReader& reader) {
     rule.by_source_timestamp =
         reader.data.qos.destination_order == DestinationOrderKind::by_source_timestamp;
     rule.is_for_daemon = reader.is_daemon();
-    // A reader that announces no history, as those of Fast DDS, has the default of KEEP_LAST.
+    // A reader that announces no history counts as KEEP_LAST, of an unknown depth.
     const History& history = reader.data.qos.history;
     if (is_keep_last || history.kind == HistoryKind::keep_last) rule.kind = Kind::log_to_newest;
-    const bool keeps_latest_arrival =
-        history == History{HistoryKind::keep_last, 1} && !rule.by_source_timestamp &&
-        !discovery::peer_facts(reader.data.vendor).orders_by_source_timestamp;
+    const bool keeps_latest_arrival = history == History{HistoryKind::keep_last, 1} &&
+                                      !rule.by_source_timestamp &&
+                                      discovery::peer_facts(reader.data.vendor).announces_depth;
     if (!is_history(group) || (keeps_latest_arrival && (is_keep_last || !rule.is_per_writer)))
         rule.kind = Kind::newest_only;
     return rule;
@@ -102,13 +102,13 @@ OrderingRule ordering_rule(const ServedGroup& group, const LateReader& reader) {
 
 // For late readers a Cyclone DDS writer keeps the history of its DURABILITY_SERVICE.
 std::optional<WriterDepth> depth_of(const discovery::EndpointData& writer) {
-    const bool is_cyclone = writer.vendor == vendor::eclipse;
+    if (!discovery::peer_facts(writer.vendor).announces_depth) return WriterDepth{};
     const History history =
-        is_cyclone && writer.qos.durability == DurabilityKind::transient_local
+        writer.qos.durability == DurabilityKind::transient_local
             ? writer.qos.durability_service.value_or(DurabilityServiceQos{}).history
             : writer.qos.history;
     if (history.kind == HistoryKind::keep_all) return std::nullopt;
-    return WriterDepth{static_cast<std::size_t>(std::max(history.depth, 1)), is_cyclone};
+    return WriterDepth{static_cast<std::size_t>(std::max(history.depth, 1)), true};
 }
 
 bool may_keep_history(const ServedGroup& group, const Guid& source) {

@@ -137,8 +137,13 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
             reader.claim.is_write_dispose(
                 listed_of(sample, store::instance_number(group.meta.key.keyed, sample.meta.key))))
             sample.meta.lifecycle = Lifecycle::dispose;
-        const HashForm form{sample.meta.key && facts_.sends_key_hashes(sample.meta.id.writer),
-                            to_fastdds_3};
+        const Guid& source = sample.meta.id.writer;
+        const SourceStanding& standing = reader.claim.standing(source);
+        const bool may_have_it = sample.arrival > standing.heard_after ||
+                                 (standing.is_heard && may_keep_history(group, source));
+        const SampleForm form{sample.meta.key && facts_.sends_key_hashes(source),
+                              to_fastdds_3,
+                              may_have_it || reader.decision.is_repeat(sample.arrival)};
         rtps::ReplaySample& replay =
             samples.emplace_back(to_replay(sample, read.bytes, group, reader.data.vendor, form));
         replay.available = replay.available && screen({*delivery, reader, told}, sample, replay);

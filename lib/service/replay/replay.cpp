@@ -96,7 +96,7 @@ void Replay::on_writer_found(const Guid& writer, Now now) {
     const SourceWriter& source = group->writers.at(writer);
     // Fast DDS matches its own endpoints more leniently than the standard does.
     if (source.data.vendor == vendor::eprosima && source.ingest_reader == EntityId{})
-        match_all(source.data.topic, nullptr, now);
+        match_all(group->meta.key.topic, nullptr, now);
     for (Delivery* delivery : deliveries_.wake_topic(group->meta.key.topic)) {
         delivery->on_writer_found(source, now.mono);
         settle(*delivery, now);
@@ -107,6 +107,7 @@ void Replay::on_writer_answered(const Guid& writer, SequenceRange held, Now now)
     const ServedGroup* const group = context_.groups.of_writer(writer);
     if (group == nullptr) return;
     const SourceWriter& source = group->writers.at(writer);
+    held.first = discovery::first_held(source.data.vendor, held);
     for (Delivery* delivery : deliveries_.wake_topic(group->meta.key.topic))
         delivery->on_writer_answered(source, held, now.mono);
 }

@@ -1,5 +1,6 @@
 // Groups and readers that come and go, and the matches between them.
 #include "discovery/peer_facts.hpp"
+#include "model/ros_names.hpp"
 #include "service/replay/replay.hpp"
 
 #include <set>
@@ -80,6 +81,11 @@ void Replay::retry_refused(Now now) {
 }
 
 void Replay::match(const discovery::EndpointData& reader, const ServedGroup* opened, Now now) {
+    // The writers of a buffer channel now reach the subscriber that this reader belongs to.
+    if (parent_topic(reader.topic) != reader.topic) {
+        for (const Guid& endpoint : participant_.sedp().of_topic(reader.topic))
+            on_writer_found(endpoint, now);
+    }
     std::vector<ServedGroup*> added;
     for (ServedGroup* group : context_.groups.of_topic(reader.topic)) {
         if (group->state != ServedGroup::State::open) continue;

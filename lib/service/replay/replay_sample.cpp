@@ -37,7 +37,7 @@ std::optional<Buffer> key_payload_of(const store::ReadSample& sample, const Serv
 std::optional<KeyHash> key_hash_of(const store::ReadSample& sample,
                                    const ServedGroup& group,
                                    PayloadKind payload,
-                                   HashForm form) {
+                                   SampleForm form) {
     using types::under_protection;
     if (!sample.meta.key) return std::nullopt;
     const auto& plan = group.types.key_plan;
@@ -93,7 +93,7 @@ rtps::ReplaySample to_replay(const store::ReadSample& sample,
                              const std::shared_ptr<const std::vector<Buffer>>& bytes,
                              const ServedGroup& group,
                              VendorId vendor,
-                             HashForm form) {
+                             SampleForm form) {
     rtps::ReplaySample replay;
     replay.arrival = sample.arrival;
     replay.available = sample.retained;
@@ -115,7 +115,9 @@ rtps::ReplaySample to_replay(const store::ReadSample& sample,
     wire::InlineQos qos;
     qos.key_hash = key_hash_of(sample, group, replay.payload_kind, form);
     qos.status_info = static_cast<std::uint32_t>(sample.meta.lifecycle);
-    qos.original_writer = sample.meta.id;
+    // A reader that dropped a repeat of the newest value would end with an older one.
+    if (!form.may_be_repeat || discovery::peer_facts(vendor).takes_repeats)
+        qos.original_writer = sample.meta.id;
     qos.related = sample.meta.related;
     wire::encode_inline_qos(replay.inline_qos, qos);
     return replay;

@@ -9,10 +9,11 @@
 
 namespace durability::service {
 
-// What decides the key hash that goes with a sample.
-struct HashForm {
+// What decides the inline QoS that goes with a sample.
+struct SampleForm {
     bool is_from_fastdds{false};
     bool is_to_fastdds_3{false};
+    bool may_be_repeat{false};  // the reader may have had the sample, also from its writer
 };
 
 // `bytes` owns the sample's payload. The result is not `available` when no such form exists.
@@ -20,6 +21,6 @@ struct HashForm {
                                            const std::shared_ptr<const std::vector<Buffer>>& bytes,
                                            const ServedGroup& group,
                                            VendorId vendor,
-                                           HashForm form);
+                                           SampleForm form);
 
 }  // namespace durability::service

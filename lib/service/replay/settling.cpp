@@ -285,7 +285,6 @@ void Settling::add_share(const Scope& scope, const Guid& writer, Claim& claim) c
     share.history = {pair.held().first, std::max(pair.held().last, known.received)};
     if (is_trusted) share.history = {SequenceNumber{1}, max_sequence_number};
     share.is_sent = is_trusted || pair.has_served();
-    share.drops_unregistered = discovery::peer_facts(vendor).drops_unregistered;
     share.operations_understood =
         discovery::understands_operations(scope.reader.data.vendor, vendor);
     if (own == nullptr) return;

@@ -126,7 +126,7 @@ void explain_writers(const DomainSnapshot& domain, TopicExplanation& result) {
     const std::vector<ServedGroup*>& groups = domain.groups.of_topic(result.topic);
     const auto& unserved = domain.ingest.admission().refused();
     for (const auto& [guid, data] : domain.ingest_side.sedp().writers()) {
-        if (data.topic != result.topic) continue;
+        if (parent_topic(data.topic) != result.topic) continue;
         WriterExplanation& writer = result.writers.emplace_back();
         describe(domain, Side::ingest, data, writer);
         if (is_service(domain.ingest_side, guid.prefix, ServiceRole::replay)) {

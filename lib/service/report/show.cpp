@@ -4,6 +4,7 @@
 
 #include "base/text.hpp"
 #include "config/schema.hpp"
+#include "discovery/peer_facts.hpp"
 #include "model/group_values.hpp"
 #include "service/report/report.hpp"
 #include "service/rules/contract_origin.hpp"
@@ -69,8 +70,9 @@ std::vector<Announcement> announcements(const GroupMeta& meta, const ServedGroup
     std::vector<Announcement> result;
     if (served != nullptr) {
         for (const auto& [guid, writer] : served->writers) {
-            if (writer.data.qos.durability_service)
-                result.push_back({guid, *writer.data.qos.durability_service});
+            const discovery::EndpointData& data = writer.data;
+            if (const auto requested = discovery::requested_retention(data.vendor, data.qos))
+                result.push_back({guid, *requested});
         }
     }
     if (meta.qos.durability_service) result.push_back({unknown_guid, *meta.qos.durability_service});

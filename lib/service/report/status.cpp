@@ -1,11 +1,13 @@
 // What durabilityctl shows of a domain.
 #include "discovery/peer_facts.hpp"
+#include "model/ros_names.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/peers/discovery_servers.hpp"
 #include "service/replay/replay.hpp"
 #include "service/report/forecast.hpp"
 #include "service/report/holds.hpp"
 #include "service/report/report.hpp"
+#include "service/ros/buffer_channels.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
 #include "service/topics/stall_monitor.hpp"
@@ -280,6 +282,7 @@ std::vector<TopicStatus> not_kept(const DomainView& domain) {
         const auto& [data, verdict, rule, location] = unserved;
         if (verdict == ServeVerdict::volatile_writer || verdict == ServeVerdict::internal_topic ||
             data.qos.durability == DurabilityKind::volatile_ ||
+            parent_topic(data.topic) != data.topic ||
             is_service(domain.ingest_side, guid.prefix, ServiceRole::replay))
             continue;
         if (topics.size() >= most && !topics.contains(data.topic)) continue;
@@ -425,10 +428,10 @@ ServeReason why_not_recorded(const DomainView& domain,
                              ServeVerdict verdict,
                              const TopicRule* rule) {
     if (verdict == ServeVerdict::access_denied) {
-        if (auto denied = domain.access.denial(group_key(writer)))
+        if (auto denied = domain.access.denial(announced_key(writer)))
             return {std::move(denied->reason), std::move(denied->cure)};
     }
-    return explain(verdict, rule, writer.topic, writer.qos.durability);
+    return explain(verdict, rule, parent_topic(writer.topic), writer.qos.durability);
 }
 
 std::map<Guid, SequenceNumber> latched(const DomainView& domain, const std::string& topic) {
@@ -437,7 +440,8 @@ std::map<Guid, SequenceNumber> latched(const DomainView& domain, const std::stri
         for (const auto& [guid, source] : group->writers) {
             if (domain.ingest.writers().has_crashed(source.source)) continue;
             const auto live = domain.ingest_side.writer_status(guid);
-            if (live && live->heartbeat_seen) result.emplace(source.source, live->announced_first);
+            if (live && live->heartbeat_seen)
+                result.emplace(source.source, first_held(source, *live));
         }
     }
     return result;

@@ -50,6 +50,8 @@ std::string_view what_it_is(InternalTopic kind) {
             return "the topic is the log of ROS 2";
         case InternalTopic::ros_parameters:
             return "the topic has the parameter changes of ROS 2";
+        case InternalTopic::ros_buffer:
+            return "the topic is a buffer channel of another ROS 2 topic";
     }
     return "";
 }
@@ -58,6 +60,10 @@ std::string_view what_it_is(InternalTopic kind) {
 ServeReason explain_internal(std::string_view topic, const TopicRule* rule) {
     ServeReason reason;
     reason.text = what_it_is(internal_topic(topic));
+    if (parent_topic(topic) != topic) {
+        reason.cure = "its new messages are kept under that topic; purge what is stored here";
+        return reason;
+    }
     if (!is_utf8(topic)) {  // YAML cannot spell such a name.
         reason.cure = fmt::format("run {} to keep the topic",
                                   cited(shell_command("sudo durabilityctl keep", topic)));

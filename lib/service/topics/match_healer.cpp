@@ -1,6 +1,7 @@
 #include "service/topics/match_healer.hpp"
 
 #include "discovery/peer_facts.hpp"
+#include "model/ros_names.hpp"
 #include "service/core/retractions.hpp"
 #include "service/topics/stall_monitor.hpp"
 
@@ -117,7 +118,7 @@ std::vector<Guid> MatchHealer::writers_of(const Key& key) const {
     std::vector<Guid> writers;
     const discovery::EndpointData* reader = ingest_.reader_data(key.reader);
     if (reader == nullptr) return writers;
-    for (const ServedGroup* group : context_.groups.of_topic(reader->topic)) {
+    for (const ServedGroup* group : context_.groups.of_topic(parent_topic(reader->topic))) {
         for (const auto& [guid, writer] : group->writers) {
             if ((writer.ingest_reader == key.reader || writer.ingest_reader == entity::unknown) &&
                 ingest_.aliases().process_of(guid.prefix) == key.process)

@@ -100,7 +100,7 @@ void TopicManager::retract_if_refused(const discovery::EndpointData& writer) {
         ingest_.standby().all().contains(writer.guid))
         return;
     std::unordered_set<std::string> owned;
-    for (const ServedGroup* group : context_.groups.of_topic(writer.topic))
+    for (const ServedGroup* group : context_.groups.of_topic(group_key(writer).topic))
         std::ranges::move(endpoint_names(Side::ingest, group->meta.key),
                           std::inserter(owned, owned.end()));
     for (const std::string& name : endpoint_names(Side::ingest, group_key(writer))) {
@@ -111,14 +111,18 @@ void TopicManager::retract_if_refused(const discovery::EndpointData& writer) {
 }
 
 void TopicManager::remove_unneeded(const store::EmptyGroups& empty, Now now) {
-    // Writers of the previous run may still return. The next sweep lists the groups again.
-    if (absent_due_ != MonoTime::max() || phase_ == Phase::offline) return;
+    if (phase_ == Phase::offline) return;
     const bool was_full = ingest_.opener().is_full();
     bool is_any_gone = false;
     for (const GroupKey& key : empty.keys) {
         ServedGroup* const group = context_.groups.find(key);
         if (group != nullptr && is_needed(*group)) continue;
+        const bool is_vacated = ingest_.moves().take_vacated(key) && group != nullptr;
+        // Writers of the previous run may still return. The next sweep lists the group again.
+        if (absent_due_ != MonoTime::max() && !is_vacated) continue;
+        const EntityId replay_writer = is_vacated ? group->replay.guid.entity : entity::unknown;
         remove_empty(key, ServeVerdict::serve, now);
+        if (is_vacated) replay_.writers().retract(writer_name(key), replay_writer, now.mono);
         is_any_gone = true;
     }
     if (!is_any_gone) return;

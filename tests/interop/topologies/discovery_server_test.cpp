@@ -188,6 +188,23 @@ TEST_CASE("crash cover behind a server serves a publisher whose lease has expire
     expect_exactly(*robot.subscribe("/map"), 1);
 }
 
+TEST_CASE("crash cover outlasts a restart of the daemon while the server lists the crashed node",
+          "[server]") {
+    if (!has_server_program()) return;
+    CoveredRobot robot;
+    meet(*robot.latch("/map", {"--participant-lease", "15000"}), Fate::killed);
+    await_output(robot.world, {"writers", "/map", "--json"}, R"("end":"crash")");
+    robot.world.stop_daemon();
+    robot.world.start_daemon();
+    const std::string one_client = R"("connected":true,"participants":1)";
+    await_output(robot.world, {"status", "--json"}, one_client);
+    const Peer first = robot.subscribe("/map");
+    await_samples(*first, 1);
+    // The server's notice of the expired lease does not end the cover either.
+    await_output(robot.world, {"status", "--json"}, one_client);
+    expect_exactly(*robot.subscribe("/map"), 1);
+}
+
 TEST_CASE("a clean exit that the server cannot pass on is not taken for a crash", "[server]") {
     if (!has_server_program()) return;
     CoveredRobot robot;

@@ -1,0 +1,154 @@
+#include "service/ingest/writer_moves.hpp"
+
+#include "base/invariant.hpp"
+
+#include <algorithm>
+#include <vector>
+
+namespace durability::service {
+namespace {
+
+// Whether the samples of the confined group fit the other one. The type id and the offer in a key
+// depend on which writer came first.
+bool is_unconfined_twin(GroupKey confined, const GroupKey& other) {
+    if (!std::exchange(confined.stays_on_host, false)) return false;
+    confined.type_hash = other.type_hash;
+    confined.offer = other.offer;
+    return confined == other;
+}
+
+}  // namespace
+
+void WriterMoves::restore(const store::Record& record) {
+    if (record.kind != store::RecordKind::identity) return;
+    if (const auto source = source_of_key(SourceRecord::moving, record.key))
+        moving_.insert(*source);
+}
+
+void WriterMoves::begin(const std::string& topic, const Guid& source) {
+    review(topic);
+    if (moving_.insert(source).second)
+        context_.save(store::RecordKind::identity, source_key(SourceRecord::moving, source), {1});
+}
+
+std::optional<GroupHandle> WriterMoves::bring_along(ServedGroup& group,
+                                                    const Guid& source,
+                                                    const std::optional<store::WriterQos>& qos) {
+    const GroupKey& key = group.meta.key;
+    const std::vector<ServedGroup*>& groups = context_.groups.of_topic(key.topic);
+    const auto found = std::ranges::find_if(groups, [&](const ServedGroup* one) {
+        return one->state == ServedGroup::State::open && one->authors.contains(source) &&
+               is_unconfined_twin(one->meta.key, key);
+    });
+    if (found == groups.end()) return std::nullopt;
+    // The source was last seen confined, as by the previous run.
+    if (publishers_.of(source).location.is_confined) begin(key.topic, source);
+    if (!is_waiting(source)) return std::nullopt;
+    ServedGroup& from = **found;
+    copies_.emplace(source, Copy{from.meta.key, group.handle});
+    if (from.returning.erase(source) != 0 && !qos) group.returning.insert(source);
+    group.authors.insert(source);
+    group.has_data = true;
+    group.last_written = std::max(group.last_written, from.last_written);
+    context_.commands.emplace_back(store::CopyWriter{
+        from.handle, group.handle, source, publishers_.of(source).restarted_after, qos});
+    return from.handle;
+}
+
+ServedGroup* WriterMoves::destination(const ServedGroup& confined, const Guid& source) const {
+    for (ServedGroup* group : context_.groups.of_topic(confined.meta.key.topic)) {
+        if (is_unconfined_twin(confined.meta.key, group->meta.key) &&
+            (group->authors.contains(source) || group->has_writer_of(source)))
+            return group;
+    }
+    GroupKey key = confined.meta.key;
+    key.stays_on_host = false;
+    return context_.groups.find(key);
+}
+
+void WriterMoves::leave(ServedGroup& confined, const Guid& source, Now now) {
+    drop(confined, source, now);
+    erase(source);
+}
+
+// The release recorded the writer anew in the other group, and never changed these samples again.
+// Without a key they outdate nothing, so they stay unless the other group has taken their place.
+void WriterMoves::drop_if_outdated(ServedGroup& confined, const Guid& source, Now now) {
+    const Publisher& publisher = publishers_.of(source);
+    if (moving_.contains(source) || publisher.origin != Publisher::Origin::discovered ||
+        !publisher.location.is_local || publisher.location.is_confined)
+        return;
+    if (!confined.meta.key.keyed && (confined.meta.contract.history == ContractHistory::keep_all ||
+                                     destination(confined, source) == nullptr))
+        return;
+    drop(confined, source, now);
+    report(confined, source, "an outdated second copy of its samples is removed", now);
+}
+
+void WriterMoves::on_copied(const store::WriterCopied& copied, Now now) {
+    const Guid& source = copied.source_writer;
+    if (!invariant(copies_.contains(source), "the store copies only what it is asked to")) return;
+    if (copied.restarted_after != 0) publishers_.on_restarted(source, copied.restarted_after);
+    // The originals and the record stay, so the next run tries again.
+    if (!copied.is_complete) return;
+    copies_.at(source).last = copied.last;
+    if (copied.last == SequenceNumber{}) finish(source, now);
+}
+
+void WriterMoves::on_committed(const store::Committed& committed, Now now) {
+    if (copies_.empty()) return;
+    for (const store::Committed::Mark& mark : committed.marks) {
+        const auto found = copies_.find(mark.transport_writer);
+        if (found == copies_.end()) continue;
+        const Copy& copy = found->second;
+        if (!copy.is_committed && copy.to == mark.group && copy.last && mark.through >= *copy.last)
+            finish(mark.transport_writer, now);
+    }
+}
+
+void WriterMoves::finish(const Guid& source, Now now) {
+    Copy& copy = copies_.at(source);
+    copy.is_committed = true;
+    ServedGroup* const from = context_.groups.find(copy.from);
+    if (from == nullptr || from->state != ServedGroup::State::open) return;
+    drop(*from, source, now);
+    report(*from, source, "its samples are served to other hosts too", now);
+}
+
+void WriterMoves::drop(ServedGroup& confined, const Guid& source, Now now) {
+    invariant(confined.meta.key.stays_on_host, "only a confined group is left");
+    confined.authors.erase(source);
+    confined.returning.erase(source);
+    vacated_.insert(confined.meta.key);
+    store::WriterGone gone{confined.handle, source, now.wall};
+    gone.has_moved = true;
+    context_.commands.emplace_back(std::move(gone));
+}
+
+void WriterMoves::report(const ServedGroup& confined,
+                         const Guid& source,
+                         std::string effect,
+                         Now now) {
+    context_.events.report_always(context_.domain_event(EventKind::WriterMoved,
+                                                        {{"topic", confined.meta.key.topic},
+                                                         {"writer", to_string(source)},
+                                                         {"effect", std::move(effect)}}),
+                                  now);
+}
+
+void WriterMoves::on_forgotten(const store::WriterForgotten& forgotten) {
+    const ServedGroup* const group = context_.groups.find(forgotten.group);
+    if (group != nullptr && group->meta.key.stays_on_host &&
+        !group->has_writer_of(forgotten.source_writer))
+        erase(forgotten.source_writer);
+}
+
+void WriterMoves::erase(const Guid& source) {
+    const auto copy = copies_.find(source);
+    if (copy != copies_.end() && !copy->second.last) return;  // the store is still to answer
+    copies_.erase(source);
+    if (moving_.erase(source) != 0)
+        context_.erase(store::RecordKind::identity, source_key(SourceRecord::moving, source));
+}
+
+}  // namespace durability::service
