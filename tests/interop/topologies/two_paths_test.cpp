@@ -72,9 +72,12 @@ void check_path_dies(const std::string& dead, Start start, Fate fate = Fate::end
 
     for (const Network* network : {&home, &field})
         network->filter_input(fmt::format("iifname {} drop", dead));
-    for (const Peer& publisher : publishers)
+    // One after the other: if the newest sample does not arrive last, the daemon repeats it.
+    std::uint64_t kept = 3;
+    for (const Peer& publisher : publishers) {
         publisher->write_line("write 2");
-    await_kept(world, 9);
+        await_kept(world, kept += 2);
+    }
     // The acknowledgements get back, too.
     for (const Peer& publisher : publishers) {
         publisher->write_line("wait_acks");
