@@ -198,8 +198,12 @@ Status App::start() {
     if (!started) return tl::unexpected(started.error());
     runtime_ = *std::move(started);
     // An empty volume has no folder for `keep` yet. That command reports it if this fails.
-    if (const config::Sources sources = sources_of(options_); !sources.more_rules.empty())
+    if (const config::Sources sources = sources_of(options_); !sources.more_rules.empty()) {
+        std::error_code ignored;
+        std::filesystem::create_directories(std::filesystem::path(sources.conf_d).parent_path(),
+                                            ignored);
         std::ignore = ::mkdir(sources.conf_d.c_str(), 0755) == 0 && sync_parent(sources.conf_d);
+    }
     signals_ =
         std::make_unique<boost::asio::signal_set>(runtime_->context(), SIGTERM, SIGINT, SIGHUP);
     wait_for_signal();

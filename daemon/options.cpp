@@ -134,7 +134,8 @@ tl::expected<Options, std::string> parse_options(int argc, const char* const* ar
 }
 
 config::Sources sources_of(const Options& options) {
-    config::Sources sources = config::installed_sources(options.config_file);
+    config::Sources sources =
+        config::installed_sources(options.config_file, config::Caller::daemon);
     sources.settings = options.settings;
     sources.nodes = options.nodes;
     if (const Texts& folders = options.rule_folders; !folders.empty()) {
