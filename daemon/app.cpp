@@ -1,6 +1,7 @@
 #include "daemon/app.hpp"
 
 #include "base/act_as_owner.hpp"
+#include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "base/replace_file.hpp"
 #include "config/deprecated.hpp"
@@ -427,16 +428,18 @@ int App::run() {
 
 std::string refusal_text(const Error& error) {
     if (error.sys_errno == EROFS) {
+        if (!installation().has_unit) return error.text() + "; mount the disk for writing";
         return error.text() +
                "; mount the disk for writing, or let the unit of the daemon write there, as the "
                "example store.conf does";
     }
     std::string text = error.text();
     if (error.code != Errc::permission) return text;
-    text += "; the daemon's user has to own its folders and all files in them (sudo chown -R)";
+    text += format_advice(
+        "; the daemon's user has to own its folders and all files in them (sudo chown -R)");
     const bool is_in_home = error.detail.find(" /home/") != std::string::npos ||
                             error.detail.find(" /root/") != std::string::npos;
-    if (is_in_home) {
+    if (is_in_home && installation().has_unit) {
         text +=
             "; below /home and /root its unit also needs ProtectHome=no, as the example "
             "store.conf says";

@@ -1,5 +1,6 @@
 // durabilityd: arguments, configuration, run, exit status; nothing else.
 #include "base/clock.hpp"
+#include "config/find_installation.hpp"
 #include "daemon/app.hpp"
 #include "daemon/check_access.hpp"
 #include "daemon/check_config.hpp"
@@ -35,6 +36,7 @@ int print(const std::string& text) {
 }
 
 int run_program(int argc, const char* const* argv) {
+    set_installation(config::find_installation(config::Caller::daemon));
     auto options = parse_options(argc, argv);
     if (!options) {
         print_error("durabilityd: " + options.error() + "\nTry 'durabilityd --help'.\n");

@@ -1,5 +1,6 @@
 #include "base/quoting.hpp"
 
+#include "base/advice.hpp"
 #include "base/utf8.hpp"
 
 #include <fmt/format.h>
@@ -54,12 +55,15 @@ std::string shell_word(std::string_view text) {
 }
 
 std::string shell_command(std::string_view command, std::string_view operand) {
-    return fmt::format(
-        "{} {}{}", command, operand.starts_with('-') ? "-- " : "", shell_word(operand));
+    return fmt::format("{} {}{}",
+                       fit_command(command),
+                       operand.starts_with('-') ? "-- " : "",
+                       shell_word(operand));
 }
 
 std::string cited(const std::string& command) {
-    return command.find('\'') == std::string::npos ? fmt::format("'{}'", command) : command;
+    const std::string fitted = fit_command(command);
+    return fitted.find('\'') == std::string::npos ? fmt::format("'{}'", fitted) : fitted;
 }
 
 std::string yaml_quoted(std::string_view text) {

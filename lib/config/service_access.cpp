@@ -1,5 +1,6 @@
 #include "config/service_access.hpp"
 
+#include "base/advice.hpp"
 #include "base/quoting.hpp"
 
 #include <fmt/format.h>
@@ -13,6 +14,7 @@
 #include <pwd.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
+#include <unistd.h>
 
 namespace durability::config {
 namespace {
@@ -30,6 +32,10 @@ bool lies_below(const std::string& path, std::initializer_list<std::string_view>
         return std::ranges::any_of(
             folders, [&](std::string_view folder) { return name.starts_with(folder); });
     });
+}
+
+bool lies_in_home(const std::string& path) {
+    return lies_below(path, {"/home/", "/root/", "/run/user/"});
 }
 
 // `for_directory`: the bits for others that a directory needs. A file needs S_IROTH.
@@ -62,11 +68,11 @@ std::optional<Account> service_account(const char* user) {
 }
 
 bool is_in_home(const std::string& path) {
-    return lies_below(path, {"/home/", "/root/", "/run/user/"});
+    return installation().has_unit && lies_in_home(path);
 }
 
 bool is_hidden_from_unit(const std::string& path) {
-    return is_in_home(path) || lies_below(path, {"/tmp/", "/var/tmp/"});
+    return lies_in_home(path) || lies_below(path, {"/tmp/", "/var/tmp/"});
 }
 
 bool is_readable_by(const Account& account, const std::string& path) {
@@ -85,11 +91,17 @@ std::optional<std::string> first_closed_directory(const Account& account, const 
 }
 
 std::string access_advice(const std::string& path, const std::string& rights) {
-    return "give the daemon's user access with " +
-           cited(fmt::format("sudo chgrp {0} {1} && sudo chmod g+{2} {1}",
-                             daemon_user,
-                             shell_word(path),
-                             rights));
+    const std::string word = shell_word(path);
+    const std::string opening = "give the daemon's user access with ";
+    if (installation().is_image) {
+        // The host does not know the container's group by name.
+        return opening +
+               cited(fmt::format("chgrp {0} {1} && chmod g+{2} {1}", ::getegid(), word, rights)) +
+               ", as root on the host";
+    }
+    if (!installation().has_unit) return "give the daemon's user access to " + word;
+    return opening + cited(format_advice(
+                         "sudo chgrp {0} {1} && sudo chmod g+{2} {1}", daemon_user, word, rights));
 }
 
 }  // namespace durability::config

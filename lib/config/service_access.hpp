@@ -22,8 +22,9 @@ inline constexpr const char* daemon_user = "durabilityd";
 [[nodiscard]] std::optional<Account> service_account(const char* user = daemon_user);
 
 // Whether the path, or what it links to, lies in a home directory, which the unit cannot see.
+// False in an installation without a unit.
 [[nodiscard]] bool is_in_home(const std::string& path);
-// The same, or in /tmp or /var/tmp, of which the unit has private ones.
+// Whether it lies there, or in /tmp or /var/tmp, of which a unit has private ones.
 [[nodiscard]] bool is_hidden_from_unit(const std::string& path);
 
 // Whether the account may read the file, or list the directory, once it has reached it. An entry

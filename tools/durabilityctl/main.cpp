@@ -2,6 +2,7 @@
 #include "durabilityctl/cli/command.hpp"
 #include "durabilityctl/formats/output.hpp"
 
+#include "config/find_installation.hpp"
 #include "durability/version.hpp"
 
 #include <fmt/format.h>
@@ -14,6 +15,7 @@ using namespace durability;
 using namespace durability::ctl;
 
 int run_program(int argc, const char* const* argv) {
+    set_installation(config::find_installation(config::Caller::tool));
     const auto arguments = parse_arguments(argc, argv);
     if (!arguments) {
         print_error(fmt::format("{}\nTry 'durabilityctl --help'.", arguments.error().text()));

@@ -1,5 +1,6 @@
 #include "store/api/store_status.hpp"
 
+#include "base/advice.hpp"
 #include "base/text.hpp"
 #include "store/api/commands.hpp"
 
@@ -46,13 +47,13 @@ TopicStatus topic_status(const GroupStatus& group) {
             fmt::format("{} of the topic {} damaged and quarantined, so samples are missing",
                         counted(group.damaged_files, "file"),
                         group.damaged_files == 1 ? "was" : "were");
-        topic.cure = "stop the daemon and run 'sudo durabilityctl repair'";
+        topic.cure = format_advice("stop the daemon and run 'sudo durabilityctl repair'");
     }
     if (!group.forbidden.empty()) {
         topic.reason = "the samples of an unreadable file are missing: " + group.forbidden;
-        topic.cure =
+        topic.cure = format_advice(
             "make the daemon's user the owner of all files of the store (sudo chown -R), then "
-            "restart the daemon";
+            "restart the daemon");
     }
     if (!group.withholding.reason.empty()) {
         topic.reason = "its earlier samples are intact, but withheld: " + group.withholding.reason;

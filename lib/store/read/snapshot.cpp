@@ -1,5 +1,6 @@
 #include "store/read/snapshot.hpp"
 
+#include "base/advice.hpp"
 #include "base/crc32c.hpp"
 
 #include <fmt/format.h>
@@ -20,10 +21,10 @@ constexpr std::uint64_t snapshot_memory = 16U << 20U;
 
 tl::unexpected<Error> damaged_frame(const std::string& path, std::uint64_t offset) {
     return fail(Errc::corrupt,
-                fmt::format("read {}: the frame at offset {} is damaged; stop the daemon and run "
-                            "'sudo durabilityctl repair'",
-                            path,
-                            offset));
+                format_advice("read {}: the frame at offset {} is damaged; stop the daemon and run "
+                              "'sudo durabilityctl repair'",
+                              path,
+                              offset));
 }
 
 // Calls `visit` with the live entries of all indexes, in arrival order.

@@ -1,5 +1,6 @@
 #include "store/recovery/catalog.hpp"
 
+#include "base/advice.hpp"
 #include "store/log/folders.hpp"
 #include "store/log/group_meta.hpp"
 #include "store/tables/arbiter.hpp"
@@ -664,8 +665,9 @@ void GroupLoader::finish_unread() {
          {"reason", fmt::format("retained samples are in no file: {}", group_.unread.missing())},
          {"topic", group_.meta.key.topic},
          {"action",
-          "restore the missing files, or run 'sudo durabilityctl repair' to give up their "
-          "samples"}});
+          format_advice(
+              "restore the missing files, or run 'sudo durabilityctl repair' to give up their "
+              "samples")}});
 }
 
 void GroupLoader::finish_writers() {

@@ -89,10 +89,15 @@ void expect_text(const std::string& text, const std::string& part, bool is_prese
 
 Words commands_in(const std::string& text) {
     Words commands;
-    for (auto at = text.find("sudo "); at != std::string::npos;) {
-        const auto end = text.find(at > 0 && text[at - 1] == '\'' ? '\'' : '\n', at);
-        commands.push_back(text.substr(at, end - at));
-        at = text.find("sudo ", end);
+    constexpr std::string_view program = "durabilityctl ";
+    for (auto at = text.find(program); at != std::string::npos;) {
+        // Within quotes, sudo or env may stand before the program.
+        const auto before = text.find_last_of("'\n:", at);
+        const bool is_cited = before != std::string::npos && text[before] == '\'';
+        const auto begin = is_cited ? before + 1 : at;
+        const auto end = text.find(is_cited ? '\'' : '\n', at);
+        commands.push_back(text.substr(begin, end - begin));
+        at = text.find(program, end);
     }
     return commands;
 }

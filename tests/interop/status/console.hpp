@@ -33,7 +33,7 @@ class Console {
 };
 
 void expect_text(const std::string& text, const std::string& part, bool is_present = true);
-// The commands with sudo that stand in single quotes, or end a line.
+// The commands of durabilityctl that stand in single quotes, or end a line.
 [[nodiscard]] Words commands_in(const std::string& text);
 
 }  // namespace durability::interop::no_harm

@@ -24,7 +24,7 @@ void expect_withheld(const Console& console, const std::string& reason) {
                       console.type("durabilityctl"),
                       console.page("/api/overview")};
     for (const std::string& view : views) {
-        for (const char* claim : {serves, "no publisher", "anyway: sudo"})
+        for (const char* claim : {serves, "no publisher", "anyway: "})
             expect_text(view, claim, false);
     }
     // A sweep may have deleted expired samples by now, and left nothing to explain.

@@ -4,6 +4,7 @@
 #include "durabilityctl/commands/restart.hpp"
 #include "durabilityctl/sources/source.hpp"
 
+#include "base/advice.hpp"
 #include "base/text.hpp"
 #include "durability/event.hpp"
 
@@ -471,7 +472,7 @@ std::string help_text() {
     text += "\nOptions ('durabilityctl COMMAND --help' lists those of one command):\n";
     for (const CommandOption& option : command_options())
         text += help_line(option);
-    return text + "\nMost commands need sudo. Manual: durabilityctl(1).\n";
+    return text + format_advice("\nMost commands need sudo. Manual: durabilityctl(1).\n");
 }
 
 std::string help_text(const Command& command) {

@@ -5,6 +5,7 @@
 #include "durabilityctl/views/progress.hpp"
 
 #include "base/act_as_owner.hpp"
+#include "base/advice.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "store/fs/posix_file_system.hpp"
@@ -158,8 +159,9 @@ Outcome run_compact(const Arguments& arguments) {
     if (stuck && result->after.dead >= result->begun.dead_bytes) {
         print_error(fmt::format("{} of samples that are no longer kept could not be freed; {}",
                                 rounded_size(result->after.dead),
-                                arguments.state_dir.empty() ? "see 'sudo durabilityctl events'"
-                                                            : "see 'sudo durabilityctl verify'"));
+                                arguments.state_dir.empty()
+                                    ? format_advice("see 'sudo durabilityctl events'")
+                                    : format_advice("see 'sudo durabilityctl verify'")));
     }
     return 0;
 }

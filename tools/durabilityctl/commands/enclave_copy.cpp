@@ -1,6 +1,7 @@
 // Writes the copy that enclave_plan.cpp has planned.
 #include "durabilityctl/commands/enclave_plan.hpp"
 
+#include "base/advice.hpp"
 #include "base/replace_file.hpp"
 #include "config/keystore_access.hpp"
 
@@ -24,7 +25,8 @@ namespace fs = std::filesystem;
 tl::unexpected<Error> cannot_copy_to(const fs::path& path) {
     const bool needs_root = errno == EACCES || errno == EPERM;
     const Error error{needs_root ? Errc::permission : Errc::io, errno, "write " + path.string()};
-    return fail(error.code, error.text() + (needs_root ? "; run this command with sudo" : ""));
+    return fail(error.code,
+                error.text() + (needs_root ? format_advice("; run this command with sudo") : ""));
 }
 
 Status give_to_group(const fs::path& path, const config::Account& reader, mode_t mode) {

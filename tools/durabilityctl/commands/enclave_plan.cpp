@@ -1,5 +1,6 @@
 #include "durabilityctl/commands/enclave_plan.hpp"
 
+#include "base/advice.hpp"
 #include "base/regular_file.hpp"
 #include "base/text.hpp"
 #include "config/keystore_access.hpp"
@@ -125,10 +126,10 @@ Result<EnclavePlan> plan_enclave(const std::string& keystore_of_nodes,
     const auto files = read_enclave(*source);
     if (!files) {
         const bool needs_root = files.error().code == Errc::permission;
-        return unusable_enclave(fmt::format(
-            "cannot {}; {}",
-            files.error().text(),
-            needs_root ? "run this command with sudo" : "complete the enclave, then try again"));
+        return unusable_enclave(fmt::format("cannot {}; {}",
+                                            files.error().text(),
+                                            needs_root ? format_advice("run this command with sudo")
+                                                       : "complete the enclave, then try again"));
     }
     for (const Config::Security& where : {configured, original, usual_copy}) {
         if (!has_enclave(where) || !is_readable_by_service(where, *account)) continue;

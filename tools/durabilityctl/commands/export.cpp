@@ -10,6 +10,7 @@
 #include "state/schema/schema_finder.hpp"
 #include "state/store_at_rest.hpp"
 
+#include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "base/text.hpp"
 #include "exchange/ros_channel.hpp"
@@ -144,7 +145,7 @@ class Export {
             is_damaged = true;
             print_error(fmt::format("{} has damaged files, and may be incomplete; see {}",
                                     people_name(topic.topic),
-                                    "'sudo durabilityctl repair'"));
+                                    format_advice("'sudo durabilityctl repair'")));
         }
         print_text(fmt::format("Exported {} of {} to {} ({}).\n",
                                counted(sample_count_, "sample"),

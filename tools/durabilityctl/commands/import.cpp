@@ -6,6 +6,7 @@
 #include "durabilityctl/transfer/private_daemon.hpp"
 #include "state/store_at_rest.hpp"
 
+#include "base/advice.hpp"
 #include "base/text.hpp"
 #include "store/fs/posix_file_system.hpp"
 
@@ -80,7 +81,7 @@ Outcome import_at_rest(const Arguments& arguments) {
     auto outcome = import_into((*daemon)->address(), *plan, arguments.dry_run);
     if (auto stopped = (*daemon)->stop(); !stopped) return tl::unexpected(stopped.error());
     if (outcome && !arguments.dry_run) {
-        print_text(fmt::format(
+        print_text(format_advice(
             "The topics are in the store of domain {}. A daemon serves a latched topic only if a "
             "rule keeps it: see 'sudo durabilityctl keep TOPIC'.\n",
             *domain));

@@ -9,6 +9,7 @@
 #include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/views/overview.hpp"
 
+#include "base/advice.hpp"
 #include "base/exact_pattern.hpp"
 #include "base/quoting.hpp"
 #include "base/replace_file.hpp"
@@ -139,7 +140,7 @@ bool are_kept_together(const ServiceStatus& status, const Result<Meanings>& mean
     return meanings && meanings->size() > 1 &&
            std::ranges::all_of(*meanings, [&](const TopicSelector& topic) {
                const std::string text = read_rule_file(rule_file(status, topic)).value_or("");
-               return text.find(undo_note(meanings->front())) != std::string::npos;
+               return has_undo_note(text, meanings->front());
            });
 }
 
@@ -228,7 +229,7 @@ tl::unexpected<Error> held_up(const TopicStatus& row, StorageKind wanted, const 
     }
     return fail(
         Errc::io,
-        fmt::format(
+        format_advice(
             "{} is still {}, and is being moved; 'sudo durabilityctl status' shows when it is {}",
             topic,
             place_text(row.storage),

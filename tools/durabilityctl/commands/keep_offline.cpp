@@ -86,8 +86,7 @@ Outcome forget_offline(const Arguments& arguments) {
     for (const TopicSelector& topic : *topics) {
         const std::string file = installed_rule_file(topic);
         // The rule of the second meaning goes too only if one `keep` has written both.
-        if (has_removed &&
-            read_rule_file(file).value_or("").find(undo_note(topics->front())) == std::string::npos)
+        if (has_removed && !has_undo_note(read_rule_file(file).value_or(""), topics->front()))
             break;
         std::error_code error;
         const bool was_there = std::filesystem::remove(file, error);

@@ -1,5 +1,6 @@
 #include "durabilityctl/commands/keep_rule.hpp"
 
+#include "base/advice.hpp"
 #include "base/regular_file.hpp"
 #include "base/replace_file.hpp"
 #include "base/text.hpp"
@@ -44,11 +45,15 @@ tl::unexpected<Error> lacks_option(const RuleForTopic& rule,
                                    const TopicSelector& topic,
                                    std::string_view option) {
     return fail(Errc::configuration,
-                fmt::format("the rule at {} decides for {}; write {} there, then run "
-                            "'sudo durabilityctl reload'",
-                            rule.where,
-                            topic.label(),
-                            option));
+                format_advice("the rule at {} decides for {}; write {} there, then run "
+                              "'sudo durabilityctl reload'",
+                              rule.where,
+                              topic.label(),
+                              option));
+}
+
+std::string undo_note(const TopicSelector& typed) {
+    return fmt::format("`{}` removes it.", typed.command("forget"));
 }
 
 }  // namespace
@@ -70,8 +75,10 @@ bool lasts_as_asked(const RuleForTopic& rule, const Arguments& arguments) {
     return arguments.until_launch_ends ? rule.until_launch_ends : !rule.crash_cover;
 }
 
-std::string undo_note(const TopicSelector& typed) {
-    return fmt::format("`{}` removes it.", typed.command("forget"));
+bool has_undo_note(std::string_view rule, const TopicSelector& typed) {
+    // How the note names the program depends on the installation that wrote it.
+    const std::string note = undo_note(typed);
+    return rule.find(note.substr(note.find(" forget "))) != std::string_view::npos;
 }
 
 std::string rule_text(const TopicSelector& topic,
@@ -111,12 +118,15 @@ std::optional<std::string> read_rule_file(const std::filesystem::path& file) {
 }
 
 tl::unexpected<Error> not_permitted(const Error& error) {
-    return fail(
-        Errc::permission,
-        error.text() + (error.sys_errno == EROFS
-                            ? "; the file system has to be writable for this, see the example "
-                              "durabilityd-data.service"
-                            : "; the rules of the daemon belong to root: sudo durabilityctl ..."));
+    std::string text = error.text();
+    if (error.sys_errno != EROFS) {
+        text += format_advice(
+            "; the rules of the daemon belong to root, so run this command with sudo");
+    } else {
+        text += "; the file system has to be writable for this";
+        if (installation().has_unit) text += ", see the example durabilityd-data.service";
+    }
+    return fail(Errc::permission, std::move(text));
 }
 
 Status write_rule_file(const std::filesystem::path& file, const std::string& text) {
@@ -147,11 +157,11 @@ std::string_view place_text(StorageKind storage) {
 
 tl::unexpected<Error> decided_by(const RuleForTopic& rule, const TopicSelector& topic) {
     return fail(Errc::configuration,
-                fmt::format("the rule at {} decides for {}, and {}; change that rule, then run "
-                            "'sudo durabilityctl reload'",
-                            rule.where,
-                            topic.label(),
-                            effect_of(rule)));
+                format_advice("the rule at {} decides for {}, and {}; change that rule, then run "
+                              "'sudo durabilityctl reload'",
+                              rule.where,
+                              topic.label(),
+                              effect_of(rule)));
 }
 
 Status check_as_asked(const RuleForTopic& general,

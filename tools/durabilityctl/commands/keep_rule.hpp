@@ -35,7 +35,8 @@ struct KeepRule {
 [[nodiscard]] StorageKind storage_of(const Arguments& arguments);
 // Whether the rule serves its topic for as long as the arguments ask.
 [[nodiscard]] bool lasts_as_asked(const RuleForTopic& rule, const Arguments& arguments);
-[[nodiscard]] std::string undo_note(const TopicSelector& typed);
+// Whether the text of a rule file says that `keep` has written it for `typed`.
+[[nodiscard]] bool has_undo_note(std::string_view rule, const TopicSelector& typed);
 // The rules that decide for the topic now, with another storage and duration. `typed` is the
 // topic of the command.
 [[nodiscard]] std::string rule_text(const TopicSelector& topic,

@@ -6,6 +6,7 @@
 #include "durabilityctl/views/overview.hpp"
 #include "state/store_at_rest.hpp"
 
+#include "base/advice.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "model/ros_names.hpp"
@@ -66,7 +67,7 @@ std::string copy_commands(const std::string& store_directory,
                           const TopicHistory& history,
                           std::uint32_t target) {
     const auto copy = [&](const std::string& version) {
-        return fmt::format(
+        return format_advice(
             "  sudo durabilityctl export domain-{0}.mcap --force --state-dir {1} -d {0} "
             "--topic={2}{3}\n"
             "  sudo durabilityctl import domain-{0}.mcap -d {4} --topic={2}\n",
@@ -91,7 +92,7 @@ std::vector<std::string> other_domain_notes(const ServiceStatus& status) {
     const std::vector<std::uint32_t> served = domains_in(status.domains);
     std::vector<std::string> notes;
     for (const state::DomainFolder& folder : unserved_folders(status.store_directory, served)) {
-        notes.push_back(fmt::format(
+        notes.push_back(format_advice(
             "The store also has topics of domain {}, which this daemon does not serve. 'sudo "
             "ROS_DOMAIN_ID={} durabilityctl setup --dry-run' shows how to move them.",
             folder.domain,

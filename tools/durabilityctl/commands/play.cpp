@@ -5,6 +5,7 @@
 #include "durabilityctl/transfer/import_plan.hpp"
 #include "durabilityctl/transfer/private_daemon.hpp"
 
+#include "base/advice.hpp"
 #include "base/quoting.hpp"
 
 #include <fmt/format.h>
@@ -25,10 +26,11 @@ Status check_domain_is_free(const Arguments& arguments, std::uint32_t domain) {
     // A daemon that we may not ask, or that does not answer, serves what is configured.
     const auto served = reply ? domains_in(reply->status.domains) : configured_domains();
     if (std::ranges::count(served, domain) == 0) return {};
-    return fail(Errc::in_use,
-                fmt::format("the daemon serves domain {}; play in a domain that no robot uses, or "
-                            "give the daemon the state with 'sudo durabilityctl import FILE'",
-                            domain));
+    return fail(
+        Errc::in_use,
+        format_advice("the daemon serves domain {}; play in a domain that no robot uses, or "
+                      "give the daemon the state with 'sudo durabilityctl import FILE'",
+                      domain));
 }
 
 bool is_ros_confined_to_host() {

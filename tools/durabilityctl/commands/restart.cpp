@@ -5,6 +5,8 @@
 #include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/views/overview.hpp"
 
+#include "base/advice.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -32,6 +34,7 @@ void warn_of_pending_restart(const Command& command, const Arguments& arguments)
 }
 
 bool has_service_unit() {
+    if (!installation().has_unit) return false;
     const auto shown =
         run_child({"systemctl", "show", "--property=LoadState", "durabilityd.service"});
     return shown && shown->output == "LoadState=loaded";

@@ -15,7 +15,7 @@ namespace durability::ctl {
 // Names a pending restart on standard error, unless the command shows it itself or asks no daemon.
 void warn_of_pending_restart(const Command& command, const Arguments& arguments);
 
-// Whether systemd is running and has the daemon's unit.
+// Whether systemd is running and has the unit of this installation's daemon.
 [[nodiscard]] bool has_service_unit();
 
 // Returns when the daemon is ready. Errors: unavailable.

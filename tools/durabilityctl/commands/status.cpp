@@ -9,6 +9,8 @@
 #include "durabilityctl/views/surroundings.hpp"
 #include "durabilityctl/views/terminal.hpp"
 
+#include "base/advice.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -86,7 +88,8 @@ Outcome check_health(const Arguments& arguments, const ServiceStatus& status) {
 Outcome run_status(const Arguments& arguments) {
     if (arguments.watch && !Terminal::is_there()) {
         return fail(Errc::invalid_argument,
-                    "--watch needs a terminal; for scripts: sudo durabilityctl status --json");
+                    format_advice(
+                        "--watch needs a terminal; for scripts: sudo durabilityctl status --json"));
     }
     auto reply = ask_daemon(arguments, the_status);
     if (!reply) return tl::unexpected(reply.error());

@@ -4,6 +4,8 @@
 #include "durabilityctl/views/terminal.hpp"
 #include "durabilityctl/views/top_view.hpp"
 
+#include "base/advice.hpp"
+
 #include <string>
 #include <utility>
 
@@ -11,8 +13,9 @@ namespace durability::ctl {
 
 Outcome run_top(const Arguments& arguments) {
     if (!Terminal::is_there()) {
-        return fail(Errc::invalid_argument,
-                    "top needs a terminal; for scripts: sudo durabilityctl status --json");
+        return fail(
+            Errc::invalid_argument,
+            format_advice("top needs a terminal; for scripts: sudo durabilityctl status --json"));
     }
     const control::Request request{control::Command::topics};
     // Before the screen is taken over: what is wrong is said where it stays.

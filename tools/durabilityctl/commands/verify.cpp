@@ -6,6 +6,7 @@
 #include "durabilityctl/views/progress.hpp"
 #include "state/store_at_rest.hpp"
 
+#include "base/advice.hpp"
 #include "base/text.hpp"
 #include "store/fs/posix_file_system.hpp"
 
@@ -73,7 +74,8 @@ Checked to_checked(const store::FileReport& report, const std::string& root) {
         case FileRole::set_aside:
             checked.bytes = report.bytes;
             checked.verdict = "set_aside";
-            checked.text = "damaged; quarantined and not served: run 'sudo durabilityctl repair'";
+            checked.text = format_advice(
+                "damaged; quarantined and not served: run 'sudo durabilityctl repair'");
             checked.damage = true;
             break;
         case FileRole::repaired:

@@ -3,6 +3,7 @@
 #include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/views/overview.hpp"
 
+#include "base/advice.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
 
@@ -74,7 +75,7 @@ std::string writers_text(const std::vector<DomainStatus>& domains) {
 
 std::string nobody_publishes(const Arguments& arguments) {
     if (arguments.words.empty()) return "No publisher of a latched topic is known.\n";
-    return fmt::format(
+    return format_advice(
         "Nothing is kept of {}; {} says why, and 'sudo durabilityctl topics' shows what is kept.\n",
         quote_if_needed(arguments.words.front()),
         cited(shell_command("sudo durabilityctl explain", arguments.words.front())));

@@ -33,7 +33,8 @@ std::size_t end_of_word(std::string_view text, std::size_t at) {
 // Likewise, but a command without quotes around it counts as one word. Such a command ends with its
 // quoted operand, with a punctuation mark, or with the text.
 std::size_t end_of_unbreakable(std::string_view text, std::size_t at) {
-    const bool is_command = text.substr(at).starts_with("sudo ");
+    const bool is_command =
+        text.substr(at).starts_with("sudo ") || text.substr(at).starts_with("durabilityctl ");
     std::size_t end = end_of_word(text, at);
     while (is_command && end < text.size() &&
            std::string_view("'.,;:").find(text[end - 1]) == std::string_view::npos)

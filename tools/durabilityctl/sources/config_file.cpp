@@ -1,5 +1,6 @@
 #include "durabilityctl/sources/config_file.hpp"
 
+#include "base/advice.hpp"
 #include "base/regular_file.hpp"
 #include "base/replace_file.hpp"
 #include "base/unique_fd.hpp"
@@ -26,7 +27,13 @@ tl::unexpected<Error> cannot_write_config(const std::string& path, int reason) {
     const bool needs_root = reason == EACCES || reason == EPERM;
     const Error error{
         needs_root || reason == EROFS ? Errc::permission : Errc::io, reason, "write " + path};
-    return fail(error.code, error.text() + (needs_root ? "; run this command with sudo" : ""));
+    if (error.code == Errc::permission && installation().is_image) {
+        return fail(error.code,
+                    error.text() +
+                        "; the container takes these settings from its environment at each start");
+    }
+    return fail(error.code,
+                error.text() + (needs_root ? format_advice("; run this command with sudo") : ""));
 }
 
 // False with errno set, as in the functions below.

@@ -3,6 +3,7 @@
 #include "durabilityctl/formats/output.hpp"
 #include "state/store_at_rest.hpp"
 
+#include "base/advice.hpp"
 #include "config/installed_sources.hpp"
 #include "config/loader.hpp"
 #include "durability/version.hpp"
@@ -30,8 +31,8 @@ std::string group_that_may_use(const std::string& socket) {
     if ((status.st_mode & S_IWGRP) == 0) return "";
     const ::group* group = ::getgrgid(status.st_gid);
     if (group == nullptr) return "";
-    return fmt::format(", or join the group {0}: sudo usermod -aG {0} $USER, then log in again",
-                       group->gr_name);
+    return format_advice(", or join the group {0}: sudo usermod -aG {0} $USER, then log in again",
+                         group->gr_name);
 }
 
 // Whether somebody holds the lease in one of the folders of the directory. Asking for it, however
@@ -150,7 +151,8 @@ tl::unexpected<Error> with_advice(const Arguments& arguments, Error error) {
         }
     }
     if (error.code == Errc::permission) {
-        error.detail += "; run it with sudo" + group_that_may_use(socket_path(arguments));
+        error.detail +=
+            format_advice("; run it with sudo") + group_that_may_use(socket_path(arguments));
     }
     return tl::unexpected(std::move(error));
 }

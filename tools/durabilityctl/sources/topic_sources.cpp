@@ -4,6 +4,7 @@
 #include "durabilityctl/sources/source.hpp"
 #include "state/store_sources.hpp"
 
+#include "base/advice.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "model/ros_names.hpp"
@@ -66,9 +67,9 @@ TopicSources found_by_daemon(const Arguments& arguments, Histories histories) {
         };
         if (history.current.is_damaged) {
             found.is_damaged = true;
-            print_error(
+            print_error(format_advice(
                 "the topic has damaged files, and may be incomplete; see 'sudo durabilityctl "
-                "repair'");
+                "repair'"));
         }
         auto source = state::daemon_state({socket_path(arguments), history.domain}, fallback);
         found.domains.push_back({std::move(source), std::move(history)});
@@ -144,7 +145,7 @@ tl::unexpected<Error> no_such_topic(const Arguments& arguments) {
                             arguments.command,
                             quote_if_needed(typed),
                             near ? fmt::format("did you mean {}?", quote_if_needed(*near))
-                                 : "'sudo durabilityctl topics' lists them"));
+                                 : format_advice("'sudo durabilityctl topics' lists them")));
 }
 
 Result<TopicVersion> find_version(const TopicHistory& history, std::uint64_t number) {

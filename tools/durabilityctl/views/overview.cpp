@@ -3,6 +3,7 @@
 #include "durabilityctl/formats/topic_selector.hpp"
 #include "durabilityctl/views/wear.hpp"
 
+#include "base/advice.hpp"
 #include "base/invariant.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
@@ -107,9 +108,9 @@ void add_unserved(const ReaderStatus& reader, std::vector<Concern>& concerns) {
 void add_network(const DomainStatus& domain, Overview& overview) {
     if (domain.participants == 0 && domain.hidden.empty()) {
         overview.notes.push_back(
-            fmt::format("Idle: the daemon sees no node in domain {}. If one is running, 'sudo "
-                        "durabilityctl explain TOPIC' lists possible causes.",
-                        domain.domain));
+            format_advice("Idle: the daemon sees no node in domain {}. If one is running, 'sudo "
+                          "durabilityctl explain TOPIC' lists possible causes.",
+                          domain.domain));
     }
     for (const DiscoveryServerStatus& server : domain.discovery_servers) {
         const std::string address = printable(server.address);
@@ -219,8 +220,9 @@ std::string keep_suggestion(const std::string& topic, const std::string& type) {
 
 std::string advice_for(const TopicStatus& topic) {
     if (topic.cure.empty() && topic.availability == Availability::clock_unverified)
-        return "if the clock is wrong, set it; 'sudo durabilityctl status --wide' shows whether it "
-               "is synchronized";
+        return format_advice(
+            "if the clock is wrong, set it; 'sudo durabilityctl status --wide' shows whether it "
+            "is synchronized");
     if (!is_released_by_keep(topic)) return topic.cure;
     const std::string command = keep_suggestion(topic.topic, topic.type);
     return command.empty() ? "" : fmt::format("run {} to serve it anyway", cited(command));
@@ -249,7 +251,7 @@ Concern restart_concern(const std::vector<std::string>& options) {
     return {"",
             fmt::format("The daemon needs a restart to apply a change of {}.",
                         printable(fmt::format("{}", fmt::join(options, ", ")), 1'000)),
-            "sudo systemctl restart durabilityd"};
+            format_advice("sudo systemctl restart durabilityd")};
 }
 
 bool has_store_in_memory(const ServiceStatus& status) {
@@ -276,7 +278,7 @@ Overview overview_of(const ServiceStatus& status) {
         overview.concerns.push_back(
             {"",
              "The last reload failed, and the previous configuration stays in effect.",
-             "'sudo durabilityctl reload' prints the error"});
+             format_advice("'sudo durabilityctl reload' prints the error")});
     }
     for (const DomainStatus& domain : status.domains)
         add_network(domain, overview);

@@ -6,6 +6,7 @@
 #include "durabilityctl/views/overview.hpp"
 #include "durabilityctl/views/terminal.hpp"
 
+#include "base/advice.hpp"
 #include "base/text.hpp"
 #include "model/map_topics.hpp"
 #include "model/ros_names.hpp"
@@ -208,8 +209,8 @@ std::string rescues_text(const std::vector<Rescue>& rescues) {
     for (std::size_t i = 0; i < std::min(most_nodes, rescues.size()); ++i)
         text += rescue_text(rescues[i]) + "\n";
     if (rescues.size() > most_nodes)
-        text += fmt::format("And {}: see 'sudo durabilityctl writers'.\n\n",
-                            counted(rescues.size() - most_nodes, "more node"));
+        text += format_advice("And {}: see 'sudo durabilityctl writers'.\n\n",
+                              counted(rescues.size() - most_nodes, "more node"));
     return text;
 }
 

@@ -1,5 +1,6 @@
 #include "durabilityctl/views/surroundings.hpp"
 
+#include "base/advice.hpp"
 #include "base/text.hpp"
 #include "config/loader.hpp"
 
@@ -22,15 +23,17 @@ std::string cure_for(const ServiceStatus& daemon,
                      std::set<std::uint32_t> served,
                      std::uint32_t other) {
     if (daemon.domains_origin == config::command_line) {
-        return fmt::format(
+        return format_advice(
             "add `--domain {}` to the command line of the daemon (`systemctl cat durabilityd` "
             "shows it), then run `sudo systemctl daemon-reload` and restart the daemon",
             other);
     }
-    if (daemon.domains_origin == config::ros_environment_origin)
+    if (daemon.domains_origin == config::ros_environment_origin || installation().is_image)
         return fmt::format("restart the daemon with ROS_DOMAIN_ID={} in its environment", other);
+    if (!installation().can_set_up)
+        return fmt::format("restart the daemon with `--domain {}`", other);
     served.insert(other);
-    return fmt::format(
+    return format_advice(
         "run 'sudo durabilityctl setup' in the shell of your ROS 2 nodes, or write `domains: [{}]` "
         "into durabilityd.yaml and restart the daemon",
         fmt::join(served, ", "));

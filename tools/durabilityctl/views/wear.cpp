@@ -2,6 +2,7 @@
 
 #include "durabilityctl/formats/topic_selector.hpp"
 
+#include "base/advice.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
 
@@ -49,7 +50,7 @@ std::string rule_change(const TopicStatus& topic,
     const std::string file = std::filesystem::path(topic.rule).filename();
     if (file.empty() || file.starts_with("keep-") || file.starts_with("zz-ros2.yaml:"))
         return "run " + cited(TopicSelector::exactly(topic.topic).command("keep " + flags));
-    return fmt::format(
+    return format_advice(
         "give it '{}' in or before the rule at {}, then run 'sudo durabilityctl reload'",
         option,
         printable(topic.rule, 4'096));

@@ -9,6 +9,7 @@
 #include "fleet/provisioning/local_server.hpp"
 #include "fleet/provisioning/system.hpp"
 
+#include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "base/quoting.hpp"
 #include "base/regular_file.hpp"
@@ -153,9 +154,9 @@ Status write_bundles(const AuthorityFolder& folder,
             !written)
             return written;
         print(
-            fmt::format("Wrote {0}.bundle, which holds a private key. On {0}: sudo "
-                        "durability-fleet join {0}.bundle\n",
-                        name));
+            format_advice("Wrote {0}.bundle, which holds a private key. On {0}: sudo "
+                          "durability-fleet join {0}.bundle\n",
+                          name));
     }
     return {};
 }

@@ -6,6 +6,7 @@
 #include "fleet/provisioning/bundle.hpp"
 #include "fleet/provisioning/system.hpp"
 
+#include "base/advice.hpp"
 #include "base/regular_file.hpp"
 #include "base/text.hpp"
 #include "model/ros_names.hpp"
@@ -104,7 +105,7 @@ Status join_fleet(const Arguments& arguments) {
     Status done = install_credentials(bundle->credentials, *files);
     if (done && !*keeps_settings) done = write_system_file(path, bundle->settings, {});
     if (!done && done.error().code == Errc::permission)
-        done.error().detail = "run this with sudo: " + done.error().detail;
+        done.error().detail = format_advice("run this with sudo: ") + done.error().detail;
     if (!done) return done;
     print(fmt::format("This computer is {}. {} {}.\n",
                       settings->policy.name,
@@ -119,7 +120,7 @@ Status join_fleet(const Arguments& arguments) {
     if (!restarted) return tl::unexpected(restarted.error());
     print(*restarted ? "The link runs.\n" : "To do: start 'durability-fleet run'.\n");
     if (settings->policy.name == site_name && !*keeps_settings)
-        print("Next: sudo durability-fleet setup\n");
+        print(format_advice("Next: sudo durability-fleet setup\n"));
     return {};
 }
 

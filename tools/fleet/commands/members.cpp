@@ -4,6 +4,7 @@
 #include "fleet/local/state_directory.hpp"
 #include "fleet/protocol/ownership.hpp"
 
+#include "base/advice.hpp"
 #include "base/text.hpp"
 
 #include <fmt/format.h>
@@ -70,7 +71,7 @@ Status forget_topics(const Arguments& arguments,
                                                    counted(stored->head.topics.size(), "topic"),
                                                    counted(stored->head.versions.size(), "version"))
                                      : "all topics";
-        const std::string loss = fmt::format(
+        const std::string loss = format_advice(
             "This deletes the only backup of {0}: {1}.\n'sudo durability-fleet export {0} FILE' "
             "saves its topics first.",
             name,

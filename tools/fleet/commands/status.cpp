@@ -5,6 +5,7 @@
 #include "fleet/protocol/ownership.hpp"
 #include "fleet/provisioning/roster.hpp"
 
+#include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
@@ -86,9 +87,9 @@ Result<std::vector<MemberRow>> read_rows(Stream& stream, std::vector<std::string
         const auto is_disputed = has_rival(stream, name, *head, message->time);
         if (!is_disputed) return tl::unexpected(is_disputed.error());
         if (*is_disputed) {
-            row.problems.emplace_back(
+            row.problems.emplace_back(format_advice(
                 "NameInUse: a second computer, or a card from an older image, has this name and "
-                "sends nothing; give it its own name, or run 'sudo durability-fleet adopt' on it");
+                "sends nothing; give it its own name, or run 'sudo durability-fleet adopt' on it"));
         }
         row.head = *std::move(head);
     }
@@ -127,9 +128,9 @@ void apply_roster(std::vector<MemberRow>& rows, const Roster& roster) {
     }
     for (const std::string& name : roster.readmitted)
         row_of(rows, name)
-            .problems.emplace_back(
+            .problems.emplace_back(format_advice(
                 "RevocationIncomplete: the server's configuration admits a revoked bundle; 'sudo "
-                "durability-fleet enroll site' corrects that");
+                "durability-fleet enroll site' corrects that"));
 }
 
 // Without a roster, the heads are still worth showing.
@@ -214,9 +215,9 @@ std::string notes_of(const MemberRow& row) {
     else if (row.is_silent && row.last_heard != 0)
         notes += fmt::format("{}: is off, or its link is down\n", row.name);
     if (row.head && !row.head->versions.empty())
-        notes += fmt::format("{0}: has {1}; see 'sudo durability-fleet history {0}'\n",
-                             row.name,
-                             counted(row.head->versions.size(), "earlier version"));
+        notes += format_advice("{0}: has {1}; see 'sudo durability-fleet history {0}'\n",
+                               row.name,
+                               counted(row.head->versions.size(), "earlier version"));
     for (const std::string& problem : row.problems)
         notes += fmt::format("{}: {}\n", row.name, printable(problem, 1'024));
     return notes;

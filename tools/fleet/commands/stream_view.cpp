@@ -4,6 +4,7 @@
 #include "fleet/local/event_lines.hpp"
 #include "fleet/protocol/transfer.hpp"
 
+#include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "base/text.hpp"
 
@@ -68,7 +69,7 @@ Result<Entry> find_version(const Head& head, const std::string& name, const std:
     std::uint64_t wanted = 0;
     const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), wanted);
     const std::string hint =
-        fmt::format("'sudo durability-fleet history {}' lists the versions", name);
+        format_advice("'sudo durability-fleet history {}' lists the versions", name);
     if (error != std::errc{} || end != number.data() + number.size())
         return fail(Errc::invalid_argument,
                     fmt::format("'{}' is not a version's number; {}", printable(number), hint));

@@ -5,6 +5,7 @@
 #include "fleet/pki/credentials.hpp"
 #include "fleet/pki/expiry.hpp"
 
+#include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
@@ -72,7 +73,8 @@ std::string advice_for(const std::string& error, const Settings& settings) {
     if (has("secure connection not available")) return "; set up TLS on the server";
     // A server that refuses the certificate just closes the connection.
     if (!check_member_dates(settings))
-        return "; a certificate is expired or not yet valid; see 'sudo durability-fleet check'";
+        return format_advice(
+            "; a certificate is expired or not yet valid; see 'sudo durability-fleet check'");
     if (has("ssl") || has("connection closed") || has("pong"))
         return "; the server's log tells whether it refused tls.certificate";
     return {};

@@ -3,6 +3,7 @@
 #include "fleet/protocol/head.hpp"
 #include "fleet/protocol/json.hpp"
 
+#include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "base/text.hpp"
 
@@ -68,10 +69,10 @@ Result<Json> answer_in(const Result<Connection::Reply>& reply) {
             return fail(Errc::in_use, text);
         case stream_not_found:
             return fail(Errc::not_found,
-                        fmt::format("the server has no stream {}; run 'sudo durability-fleet "
-                                    "setup' at the site, unless the server's log says that it "
-                                    "could not load the stream: then raise its max_file_store",
-                                    stream_name));
+                        format_advice("the server has no stream {}; run 'sudo durability-fleet "
+                                      "setup' at the site, unless the server's log says that it "
+                                      "could not load the stream: then raise its max_file_store",
+                                      stream_name));
         case account_resources_exceeded:
         case insufficient_resources:
         case insufficient_storage:
@@ -132,10 +133,10 @@ Result<Connection::Reply> JetStream::request(const std::string& subject,
     if (!reply && is_server_alive_) {
         return fail(
             Errc::unavailable,
-            fmt::format("{}: the stream {} does not answer; JetStream is off, a cluster has no "
-                        "leader, or the site has yet to run 'sudo durability-fleet setup'",
-                        connection_->server().text(),
-                        stream_name));
+            format_advice("{}: the stream {} does not answer; JetStream is off, a cluster has no "
+                          "leader, or the site has yet to run 'sudo durability-fleet setup'",
+                          connection_->server().text(),
+                          stream_name));
     }
     // A server ends a connection that takes longer for a part than its write_deadline.
     const bool is_download =

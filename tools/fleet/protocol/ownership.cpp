@@ -2,6 +2,8 @@
 
 #include "fleet/protocol/versions.hpp"
 
+#include "base/advice.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -63,9 +65,9 @@ Status Ownership::read_head(MonoTime now) {
         }
         leave_notice(*head, now);
         give_way("NameInUse",
-                 fmt::format("another computer sends as {}; give each its own name, or stop the "
-                             "other one and run 'sudo durability-fleet adopt' here",
-                             context_.policy.name),
+                 format_advice("another computer sends as {}; give each its own name, or stop the "
+                               "other one and run 'sudo durability-fleet adopt' here",
+                               context_.policy.name),
                  now);
         return {};
     }
@@ -76,8 +78,8 @@ Status Ownership::read_head(MonoTime now) {
         return {};
     }
     const std::string fix =
-        fmt::format("; to start afresh, run 'sudo durability-fleet forget {}' at the site",
-                    context_.policy.name);
+        format_advice("; to start afresh, run 'sudo durability-fleet forget {}' at the site",
+                      context_.policy.name);
     give_way("HeadUnreadable", head.error().text() + (code == Errc::corrupt ? fix : ""), now);
     return {};
 }

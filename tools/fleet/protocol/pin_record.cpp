@@ -2,6 +2,7 @@
 
 #include "fleet/protocol/transfer.hpp"
 
+#include "base/advice.hpp"
 #include "base/invariant.hpp"
 
 #include <fmt/format.h>
@@ -56,7 +57,7 @@ Status PinRecord::read(MonoTime now) {
     auto list = message ? parse_pin_list(message->bytes) : Result<PinList>(PinList{});
     is_read_ = list.has_value();
     if (!list) {
-        const std::string fix = fmt::format(
+        const std::string fix = format_advice(
             "; to start afresh, run 'sudo durability-fleet forget {} --former --pinned' at the "
             "site",
             name);

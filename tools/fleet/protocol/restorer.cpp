@@ -1,5 +1,6 @@
 #include "fleet/protocol/restorer.hpp"
 
+#include "base/advice.hpp"
 #include "base/quoting.hpp"
 #include "model/fleet_names.hpp"
 
@@ -24,7 +25,9 @@ Status Restorer::watch_store() {
         if (local.is_damaged) {
             damaged.push_back(topic);
             context_.problems.raise(
-                "TopicDamaged", topic, "it is not sent; see 'sudo durabilityctl verify'");
+                "TopicDamaged",
+                topic,
+                format_advice("it is not sent; see 'sudo durabilityctl verify'"));
         } else {
             in_memory.push_back(topic);
             context_.problems.raise(

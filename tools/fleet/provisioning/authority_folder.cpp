@@ -4,6 +4,7 @@
 #include "fleet/provisioning/server_config.hpp"
 #include "fleet/provisioning/system.hpp"
 
+#include "base/advice.hpp"
 #include "base/invariant.hpp"
 #include "base/regular_file.hpp"
 #include "exchange/file_stream.hpp"
@@ -38,14 +39,17 @@ Result<Revocations> merged_with_file(Revocations revocations, const char* path) 
 
 Status AuthorityFolder::open(bool may_create) {
     if (::geteuid() != 0)
-        return fail(Errc::permission, "this command changes the server's files; run it with sudo");
+        return fail(Errc::permission,
+                    format_advice("this command changes the server's files; run it with sudo"));
     if (auto made = may_create ? make_system_folder(authority_folder, {0700}) : Status{}; !made)
         return made;
     lock_ = UniqueFd(::open(authority_folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     if (!lock_ && errno == ENOENT)
-        return fail(Errc::not_found,
-                    "this computer has no authority; run this where 'sudo durability-fleet init "
-                    "SERVER' was run");
+        return fail(
+            Errc::not_found,
+            format_advice(
+                "this computer has no authority; run this where 'sudo durability-fleet init "
+                "SERVER' was run"));
     if (!lock_ || ::flock(lock_.get(), LOCK_EX) != 0)
         return exchange::file_error("lock", authority_folder);
     return {};
@@ -70,7 +74,7 @@ Result<MemberTemplates> AuthorityFolder::read_templates() const {
     if (robot) return MemberTemplates{*site, *robot};
     return fail(
         robot.error().code,
-        fmt::format("{}; 'sudo durability-fleet init SERVER' writes it", robot.error().text()));
+        format_advice("{}; 'sudo durability-fleet init SERVER' writes it", robot.error().text()));
 }
 
 Result<Revocations> AuthorityFolder::read_revocations(std::string_view server_config) const {

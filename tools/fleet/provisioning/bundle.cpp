@@ -1,5 +1,6 @@
 #include "fleet/provisioning/bundle.hpp"
 
+#include "base/advice.hpp"
 #include "base/quoting.hpp"
 
 #include <fmt/format.h>
@@ -56,10 +57,11 @@ Result<Bundle> parse_bundle(const std::string& path, std::string_view text) {
     const std::size_t key = text.rfind(pem_start);
     const std::size_t certificate = key > first ? text.rfind(pem_start, key - 1) : first;
     if (certificate == first)
-        return fail(Errc::configuration,
-                    fmt::format("{} is not a whole bundle; 'sudo durability-fleet enroll NAME' at "
-                                "the site makes one",
-                                path));
+        return fail(
+            Errc::configuration,
+            format_advice("{} is not a whole bundle; 'sudo durability-fleet enroll NAME' at "
+                          "the site makes one",
+                          path));
     Bundle bundle{std::string(text.substr(0, first)),
                   {std::string(text.substr(first, certificate - first)),
                    std::string(text.substr(certificate, key - certificate)),
