@@ -7,6 +7,8 @@ logs=$(mktemp -d)
 trap 'jobs -p | xargs -r kill 2>/dev/null; rm -rf "$logs"' EXIT
 # shellcheck source=tests/install/nodes.sh
 . "$(dirname "$0")/nodes.sh"
+# shellcheck source=tests/install/advice.sh
+. "$(dirname "$0")/advice.sh"
 use_loopback
 ctl=$prefix/lib/durabilityd/durabilityctl
 
@@ -44,6 +46,14 @@ publish companion
 ! says SAMPLE "$peers/peer_cyclone" sub "${latched[@]}" --topic rt/command --expect 1 --timeout 3 </dev/null ||
     fail "a new launch gets the command of the last one"
 crash "$publisher"
+
+durabilityctl() { "$ctl" "$@"; }
+expect_advice_without_root "$logs"
+configuration=$prefix/etc/durabilityd/durabilityd.yaml
+! grep -r sudo "$prefix/etc/durabilityd" || fail "the configuration mentions sudo"
+echo 'network: {multicast: false}' >>"$configuration"
+expect_advice 'To do: stop the daemon and start it again' durabilityctl
+sed -i '$d' "$configuration"
 
 crash $daemon
 await says 'no daemon listens' "$ctl" status
