@@ -1,5 +1,6 @@
 #include "runtime/runtime.hpp"
 
+#include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "base/text.hpp"
 #include "config/deprecated.hpp"
@@ -298,9 +299,9 @@ std::function<void(Result<Outcome>)> or_not_found(std::string_view what,
         }
         done(fail(
             Errc::not_found,
-            fmt::format("{} {}: no such topic is stored; 'sudo durabilityctl topics' lists them",
-                        what,
-                        quote_if_needed(topic))));
+            format_advice("{} {}: no such topic is stored; 'sudo durabilityctl topics' lists them",
+                          what,
+                          quote_if_needed(topic))));
     };
 }
 

@@ -51,9 +51,11 @@ durabilityctl() { "$ctl" "$@"; }
 expect_advice_without_root "$logs"
 configuration=$prefix/etc/durabilityd/durabilityd.yaml
 ! grep -r sudo "$prefix/etc/durabilityd" || fail "the configuration mentions sudo"
+cp "$configuration" "$logs/configuration"
 echo 'network: {multicast: false}' >>"$configuration"
 expect_advice 'To do: stop the daemon and start it again' durabilityctl
-sed -i '$d' "$configuration"
+expect_advice 'stop the daemon and start it again' env ROS_DOMAIN_ID=7 "$ctl" setup --yes
+cp "$logs/configuration" "$configuration"
 
 crash $daemon
 await says 'no daemon listens' "$ctl" status

@@ -3,6 +3,8 @@ durabilityd_add_command_test(lint_layers LABELS lint
     COMMAND ${CMAKE_COMMAND} -DSOURCE_DIR=${CMAKE_SOURCE_DIR} -P ${CMAKE_CURRENT_SOURCE_DIR}/layers.cmake)
 durabilityd_add_command_test(lint_text LABELS lint
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/text.sh ${CMAKE_SOURCE_DIR})
+durabilityd_add_command_test(lint_advice LABELS lint
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/advice.sh ${CMAKE_SOURCE_DIR})
 durabilityd_add_command_test(lint_manual_pages LABELS lint
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/manual_pages.sh ${CMAKE_SOURCE_DIR})
 durabilityd_add_command_test(lint_guides LABELS lint

@@ -1,5 +1,7 @@
 #include "service/peers/access_gate.hpp"
 
+#include "base/advice.hpp"
+
 #include <fmt/format.h>
 
 #include <string_view>
@@ -41,13 +43,14 @@ void AccessGate::tell(IpAddress address,
                       std::string_view subject,
                       Now now) {
     context_.events.report(
-        context_.domain_event(EventKind::PeerRefused,
-                              {{"address", to_string(address)},
-                               {"reason", reason(address)},
-                               {"datagrams", std::to_string(datagrams)},
-                               {"cure",
-                                "to admit the machine, change access in the configuration, then "
-                                "run 'sudo durabilityctl reload'"}}),
+        context_.domain_event(
+            EventKind::PeerRefused,
+            {{"address", to_string(address)},
+             {"reason", reason(address)},
+             {"datagrams", std::to_string(datagrams)},
+             {"cure",
+              format_advice("to admit the machine, change access in the configuration, then "
+                            "run 'sudo durabilityctl reload'")}}),
         subject,
         now);
 }

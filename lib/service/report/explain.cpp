@@ -2,6 +2,7 @@
 // find_rule, match, Replay) and puts their answers into words.
 #include "types/topic_keys.hpp"
 
+#include "base/advice.hpp"
 #include "base/text.hpp"
 #include "discovery/mismatch.hpp"
 #include "discovery/peer_facts.hpp"
@@ -180,8 +181,8 @@ void explain_unmatched(const DomainView& domain,
         match.policy = "the rule's readers";
         match.offered = "local";
         match.requested = "another host";
-        match.cure =
-            "give the topic a rule with readers: all, or use 'sudo durabilityctl keep TOPIC'";
+        match.cure = format_advice(
+            "give the topic a rule with readers: all, or use 'sudo durabilityctl keep TOPIC'");
     }
     if (fits && group.meta.key.stays_on_host &&
         !domain.replay_side.spdp().location_of(data.guid.prefix).is_local) {

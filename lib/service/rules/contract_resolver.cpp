@@ -1,5 +1,6 @@
 #include "service/rules/contract_resolver.hpp"
 
+#include "base/advice.hpp"
 #include "base/exact_pattern.hpp"
 #include "base/glob.hpp"
 #include "base/quoting.hpp"
@@ -79,7 +80,7 @@ ServeReason explain_internal(std::string_view topic, const TopicRule* rule) {
 
 ServeReason left_alone(std::string_view publisher) {
     return {fmt::format("crash cover does not record {}", publisher),
-            "to keep the topic anyway, use 'sudo durabilityctl keep TOPIC'"};
+            format_advice("to keep the topic anyway, use 'sudo durabilityctl keep TOPIC'")};
 }
 
 }  // namespace

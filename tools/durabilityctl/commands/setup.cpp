@@ -10,6 +10,7 @@
 #include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/views/terminal.hpp"
 
+#include "base/advice.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "config/default_file.hpp"
@@ -76,9 +77,9 @@ void remark_on_domains(const std::string& socket, const Config& config) {
             reply ? reply->status.store_directory : config.store.directory, config.domains));
     }
     print(
-        wrapped(
+        wrapped(format_advice(
             "Note: The running daemon has --domain on its command line, which overrides the file. "
-            "'systemctl cat durabilityd' shows it.") +
+            "'systemctl cat durabilityd' shows it.")) +
         "\n");
     print(other_domain_advice(reply->status.store_directory, domains_in(reply->status.domains)));
 }
@@ -205,8 +206,8 @@ Outcome offer_restart(const Arguments& arguments,
         print("The daemon has restarted, and the settings are in effect.\n");
     } else if (is_outdated || is_service) {
         print(
-            "The settings take effect after a restart of the daemon:\n"
-            "  sudo systemctl restart durabilityd\n");
+            format_advice("The settings take effect after a restart of the daemon:\n"
+                          "  sudo systemctl restart durabilityd\n"));
     }
     return 0;
 }
@@ -217,9 +218,10 @@ Outcome run_setup(const Arguments& arguments) {
     const RosEnvironment environment = read_ros_environment();
     if (environment.empty()) {
         return fail(Errc::not_found,
-                    "no ROS 2 variable is set, so nothing was changed; run this command in the "
-                    "shell that starts your nodes, or name the values: sudo ROS_DOMAIN_ID=7 "
-                    "durabilityctl setup");
+                    format_advice(
+                        "no ROS 2 variable is set, so nothing was changed; run this command in the "
+                        "shell that starts your nodes, or name the values: sudo ROS_DOMAIN_ID=7 "
+                        "durabilityctl setup"));
     }
     print(environment_text(environment));
     flush();
