@@ -12,10 +12,11 @@ suites="tests :!tests/bench :!tests/package :!tests/lint $no_documents"
 generators='tests/oracle tests/sim/days tests/sim/oracle_* tests/sim/random_* tests/sim/robot_days_test.cpp
     tests/sim/two_robots_test.cpp tests/sim/schedules.hpp tests/fault tests/store/model_test.cpp'
 # The scripts that the stages for other ways to build and install have in common.
-installs='tests/install/nodes.sh tests/install/serves_late_reader.sh tests/install/from_source.sh tests/install/consumer'
+installs='tests/install/nodes.sh tests/install/serves_late_reader.sh tests/install/from_source.sh tests/install/consumer
+    tests/install/advice.sh'
 everyday="$product $build_rules $suites tools/demo* tools/completion tools/ros package.xml
     :!tests/install/debian_13.sh :!tests/install/dockerfile.sh :!tests/install/old_toolchain.sh :!tests/install/arm64.sh
-    :!tests/install/from_source.sh :!tests/install/consumer"
+    :!tests/install/from_source.sh :!tests/install/consumer :!tests/install/oci*"
 
 all_stages=()
 declare -A stage_purpose stage_inputs stage_shared
@@ -114,7 +115,7 @@ stage_docs() {
 
 define_stage package 'the Debian packages and the container recipe, and the peers of Debian 13' \
     'tools/package tools/deb tools/container tools/build/Install* tools/build/Packaging.cmake tests/package
-    tests/install/dockerfile.sh tests/support/debian_root.sh' "$build_rules man tests/interop tests/peers"
+    tests/install/dockerfile.sh tests/install/oci* tests/install/advice.sh tests/support/debian_root.sh' "$build_rules man tests/interop tests/peers"
 stage_package() {
     [ $is_packaged = yes ] || "$root/tools/package"
     configure_and_build release tests_package tests_interop benchmarks
@@ -182,8 +183,8 @@ stage_embedded() {
     install_test from_source.sh FetchContent
 }
 
-define_stage container 'the Dockerfile, including its build stage' \
-    "$build_rules $installs tools/package tools/deb tools/container tests/install/dockerfile.sh :!*.md" tests/peers
+define_stage container 'the Dockerfile with its build stage, and Docker Compose; needs micromamba' \
+    "$build_rules $installs tools/package tools/deb tools/container tests/install/dockerfile.sh tests/install/oci* :!*.md" tests/peers
 stage_container() { install_test dockerfile.sh --with-build-stage; }
 
 define_stage ubuntu 'the tool and library versions of Ubuntu 22.04; needs micromamba' \
