@@ -1,6 +1,7 @@
 #include "config/ros_discovery.hpp"
 
 #include "base/text.hpp"
+#include "config/fastdds_environment.hpp"
 #include "config/vendor_profiles.hpp"
 #include "model/host_port.hpp"
 #include "model/ip_address.hpp"
@@ -15,24 +16,17 @@
 namespace durability::config {
 namespace {
 
-constexpr std::uint32_t highest_ros_domain = 232;
-
 constexpr const char* domain_variable = "ROS_DOMAIN_ID";
 constexpr const char* localhost_variable = "ROS_LOCALHOST_ONLY";
 constexpr const char* range_variable = "ROS_AUTOMATIC_DISCOVERY_RANGE";
 constexpr const char* peers_variable = "ROS_STATIC_PEERS";
 constexpr const char* servers_variable = "ROS_DISCOVERY_SERVER";
 constexpr const char* easy_mode_variable = "ROS2_EASY_MODE";
-constexpr const char* cyclone_variable = "CYCLONEDDS_URI";
-constexpr const char* profile_variable = "FASTDDS_DEFAULT_PROFILES_FILE";
-constexpr const char* old_profile_variable = "FASTRTPS_DEFAULT_PROFILES_FILE";
-constexpr const char* transports_variable = "FASTDDS_BUILTIN_TRANSPORTS";
+constexpr const char* file_variable = "FASTDDS_ENVIRONMENT_FILE";
 constexpr const char* security_variable = "ROS_SECURITY_ENABLE";
 constexpr const char* keystore_variable = "ROS_SECURITY_KEYSTORE";
 
-// Iron added the discovery range and static peers; Kilted removed ROS_LOCALHOST_ONLY.
-constexpr std::array<std::string_view, 5> releases_before_iron{
-    "dashing", "eloquent", "foxy", "galactic", "humble"};
+// Kilted removed ROS_LOCALHOST_ONLY.
 constexpr std::array<std::string_view, 3> releases_since_kilted{"kilted", "lyrical", "rolling"};
 
 // Where Fast DDS runs the discovery server of a domain.
@@ -113,7 +107,8 @@ class DiscoveryReader {
   public:
     explicit DiscoveryReader(RosEnvironment environment) : environment_(std::move(environment)) {}
 
-    Result<RosDiscovery> read() && {
+    Result<RosDiscovery> read(const NodeHost& host) && {
+        read_environment_file();
         std::erase_if(environment_, [](const auto& one) { return one.second.value.empty(); });
         ignore_unknown_variables();
         if (auto read = read_domain(); !read) return tl::unexpected(read.error());
@@ -123,7 +118,7 @@ class DiscoveryReader {
         if (!result_.servers.empty()) ignore(peers_variable, "the nodes use a discovery server");
         if (auto read = read_hosts(peers_variable, peer_in, result_.peers); !read)
             return tl::unexpected(read.error());
-        read_profiles();
+        add_vendor_profiles(environment_, host, result_);
         return std::move(result_);
     }
 
@@ -136,6 +131,16 @@ class DiscoveryReader {
     void ignore(const std::string& name, std::string_view reason) {
         if (environment_.erase(name) > 0)
             result_.notes.push_back(fmt::format("{} is ignored: {}.", name, reason));
+    }
+
+    void read_environment_file() {
+        const std::string file = value(file_variable);
+        const std::string middleware = value("RMW_IMPLEMENTATION");
+        if (file.empty() || !(middleware.empty() || middleware.starts_with("rmw_fast"))) return;
+        if (const auto applied = apply_fastdds_environment(file, environment_); !applied)
+            return result_.skipped.push_back(unreadable_file(file_variable, applied.error()));
+        result_.notes.push_back(
+            fmt::format("The daemon does not follow later changes of {}.", printable(file, 4'096)));
     }
 
     // The variables that this distribution or this middleware does not read.
@@ -227,8 +232,7 @@ class DiscoveryReader {
             ignore(easy_mode_variable, "Fast DDS takes only an IPv4 address there");
         if (!value(easy_mode_variable).empty()) {
             // The address is that of another server. The nodes are clients of the one on this host.
-            result_.servers = {
-                fmt::format("127.0.0.1:{}", server_port_of_domain(result_.domain.value_or(0)))};
+            result_.servers = {easy_mode_server(result_.domain.value_or(0))};
             ignore(servers_variable, "ROS2_EASY_MODE takes precedence");
             return {};
         }
@@ -261,55 +265,22 @@ class DiscoveryReader {
         return {};
     }
 
-    // Without RMW_IMPLEMENTATION, the nodes may be plain DDS programs of either vendor.
-    void read_profiles() {
-        const std::string middleware = value("RMW_IMPLEMENTATION");
-        if (middleware.empty() || middleware.starts_with("rmw_cyclone")) {
-            add_profile(cyclone_variable,
-                        read_cyclone_profile(value(cyclone_variable), result_.domain.value_or(0)));
-        }
-        if (!middleware.empty() && !middleware.starts_with("rmw_fast")) return;
-        for (const char* variable : {profile_variable, old_profile_variable}) {
-            if (!value(variable).empty())
-                add_profile(variable, read_fastdds_profile(value(variable)));
-        }
-        const std::string transports = value(transports_variable);
-        if (transports.starts_with("UDPv6") || transports.starts_with("DEFAULTv6"))
-            result_.ipv6 = true;
-    }
-
-    // The vendors accept more than this program reads, so a problem is a note and not an error.
-    void add_profile(const char* variable, const Result<VendorProfile>& profile) {
-        if (!profile) return ignore(variable, printable(profile.error().text(), 400));
-        if (profile->uses_ipv6) result_.ipv6 = true;
-        add_profile_hosts(variable, profile->peers, result_.peers);
-        add_profile_hosts(variable, profile->servers, result_.servers);
-    }
-
-    void add_profile_hosts(const char* variable,
-                           const std::vector<std::string>& entries,
-                           std::vector<std::string>& hosts) {
-        for (const std::string& entry : entries) {
-            const auto host = parse_host_port(entry);
-            if (!host) {
-                result_.notes.push_back(fmt::format("'{}' in {} is left out: it {}.",
-                                                    printable(entry, 80),
-                                                    variable,
-                                                    host.error().message));
-            } else if (std::ranges::count(hosts, to_string(*host)) == 0) {
-                hosts.push_back(to_string(*host));
-            }
-        }
-    }
-
     RosEnvironment environment_;
     RosDiscovery result_;
 };
 
 }  // namespace
 
+std::string easy_mode_server(std::uint32_t domain) {
+    return fmt::format("127.0.0.1:{}", server_port_of_domain(domain));
+}
+
+Result<RosDiscovery> discovery_of(const RosEnvironment& environment, const NodeHost& host) {
+    return DiscoveryReader(environment).read(host);
+}
+
 Result<RosDiscovery> discovery_of(const RosEnvironment& environment) {
-    return DiscoveryReader(environment).read();
+    return discovery_of(environment, own_node_host());
 }
 
 }  // namespace durability::config

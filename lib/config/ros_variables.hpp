@@ -17,7 +17,7 @@ struct RosVariable {
 using RosEnvironment = std::map<std::string, RosVariable, std::less<>>;
 
 inline constexpr std::string_view workspace_variable = "AMENT_PREFIX_PATH";
-inline constexpr std::array<std::string_view, 15> ros_variable_names{
+inline constexpr std::array<std::string_view, 17> ros_variable_names{
     workspace_variable,
     "ROS_DISTRO",
     "RMW_IMPLEMENTATION",
@@ -30,6 +30,8 @@ inline constexpr std::array<std::string_view, 15> ros_variable_names{
     "CYCLONEDDS_URI",
     "FASTDDS_DEFAULT_PROFILES_FILE",
     "FASTRTPS_DEFAULT_PROFILES_FILE",
+    "SKIP_DEFAULT_XML_FILE",
+    "FASTDDS_ENVIRONMENT_FILE",
     "FASTDDS_BUILTIN_TRANSPORTS",
     "ROS_SECURITY_ENABLE",
     "ROS_SECURITY_KEYSTORE"};

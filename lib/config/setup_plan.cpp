@@ -1,5 +1,6 @@
 #include "config/setup_plan.hpp"
 
+#include "config/profile_plan.hpp"
 #include "model/host_port.hpp"
 
 #include <fmt/format.h>
@@ -56,13 +57,17 @@ void plan_interfaces(const RosDiscovery& nodes, const Config& config, SetupPlan&
         plan.settings.push_back(
             {{"network.interfaces", std::move(interfaces)}, network.interfaces});
     };
-    if (std::ranges::any_of(nodes.peers, is_other_host) ||
-        std::ranges::any_of(nodes.servers, is_other_host)) {
+    const bool has_other_hosts = std::ranges::any_of(nodes.peers, is_other_host) ||
+                                 std::ranges::any_of(nodes.servers, is_other_host);
+    const bool is_confined = nodes.localhost_only && !has_other_hosts && nodes.servers.empty();
+    if (nodes.profile && !nodes.profile->interfaces.empty() && !is_confined)
+        return plan_profile_interfaces(*nodes.profile, config, plan);
+    if (has_other_hosts) {
         if (is_on_loopback) set({});
         return;
     }
     // A server on this host can have clients on other hosts.
-    if (!nodes.localhost_only || !nodes.servers.empty()) {
+    if (!is_confined) {
         if (is_on_loopback)
             plan.notes.emplace_back(
                 "network.interfaces keeps the daemon off the network, but the nodes may use it.");
@@ -130,6 +135,9 @@ SetupPlan plan_setup(const RosDiscovery& nodes, const std::string& keystore, con
     plan_peers(nodes, config, plan);
     plan_servers(nodes, config, plan);
     plan_keystore(keystore, config, plan);
+    plan_profile_settings(nodes, config, plan);
+    for (const std::string& sentence : nodes.skipped)
+        plan.skip(sentence);
     return plan;
 }
 

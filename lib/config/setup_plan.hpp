@@ -6,7 +6,9 @@
 #include "config/ros_discovery.hpp"
 #include "durability/config.hpp"
 
+#include <cstddef>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace durability::config {
@@ -20,6 +22,12 @@ struct PlannedSetting {
 struct SetupPlan {
     std::vector<PlannedSetting> settings;  // also those that the configuration has already
     std::vector<std::string> notes;        // sentences on options that stay, but may not fit
+    std::size_t skipped{0};  // how many of the notes name a setting that the daemon does not follow
+
+    void skip(std::string note) {
+        notes.push_back(std::move(note));
+        ++skipped;
+    }
 };
 
 // `keystore`: where the daemon finds its enclave; empty if the nodes use no DDS Security.

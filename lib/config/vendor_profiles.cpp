@@ -1,174 +1,255 @@
 #include "config/vendor_profiles.hpp"
 
-#include "base/regular_file.hpp"
-#include "base/xml.hpp"
-#include "model/ip_address.hpp"
+#include "base/text.hpp"
+#include "config/cyclone_profile.hpp"
+#include "config/fastdds_profile.hpp"
+#include "config/profile_interfaces.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <filesystem>
 
 namespace durability::config {
 namespace {
 
-constexpr std::size_t largest_profile = 1U << 20U;
+constexpr const char* middleware_advice =
+    "If all nodes use one middleware, set RMW_IMPLEMENTATION to it, and name only one profile.";
 
-using XmlElements = std::vector<const XmlElement*>;
-
-// Cyclone DDS ignores the case of names and keywords.
-bool is_xml_word(std::string_view text, std::string_view word) {
-    return in_upper_case(text) == in_upper_case(word);
-}
-
-// At any depth, in the order of the document.
-XmlElements elements_named(const XmlElement& root, std::string_view name) {
-    if (is_xml_word(root.name, name)) return {&root};
-    XmlElements found;
-    for (const XmlElement& child : root.children)
-        std::ranges::copy(elements_named(child, name), std::back_inserter(found));
-    return found;
-}
-
-// The attribute of that name, or the text of that child; empty if there is neither.
-std::string xml_value(const XmlElement& element, std::string_view name) {
-    for (const auto& [key, value] : element.attributes) {
-        if (is_xml_word(key, name)) return value;
+class ProfileFinder {
+  public:
+    ProfileFinder(const RosEnvironment& environment, const NodeHost& host, RosDiscovery& nodes)
+        : environment_(environment), nodes_(nodes), context_{host} {
+        context_.release = release();
+        context_.range = range();
+        context_.domain = nodes.domain;
+        context_.servers = nodes.servers;
+        context_.is_easy_mode = !value("ROS2_EASY_MODE").empty();
+        context_.builtin_transports = value("FASTDDS_BUILTIN_TRANSPORTS");
     }
-    for (const XmlElement& child : element.children) {
-        if (is_xml_word(child.name, name)) return child.text;
-    }
-    return {};
-}
 
-Result<XmlElement> parse_profile(const Result<std::string>& text) {
-    if (!text) return tl::unexpected(text.error());
-    return parse_xml(Buffer(text->begin(), text->end()));
-}
-
-// Removes one element from the front of `uri`, and returns it as well-formed XML. In the variable,
-// Cyclone DDS accepts "</>" for any end tag, and closes the elements that are open at its end.
-std::string take_inline_xml(std::string_view& uri) {
-    std::string xml;
-    std::vector<std::string_view> open;
-    const auto close = [&] {
-        xml += fmt::format("</{}>", open.back());
-        open.pop_back();
-    };
-    const auto take = [&](std::size_t size) {
-        const std::string_view taken = uri.substr(0, size);
-        uri.remove_prefix(taken.size());
-        return taken;
-    };
-    while (!uri.empty()) {
-        xml += take(uri.find('<'));
-        const std::string_view ending = uri.starts_with("<!--") ? "-->" : ">";
-        const std::string_view tag = take(std::min(uri.find(ending), uri.size()) + ending.size());
-        if (tag.empty() || tag.starts_with("<?") || tag.starts_with("<!--")) continue;
-        if (tag.starts_with("</") && !open.empty()) {
-            close();
-        } else {
-            xml += tag;
-            if (!tag.ends_with("/>"))
-                open.push_back(tag.substr(1, tag.find_first_of(" \t\r\n>") - 1));
+    // One profile for each kind of node that the environment can start. Without RMW_IMPLEMENTATION,
+    // those may be of either vendor.
+    std::vector<VendorProfile> find() {
+        const std::string middleware = value("RMW_IMPLEMENTATION");
+        if (middleware.empty() || middleware.starts_with("rmw_fast")) find_fastdds();
+        const std::string uri = value("CYCLONEDDS_URI");
+        if (!uri.empty() && (middleware.empty() || middleware.starts_with("rmw_cyclone"))) {
+            has_xml_ = true;
+            auto profile = read_cyclone_profile(uri, context_);
+            if (!profile)
+                nodes_.skipped.push_back(unreadable_file("CYCLONEDDS_URI", profile.error()));
+            profiles_.push_back(std::move(profile).value_or(VendorProfile{}));
         }
-        if (open.empty()) break;
+        return std::move(profiles_);
     }
-    while (!open.empty())
-        close();
-    return xml;
-}
 
-Result<std::string> take_cyclone_source(std::string_view& uri) {
-    if (uri.starts_with('<')) return take_inline_xml(uri);
-    std::string_view path = uri.substr(0, uri.find(','));
-    uri.remove_prefix(path.size());
-    constexpr std::string_view scheme = "file://";
-    if (path.starts_with(scheme)) path.remove_prefix(scheme.size());
-    return read_regular(std::string(path), largest_profile);
-}
+    [[nodiscard]] bool has_xml() const { return has_xml_; }
+    [[nodiscard]] const ProfileContext& context() const { return context_; }
 
-void apply_cyclone_element(const XmlElement& element,
-                           std::uint32_t domain,
-                           VendorProfile& profile) {
-    if (is_xml_word(element.name, "Domain")) {
-        // "any" applies, and so does a variable such as ${ROS_DOMAIN_ID}.
-        const std::string id = xml_value(element, "Id");
-        const bool is_number =
-            !id.empty() && id.find_first_not_of("0123456789") == std::string::npos;
-        if (is_number && id != std::to_string(domain)) return;
-    } else if (is_xml_word(element.name, "Transport") && !is_xml_word(element.text, "default")) {
-        profile.uses_ipv6 = is_xml_word(element.text, "udp6");
-    } else if (is_xml_word(element.name, "UseIPv6") && !is_xml_word(element.text, "default")) {
-        profile.uses_ipv6 = is_xml_word(element.text, "true");
-    } else if (is_xml_word(element.name, "Peer")) {
-        constexpr std::string_view transport = "udp6/";
-        const std::string peer = xml_value(element, "Address");
-        profile.peers.push_back(peer.substr(peer.starts_with(transport) ? transport.size() : 0));
+  private:
+    [[nodiscard]] std::string value(std::string_view name) const {
+        const auto found = environment_.find(name);
+        return found == environment_.end() ? std::string() : found->second.value;
     }
-    for (const XmlElement& child : element.children)
-        apply_cyclone_element(child, domain, profile);
-}
 
-// Empty for a locator without an address, and for a multicast group.
-std::string host_of_locator(const XmlElement& locator) {
-    std::string host = xml_value(locator, "address");
-    const std::string port = xml_value(locator, "port");
-    if (host.empty() || parse_ip(host).value_or(IpAddress{}).is_multicast()) return {};
-    if (port.empty() || port == "0") return host;
-    return is_meant_as_ipv6(host) ? fmt::format("[{}]:{}", host, port)
-                                  : fmt::format("{}:{}", host, port);
-}
+    [[nodiscard]] RosRelease release() const {
+        const std::string name = value("ROS_DISTRO");
+        if (name.empty()) return RosRelease::unknown;
+        if (std::ranges::count(releases_before_iron, name) > 0) return RosRelease::until_humble;
+        return name == "iron" || name == "jazzy" ? RosRelease::iron_or_jazzy
+                                                 : RosRelease::since_kilted;
+    }
 
-std::vector<std::string> hosts_in_list(const XmlElement& participant, std::string_view name) {
-    std::vector<std::string> hosts;
-    for (const XmlElement* list : elements_named(participant, name)) {
-        for (const std::string_view kind : {"udpv4", "udpv6"}) {
-            for (const XmlElement* locator : elements_named(*list, kind))
-                hosts.push_back(host_of_locator(*locator));
+    [[nodiscard]] RosRange range() const {
+        const std::string name = value("ROS_AUTOMATIC_DISCOVERY_RANGE");
+        const bool has_ranges = context_.release == RosRelease::iron_or_jazzy ||
+                                context_.release == RosRelease::since_kilted || !name.empty();
+        if (nodes_.localhost_only) return has_ranges ? RosRange::localhost : RosRange::loopback;
+        return has_ranges && (name.empty() || name == "SUBNET") ? RosRange::subnet
+                                                                : RosRange::unmanaged;
+    }
+
+    // Empty if there is no such file in the working directory, or the nodes skip it.
+    [[nodiscard]] std::string default_file_named(std::string_view name) const {
+        std::string path = std::filesystem::path(context_.host.directory) / name;
+        std::error_code ignored;
+        const bool is_read = !value("SKIP_DEFAULT_XML_FILE").starts_with('1') &&
+                             std::filesystem::exists(path, ignored);
+        return is_read ? path : std::string();
+    }
+
+    // Fast DDS 3 has renamed the variable and the default file. ROS 2 still takes the old variable.
+    void find_fastdds() {
+        constexpr const char* old_variable = "FASTRTPS_DEFAULT_PROFILES_FILE";
+        constexpr const char* new_variable = "FASTDDS_DEFAULT_PROFILES_FILE";
+        const std::string old_default = default_file_named("DEFAULT_FASTRTPS_PROFILES.xml");
+        const std::string new_default = default_file_named("DEFAULT_FASTDDS_PROFILES.xml");
+        const bool has_old = !value(old_variable).empty();
+        const bool has_new = !value(new_variable).empty();
+        switch (context_.release) {
+            case RosRelease::unknown:
+                add_fastdds(old_variable, old_default);
+                add_fastdds(new_variable, new_default);
+                break;
+            case RosRelease::until_humble:
+            case RosRelease::iron_or_jazzy:
+                add_fastdds(old_variable, old_default);
+                if (has_new && value(new_variable) != value(old_variable)) {
+                    nodes_.notes.push_back(fmt::format("{} is ignored: ROS 2 {} reads only {}.",
+                                                       new_variable,
+                                                       value("ROS_DISTRO"),
+                                                       old_variable));
+                }
+                break;
+            case RosRelease::since_kilted:
+                if (has_old) add_fastdds(old_variable, new_default);
+                if (has_new || !has_old) add_fastdds(new_variable, new_default);
+                break;
         }
+        if (profiles_.empty() && is_fastdds_expected()) add_fastdds_without_files();
     }
-    std::erase(hosts, "");
-    return hosts;
+
+    // Galactic is the one release whose default middleware is Cyclone DDS.
+    [[nodiscard]] bool is_fastdds_expected() const {
+        return !value("RMW_IMPLEMENTATION").empty() || !context_.servers.empty() ||
+               !context_.builtin_transports.empty() ||
+               (context_.release != RosRelease::unknown && value("ROS_DISTRO") != "galactic");
+    }
+
+    void add_fastdds(const char* variable, const std::string& default_path) {
+        std::vector<std::string> files{value(variable), default_path};
+        std::erase(files, "");
+        if (files.empty()) return;
+        has_xml_ = true;
+        if (!default_path.empty()) {
+            add_once(nodes_.notes,
+                     fmt::format("{} counts, because Fast DDS reads it from the working directory.",
+                                 printable(default_path, 4'096)));
+        }
+        auto profile = read_fastdds_profile(files, context_);
+        if (profile) return profiles_.push_back(*std::move(profile));
+        const char* const source = value(variable).empty() ? "The Fast DDS profile" : variable;
+        add_once(nodes_.skipped, unreadable_file(source, profile.error()));
+        add_fastdds_without_files();
+    }
+
+    void add_fastdds_without_files() {
+        profiles_.push_back(read_fastdds_profile({}, context_).value_or(VendorProfile{}));
+    }
+
+    const RosEnvironment& environment_;
+    RosDiscovery& nodes_;
+    ProfileContext context_;
+    std::vector<VendorProfile> profiles_;
+    bool has_xml_{false};
+};
+
+// The daemon uses every interface, and multicast, if any kind of node does.
+void combine_reach(const std::vector<VendorProfile>& profiles,
+                   ProfileSettings& settings,
+                   RosDiscovery& nodes) {
+    bool uses_all_interfaces = false;
+    bool has_unicast_nodes = false;
+    settings.multicast = false;
+    for (const VendorProfile& profile : profiles) {
+        (profile.settings.multicast ? settings.multicast : has_unicast_nodes) = true;
+        if (profile.settings.interfaces.empty()) uses_all_interfaces = true;
+        for (const std::string& entry : profile.settings.interfaces)
+            add_once(settings.interfaces, entry);
+    }
+    const bool is_wider = (uses_all_interfaces && !settings.interfaces.empty()) ||
+                          (settings.multicast && has_unicast_nodes);
+    if (uses_all_interfaces) settings.interfaces.clear();
+    if (is_wider && !nodes.localhost_only) {
+        nodes.notes.push_back(
+            fmt::format("A profile restricts interfaces or multicast, but the daemon does not "
+                        "follow it, because other nodes may run without it. {}",
+                        middleware_advice));
+    }
 }
 
-bool has_udpv6_transport(const XmlElement& root, const XmlElement& participant) {
-    const XmlElements used = elements_named(participant, "transport_id");
-    const auto is_used_udpv6 = [&](const XmlElement* descriptor) {
-        return xml_value(*descriptor, "type") == "UDPv6" &&
-               std::ranges::count(used, xml_value(*descriptor, "transport_id"), &XmlElement::text) >
-                   0;
+// The daemon has one domain id, port base and tag for these nodes, so the profiles must agree.
+void combine_identity(const std::vector<VendorProfile>& profiles,
+                      ProfileSettings& settings,
+                      RosDiscovery& nodes) {
+    const VendorProfile& first = profiles.front();
+    const auto identity = [&](const VendorProfile& profile) {
+        return std::tuple{profile.domain.value_or(nodes.domain.value_or(0)),
+                          profile.settings.port_base.value_or(default_port_base),
+                          profile.settings.tag};
     };
-    const auto is_builtin_udpv6 = [](const XmlElement* mode) {
-        return mode->text == "UDPv6" || mode->text == "DEFAULTv6";
+    if (std::ranges::any_of(profiles,
+                            [&](const auto& one) { return identity(one) != identity(first); })) {
+        nodes.skipped.push_back(
+            fmt::format("A profile's domain id, ports or domain tag are not taken over: other "
+                        "nodes may run without that profile. {}",
+                        middleware_advice));
+        return;
+    }
+    if (first.domain) nodes.domain = first.domain;
+    settings.port_base = first.settings.port_base;
+    settings.tag = first.settings.tag;
+}
+
+void remark_on_interfaces(const ProfileContext& context,
+                          const std::vector<std::string>& interfaces,
+                          RosDiscovery& nodes) {
+    if (interfaces == std::vector<std::string>{"lo"}) {
+        nodes.localhost_only = true;
+        return;
+    }
+    if (context.range == RosRange::loopback) {
+        nodes.notes.emplace_back(
+            "A profile may let the nodes use the network in spite of ROS_LOCALHOST_ONLY. If they "
+            "are meant to, unset that variable.");
+    }
+    const auto is_up = [&](const std::string& entry) {
+        return is_interface_up(entry, context.host);
     };
-    return std::ranges::any_of(elements_named(root, "transport_descriptor"), is_used_udpv6) ||
-           std::ranges::any_of(elements_named(participant, "builtinTransports"), is_builtin_udpv6);
+    if (!interfaces.empty() && std::ranges::none_of(interfaces, is_up)) {
+        nodes.notes.push_back(
+            fmt::format("None of the profile's interfaces is up on this host: {}. The daemon "
+                        "serves no node until one is.",
+                        fmt::join(interfaces, ", ")));
+    }
 }
 
 }  // namespace
 
-Result<VendorProfile> read_cyclone_profile(std::string_view uri, std::uint32_t domain) {
-    VendorProfile profile;
-    for (;;) {
-        uri.remove_prefix(std::min(uri.find_first_not_of(", \t\r\n"), uri.size()));
-        if (uri.empty()) return profile.uses_ipv6 ? profile : VendorProfile{};
-        const auto root = parse_profile(take_cyclone_source(uri));
-        if (!root) return tl::unexpected(root.error());
-        apply_cyclone_element(*root, domain, profile);
+void add_vendor_profiles(const RosEnvironment& environment,
+                         const NodeHost& host,
+                         RosDiscovery& nodes) {
+    ProfileFinder finder(environment, host, nodes);
+    const std::vector<VendorProfile> profiles = finder.find();
+    const auto add_all = [](std::vector<std::string>& list, const std::vector<std::string>& more) {
+        for (const std::string& entry : more)
+            add_once(list, entry);
+    };
+    // The profiles of Fast DDS have the servers of the variables, unless they override them.
+    nodes.servers.clear();
+    ProfileSettings settings;
+    for (const VendorProfile& profile : profiles) {
+        if (profile.uses_ipv6) nodes.ipv6 = true;
+        if (!profile.settings.security_place.empty())
+            settings.security_place = profile.settings.security_place;
+        add_all(nodes.peers, profile.peers);
+        add_all(nodes.servers, profile.servers);
+        add_all(nodes.notes, profile.notes);
+        add_all(nodes.skipped, profile.skipped);
     }
+    if (!finder.has_xml()) return;
+    combine_reach(profiles, settings, nodes);
+    combine_identity(profiles, settings, nodes);
+    remark_on_interfaces(finder.context(), settings.interfaces, nodes);
+    nodes.profile = std::move(settings);
 }
 
-Result<VendorProfile> read_fastdds_profile(const std::string& path) {
-    const auto root = parse_profile(read_regular(path, largest_profile));
-    if (!root) return tl::unexpected(root.error());
-    const XmlElement* chosen = nullptr;
-    for (const XmlElement* participant : elements_named(*root, "participant")) {
-        if (xml_value(*participant, "is_default_profile") == "true") chosen = participant;
-    }
-    if (chosen == nullptr || !has_udpv6_transport(*root, *chosen)) return VendorProfile{};
-    return VendorProfile{true,
-                         hosts_in_list(*chosen, "initialPeersList"),
-                         hosts_in_list(*chosen, "discoveryServersList")};
+std::string unreadable_file(std::string_view source, const Error& error) {
+    return fmt::format("{} is ignored: {}. Correct that, or make the file readable here.",
+                       source,
+                       printable(error.text(), 400));
 }
 
 }  // namespace durability::config

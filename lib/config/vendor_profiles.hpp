@@ -1,27 +1,21 @@
-// What the configuration of Cyclone DDS or Fast DDS says about IPv6. Reads the files that it names.
+// Finds the vendors' profiles that a ROS 2 environment selects, and combines them.
 #pragma once
 
-#include "durability/error.hpp"
+#include "config/node_host.hpp"
+#include "config/ros_discovery.hpp"
 
-#include <cstdint>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace durability::config {
 
-struct VendorProfile {
-    bool uses_ipv6{false};
-    // HOST[:PORT], not checked. Both are empty unless the profile uses IPv6.
-    std::vector<std::string> peers;
-    std::vector<std::string> servers;
-};
+// Adds what the profiles say to `nodes`, which has the result of the other variables. `environment`
+// has only the variables that the nodes read, and no empty ones.
+void add_vendor_profiles(const RosEnvironment& environment,
+                         const NodeHost& host,
+                         RosDiscovery& nodes);
 
-// `uri` is the value of CYCLONEDDS_URI: files and pieces of XML, separated by commas. Errors: a
-// file cannot be read, or the XML is malformed.
-[[nodiscard]] Result<VendorProfile> read_cyclone_profile(std::string_view uri,
-                                                         std::uint32_t domain);
-// The default participant profile of the file. Errors: as above.
-[[nodiscard]] Result<VendorProfile> read_fastdds_profile(const std::string& path);
+// The sentence for RosDiscovery::skipped on a file that cannot be read.
+[[nodiscard]] std::string unreadable_file(std::string_view source, const Error& error);
 
 }  // namespace durability::config

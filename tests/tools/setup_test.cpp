@@ -69,6 +69,17 @@ class Host : public ScratchFolder {
         std::ranges::replace(line, '\n', ' ');
         return line;
     }
+    // Fails because of a setting that it skips, also in a second run. Returns as set_up() does.
+    std::string set_up_partly(const Words& variables) const {
+        Ran first = run(variables);
+        for (const Ran& ran : {first, run(variables)}) {
+            CHECK(ran.status == 78);
+            CHECK_THAT(ran.output,
+                       Contains("does not follow 1 setting") && !Contains("Nothing to change"));
+        }
+        std::ranges::replace(first.output, '\n', ' ');
+        return first.output;
+    }
     [[nodiscard]] std::string text() const { return content_of(path("d.yaml")); }
 };
 
@@ -166,24 +177,34 @@ TEST_CASE("setup turns IPv6 on and takes the peers from the vendors' profiles") 
         Words peers{};
         std::string note{};
         Words servers{};
+        bool skips{false};
     };
     const std::vector<Case> cases{
         {{cyclone}, true, {"laptop", "[fc94::2]:7410"}, "network.ipv6: true  (was false)"},
-        {{cyclone + ",<General><Transport>udp</></>"}, false},
+        {{cyclone + ",<General><Transport>udp</></>"}, false, {"laptop"}},
         {{cyclone, "RMW_IMPLEMENTATION=rmw_fastrtps_cpp"}, false},
         {{"CYCLONEDDS_URI=<General><Transport>udp6</></>,<Discovery><Peers><Peer address='a'/>"},
          true,
          {"a"}},
-        {{"CYCLONEDDS_URI=" + files.path("missing.xml")}, false, {}, "CYCLONEDDS_URI is ignored"},
-        {{"CYCLONEDDS_URI=</><"}, false, {}, "CYCLONEDDS_URI is ignored"},
+        {{"CYCLONEDDS_URI=" + files.path("missing.xml")},
+         false,
+         {},
+         "CYCLONEDDS_URI is ignored",
+         {},
+         true},
+        {{"CYCLONEDDS_URI=</><"}, false, {}, "CYCLONEDDS_URI is ignored", {}, true},
         {{"FASTRTPS_DEFAULT_PROFILES_FILE=" + files.path("fast.xml")},
          true,
          {"[fc94::3]:7412"},
-         "'fc94:::4' in"},
+         "'fc94:::4' in",
+         {},
+         true},
         {{"FASTDDS_DEFAULT_PROFILES_FILE=" + files.path("broken.xml")},
          false,
          {},
-         "is ignored: line 1"},
+         "is ignored: line 1",
+         {},
+         true},
         {{"FASTDDS_BUILTIN_TRANSPORTS=UDPv6"}, true},
         {{"ROS_STATIC_PEERS=2001:db8::7"}, true, {"2001:db8::7"}},
         {{"ROS_DISCOVERY_SERVER=UDPv6:[::]:11888;fc94::1:0"},
@@ -195,13 +216,36 @@ TEST_CASE("setup turns IPv6 on and takes the peers from the vendors' profiles") 
     for (const Case& one : cases) {
         CAPTURE(one.variables);
         const Host host;
-        CHECK_THAT(host.set_up(one.variables), Contains(one.note));
+        CHECK_THAT(one.skips ? host.set_up_partly(one.variables) : host.set_up(one.variables),
+                   Contains(one.note));
         const Config::Network network =
             config::load_text("d.yaml", host.text()).value().config.network;
         CHECK(network.ipv6 == one.ipv6);
         CHECK(network.peers == one.peers);
         CHECK(network.discovery_servers == one.servers);
     }
+}
+
+constexpr const char* unicast_profile =
+    "CYCLONEDDS_URI=<General><AllowMulticast>false</><Interfaces><NetworkInterface "
+    "name='eth7'/></></>"
+    "<Discovery><ParticipantIndex>auto</><Ports><Base>9000</></><Peers><Peer "
+    "address='${BASE}'/></></>";
+
+TEST_CASE("setup writes what it can take from a profile, and fails while a setting is left") {
+    const Host host;
+    const Words variables{unicast_profile + std::string("<Discovery><Tag>fleet"), "BASE=base"};
+    CHECK(host.run(variables, {"--dry-run"}).status == 78);
+    CHECK(host.text().empty());
+    CHECK_THAT(host.set_up_partly(variables), Contains("domain tag 'fleet'"));
+    const Config::Network network = config::load_text("d.yaml", host.text()).value().config.network;
+    CHECK(network.interfaces == Words{"eth7"});
+    CHECK(network.peers == Words{"base"});
+    CHECK(network.port_base == 9'000);
+    CHECK_FALSE(network.multicast);
+
+    host.write("d.yaml", host.text() + "access: [{ domain: 0, tag: \"fleet\" }]\n");
+    CHECK_THAT(host.set_up(variables), Contains("Nothing to change"));
 }
 
 TEST_CASE("setup refuses an unusable value and leaves the file alone") {
@@ -361,7 +405,7 @@ TEST_CASE("setup finds the variables that sudo has removed") {
     // Like sudo, this script stays the parent of a command that has a cleaned environment.
     const std::string sudo = host.write(
         "sudo",
-        "#!/bin/sh\nunset ROS_DISTRO ROS_DOMAIN_ID ROS_STATIC_PEERS\nenv \"$@\"\nexit $?\n");
+        "#!/bin/sh\nunset ROS_DISTRO ROS_DOMAIN_ID ROS_STATIC_PEERS BASE\nenv \"$@\"\nexit $?\n");
     fs::permissions(sudo, fs::perms::owner_all);
     const Words shell{"ROS_DISTRO=jazzy", "ROS_DOMAIN_ID=7", "ROS_STATIC_PEERS=base"};
     const std::string peers = "network:\n  peers: [\"base\"]\n";
@@ -375,6 +419,12 @@ TEST_CASE("setup finds the variables that sudo has removed") {
         CHECK_THAT(host.run(joined(shell, {sudo, "ROS_DOMAIN_ID=9"})).output,
                    Contains("From the environment:\n  ROS_DOMAIN_ID=9\n"));
         CHECK(host.text() == "domains: [9]\n" + peers);
+    }
+    SECTION("also those to which a profile refers, which it does not print") {
+        const Ran ran = host.run(
+            {"CYCLONEDDS_URI=<Discovery><Peers><Peer address='${BASE}'/>", "BASE=base", sudo});
+        CHECK_THAT(ran.output, !Contains("BASE="));
+        CHECK(host.text() == peers);
     }
     SECTION("a sourced environment is not mixed with that of sudo") {
         CHECK(host.run(joined(shell, {sudo, "ROS_DISTRO=jazzy", "ROS_DOMAIN_ID=9"})).status == 0);
@@ -443,6 +493,15 @@ TEST_CASE("the daemon takes the same variables with --ros-env, and only then") {
                Contains("domains: [7]") && Contains("192.0.2.8") && Contains("ROS 2 environment"));
     CHECK_THAT(check(variables, {"--ros-env", "-d9", "--peer=192.0.2.9"}).output,
                Contains("domains: [9]") && Contains("192.0.2.8") && Contains("192.0.2.9"));
+    const Words profile{unicast_profile + std::string("<General><Transport>tcp"), "BASE=192.0.2.8"};
+    const Ran warned = check(profile, {"--ros-env"});
+    CHECK(warned.status == 0);
+    CHECK_THAT(warned.output,
+               Contains("interfaces: [eth7]") && Contains("multicast: false") &&
+                   Contains("port_base: 9000") && Contains("192.0.2.8") &&
+                   Contains("Transport 'tcp' in CYCLONEDDS_URI is not taken over"));
+    CHECK_THAT(check(profile, {"--ros-env", "--interface=lo"}).output,
+               Contains("interfaces: [lo]"));
     const Ran refused = check({"ROS_DOMAIN_ID=seven"}, {"--ros-env"});
     CHECK(refused.status == 78);
     CHECK_THAT(refused.output, Contains("ROS_DOMAIN_ID: 'seven'"));

@@ -16,6 +16,7 @@
 #include "config/default_file.hpp"
 #include "config/keystore_access.hpp"
 #include "config/loader.hpp"
+#include "config/node_host.hpp"
 #include "config/quantity.hpp"
 #include "config/setup_plan.hpp"
 #include "control/client.hpp"
@@ -110,6 +111,7 @@ struct SetupChange {
     std::string before;
     std::string after;
     std::optional<EnclaveCopy> copy;
+    std::size_t skipped{0};  // settings of the nodes that the daemon still does not follow
 
     [[nodiscard]] bool is_empty() const { return after == before && !copy; }
 };
@@ -171,6 +173,7 @@ Result<SetupChange> plan_change(SetupChange change,
     if (!enclave) return tl::unexpected(enclave.error());
     change.copy = enclave->copy;
     const config::SetupPlan plan = config::plan_setup(nodes, enclave->keystore, config);
+    change.skipped = plan.skipped;
     print(plan_text(change.file, plan) + (change.copy ? copy_text(*change.copy) : ""));
     std::vector<config::ListEdit> edits;
     for (const config::PlannedSetting& setting : plan.settings) {
@@ -212,6 +215,27 @@ Outcome offer_restart(const Arguments& arguments,
     return 0;
 }
 
+config::NodeHost callers_host() {
+    config::NodeHost host = config::own_node_host();
+    for (const auto& [name, variable] : read_whole_environment())
+        host.variables.try_emplace(name, variable.value);
+    return host;
+}
+
+Outcome apply_change(const Arguments& arguments,
+                     const SetupChange& change,
+                     const std::string& socket) {
+    if (!change.is_empty()) {
+        if (!is_write_confirmed(arguments)) return 0;
+        if (auto written = write_change(change); !written) return tl::unexpected(written.error());
+        print(change.skipped == 0 ? "The settings are written.\n"
+                                  : "The other settings are written.\n");
+    } else if (change.skipped == 0) {
+        print(fmt::format("Nothing to change in {}.\n", printable(change.file, 4'096)));
+    }
+    return offer_restart(arguments, change, socket);
+}
+
 }  // namespace
 
 Outcome run_setup(const Arguments& arguments) {
@@ -225,7 +249,7 @@ Outcome run_setup(const Arguments& arguments) {
     }
     print(environment_text(environment));
     flush();
-    const auto nodes = config::discovery_of(environment);
+    const auto nodes = config::discovery_of(environment, callers_host());
     if (!nodes) return tl::unexpected(nodes.error());
 
     const std::string file =
@@ -245,14 +269,13 @@ Outcome run_setup(const Arguments& arguments) {
         arguments.socket.empty() ? config::control_socket(loaded->config) : arguments.socket;
     if (const auto planned = config::load_text(file, change->after))
         remark_on_domains(socket, planned->config);
-    if (change->is_empty()) {
-        print(fmt::format("Nothing to change in {}.\n", printable(file, 4'096)));
-    } else {
-        if (!is_write_confirmed(arguments)) return 0;
-        if (auto written = write_change(*change); !written) return tl::unexpected(written.error());
-        print("The settings are written.\n");
-    }
-    return offer_restart(arguments, *change, socket);
+    Outcome outcome = apply_change(arguments, *change, socket);
+    if (!outcome || change->skipped == 0) return outcome;
+    flush();
+    return fail(Errc::configuration,
+                fmt::format("the daemon does not follow {} of the nodes; do what the notes above "
+                            "say, then run this command again",
+                            counted(change->skipped, "setting")));
 }
 
 }  // namespace durability::ctl

@@ -36,15 +36,20 @@ Ancestor ancestor_with(pid_t pid) {
     return process;
 }
 
+RosEnvironment only_ros_variables(RosEnvironment environment) {
+    std::erase_if(environment, [](const auto& variable) {
+        return std::ranges::count(ros_variable_names, variable.first) == 0;
+    });
+    return environment;
+}
+
 RosEnvironment initial_environment_of(const Ancestor& process) {
     RosEnvironment found;
     std::ifstream entries(fmt::format("/proc/{}/environ", process.pid));
     for (std::string entry; std::getline(entries, entry, '\0');) {
         const std::size_t equals = entry.find('=');
-        const std::string name = entry.substr(0, equals);
-        if (equals == std::string::npos || std::ranges::count(ros_variable_names, name) == 0)
-            continue;
-        found.try_emplace(name,
+        if (equals == std::string::npos) continue;
+        found.try_emplace(entry.substr(0, equals),
                           RosVariable{entry.substr(equals + 1),
                                       fmt::format("{}, process {}", process.name, process.pid)});
     }
@@ -60,8 +65,8 @@ RosEnvironment environment_before_sudo() {
     for (int i = 0; i < most_ancestors && pid > 0; ++i) {
         const Ancestor process = ancestor_with(pid);
         if (process.name == "sudo" || process.name == "sudo-rs" || process.name == "su") {
-            if (RosEnvironment found = initial_environment_of(process); !found.empty())
-                return found;
+            RosEnvironment found = initial_environment_of(process);
+            if (!only_ros_variables(found).empty()) return found;
         }
         pid = process.parent;
     }
@@ -69,17 +74,27 @@ RosEnvironment environment_before_sudo() {
 }
 
 RosEnvironment all_ros_variables() {
-    RosEnvironment environment = config::own_ros_variables();
-    const auto is_empty = [](const auto& variable) { return variable.second.value.empty(); };
-    // With ROS_DISTRO the environment is complete: sudo -E kept it, or root sourced ROS 2.
-    const auto distribution = environment.find("ROS_DISTRO");
-    if (distribution == environment.end() || is_empty(*distribution))
-        environment.merge(environment_before_sudo());
-    std::erase_if(environment, is_empty);
+    RosEnvironment environment = only_ros_variables(read_whole_environment());
+    std::erase_if(environment, [](const auto& variable) { return variable.second.value.empty(); });
     return environment;
 }
 
 }  // namespace
+
+RosEnvironment read_whole_environment() {
+    RosEnvironment environment;
+    for (char** entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
+        const std::string text = *entry;
+        if (const std::size_t equals = text.find('='); equals != std::string::npos)
+            environment.try_emplace(text.substr(0, equals),
+                                    RosVariable{text.substr(equals + 1), {}});
+    }
+    // With ROS_DISTRO the environment is complete: sudo -E kept it, or root sourced ROS 2.
+    const auto distribution = environment.find("ROS_DISTRO");
+    if (distribution == environment.end() || distribution->second.value.empty())
+        environment.merge(environment_before_sudo());
+    return environment;
+}
 
 RosEnvironment read_ros_environment() {
     RosEnvironment environment = all_ros_variables();

@@ -16,7 +16,10 @@ using config::RosVariable;
 // middleware.
 [[nodiscard]] RosEnvironment read_ros_environment();
 
-// One of those variables, or AMENT_PREFIX_PATH; empty if it is not set.
+// The whole environment, for the variables that a vendor's profile refers to.
+[[nodiscard]] RosEnvironment read_whole_environment();
+
+// One of the ROS 2 variables, or AMENT_PREFIX_PATH; empty if it is not set.
 [[nodiscard]] std::string callers_variable(std::string_view name);
 
 // The folders in which the caller's ROS 2 packages are installed, the first choice first.
