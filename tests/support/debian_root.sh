@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # A root of another release of Debian with the packages that are named. It is made once and kept in the user's cache.
 #   debian_root.sh RELEASE [PACKAGE...]
+# A PACKAGE may name its version, as in libfoo-dev=1.2*. For the RELEASE unstable, that version may be in experimental.
 # Prints its path. Others use it too: who writes into it works on a copy.
 # Status 77, with a message, where something that it needs is missing.
 set -euo pipefail
@@ -21,8 +22,13 @@ if [ "${1:-}" = --mounted ]; then
     export DEBIAN_FRONTEND=noninteractive LC_ALL=C
     if [ $# -eq 0 ]; then
         from=$(mirror)
-        debootstrap --variant=minbase "$release" "$root" "${from:-http://deb.debian.org/debian}" \
-            /usr/share/debootstrap/scripts/sid
+        : "${from:=http://deb.debian.org/debian}"
+        debootstrap --variant=minbase "$release" "$root" "$from" /usr/share/debootstrap/scripts/sid
+        if [ "$release" = unstable ]; then
+            echo "deb $from experimental main" >"$root/etc/apt/sources.list.d/experimental.list"
+            # The indexes of these two expire within days. The root accepts a mirror that lags if this machine does.
+            apt-config dump Acquire::Check-Valid-Until Acquire::Check-Date >"$root/etc/apt/apt.conf.d/mirror"
+        fi
         printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
         chmod +x "$root/usr/sbin/policy-rc.d"
     else
@@ -49,7 +55,7 @@ if [ ! -d "$root" ]; then
     rm -rf "$root.new"
     mkdir "$root.new"
     unshare -m --propagation private "$0" --mounted "$root.new" "$@" >"$root.log" 2>&1 ||
-        skip "no root of $1 can be made: $(tail -1 "$root.log")"
+        skip "no root of $1 can be made: $(grep -m 1 '^E: ' "$root.log" || tail -1 "$root.log")"
     mv "$root.new" "$root"
 fi
 # What nobody used for a month goes.
