@@ -117,11 +117,59 @@ std::map<std::string, std::vector<Member>> all_members() {
     };
 }
 
+// The messages of ros_node_fastdds, as rmw_fastrtps describes them from ROS 2 Kilted on.
+std::map<std::string, std::vector<Member>> ros_members() {
+    const Type uint8 = primitive(dds::TK_UINT8);
+    const Type float64 = primitive(dds::TK_FLOAT64);
+    const Type text = string();
+    const auto message = [](const std::string& name, const std::vector<Member>& members) {
+        return composed(dds::TK_STRUCTURE, name, members);
+    };
+    const Type time =
+        message("builtin_interfaces::msg::dds_::Time_",
+                {{"sec", primitive(dds::TK_INT32)}, {"nanosec", primitive(dds::TK_UINT32)}});
+    const Type header =
+        message("std_msgs::msg::dds_::Header_", {{"stamp", time}, {"frame_id", text}});
+    const Type vector = message("geometry_msgs::msg::dds_::Vector3_",
+                                {{"x", float64}, {"y", float64}, {"z", float64}});
+    const Type quaternion =
+        message("geometry_msgs::msg::dds_::Quaternion_",
+                {{"x", float64}, {"y", float64}, {"z", float64}, {"w", float64}});
+    const Type transform = message("geometry_msgs::msg::dds_::Transform_",
+                                   {{"translation", vector}, {"rotation", quaternion}});
+    const Type stamped =
+        message("geometry_msgs::msg::dds_::TransformStamped_",
+                {{"header", header}, {"child_frame_id", text}, {"transform", transform}});
+    const Type pair =
+        message("diagnostic_msgs::msg::dds_::KeyValue_", {{"key", text}, {"value", text}});
+    const Type status = message("diagnostic_msgs::msg::dds_::DiagnosticStatus_",
+                                {{"level", uint8},
+                                 {"name", text},
+                                 {"message", text},
+                                 {"hardware_id", text},
+                                 {"values", sequence(pair)}});
+    const Type gid = message("rmw_dds_common::msg::dds_::Gid_",
+                             {{"data", factory().create_array_type(uint8, {16})->build()}});
+    const Type node = message("rmw_dds_common::msg::dds_::NodeEntitiesInfo_",
+                              {{"node_namespace", string(256)},
+                               {"node_name", string(256)},
+                               {"reader_gid_seq", sequence(gid)},
+                               {"writer_gid_seq", sequence(gid)}});
+    return {
+        {"std_msgs::msg::dds_::String_", {{"data", text}}},
+        {"tf2_msgs::msg::dds_::TFMessage_", {{"transforms", sequence(stamped)}}},
+        {"diagnostic_msgs::msg::dds_::DiagnosticArray_",
+         {{"header", header}, {"status", sequence(status)}}},
+        {"rmw_dds_common::msg::dds_::ParticipantEntitiesInfo_",
+         {{"gid", gid}, {"node_entities_info_seq", sequence(node)}}},
+    };
+}
+
 }  // namespace
 
 dds::xtypes::TypeIdentifierPair describe(const std::string& name) {
     dds::xtypes::TypeIdentifierPair ids;
-    const auto types = all_members();
+    const auto types = name.starts_with("peers::") ? all_members() : ros_members();
     const auto found = types.find(name);
     if (found == types.end()) return ids;
     const Type type = composed(dds::TK_STRUCTURE, name, found->second);

@@ -7,8 +7,8 @@
 
 namespace peer {
 
-// Makes a type of peers.idl or keys.idl known to Fast DDS, as generated code does. Nothing for any
-// other name: such a type stays undescribed.
+// Makes a type of peers.idl, keys.idl or the scripted ROS 2 node known to Fast DDS, as generated
+// code does. Nothing for any other name: such a type stays undescribed.
 eprosima::fastdds::dds::xtypes::TypeIdentifierPair describe(const std::string& name);
 
 }  // namespace peer

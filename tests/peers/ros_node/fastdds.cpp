@@ -41,7 +41,9 @@ Gid gid_of(const rtps::GUID_t& guid) {
 // Passes a Message through unchanged.
 class OpaqueType final : public TopicType {
   public:
-    explicit OpaqueType(const std::string& name) : TopicType(name, false) {}
+    OpaqueType(const std::string& name, bool is_described) : TopicType(name, false) {
+        if (!is_described) hide_description();
+    }
     [[nodiscard]] void* make() const override { return new Message; }
     void destroy(void* data) const override { delete static_cast<Message*>(data); }
     void encode(Cdr& cdr, const void* data) const override {
@@ -186,7 +188,8 @@ class FastSubscription final : public Subscription {
 class FastDds final : public Middleware {
   public:
     explicit FastDds(const ParticipantSettings& settings)
-        : participant_(need(factory().create_participant(0, participant_qos(settings)),
+        : describes_types_(settings.describes_types),
+          participant_(need(factory().create_participant(0, participant_qos(settings)),
                             "create participant")),
           publisher_(
               need(participant_->create_publisher(dds::PUBLISHER_QOS_DEFAULT), "create publisher")),
@@ -218,7 +221,8 @@ class FastDds final : public Middleware {
 
     dds::Topic* topic(const EndpointSettings& settings) {
         if (participant_->find_type(settings.type).empty())
-            dds::TypeSupport(new OpaqueType(settings.type)).register_type(participant_);
+            dds::TypeSupport(new OpaqueType(settings.type, describes_types_))
+                .register_type(participant_);
         dds::Topic*& known = topics_[settings.topic];
         if (known == nullptr)
             known =
@@ -226,6 +230,7 @@ class FastDds final : public Middleware {
         return need(known, "create topic");
     }
 
+    bool describes_types_;
     dds::DomainParticipant* participant_;
     dds::Publisher* publisher_;
     dds::Subscriber* subscriber_;

@@ -1,8 +1,9 @@
 // A scripted stand-in for a ROS 2 node, with the names, QoS and graph messages of a real one.
 //
-//   ros_node_VENDOR NAME [iron] [nameless] [lease=MS] [localhost_only | localhost_range |
-//       initial_peer | profile]
+//   ros_node_VENDOR NAME [iron | lyrical] [nameless] [lease=MS] [localhost_only |
+//       localhost_range | initial_peer | profile]
 //
+// A lyrical node is an iron node that, on Fast DDS 3, announces and describes its message types.
 // A nameless node sends no graph message, like one that ends before its first has arrived.
 //
 // The node prints READY, then answers each command on stdin with "DONE RESULT":
@@ -186,7 +187,8 @@ void run_node(const std::string& name, Flags flags) {
     if (flags.take("localhost_range") != 0) settings.discovery = Discovery::localhost_range;
     if (flags.take("initial_peer") != 0) settings.discovery = Discovery::initial_peer;
     if (flags.take("profile") != 0) settings.discovery = Discovery::profile;
-    const bool is_iron = flags.take("iron") != 0;
+    settings.describes_types = flags.take("lyrical") != 0;
+    const bool is_iron = flags.take("iron") != 0 || settings.describes_types;
     const bool is_nameless = flags.take("nameless") != 0;
     flags.refuse_rest();
 

@@ -29,6 +29,7 @@ struct ParticipantSettings {
     int lease_ms{0};  // 0: the vendor's lease and announcement period
     int announcement_ms{500};
     std::string user_data{"enclave=/;"};
+    bool describes_types{false};  // only Fast DDS 3 does
 };
 
 // Every endpoint is reliable. A duration of 0 is infinite.
