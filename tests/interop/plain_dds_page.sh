@@ -4,6 +4,7 @@
 # store its value beside a reader, and during a restart of the daemon. `examples` builds the installed CMake project,
 # and a program with the CMake lines of durabilityd-client(7).
 #   plain_dds_page.sh BUILD_DIRECTORY cyclone|fast|examples
+# Under other_release.sh, the page's program is built and runs in that release.
 set -euo pipefail
 here=$(dirname "$(realpath "$0")")
 if [ "$1" != --unshared ]; then
@@ -71,6 +72,10 @@ reboot() {
     start_daemon
 }
 
+peers_root=${DURABILITYD_PEERS_ROOT:-}
+in_release=(env)
+[ -z "$peers_root" ] || in_release=(chroot "$peers_root" env -C "$scratch")
+
 example dds-idl >Setting.idl
 if [ "$program" = cyclone ]; then
     example dds-cyclone-source >cyclone.c
@@ -78,6 +83,9 @@ if [ "$program" = cyclone ]; then
 else
     example dds-fast-source >fast.cpp
     example dds-fast-run >transcript
+    if [ ! -e "$peers_root/usr/include/fastrtps" ]; then
+        sed -i "/^\$ c++ /c $(example dds-fast-3-build)" transcript
+    fi
 fi
 mkdir tools
 cp -r "$here"/../../config/{durabilityd.yaml,conf.d} .
@@ -89,7 +97,7 @@ PATH=$scratch/tools:$PATH
 # survives VALUE
 survives() {
     reboot
-    [ "$("./$program")" = "$1" ] || fail "$1 does not survive a reboot"
+    [ "$("${in_release[@]}" "./$program")" = "$1" ] || fail "$1 does not survive a reboot"
 }
 
 # Alone. The page shows the output of its last command, a reader.
@@ -97,22 +105,24 @@ start_daemon
 mapfile -t commands < <(sed -n 's/^\$ //p' transcript)
 for command in "${commands[@]}"; do
     echo "\$ $command"
-    output=$(timeout 300 sh -c "$command") || fail "status $?: $output"
+    shell=("${in_release[@]}" sh)
+    [[ $command != sudo* ]] || shell=(sh)
+    output=$(timeout 300 "${shell[@]}" -c "$command") || fail "status $?: $output"
 done
 [ "$output" = "$(tail -1 transcript)" ] || fail "the reader prints '$output'"
 survives "$output"
 
 # Beside a reader.
-timeout 600 "./$program" watch >watched &
+timeout 600 "${in_release[@]}" "./$program" watch >watched &
 await grep -qFx "$output" watched
-"./$program" 1 || fail "the writer fails beside a reader"
+"${in_release[@]}" "./$program" 1 || fail "the writer fails beside a reader"
 survives 1
 await grep -qx 1 watched
 
 # During a restart, when only that reader answers.
 kill "$daemon"
 wait "$daemon"
-"./$program" 2 &
+"${in_release[@]}" "./$program" 2 &
 writer=$!
 sleep 1
 kill -0 $writer || fail "the writer does not wait for the daemon"
