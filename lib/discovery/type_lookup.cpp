@@ -35,6 +35,15 @@ std::int64_t first_request(const GuidPrefix& own, SequenceNumber first_number) {
     return static_cast<std::int64_t>(high | static_cast<std::uint32_t>(first_number.value));
 }
 
+// Peers send us also what they ask and tell each other. That may be valid and yet unsupported here:
+// the encoding of Fast DDS 2, or the identifier of a recursive type.
+void report_unreadable(const Guid& writer,
+                       wire::DecodeError error,
+                       std::deque<TypeLookupEvent>& events) {
+    if (error != wire::DecodeError::unsupported)
+        events.emplace_back(MalformedAnnouncement{writer, error});
+}
+
 }  // namespace
 
 rtps::ReaderLimits default_type_lookup_reader_limits() {
@@ -165,20 +174,14 @@ void TypeLookup::take_news() {
 
 void TypeLookup::take_request(const rtps::ReceivedSample& sample) {
     auto request = decode_type_lookup_request(sample.payload.view(), options_.message_limits);
-    if (!request) {
-        events_.emplace_back(MalformedAnnouncement{sample.writer, request.error()});
-        return;
-    }
+    if (!request) return report_unreadable(sample.writer, request.error(), events_);
     if (!concerns_instance(request->instance_name, own_)) return;
     answers_.take(sample.writer.prefix, std::move(*request));
 }
 
 void TypeLookup::take_reply(const rtps::ReceivedSample& sample) {
     const auto reply = decode_type_lookup_reply(sample.payload.view(), options_.message_limits);
-    if (!reply) {
-        events_.emplace_back(MalformedAnnouncement{sample.writer, reply.error()});
-        return;
-    }
+    if (!reply) return report_unreadable(sample.writer, reply.error(), events_);
     queries_.take(sample.writer, *reply, events_);
 }
 

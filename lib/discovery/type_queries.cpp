@@ -1,5 +1,7 @@
 #include "discovery/type_queries.hpp"
 
+#include "types/canonical_object.hpp"
+
 #include "base/invariant.hpp"
 
 #include <algorithm>
@@ -87,11 +89,13 @@ void TypeQueries::take(const Guid& writer,
     for (const TypeLookupReply::FoundType& type : reply.types) {
         const auto asked = std::find(query.ids.begin(), query.ids.end(), type.id);
         if (asked == query.ids.end()) continue;
-        if (types::type_id_of(type.object) != type.id) {
+        Buffer object(type.object.begin(), type.object.end());
+        if (types::type_id_of(object) != type.id) object = types::canonical_type_object(object);
+        if (types::type_id_of(object) != type.id) {
             forged = true;
             continue;
         }
-        received.types.emplace_back(type.id, Buffer(type.object.begin(), type.object.end()));
+        received.types.emplace_back(type.id, std::move(object));
         query.ids.erase(asked);
         --pending_;
     }

@@ -2,6 +2,7 @@
 
 #include "discovery/messages.hpp"
 #include "discovery/some_types.hpp"
+#include "wire/cdr.hpp"
 #include "wire/message_builder.hpp"
 
 #include <catch2/catch.hpp>
@@ -378,6 +379,25 @@ TEST_CASE("a message that cannot be read is reported and answered by nothing") {
     }
     world.run(1s);
     CHECK(world[0].types.last_number() == SequenceNumber{0});
+}
+
+TEST_CASE("a message in the encoding of Fast DDS 2 is no fault of its sender") {
+    World world;
+    world.meet();
+    world.run(100ms);
+    Buffer xcdr1(48);
+    xcdr1[1] = wire::encapsulation::pl_cdr_le;
+    for (const EntityId writer : {entity::type_request_writer, entity::type_reply_writer}) {
+        wire::MessageBuilder builder(wire::Header{{2, 3}, vendor::own, world[1].prefix}, 65'000);
+        wire::DataFields fields;
+        fields.writer = writer;
+        fields.number = SequenceNumber{1};
+        fields.payload = xcdr1;
+        fields.payload_kind = PayloadKind::data;
+        REQUIRE(builder.data(fields));
+        world[0].receive(builder.take(), world.now);
+        CHECK(world[0].events<MalformedAnnouncement>().empty());
+    }
 }
 
 TEST_CASE("a request that names somebody else is not answered") {

@@ -1,6 +1,7 @@
 #include "discovery/type_queries.hpp"
 
 #include "discovery/some_types.hpp"
+#include "support/hex.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -110,6 +111,21 @@ TEST_CASE("an object whose hash is not its id is reported and dropped") {
           std::vector{MalformedAnnouncement{{peer, entity::type_reply_writer},
                                             wire::DecodeError::bad_parameter}});
     CHECK(q.queries.pending() == 0);
+}
+
+TEST_CASE("the padding in an object does not count for its hash") {
+    // The minimal TypeObject of `@final struct { octet o; }`.
+    const Buffer hashed = test::from_hex(
+        "23000000f1510100010000000000000013000000010000000b00000000000000010002d9567975");
+    const Buffer sent = test::from_hex(
+        "23000000f15101000100000000aabbcc13000000010000000b00000000000000010002d9567975");
+    const types::TypeId id = types::type_id_of(hashed);
+    QueriesUnderTest q;
+    q.queries.ask(peer, {id}, start, q.events);
+    (void)q.requests(start);
+    q.reply(100, {{id, sent}});
+    REQUIRE(q.events.size() == 1);
+    CHECK(std::get<TypesReceived>(q.events.front()).types == std::vector{std::pair{id, hashed}});
 }
 
 TEST_CASE("another participant of the process may answer, but not say that nothing is known") {

@@ -4,6 +4,7 @@
 // taken. Each part is also read as PID_TYPE_INFORMATION.
 //   What the walker takes for a key survives being sent, named and shown.
 #include "fuzz/parts.hpp"
+#include "types/canonical_object.hpp"
 #include "types/key_plan.hpp"
 #include "types/type_information.hpp"
 
@@ -48,6 +49,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     TypeLibrary library;
     for (const ByteView part : parts) {
         require(part.empty() || library.add(type_id_of(part), part));
+        require(canonical_type_object(part).size() == part.size());
         if (const auto information = decode_type_information(part))
             (void)library.missing(*information);
     }
