@@ -52,13 +52,8 @@ foreach(folder client fleet guides upgrade)
     add_subdirectory(${folder})
 endforeach()
 
-set(page_programs cyclone examples)
-# The page's commands are for Fast DDS 2.
-if(EXISTS /usr/include/fastrtps)
-    list(APPEND page_programs fast)
-endif()
 add_dependencies(tests_interop durability)
-foreach(program IN LISTS page_programs)
+foreach(program cyclone fast examples)
     durabilityd_add_command_test("interop_plain_dds_page: ${program}" LABELS interop docs CPU 100
         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/plain_dds_page.sh ${CMAKE_BINARY_DIR} ${program})
 endforeach()
@@ -90,6 +85,26 @@ add_debian_13_test(modes "[modes]" slow)
 add_debian_13_test(ipv6 "[ipv6]" slow)
 add_debian_13_test("secured late" "[in:interop/security][late]")
 add_debian_13_test("secured restart" "[in:interop/security][restart]" slow)
+
+# Likewise with Fast DDS 3.6, which ROS 2 Lyrical ships: a few short cases for CI, and whole suites for the release gate.
+set(with_fastdds_3_6 ${CMAKE_CURRENT_SOURCE_DIR}/other_release.sh ${CMAKE_BINARY_DIR} fastdds-3.6)
+function(add_fastdds_3_6_test name spec)
+    durabilityd_add_command_test("interop_fastdds_3_6: ${name}" LABELS interop fastdds_3_6 ${ARGN} CPU 25
+        COMMAND ${with_fastdds_3_6} ${interop_tests} ${spec})
+endfunction()
+add_fastdds_3_6_test("type lookup" "[fastdds_3]")
+add_fastdds_3_6_test("crash cover" "a killed publisher is served before its lease expires*")
+add_fastdds_3_6_test("sample sizes" "samples of every size*")
+add_fastdds_3_6_test("key types" "keep last 1 keeps the newest sample of each instance*")
+add_fastdds_3_6_test("secured late" "[in:interop/security][late]")
+add_fastdds_3_6_test(server "a client with a best-effort reader is served")
+foreach(suite history_test keys_test lifecycle_test matrix_test peers_test qos_test readers_test ros_test secured_test ipv6 state
+        no_harm/crash_cover_test no_harm/discovery_test no_harm/history_test no_harm/outdated_test no_harm/parts_test
+        security/late_reader_test security/restart_test topologies/discovery_server_test topologies/modes_test)
+    add_fastdds_3_6_test(${suite} "[in:interop/${suite}]~[.]" slow)
+endforeach()
+durabilityd_add_command_test("interop_fastdds_3_6: plain DDS page" LABELS interop fastdds_3_6 slow CPU 100
+    COMMAND ${with_fastdds_3_6} ${CMAKE_CURRENT_SOURCE_DIR}/plain_dds_page.sh ${CMAKE_BINARY_DIR} fast)
 
 # Samples of every size with the socket buffers of a stock Ubuntu. tools/test --all runs every case that way.
 if(DURABILITYD_BENCH)
