@@ -32,7 +32,7 @@ define_stage() {
 
 everyday_preset=release
 is_packaged=no
-later_labels='^(package|debian_13|slow)$'
+later_labels='^(package|debian_13|fastdds_3_6|slow)$'
 # These tests compute. The others run programs with real timers, and mostly wait.
 computing_labels='^(unit|sim|exhaustive|fuzz|lint)$'
 
@@ -113,13 +113,13 @@ stage_docs() {
     run_tests release "$later_labels" -L '^(docs|lint)$'
 }
 
-define_stage package 'the Debian packages and the container recipe, and the peers of Debian 13' \
+define_stage package 'the Debian packages and the container recipe, and the peers of Debian 13 and Fast DDS 3.6' \
     'tools/package tools/deb tools/container tools/build/Install* tools/build/Packaging.cmake tests/package
     tests/install/dockerfile.sh tests/install/oci* tests/install/advice.sh tests/support/debian_root.sh' "$build_rules man tests/interop tests/peers"
 stage_package() {
     [ $is_packaged = yes ] || "$root/tools/package"
     configure_and_build release tests_package tests_interop benchmarks
-    run_real_time release '^slow$' -L '^(package|debian_13)$'
+    run_real_time release '^slow$' -L '^(package|debian_13|fastdds_3_6)$'
 }
 
 define_stage lint tools/lint 'tools/lint .clang-tidy .clang-format tests/lint/exempt.txt tests/lint/eslint.json' 'tests tools/ros'
@@ -128,7 +128,7 @@ stage_lint() { "$root/tools/lint"; }
 define_stage asan 'address and undefined-behaviour sanitizers, with few seeds' tools/build/Sanitizers.cmake "$build_rules tests"
 stage_asan() {
     configure_and_build asan
-    run_tests asan '^(lint|slow)$'
+    run_tests asan '^(lint|fastdds_3_6|slow)$'
 }
 
 define_stage tsan 'thread sanitizer' tools/build/Sanitizers.cmake "$build_rules tests"
@@ -155,7 +155,7 @@ define_stage stack 'asan with stack use after return, more seeds, and the long c
 stage_stack() {
     configure_and_build asan
     export ASAN_OPTIONS=detect_stack_use_after_return=1 DURABILITYD_SIM_RUNS=60
-    run_tests asan '^lint$'
+    run_tests asan '^(lint|fastdds_3_6)$'
 }
 
 define_stage small_buffers 'the interop suite with the socket buffers of a stock Ubuntu' \
