@@ -28,8 +28,8 @@ TEST_CASE("clients are recorded and served while their server is away and after 
 
     meet(*publish(world, server.client(), 3), Fate::ended);
     const Peer publisher = publish(world, server.client(), 3, 4);
-    const Peer present = subscribe(world, server.client());
-    // The newest sample comes again, behind the history of the ended writer.
+    const Peer present = subscribe(world, server.client() + Words{"--history", "keep_last:100"});
+    // A KEEP_LAST reader gets the newest sample again, behind the history of the ended writer.
     await_samples(*present, 6 + 1);
     await_output(world, {"status", "--json"}, R"("connected":true,"participants":2)");
 

@@ -34,11 +34,17 @@ bool has_server_program() {
 
 bool Server::try_start() {
     const std::string port = std::to_string(first_server_port + id_);
-    const Words words = entry_ + enter_peers_root() +
-                        Words{server_program, "-i", std::to_string(id_), "-l", host_, "-p", port};
-    process_ = std::make_unique<test::Process>(
-        test::Launch{words.front(), {words.begin() + 1, words.end()}, {}});
-    return process_->wait_line("Server is running", longest_wait).has_value();
+    const auto starts = [&](const Words& command, std::string_view started) {
+        const Words words = entry_ + enter_peers_root() + command +
+                            Words{"-i", std::to_string(id_), "-l", host_, "-p", port};
+        process_ = std::make_unique<test::Process>(
+            test::Launch{words.front(), {words.begin() + 1, words.end()}, {}});
+        return process_->wait_line(started, longest_wait).has_value();
+    };
+    if (starts({server_program}, "Server is running")) return true;
+    // From Fast DDS 3.2 on, the first argument is the number of a command. 42 runs a plain server.
+    return process_->output().find("Invalid command index") != std::string::npos &&
+           starts({server_program, "42"}, "Server started");
 }
 
 void Server::start() {
