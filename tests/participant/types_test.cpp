@@ -170,7 +170,8 @@ TEST_CASE("what is said about types is routed to and from its four endpoints") {
 TEST_CASE("a damaged reply is reported") {
     ParticipantUnderTest node;
     node.meet(1, vendor::eclipse, all_builtin);
-    node.receive(Message(1).data(1, entity::type_reply_writer));
+    const Buffer truncated_xcdr2{0, 7, 0, 0, 1, 2, 3, 4};
+    node.receive(Message(1).data(entity::type_reply_writer, 1, truncated_xcdr2));
     CHECK(node.events<discovery::MalformedAnnouncement>().size() == 1);
 }
 
