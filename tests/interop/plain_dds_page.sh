@@ -84,7 +84,8 @@ else
     example dds-fast-source >fast.cpp
     example dds-fast-run >transcript
     if [ ! -e "$peers_root/usr/include/fastrtps" ]; then
-        sed -i "/^\$ c++ /c $(example dds-fast-3-build)" transcript
+        build_command=$(example dds-fast-3-build)
+        sed -i "/^\$ c++ /c $build_command" transcript
     fi
 fi
 mkdir tools
