@@ -114,22 +114,27 @@ std::vector<discovery::EndpointData> Ingest::move_writers(Now now) {
     for (const std::string& topic : moves_.take_topics()) {
         const std::vector<ServedGroup*> groups = context_.groups.of_topic(topic);  // moves add some
         for (ServedGroup* group : groups) {
-            if (!group->meta.key.stays_on_host || group->state != ServedGroup::State::open)
-                continue;
-            std::vector<discovery::EndpointData> live;
-            for (const auto& [guid, writer] : group->writers) {
-                if (moves_.is_waiting(writer.source)) live.push_back(writer.data);
-            }
-            for (const discovery::EndpointData& writer : live) {
-                if (move_live(*group, writer, now)) moved.push_back(writer);
-            }
-            const std::set<Guid> sources = group->authors;  // a move erases its source there
-            for (const Guid& source : sources) {
-                if (!group->has_writer_of(source)) move_absent(*group, source, now);
-            }
+            if (group->meta.key.stays_on_host && group->state == ServedGroup::State::open)
+                move_out_of(*group, moved, now);
         }
     }
     return moved;
+}
+
+void Ingest::move_out_of(ServedGroup& confined,
+                         std::vector<discovery::EndpointData>& moved,
+                         Now now) {
+    std::vector<discovery::EndpointData> live;
+    for (const auto& [guid, writer] : confined.writers) {
+        if (moves_.is_waiting(writer.source)) live.push_back(writer.data);
+    }
+    for (const discovery::EndpointData& writer : live) {
+        if (move_live(confined, writer, now)) moved.push_back(writer);
+    }
+    const std::set<Guid> sources = confined.authors;  // a move erases its source there
+    for (const Guid& source : sources) {
+        if (!confined.has_writer_of(source)) move_absent(confined, source, now);
+    }
 }
 
 // The writer is recorded in its old group until the new one is open.

@@ -94,6 +94,8 @@ class Ingest {
 
   private:
     [[nodiscard]] std::vector<Guid> covered_writers() const;
+    // Adds the live writers that have left the group to `moved`.
+    void move_out_of(ServedGroup& confined, std::vector<discovery::EndpointData>& moved, Now now);
     // False: the writer stays in its confined group for now.
     bool move_live(ServedGroup& confined, const discovery::EndpointData& writer, Now now);
     void move_absent(ServedGroup& confined, const Guid& source, Now now);
