@@ -45,6 +45,17 @@ bool is_about_to_send(const LateReader& reader) {
            reader.state == State::recording;
 }
 
+// Whether the reader may have had the sample, from the daemon or from its writer.
+bool may_be_repeat(const store::ReadSample& sample,
+                   const LateReader& reader,
+                   const ServedGroup& group) {
+    const Guid& source = sample.meta.id.writer;
+    const SourceStanding& standing = reader.claim.standing(source);
+    return sample.arrival > standing.heard_after ||
+           (standing.is_heard && may_keep_history(group, source)) ||
+           reader.decision.is_repeat(sample.arrival);
+}
+
 }  // namespace
 
 void PayloadFetcher::request(Now now) {
@@ -121,6 +132,8 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     const LateReader& reader = delivery->readers().at(request.reader);
     const discovery::RemoteParticipant* owner = participant_.spdp().find(request.reader.prefix);
     const bool to_fastdds_3 = owner != nullptr && discovery::is_fastdds_3(owner->data);
+    // A reader that dropped a repeat of the newest value would end with an older one.
+    const bool drops_repeats = !discovery::peer_facts(reader.data.vendor).takes_repeats;
     std::vector<rtps::ReplaySample> samples;
     samples.reserve(read.samples.size());
     std::size_t superseded = 0;
@@ -137,13 +150,9 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
             reader.claim.is_write_dispose(
                 listed_of(sample, store::instance_number(group.meta.key.keyed, sample.meta.key))))
             sample.meta.lifecycle = Lifecycle::dispose;
-        const Guid& source = sample.meta.id.writer;
-        const SourceStanding& standing = reader.claim.standing(source);
-        const bool may_have_it = sample.arrival > standing.heard_after ||
-                                 (standing.is_heard && may_keep_history(group, source));
-        const SampleForm form{sample.meta.key && facts_.sends_key_hashes(source),
+        const SampleForm form{sample.meta.key && facts_.sends_key_hashes(sample.meta.id.writer),
                               to_fastdds_3,
-                              may_have_it || reader.decision.is_repeat(sample.arrival)};
+                              drops_repeats && may_be_repeat(sample, reader, group)};
         rtps::ReplaySample& replay =
             samples.emplace_back(to_replay(sample, read.bytes, group, reader.data.vendor, form));
         replay.available = replay.available && screen({*delivery, reader, told}, sample, replay);

@@ -115,9 +115,7 @@ rtps::ReplaySample to_replay(const store::ReadSample& sample,
     wire::InlineQos qos;
     qos.key_hash = key_hash_of(sample, group, replay.payload_kind, form);
     qos.status_info = static_cast<std::uint32_t>(sample.meta.lifecycle);
-    // A reader that dropped a repeat of the newest value would end with an older one.
-    if (!form.may_be_repeat || discovery::peer_facts(vendor).takes_repeats)
-        qos.original_writer = sample.meta.id;
+    if (!form.omits_original_writer) qos.original_writer = sample.meta.id;
     qos.related = sample.meta.related;
     wire::encode_inline_qos(replay.inline_qos, qos);
     return replay;

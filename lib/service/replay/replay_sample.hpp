@@ -13,7 +13,7 @@ namespace durability::service {
 struct SampleForm {
     bool is_from_fastdds{false};
     bool is_to_fastdds_3{false};
-    bool may_be_repeat{false};  // the reader may have had the sample, also from its writer
+    bool omits_original_writer{false};  // no PID_ORIGINAL_WRITER_INFO (fact sheet 5.2)
 };
 
 // `bytes` owns the sample's payload. The result is not `available` when no such form exists.
