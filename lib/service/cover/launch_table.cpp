@@ -90,8 +90,8 @@ void LaunchTable::on_found(const GuidPrefix& participant, MonoTime now) {
     if (const auto known = members_.find(participant); known != members_.end()) {
         // After a start the daemon finds the participants that it remembers, alive or not.
         // A discovery server also lists those that an earlier run has seen crash.
-        const bool is_hearsay = remote->is_client() && known->second.found == MonoTime::min();
-        if (!remote->confirmed || is_hearsay || !std::exchange(known->second.is_gone, false))
+        const bool is_only_listed = remote->is_client() && known->second.found == MonoTime::min();
+        if (!remote->confirmed || is_only_listed || !std::exchange(known->second.is_gone, false))
             return;
         known->second.found = now;
         known->second.has_said_goodbye = false;

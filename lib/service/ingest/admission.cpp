@@ -43,8 +43,6 @@ Buffer type_hash_of(const EndpointQos& qos) {
     return {information->minimal->hash.begin(), information->minimal->hash.end()};
 }
 
-// A reader may match one writer of a topic and not another. So a writer whose type description or
-// offered QoS differs from the first writer's gets a group, and a replay writer, of its own.
 bool is_listed_after_crash(const discovery::EndpointData& writer,
                            const discovery::Spdp& spdp,
                            const PublisherTable& publishers) {
@@ -54,6 +52,8 @@ bool is_listed_after_crash(const discovery::EndpointData& writer,
            (!writer.persistence_guid || known.endpoint == writer.guid);
 }
 
+// A reader may match one writer of a topic and not another. So a writer whose type description or
+// offered QoS differs from the first writer's gets a group, and a replay writer, of its own.
 GroupKey Admission::key_for(const discovery::EndpointData& writer) const {
     GroupKey key = group_key(writer);
     key.protection = context_.access.protection_of(key.topic);
