@@ -374,6 +374,7 @@ Result<std::unique_ptr<Store>> Store::open(FileSystem& files,
     if (auto done = impl->lock.lock_both(); !done) return tl::unexpected(std::move(done.error()));
     if (auto done = impl->recovery.recover(progress, out); !done)
         return tl::unexpected(std::move(done.error()));
+    impl->health.report_failures(out);
     // On disk before the first of them is given out, unless the disk is full: then the next job
     // tries again.
     const bool has_lost = has_lost_records(impl->records);
@@ -458,6 +459,7 @@ void Store::do_slice(std::vector<Completion>& out) {
     if (!impl_->recovery.is_loading()) return impl_->compactor.do_slice(out);
     Group* const loaded = impl_->recovery.load_slice(out);
     if (loaded == nullptr) return;
+    impl_->health.report_failures(out);
     impl_->buffer.adopt(*loaded);
     impl_->saver.save_takeovers(out);
     impl_->lifecycle.answer_waiting(*loaded, out);

@@ -57,6 +57,32 @@ TEST_CASE("a disk that refuses writes or syncs holds acknowledgements back until
     world.stop_daemon();
 }
 
+TEST_CASE("a daemon that starts while syncs fail is degraded, and loses nothing") {
+    if (!can_inject()) return;
+    const std::string inject = "fdatasync:error=ENOSPC";
+    World world;
+    world.start_daemon();
+    Source held(world, "held", Kind::persistent, 20, "1000");
+    {
+        const Injection fault(world.daemon().pid(), inject);
+        held.write(20);
+        require_event(world, "StoreDegraded");
+        world.kill_daemon();
+    }
+    world.start_daemon_with({"strace", "-fD", "-o", "/dev/null", "-e", "inject=" + inject});
+    world.start_daemon();
+    require_event(world, "StoreDegraded");
+    CHECK(kept_samples(world, "held") >= 20);
+    CHECK_FALSE(held.acknowledged(1s));
+    world.kill_daemon();
+    world.start_daemon_with({});
+    world.start_daemon();
+    CHECK(held.acknowledged());
+    held.leave();
+    CHECK(late_flaws(world, "held", 40) == "");
+    world.stop_daemon();
+}
+
 TEST_CASE("calls that are interrupted or fail now and then lose nothing") {
     if (!can_inject()) return;
     const auto inject = GENERATE(as<std::string>{},

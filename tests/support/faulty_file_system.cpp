@@ -41,6 +41,11 @@ struct Node {
         for (std::size_t at = 0; at < live.size(); ++at)
             dropped[at] = dropped[at] || live[at] != on_disk(at);
     }
+    void evict() {
+        for (std::size_t at = 0; at < dropped.size(); ++at) {
+            if (dropped[at]) live[at] = on_disk(at);
+        }
+    }
     void write(std::size_t offset, ByteView bytes) {
         if (live.size() < offset + bytes.size()) live.resize(offset + bytes.size());
         std::ranges::copy(bytes, live.begin() + static_cast<std::ptrdiff_t>(offset));
@@ -95,6 +100,9 @@ struct FaultyFileSystem::State {
     std::map<Call, int> fail_kinds;
     std::uint64_t off_at{0};
     std::uint64_t displaced_at{0};
+    std::uint64_t syncs_fail_at{0};
+    int sync_reason{0};
+    std::uint64_t read_only_at{0};
 
     // The errno with which this call fails; zero when it works.
     int next(Call kind) {
@@ -104,9 +112,16 @@ struct FaultyFileSystem::State {
         if (fail_number != 0 && (calls == fail_number || (fail_onwards && calls > fail_number))) {
             return fail_reason;
         }
+        const bool reads =
+            kind == Call::open || kind == Call::read || kind == Call::size || kind == Call::list;
+        if (is_read_only() && !reads) return EROFS;
+        if (syncs_fail_at != 0 && calls >= syncs_fail_at &&
+            (kind == Call::sync || kind == Call::sync_directory))
+            return sync_reason;
         const auto found = fail_kinds.find(kind);
         return found == fail_kinds.end() ? 0 : found->second;
     }
+    [[nodiscard]] bool is_read_only() const { return read_only_at != 0 && calls >= read_only_at; }
     [[nodiscard]] bool off() const { return off_at != 0 && calls >= off_at; }
 };
 
@@ -115,9 +130,9 @@ namespace {
 using State = FaultyFileSystem::State;
 
 tl::unexpected<Error> refused(std::string_view action, const std::string& path, int reason) {
-    const Errc code = reason == ENOENT   ? Errc::not_found
-                      : reason == EACCES ? Errc::permission
-                                         : Errc::io;
+    const Errc code = reason == ENOENT                      ? Errc::not_found
+                      : reason == EACCES || reason == EROFS ? Errc::permission
+                                                            : Errc::io;
     return fail(code, std::string(action) + " " + path, reason);
 }
 
@@ -141,7 +156,8 @@ class FaultyFile final : public store::File {
     Status write(std::uint64_t offset, ByteView bytes) override {
         const std::lock_guard lock(state_->mutex);
         const int reason = next(Call::write);
-        if (reason != 0 && (state_->off() || stale())) return refused("write", path_, reason);
+        if (reason != 0 && (state_->off() || state_->is_read_only() || stale()))
+            return refused("write", path_, reason);
         const auto space = state_->space_at(path_);
         if (const std::uint64_t end = node_->live.size() + space.value_or(0);
             space && offset + bytes.size() > end) {
@@ -261,6 +277,8 @@ Result<std::shared_ptr<store::File>> FaultyFileSystem::open(const std::string& p
     const std::lock_guard lock(state_->mutex);
     if (const int reason = state_->next(Call::open)) return refused("open", path, reason);
     if (const int reason = state_->refusal(path, false)) return refused("open", path, reason);
+    if (state_->is_read_only() && mode != store::OpenMode::read_only)
+        return refused("open", path, EROFS);
     auto found = state_->live.find(path);
     if (found == state_->live.end()) {
         if (mode != store::OpenMode::create || !state_->directories.contains(parent_of(path))) {
@@ -431,6 +449,23 @@ void FaultyFileSystem::fail_all(Call kind, std::optional<int> reason) {
     }
 }
 
+void FaultyFileSystem::fail_syncs_at(std::uint64_t number, int reason) {
+    const std::lock_guard lock(state_->mutex);
+    state_->syncs_fail_at = number;
+    state_->sync_reason = reason;
+}
+
+void FaultyFileSystem::turn_read_only_at(std::uint64_t number) {
+    const std::lock_guard lock(state_->mutex);
+    state_->read_only_at = number;
+}
+
+void FaultyFileSystem::evict_cache() {
+    const std::lock_guard lock(state_->mutex);
+    for (const auto& [path, node] : state_->live)
+        node->evict();
+}
+
 void FaultyFileSystem::power_off_at(std::uint64_t number) {
     const std::lock_guard lock(state_->mutex);
     state_->off_at = number;
@@ -491,7 +526,7 @@ void FaultyFileSystem::restart(PowerCut cut, std::uint64_t seed) {
     ++state_->generation;
     state_->fail_number = 0;
     state_->fail_kinds.clear();
-    state_->off_at = state_->displaced_at = 0;
+    state_->off_at = state_->displaced_at = state_->syncs_fail_at = state_->read_only_at = 0;
     state_->calls = 0;
 }
 

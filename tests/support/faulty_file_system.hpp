@@ -75,6 +75,12 @@ class FaultyFileSystem final : public store::FileSystem {
     void displace_at(std::uint64_t number);
     // Every call of this kind fails until told otherwise.
     void fail_all(Call kind, std::optional<int> reason);
+    // From this call on every sync fails; with 0 none does.
+    void fail_syncs_at(std::uint64_t number, int reason);
+    // From this call on nothing can be changed, as on an ext4 after an error; with 0 it can again.
+    void turn_read_only_at(std::uint64_t number);
+    // The kernel reclaims its clean pages, which include those whose sync has failed.
+    void evict_cache();
     // From this call on the machine is off: every call fails and nothing changes any more.
     void power_off_at(std::uint64_t number);
 

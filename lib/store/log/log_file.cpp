@@ -1,7 +1,10 @@
 #include "store/log/log_file.hpp"
 
+#include "base/invariant.hpp"
+
 #include <algorithm>
 #include <cassert>
+#include <cerrno>
 #include <tuple>
 
 namespace durability::store {
@@ -41,11 +44,52 @@ void LogFile::adopt(std::uint32_t salt, std::uint64_t size, std::uint64_t covere
     exists_ = named_ = is_as_found_ = true;
 }
 
+Status LogFile::hold_tail(File& found) {
+    invariant(is_as_found_, "only a file that was found has a tail of unknown durability");
+    failed_ = true;
+    // The file header is no frame, so it is a part of its own.
+    const std::uint64_t first_frame = std::max<std::uint64_t>(covered_, file_header_size);
+    std::vector<Pending> tail;
+    for (const auto& [from, end] : {std::pair(covered_, first_frame), {first_frame, size_}}) {
+        if (from == end) continue;
+        Buffer& bytes = tail.emplace_back(Pending{from, Buffer(end - from)}).bytes;
+        const auto got = found.read(from, bytes);
+        if (!got) return tl::unexpected(got.error());
+        if (*got != bytes.size()) return fail(Errc::io, "read " + path_, EIO);
+    }
+    pending_ = std::move(tail);
+    pending_bytes_ = size_ - covered_;
+    safe_ = synced_ = covered_;
+    holds_tail_ = true;
+    return {};
+}
+
+Status LogFile::sync_tail(FileSystem& files, const std::string& store_folder) {
+    invariant(holds_tail_, "there is a tail to be synced");
+    auto opened = files.open(path_, OpenMode::read_write);
+    // Nobody can write such a file, but anybody may sync it.
+    const bool is_protected =
+        !opened && (opened.error().sys_errno == EACCES || opened.error().sys_errno == EPERM);
+    if (is_protected) opened = files.open(path_, OpenMode::read_only);
+    if (!opened) return tl::unexpected(std::move(opened.error()));
+    Status done{};
+    for (const Pending& part : pending_) {
+        if (done && !is_protected) done = (*opened)->write(part.offset, part.bytes);
+    }
+    if (done) done = (*opened)->sync();
+    if (done) done = files.sync_directory(store_folder);
+    if (done) done = files.sync_directory(folder_);
+    if (!done) return done;
+    failed_ = holds_tail_ = false;
+    on_synced(size_);
+    return {};
+}
+
 void LogFile::adopt_synced(std::uint32_t salt, std::uint64_t size, std::uint64_t covered) {
     adopt(salt, size, covered);
     patch.reset();
     was_synced_ = true;
-    failed_ = unsynced_ = is_as_found_ = false;
+    failed_ = unsynced_ = is_as_found_ = holds_tail_ = false;
     pending_.clear();
     pending_bytes_ = 0;
 }
@@ -183,7 +227,7 @@ void LogFile::give_up_pending() {
     backed_ = 0;
     pending_.clear();
     pending_bytes_ = 0;
-    failed_ = unsynced_ = false;
+    failed_ = unsynced_ = holds_tail_ = false;
 }
 
 }  // namespace durability::store

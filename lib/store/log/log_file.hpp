@@ -85,6 +85,13 @@ class LogFile {
     // Takes over a file whose first `size` bytes were found good, of which `covered` are vouched
     // for.
     void adopt(std::uint32_t salt, std::uint64_t size, std::uint64_t covered);
+    // After adopt(), for a file whose uncommitted tail could not be synced: the log has failed, and
+    // the tail is pending. Errors are those of reading `found`.
+    Status hold_tail(File& found);
+    [[nodiscard]] bool holds_tail() const { return holds_tail_; }
+    // Writes that tail again in place, and syncs it. Unlike other pending frames it may have been
+    // acknowledged, so it must not be cut off in favour of a copy that is not durable yet.
+    Status sync_tail(FileSystem& files, const std::string& store_folder);
     // A file just written and synced as a whole.
     void adopt_synced(std::uint32_t salt, std::uint64_t size, std::uint64_t covered);
     // Its file was copied to that folder, and synced. What the log never wrote stays pending.
@@ -146,6 +153,7 @@ class LogFile {
     bool exists_{false};
     bool named_{false};
     bool was_synced_{false};
+    bool holds_tail_{false};
     bool is_as_found_{false};  // nothing was appended to it since
 };
 

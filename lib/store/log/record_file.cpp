@@ -78,8 +78,7 @@ Result<ScanResult> RecordFile::open(FileSystem& files, const std::string& folder
     file_ = files.open(path(), OpenMode::read_write).value_or(nullptr);
     if (!file_ || (is_torn && !file_->truncate(size_))) return scan;
     // What is read may lie in the page cache only, and others will rely on it.
-    std::ignore = write_again(*file_, scan->covered, size_);
-    broken_ = !file_->sync();
+    broken_ = !write_again(*file_, scan->covered, size_) || !file_->sync();
     if (size_ > scan->covered + commit_frame_size) on_synced(size_);
     return scan;
 }

@@ -29,11 +29,11 @@ void WriteRetry::retry_group(Group& group, Out& out) {
                           std::ranges::all_of(group.histories, [](const auto& one) {
                               return one->index.size() == 0;
                           });
-    if (!is_empty && group.unsafe_bytes > std::max(room, dead))
+    Status done = is_empty ? Status{} : segments_.sync_tails(group);
+    if (done && !is_empty && group.unsafe_bytes > std::max(room, dead))
         return health_.degrade_for_space(group, quota_.no_space_error(group), out);
     if (is_empty) groups_.schedule_work(group).checkpoint = true;
     Moved moved;
-    Status done{};
     for (WriterIndex index = 0; index < group.writers.size() && done; ++index) {
         if (group.writers[index].in_use) done = move_pending(group, index, is_empty, moved);
     }

@@ -422,7 +422,8 @@ Status GroupLoader::load_log(const FoundLog& log) {
     // Segments are read in order. One of an older format does not grow any more.
     const SourceWriter& writer = group_.writers[index];
     if (log.is_buffer || scan->header.version < base_format_version || scan->header.salt == 0 ||
-        has_older_order || sink.has_other_contract || segments_[id].file.patch)
+        has_older_order || sink.has_other_contract || segments_[id].file.patch ||
+        segments_[id].file.holds_tail())
         segments_.seal(log.is_buffer ? writer.buffers : writer.logs);
     // Beside a daemon the name may soon lead to another file, or to none.
     if (read_only && segments_.open_count() < options_.limits.open_files / 2)
@@ -464,16 +465,29 @@ Status GroupLoader::finish_log(Segment& log, const ScanResult& scan, File& file)
     // A process that was killed leaves frames in the page cache only, and the name of a new log.
     // They are acknowledged from now on, so they have to be on disk first.
     const bool vouched = scan.covered + commit_frame_size >= scan.good_end;
-    if (!on_disk || vouched || !may_write) return {};
+    if (!on_disk || vouched || segments_.is_read_only()) return {};
+    if (!log.file.patch && sync_found(log.file, scan, file)) return {};
     // A disk that takes no writes at the moment is no reason not to start.
-    if (log.file.safety() == Safety::synced)
-        std::ignore = write_again(file, scan.covered, scan.good_end);
-    if (auto done = file.sync(); !done) return done;
-    // The name of the folder, and those in it: once, however many logs need it.
-    if (!std::exchange(folders_synced_, true)) {
-        if (auto done = files_.sync_directory(options_.disk_directory); !done) return done;
+    if (log.file.safety() == Safety::none) {
+        if (!log.file.patch) log.file.patch = std::make_shared<Patch>();
+        return {};
     }
-    return std::exchange(folder_synced_, true) ? Status{} : files_.sync_directory(group_.folder);
+    Status done{};
+    segments_.change_file(log, [&] { done = log.file.hold_tail(file); });
+    return done;
+}
+
+Status GroupLoader::sync_found(const LogFile& log, const ScanResult& scan, File& file) {
+    Status done =
+        log.safety() == Safety::synced ? write_again(file, scan.covered, scan.good_end) : Status{};
+    if (done) done = file.sync();
+    // The name of the folder, and those in it: once, however many logs need it.
+    if (done && !folders_synced_) done = files_.sync_directory(options_.disk_directory);
+    if (!done) return done;
+    folders_synced_ = true;
+    if (!folder_synced_) done = files_.sync_directory(group_.folder);
+    folder_synced_ = done.has_value();
+    return done;
 }
 
 void GroupLoader::set_aside(const std::string& folder,
@@ -673,8 +687,15 @@ void GroupLoader::finish_unread() {
 void GroupLoader::finish_writers() {
     for (SourceWriter& writer : group_.writers) {
         writer.next_segment = std::max<std::uint32_t>(1, next_segment_[writer.guid]);
-        writer.synced = writer.known.greatest();  // finish_log() saw to it
+        writer.synced = segments_.written_numbers(writer).greatest();
         groups_.count_if_retired(writer);
+    }
+    if (segments_.has_failed(group_)) {
+        if (const Status done = segments_.sync_tails(group_); !done) {
+            segments_.note_failure(group_.handle, done.error());
+        } else if (buffers_of(group_).empty()) {
+            evictor_.release(group_);
+        }
     }
     for (auto& [guid, next] : group_.taken_segments)
         next = next_segment_[guid];

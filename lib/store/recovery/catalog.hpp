@@ -99,6 +99,8 @@ class GroupLoader : private RecoveryParts {
     // For a file that has no file header of the store, so no frame was read from it.
     Status dismiss(const FoundLog& log, const ScanResult& scan);
     Status finish_log(Segment& log, const ScanResult& scan, File& file);
+    // Makes the uncommitted tail of a segment durable, and its name.
+    Status sync_found(const LogFile& log, const ScanResult& scan, File& file);
     // Moves the file from `folder` to a quarantine name in the group's folder. If that fails, the
     // file is skipped.
     void set_aside(const std::string& folder, const std::string& file_name, const ScanResult& scan);

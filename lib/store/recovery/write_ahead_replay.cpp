@@ -181,10 +181,8 @@ Status put_back(FileSystem& files, const SegmentRecords& records) {
     const auto file = files.open(records.path(), OpenMode::read_write);
     if (!file) return tl::unexpected(file.error());
     for (const PatchPiece& piece : records.ordered) {
-        const auto is_there = holds(**file, piece);
-        if (!is_there) return tl::unexpected(is_there.error());
         // Also what is there: a sync of it may have failed.
-        if (auto done = (*file)->write(piece.offset, piece.bytes); !done && !*is_there) return done;
+        if (auto done = (*file)->write(piece.offset, piece.bytes); !done) return done;
     }
     return (*file)->sync();
 }

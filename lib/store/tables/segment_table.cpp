@@ -164,6 +164,21 @@ void SegmentTable::reserve_descriptor() {
     open_.erase(kept, open_.end());
 }
 
+Status SegmentTable::sync_tails(Group& group) {
+    for (const LogId id : segments_of(group)) {
+        Segment& segment = *slots_[id];
+        if (!segment.file.holds_tail() || segment.obsolete) continue;
+        Status done{};
+        change_file(segment,
+                    [&] { done = segment.file.sync_tail(files_, options_.disk_directory); });
+        if (!done) return done;
+        SourceWriter& writer = group.writers[segment.writer];
+        if (pending_frames(writer.logs, Lacking::own_sync).empty())
+            writer.synced = written_numbers(writer).greatest();
+    }
+    return {};
+}
+
 void SegmentTable::keep_open(LogId id, std::shared_ptr<File> file) {
     slots_[id]->file.file = std::move(file);
     if (std::ranges::find(open_, id) == open_.end()) open_.push_back(id);

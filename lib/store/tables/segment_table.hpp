@@ -112,7 +112,12 @@ class SegmentTable {
     }
     void unpin() { pinned_file_.reset(); }
     [[nodiscard]] bool is_being_rewritten(LogId id) const { return pinned_file_ && pinned_ == id; }
-    // The errors of syncs that were needed to close files.
+    // See LogFile::sync_tail(). Stops at the first error.
+    Status sync_tails(Group& group);
+    void note_failure(GroupHandle group, Error error) {
+        failures_.emplace_back(group, std::move(error));
+    }
+    // The errors of syncs outside of jobs: at the start, and to close files.
     [[nodiscard]] auto take_failures() { return std::exchange(failures_, {}); }
     void forget_group(GroupHandle handle) {
         std::erase_if(failures_, [&](const auto& failure) { return failure.first == handle; });
