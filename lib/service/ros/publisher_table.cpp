@@ -543,10 +543,11 @@ PublisherTable::Changes PublisherTable::settle() {
     for (const std::string& topic : changes.topics) {
         for (ServedGroup* group : context_.groups.of_topic(topic)) {
             check_frames(group->meta.key);
+            if (group->policy.is_cover() && keeps_one_value(*group)) {
+                end_cover_of_replaced(*group);
+                if (is_map(group->meta.key)) purge_uncovered_maps(*group);
+            }
             if (restart_replaces(*group)) settle(*group, changes.probes);
-            if (!group->policy.is_cover() || !keeps_one_value(*group)) continue;
-            end_cover_of_replaced(*group);
-            if (is_map(group->meta.key)) purge_uncovered_maps(*group);
         }
     }
     changed_topics_.clear();  // of the same topics
@@ -595,7 +596,7 @@ void PublisherTable::settle(ServedGroup& group, std::vector<Guid>& probes) {
 }
 
 void PublisherTable::settle_map(ServedGroup& group, std::vector<Guid>& probes) {
-    std::set<Guid> others = map_sources(group);
+    const std::set<Guid> others = map_sources(group);
     const std::vector<const PublisherLife*> rivals = lives_of(others);
     std::vector<Guid> replaced;
     for (const Guid& source : group.authors) {
@@ -605,6 +606,12 @@ void PublisherTable::settle_map(ServedGroup& group, std::vector<Guid>& probes) {
         if (is_map_replaced(life, rivals) || is_succeeded(life, rivals, true))
             replaced.push_back(source);
     }
+    replace_maps(group, std::move(replaced), others);
+}
+
+void PublisherTable::replace_maps(ServedGroup& group,
+                                  std::vector<Guid> replaced,
+                                  std::set<Guid> others) {
     std::ranges::stable_sort(
         replaced, {}, [this](const Guid& one) { return life_of(one).first_write; });
     // One after the other, so that each version has one map.
@@ -710,9 +717,11 @@ void PublisherTable::purge_uncovered_maps(ServedGroup& group) {
             std::ranges::any_of(group.authors, is_newer))
             outdated.push_back(source);
     }
-    save_versions(group, outdated);
-    for (const Guid& source : outdated)
-        purge_succeeded(group, source);
+    if (outdated.empty()) return;
+    std::set<Guid> others;
+    for (const ServedGroup* const other : context_.groups.of_topic(group.meta.key.topic))
+        others.insert(other->authors.begin(), other->authors.end());
+    replace_maps(group, std::move(outdated), std::move(others));
 }
 
 // A purged transform still outdates the older ones of other publishers, which must not be served

@@ -126,8 +126,9 @@ class PublisherTable {
     void update(const Guid& source, const Change& change);
     void restore(const Guid& source, Publisher stored, bool is_of_earlier_boot);
     void settle(ServedGroup& group, std::vector<Guid>& probes);
-    // Makes a version of each replaced map, and purges it.
     void settle_map(ServedGroup& group, std::vector<Guid>& probes);
+    // Makes a version of each replaced map, and purges it. `others` has all sources of the map.
+    void replace_maps(ServedGroup& group, std::vector<Guid> replaced, std::set<Guid> others);
     // The sources whose maps can take the place of those in `group`.
     [[nodiscard]] std::set<Guid> map_sources(const ServedGroup& group) const;
     [[nodiscard]] std::vector<const PublisherLife*> lives_of(const std::set<Guid>& sources) const;
