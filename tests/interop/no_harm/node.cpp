@@ -25,6 +25,8 @@ Node::Node(const Host& host,
     for (const std::string& option : options) {
         if (option[0] >= 'A' && option[0] <= 'Z') {
             command.insert(command.begin(), {"env", option});
+        } else if (option == "pid_namespace") {
+            command.insert(command.begin(), {"unshare", "--pid", "--kill-child"});
         } else {
             command.push_back(option);
         }

@@ -12,6 +12,7 @@ class Node {
   public:
     // The node is in the process group of `sibling`, as in one launch. Null: in one of its own.
     // An option that begins with a capital letter is an environment variable, NAME=VALUE.
+    // With `pid_namespace` the node is the first process of a namespace, and only a kill ends it.
     Node(const Host& host,
          Vendor vendor,
          const std::string& node_name,

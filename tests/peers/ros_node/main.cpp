@@ -19,6 +19,9 @@
 // QOS: volatile, depth=N, lifespan=MS, deadline=MS, liveliness=MS, strength=N. The default is
 // latched with depth 1. The values of the topic ros_discovery_info are node names. A message in the
 // wrong layout has the value MALFORMED.
+//
+// Two more words select the topic's type. With `flag` it is a Bool with the value 0 or 1. With
+// `grid` it is a square OccupancyGrid of 5 cm cells, whose value is their number along a side.
 #include "messages.hpp"
 #include "middleware.hpp"
 #include "options.hpp"
@@ -41,6 +44,11 @@ namespace {
 using Words = std::vector<std::string>;
 
 constexpr const char* graph_topic = "ros_discovery_info";
+constexpr const char* graph_type = "rmw_dds_common::msg::dds_::ParticipantEntitiesInfo_";
+constexpr const char* diagnostics_type = "diagnostic_msgs::msg::dds_::DiagnosticArray_";
+constexpr const char* transforms_type = "tf2_msgs::msg::dds_::TFMessage_";
+constexpr const char* grid_type = "nav_msgs::msg::dds_::OccupancyGrid_";
+constexpr const char* flag_type = "std_msgs::msg::dds_::Bool_";
 
 // Words of the form NAME or NAME=NUMBER.
 class Flags {
@@ -64,8 +72,12 @@ class Flags {
     std::map<std::string, int> values_;
 };
 
-bool has_transforms(const std::string& topic) {
-    return topic.ends_with("/tf_static");
+std::string type_of(const std::string& topic, Flags& flags) {
+    if (flags.take("grid") != 0) return grid_type;
+    if (flags.take("flag") != 0) return flag_type;
+    if (topic == graph_topic) return graph_type;
+    if (topic == "/diagnostics") return diagnostics_type;
+    return topic.ends_with("/tf_static") ? transforms_type : "std_msgs::msg::dds_::String_";
 }
 
 std::string guid_text(const Gid& gid) {
@@ -74,14 +86,23 @@ std::string guid_text(const Gid& gid) {
                        fmt::join(gid.begin() + 12, gid.end(), ""));
 }
 
-Words values_of(const std::string& topic, const Message& message, std::size_t gid_size) {
+Words values_of(const std::string& type, const Message& message, std::size_t gid_size) {
     try {
-        if (topic == graph_topic) return decode_node_names(message, gid_size);
-        if (topic == "/diagnostics") return decode_diagnostics(message);
-        return has_transforms(topic) ? decode_transforms(message) : Words{decode_string(message)};
+        if (type == graph_type) return decode_node_names(message, gid_size);
+        if (type == diagnostics_type) return decode_diagnostics(message);
+        if (type == transforms_type) return decode_transforms(message);
+        if (type == grid_type) return {std::to_string(decode_grid(message))};
+        return {type == flag_type ? std::to_string(message.at(0)) : decode_string(message)};
     } catch (const std::out_of_range&) {
         return {"MALFORMED"};
     }
+}
+
+Message message_of(const std::string& type, const Words& values) {
+    if (type == transforms_type) return encode_transforms(values);
+    if (type == grid_type) return encode_grid(std::stoul(values.at(0)));
+    if (type == flag_type) return {static_cast<std::uint8_t>(std::stoi(values.at(0))), 0, 0, 0};
+    return encode_string(values.at(0));
 }
 
 class Node {
@@ -97,7 +118,9 @@ class Node {
 
     std::string execute(const std::string& verb, const std::string& topic, const Words& words) {
         if (verb == "advertise") {
-            publishers_[topic] = middleware_->advertise(endpoint(topic, words));
+            const EndpointSettings settings = endpoint(topic, words);
+            published_types_[topic] = settings.type;
+            publishers_[topic] = middleware_->advertise(settings);
             announce();
             return guid_text(publishers_[topic]->gid());
         }
@@ -107,8 +130,7 @@ class Node {
             return guid_text(subscriptions_[topic]->gid());
         }
         if (verb == "publish") {
-            publishers_.at(topic)->publish(has_transforms(topic) ? encode_transforms(words)
-                                                                 : encode_string(words.at(0)));
+            publishers_.at(topic)->publish(message_of(published_types_.at(topic), words));
             return {};
         }
         if (verb == "matched") return std::to_string(publishers_.at(topic)->matched());
@@ -133,16 +155,12 @@ class Node {
     [[nodiscard]] EndpointSettings endpoint(const std::string& topic, const Words& qos) const {
         EndpointSettings settings;
         settings.topic = topic == graph_topic ? topic : "rt" + topic;
-        settings.type = "std_msgs::msg::dds_::String_";
-        if (has_transforms(topic)) settings.type = "tf2_msgs::msg::dds_::TFMessage_";
-        if (topic == "/diagnostics") settings.type = "diagnostic_msgs::msg::dds_::DiagnosticArray_";
-        if (topic == graph_topic)
-            settings.type = "rmw_dds_common::msg::dds_::ParticipantEntitiesInfo_";
+        Flags flags(qos);
+        settings.type = type_of(topic, flags);
         if (is_iron_) {
             settings.user_data =
                 fmt::format("typehash=RIHS01_{:064x};", std::hash<std::string>{}(settings.type));
         }
-        Flags flags(qos);
         settings.latched = flags.take("volatile") == 0;
         settings.depth = flags.take("depth", 1);
         settings.lifespan_ms = flags.take("lifespan");
@@ -154,11 +172,13 @@ class Node {
     }
 
     std::unique_ptr<Subscription> subscribe(const std::string& topic, const Words& qos) {
-        const auto print = [topic, size = gid_size()](const Message& message) {
-            for (const std::string& value : values_of(topic, message, size))
-                emit(fmt::format("GOT {} {}", topic, value));
-        };
-        return middleware_->subscribe(endpoint(topic, qos), print);
+        const EndpointSettings settings = endpoint(topic, qos);
+        const auto print =
+            [topic, type = settings.type, size = gid_size()](const Message& message) {
+                for (const std::string& value : values_of(type, message, size))
+                    emit(fmt::format("GOT {} {}", topic, value));
+            };
+        return middleware_->subscribe(settings, print);
     }
 
     void announce() {
@@ -177,6 +197,7 @@ class Node {
     std::unique_ptr<Publisher> graph_writer_;
     std::unique_ptr<Subscription> graph_reader_;
     std::map<std::string, std::unique_ptr<Publisher>> publishers_;
+    std::map<std::string, std::string> published_types_;
     std::map<std::string, std::unique_ptr<Subscription>> subscriptions_;
 };
 

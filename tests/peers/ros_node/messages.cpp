@@ -122,6 +122,39 @@ std::vector<std::string> decode_transforms(const Message& message) {
     return transforms;
 }
 
+Message encode_grid(std::size_t side) {
+    Encoder out;
+    out.number<std::uint64_t>(0);  // the stamp
+    out.text("map");
+    out.number<std::int32_t>(0);  // the load time's seconds and nanoseconds
+    out.number<std::uint32_t>(0);
+    out.number(0.05F);
+    out.count(side);
+    out.count(side);
+    out.number(0.0);  // the origin's x
+    for (const double value : rest_of_pose)
+        out.number(value);
+    out.count(side * side);
+    for (std::size_t left = side * side; left > 0; --left)
+        out.number<std::int8_t>(0);
+    return out.finish();
+}
+
+std::size_t decode_grid(const Message& message) {
+    Decoder in(message);
+    in.take(8);  // the stamp
+    in.text();   // the frame
+    in.count();  // the load time's seconds
+    in.take(8);  // its nanoseconds, and the resolution
+    const std::size_t width = in.count();
+    in.count();  // the height
+    in.number<double>();
+    in.take(rest_of_pose.size() * sizeof(double));
+    in.take(in.count());
+    in.finish();
+    return width;
+}
+
 std::vector<std::string> decode_diagnostics(const Message& message) {
     Decoder in(message);
     in.take(8);  // the stamp

@@ -13,6 +13,10 @@ std::string decode_string(const Message& message);
 Message encode_transforms(const std::vector<std::string>& transforms);
 std::vector<std::string> decode_transforms(const Message& message);
 
+// nav_msgs/OccupancyGrid: a square of free cells of 5 cm, with so many along a side.
+Message encode_grid(std::size_t side);
+std::size_t decode_grid(const Message& message);
+
 // diagnostic_msgs/DiagnosticArray. Each status is given as "LEVEL MESSAGE".
 std::vector<std::string> decode_diagnostics(const Message& message);
 
