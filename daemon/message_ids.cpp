@@ -77,6 +77,7 @@ constexpr Row rows[] = {
     {EventKind::NoSocketTable, "0180b04b8853408e8a2c0c083a5c6bf1"},
     {EventKind::Ipv6Unused, "b7e3a1c94f0d4862a5d81e6c37f29b04"},
     {EventKind::WriterMoved, "5d2c8f1a73b94e06a1c47e92d0b36f58"},
+    {EventKind::RuleMissesTopic, "37d401d29f1f4846954642139a65d9a8"},
 };
 static_assert(std::size(rows) == event_kind_count);
 

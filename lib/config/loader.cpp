@@ -8,6 +8,7 @@
 #include "config/encoding.hpp"
 #include "config/interpret.hpp"
 #include "config/quantity.hpp"
+#include "config/rule_lookup.hpp"
 #include "config/setup_plan.hpp"
 #include "config/yaml_tree.hpp"
 
@@ -218,6 +219,11 @@ void follow_nodes(const RosDiscovery& nodes,
 
 tl::expected<Loaded, std::vector<Problem>> finish(Loaded loaded, std::vector<Problem> problems) {
     translate_deprecated(loaded);
+    // A rule that keeps something must not reach further than it did in earlier releases.
+    for (TopicRule& rule : loaded.config.topics) {
+        if (rule.serve == ServeKind::never)
+            rule.ros_alias = unwritten_ros_pattern(rule, loaded.config.topics);
+    }
     if (!has_too_many_errors(problems)) check_consistency(loaded, problems);
     if (has_error(problems)) return tl::unexpected(std::move(problems));
     loaded.warnings = std::move(problems);

@@ -6,10 +6,35 @@
 #include "model/cover_rule.hpp"
 #include "model/ros_names.hpp"
 
+#include <algorithm>
 #include <set>
-#include <utility>
+#include <tuple>
 
 namespace durability::config {
+
+bool matches_name(const TopicRule& rule, std::string_view topic) {
+    return glob_matches(rule.topic, topic) ||
+           (!rule.ros_alias.empty() && glob_matches(rule.ros_alias, topic));
+}
+
+bool have_same_selection(const TopicRule& one, const TopicRule& other) {
+    return one.topic == other.topic && one.type == other.type && one.partition == other.partition &&
+           one.kind == other.kind;
+}
+
+bool is_written_by_keep(const TopicRule& rule) {
+    return std::string_view(rule.origin).substr(rule.origin.rfind('/') + 1).starts_with("keep-");
+}
+
+std::string unwritten_ros_pattern(const TopicRule& rule, std::span<const TopicRule> rules) {
+    // A pattern that begins with a wildcard matches ROS 2 topics as it is.
+    if (rule.topic.find_first_of("*[") == 0 || ros_topic_of_dds(rule.topic) ||
+        check_ros_topic("/" + rule.topic))
+        return {};
+    std::string pattern = dds_topic_of_ros("/" + rule.topic);
+    if (std::ranges::count(rules, pattern, &TopicRule::topic) > 0) pattern.clear();
+    return pattern;
+}
 
 bool is_left_as_internal(const TopicRule* rule, std::string_view topic) {
     if (internal_topic(topic) == InternalTopic::none) return false;
@@ -27,13 +52,13 @@ StorageKind resolve_storage(const TopicRule* rule, DurabilityKind offered) {
 std::vector<RuleForTopic> rules_for(const Config& config, const std::string& topic) {
     constexpr DurabilityKind latched = DurabilityKind::transient_local;
     std::vector<RuleForTopic> result;
-    std::set<std::pair<std::string_view, std::string_view>> decided;  // types and partitions
+    std::set<std::tuple<std::string_view, std::string_view, TopicKind>> decided;
     const std::string name = exact_name(topic).value_or(topic);
     for (const TopicRule& rule : config.topics) {
         // Asked for a pattern, its own rule: [12] does not match "[12]".
-        const bool is_exact = rule.topic == topic;
-        if ((!is_exact && !glob_matches(rule.topic, name)) ||
-            !decided.emplace(rule.type, rule.partition).second)
+        const bool is_exact = rule.topic == topic || rule.ros_alias == topic;
+        if ((!is_exact && !matches_name(rule, name)) ||
+            !decided.emplace(rule.type, rule.partition, rule.kind).second)
             continue;
         RuleForTopic& found = result.emplace_back();
         found.where = rule.origin;
@@ -46,7 +71,7 @@ std::vector<RuleForTopic> rules_for(const Config& config, const std::string& top
         found.flush = rule.flush;
         found.each_node = rule.each_node;
         found.hold = rule.hold;
-        found.is_partial = rule.type != "*" || rule.partition != "*";
+        found.is_partial = rule.type != "*" || rule.partition != "*" || rule.kind != TopicKind::any;
         found.options = other_options(config, rule, topic);
         if (!found.is_partial) break;
     }

@@ -1,6 +1,7 @@
 #include "config/rule_order.hpp"
 
 #include "base/text.hpp"
+#include "config/rule_lookup.hpp"
 #include "model/ros_names.hpp"
 
 #include <fmt/format.h>
@@ -41,7 +42,8 @@ class Coverage {
   public:
     // True only when certain: `earlier` matches everything that `later` matches.
     bool covers(const PlacedRule& earlier, const PlacedRule& later) {
-        return covers(earlier.topic, later.topic) && covers(earlier.type, later.type) &&
+        return (earlier.rule.kind == TopicKind::any || earlier.rule.kind == later.rule.kind) &&
+               covers(earlier.topic, later.topic) && covers(earlier.type, later.type) &&
                covers(earlier.partition, later.partition);
     }
     [[nodiscard]] bool is_exhausted() const { return steps_ > 500'000'000; }
@@ -65,8 +67,7 @@ class Coverage {
 bool is_intended_override(const PlacedRule& earlier, const PlacedRule& later) {
     if (earlier.file == later.file) return false;
     // `durabilityctl keep` itself reports which rule applies.
-    if (earlier.file_name().starts_with("keep-") && later.file_name().starts_with("keep-"))
-        return true;
+    if (is_written_by_keep(earlier.rule) && is_written_by_keep(later.rule)) return true;
     if (later.file_name() != "zz-ros2.yaml") return false;
     // The packaged rules are defaults. But a rule for "*" can turn off crash cover by accident.
     return later.rule.topic != "rt/*" || earlier.rule.serve != ServeKind::transient;
@@ -78,8 +79,7 @@ Problem shadowed(const Loaded& loaded,
                  const PlacedRule& later) {
     const TopicRule& first = earlier.rule;
     const TopicRule& rule = later.rule;
-    const bool same =
-        first.topic == rule.topic && first.type == rule.type && first.partition == rule.partition;
+    const bool same = have_same_selection(first, rule);
     if (!same || earlier.file != later.file) {
         return as_warning(loaded.problem(
             path,

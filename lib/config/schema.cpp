@@ -18,6 +18,7 @@ constexpr std::array<string_view, 2> cleanup_names{"ended", "disposed"};
 constexpr std::array<string_view, 2> after_names{"any_end", "crash"};
 constexpr std::array<string_view, 2> until_names{"auto", "launch_end"};
 constexpr std::array<string_view, 2> readers_names{"all", "local"};
+constexpr std::array<string_view, 2> kind_names{"any", "command"};
 constexpr std::array<string_view, 2> node_name_styles{"hidden", "plain"};
 constexpr std::array<string_view, 2> shutdown_names{"stay", "goodbye"};
 constexpr std::array<string_view, 2> vendor_names{"own", "cyclonedds"};
@@ -134,6 +135,9 @@ const std::array rows{
     Option{"topics[].type", Type::type_pattern, {}, {},
            "Name of the type, with globs. A ROS 2 name is package/msg/Type.",
            [](Target t) -> Slot { return &t.rule->type; }, Reload::live},
+    Option{"topics[].kind", Type::choice, {}, kind_names,
+           "Whether the rule matches any such topic, or only commands and flags.",
+           [](Target t) -> Slot { return &t.rule->kind; }, Reload::live},
     Option{"topics[].partition", Type::name_pattern, {}, {},
            "Name of the partition, with globs.",
            [](Target t) -> Slot { return &t.rule->partition; }, Reload::live},

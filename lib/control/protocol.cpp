@@ -135,6 +135,7 @@ TopicStatus read_topic(const Json& json) {
     topic.is_protected = json.value("protected", false);
     topic.until_launch_ends = json.value("until_launch_ends", false);
     topic.local_readers = json.value("local_readers", false);
+    topic.is_sent_to_fleet = json.value("sent_to_fleet", false);
     topic.withheld = json.value("withheld", topic.withheld);
     topic.availability = availability_named(get_name(json, "availability"));
     topic.confined_availability = availability_named(get_name(json, "confined_availability"));
@@ -243,6 +244,8 @@ ServiceStatus read_status(const Json& data) {
         domain.participants = row.value("participants", std::uint64_t{0});
         for (const Json& sentence : row.value("hidden", Json::array()))
             domain.hidden.push_back(sentence.is_string() ? sentence.get<std::string>() : "");
+        for (const Json& sentence : row.value("missed_names", Json::array()))
+            domain.missed_names.push_back(sentence.is_string() ? sentence.get<std::string>() : "");
         for (const Json& address : row.value("addresses", Json::array()))
             domain.addresses.push_back(address.is_string() ? address.get<std::string>() : "");
         domain.unsynced = row.value("unsynced", std::uint64_t{0});

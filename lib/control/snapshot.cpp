@@ -104,6 +104,7 @@ Json topic_json(std::uint32_t domain, const TopicStatus& topic) {
     if (topic.is_protected) json["protected"] = true;
     if (topic.until_launch_ends) json["until_launch_ends"] = true;
     if (topic.local_readers) json["local_readers"] = true;
+    if (topic.is_sent_to_fleet) json["sent_to_fleet"] = true;
     if (topic.availability != Availability::unknown) {
         json["availability"] = name(topic.availability);
         json["confined_availability"] = name(topic.confined_availability);
@@ -189,6 +190,7 @@ Json domain_json(const DomainStatus& domain) {
     json["replay_prefix"] = to_string(domain.replay_prefix);
     json["participants"] = domain.participants;
     if (!domain.hidden.empty()) json["hidden"] = domain.hidden;
+    if (!domain.missed_names.empty()) json["missed_names"] = domain.missed_names;
     json["addresses"] = domain.addresses;
     std::uint64_t waiting = 0;
     for (const WriterStatus& writer : domain.writers)

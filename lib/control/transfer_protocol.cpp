@@ -131,11 +131,17 @@ Json version_json(const TopicVersion& version) {
     json["damaged"] = version.is_damaged;
     if (version.is_in_memory) json["in_memory"] = true;
     if (version.is_of_crash) json["crashed"] = true;
+    if (version.stood) json["stood_ns"] = version.stood->count();
+    if (version.extent) {
+        json["width_m"] = version.extent->width;
+        json["height_m"] = version.extent->height;
+    }
     return json;
 }
 
 TopicVersion read_version(const Json& json) {
     const Json& written = json.at("written_ns");
+    const Duration stood{json.value("stood_ns", std::int64_t{-1})};
     return {whole_number(json, "number"),
             WallTime{Duration{written.is_number_integer() ? written.get<std::int64_t>() : 0}},
             json.at("sources").get<std::vector<std::string>>(),
@@ -145,7 +151,8 @@ TopicVersion read_version(const Json& json) {
             json.at("current"),
             json.at("damaged"),
             json.value("in_memory", false),
-            json.value("crashed", false)};
+            json.value("crashed", false),
+            stood < Duration{} ? std::nullopt : std::optional(stood)};
 }
 
 Json map_version_json(std::uint32_t domain, const MapVersion& map) {

@@ -146,6 +146,14 @@ void Sedp::ask(GuidPrefix prefix, rtps::Outbox& outbox) {
     topic.writer.ask({prefix, topic.reader.id()}, outbox);
 }
 
+void Sedp::ask_for_writers(GuidPrefix prefix, MonoTime now, rtps::Outbox& outbox) {
+    for (const Announcements& one : announcements_) {
+        const EntityId announcer = one.topic.writer.id();
+        if (announces_writers(announcer)) one.topic.reader.probe({prefix, announcer}, now, outbox);
+    }
+    ask(prefix, outbox);
+}
+
 void Sedp::add_relayed(EndpointData data) {
     if (is_user_defined(data.guid.entity)) table_.put(std::move(data), events_);
 }

@@ -96,6 +96,8 @@ class Sedp {
 
     // Has the participant say something, if it lives.
     void ask(GuidPrefix prefix, rtps::Outbox& outbox);
+    // The same, and has it say how many writers it has announced.
+    void ask_for_writers(GuidPrefix prefix, MonoTime now, rtps::Outbox& outbox);
 
     // The endpoints of a participant that announces them to a discovery server only.
     void add_relayed(EndpointData data);

@@ -281,6 +281,10 @@ class Spdp {
         local_probes_.set_sockets(sockets, now);
     }
     void search_local_ports(MonoTime now) { local_probes_.search(now); }
+    // Repeats the announcements of the start, which participants that do not know this one answer.
+    void search_other_hosts(MonoTime now) {
+        if (next_announcement_ != MonoTime::max()) announce_soon(now);
+    }
     [[nodiscard]] MonoTime last_local_search() const { return local_probes_.last_search(); }
     // Other addresses are refused than before: whoever is at one of them is lost, as if its lease
     // had ended.

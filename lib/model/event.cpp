@@ -77,6 +77,7 @@ constexpr Row rows[] = {
     {EventKind::NoSocketTable, "NoSocketTable", Severity::warning},
     {EventKind::Ipv6Unused, "Ipv6Unused", Severity::warning},
     {EventKind::WriterMoved, "WriterMoved", Severity::info},
+    {EventKind::RuleMissesTopic, "RuleMissesTopic", Severity::warning},
 };
 static_assert(std::size(rows) == event_kind_count);
 

@@ -136,6 +136,14 @@ std::string parent_topic(std::string_view topic) {
     return std::string(ros_topic_of_dds(parent) ? parent : topic);
 }
 
+// Hidden nodes include those of the ros2 command and of launch_testing_ros.
+bool is_tool_node(std::string_view node) {
+    constexpr auto beginnings = std::to_array<std::string_view>(
+        {"_", "rosbag2_", "rqt_gui_", "plotjuggler", "launch_testing"});
+    const std::string_view name = node.substr(node.rfind('/') + 1);
+    return std::ranges::any_of(beginnings, [name](auto one) { return name.starts_with(one); });
+}
+
 InternalTopic internal_topic(std::string_view topic) {
     if (topic.starts_with("DCPS")) return InternalTopic::middleware;
     if (topic == "ros_discovery_info") return InternalTopic::ros_graph;

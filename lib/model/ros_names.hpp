@@ -39,6 +39,10 @@ struct RosNameProblem {
 // The way back. Any other topic is its own parent.
 [[nodiscard]] std::string parent_topic(std::string_view topic);
 
+// Whether the node is one of a program that inspects, replays or tests, and is no part of the
+// robot. `node` may have its namespace.
+[[nodiscard]] bool is_tool_node(std::string_view node);
+
 // What a topic is to ROS 2 or DDS itself. All but `none` mean nothing to a reader that comes late.
 enum class InternalTopic : std::uint8_t {
     none,

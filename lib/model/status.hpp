@@ -143,6 +143,7 @@ struct TopicStatus {
     std::chrono::nanoseconds restart_period{0};
     std::string restarting{};
     StorageMedia media{};
+    bool is_sent_to_fleet{false};  // durability-fleet sends its changes, a purge too
 };
 
 // One source writer of a served group.
@@ -258,6 +259,8 @@ struct DomainStatus {
     std::vector<DiscoveryServerStatus> discovery_servers;
     std::vector<MapVersion> map_versions{};
     std::string host{};  // the name of the daemon's machine; empty: not reported
+    // A sentence for each ROS 2 topic that a rule misses, because its name lacks the slash.
+    std::vector<std::string> missed_names{};
 };
 
 struct ServiceStatus {

@@ -11,6 +11,13 @@
 
 namespace durability {
 
+// Of an occupancy grid, in metres.
+struct MapExtent {
+    double width{0};
+    double height{0};
+    friend bool operator==(const MapExtent&, const MapExtent&) = default;
+};
+
 struct TopicVersion {
     // Counts up for each topic, and stays the same while the version exists. 0: the current state.
     std::uint64_t number{0};
@@ -23,6 +30,9 @@ struct TopicVersion {
     bool is_damaged{false};
     bool is_in_memory{false};  // a version that a reboot deletes
     bool is_of_crash{false};   // the publisher of its newest sample had crashed
+    // From its publisher's first sample to its replacement. Nothing: unknown, or the current state.
+    std::optional<Duration> stood{};
+    std::optional<MapExtent> extent{};  // set by whoever has read the map
     friend bool operator==(const TopicVersion&, const TopicVersion&) = default;
 };
 

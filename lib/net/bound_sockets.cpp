@@ -1,5 +1,8 @@
 #include "net/bound_sockets.hpp"
 
+#include "base/byte_reader.hpp"
+#include "net/netlink.hpp"
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -8,6 +11,9 @@
 #include <string>
 #include <string_view>
 
+#include <linux/inet_diag.h>
+#include <linux/netlink.h>
+#include <linux/sock_diag.h>
 #include <netinet/in.h>
 
 namespace durability::net {
@@ -64,6 +70,24 @@ std::optional<std::vector<BoundSocket>> bound_udp_sockets(IpFamily family) {
         if (const auto socket = parse_socket_line(line)) sockets.push_back(*socket);
     }
     return sockets;
+}
+
+std::uint64_t control_group_of_port(IpFamily family, std::uint16_t port) {
+    ::inet_diag_req_v2 request{};
+    request.sdiag_family = family == IpFamily::v6 ? AF_INET6 : AF_INET;
+    request.sdiag_protocol = IPPROTO_UDP;
+    request.idiag_states = ~0U;
+    request.id.idiag_sport = htons(port);  // the kernel lists only sockets at this port
+    Buffer filter(sizeof request);
+    std::memcpy(filter.data(), &request, sizeof request);
+    for (const Buffer& row :
+         dump_table(NETLINK_SOCK_DIAG, SOCK_DIAG_BY_FAMILY, filter, SOCK_DIAG_BY_FAMILY)) {
+        if (row.size() < sizeof(::inet_diag_msg)) continue;
+        const ByteView attributes = ByteView(row).subspan(sizeof(::inet_diag_msg));
+        ByteReader in(find_attribute(attributes, INET_DIAG_CGROUP_ID), std::endian::native);
+        if (const std::uint64_t id = in.u64(); in.ok()) return id;
+    }
+    return 0;
 }
 
 }  // namespace durability::net

@@ -3,8 +3,10 @@
 #include "base/byte_reader.hpp"
 #include "base/unique_fd.hpp"
 
+#include <algorithm>
 #include <bit>
 #include <cstdint>
+#include <cstring>
 
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
@@ -26,15 +28,23 @@ ByteView find_attribute(ByteView attributes, std::uint16_t wanted) {
 }
 
 std::vector<Buffer> dump_table(std::uint16_t request_type, std::uint16_t answer_type) {
-    const UniqueFd socket(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE));
-    struct {
-        ::nlmsghdr header;
-        ::ifinfomsg filter;  // all zero, which selects everything in each table
-    } request{};
-    request.header.nlmsg_len = sizeof request;
-    request.header.nlmsg_type = request_type;
-    request.header.nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
-    if (!socket || ::send(socket.get(), &request, sizeof request, 0) < 0) return {};
+    // A filter that is all zero selects everything in each table.
+    return dump_table(NETLINK_ROUTE, request_type, Buffer(sizeof(::ifinfomsg)), answer_type);
+}
+
+std::vector<Buffer> dump_table(int protocol,
+                               std::uint16_t request_type,
+                               ByteView filter,
+                               std::uint16_t answer_type) {
+    const UniqueFd socket(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, protocol));
+    ::nlmsghdr header{};
+    Buffer request(sizeof header + filter.size());
+    header.nlmsg_len = static_cast<std::uint32_t>(request.size());
+    header.nlmsg_type = request_type;
+    header.nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
+    std::memcpy(request.data(), &header, sizeof header);
+    std::ranges::copy(filter, request.begin() + sizeof header);
+    if (!socket || ::send(socket.get(), request.data(), request.size(), 0) < 0) return {};
     std::vector<Buffer> rows;
     Buffer datagram(64U << 10U);
     for (;;) {

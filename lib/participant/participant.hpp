@@ -96,6 +96,7 @@ class Participant {
         spdp_.set_local_sockets(sockets, now);
     }
     void search_local_ports(MonoTime now) { spdp_.search_local_ports(now); }
+    void search_other_hosts(MonoTime now) { spdp_.search_other_hosts(now); }
     void set_announce_to(std::vector<Locator> locators, MonoTime now);
     // See Spdp::drop_refused().
     void drop_refused();
@@ -237,6 +238,10 @@ class Participant {
     void probe_writer(const Guid& writer, MonoTime now);
     // Sends one HEARTBEAT that a live participant answers, which moves RemoteParticipant::heard.
     void probe_participant(const GuidPrefix& prefix) { sedp_.ask(prefix, outbox_); }
+    // The same, and the answer brings Sedp::lacks_writers_of() up to date.
+    void ask_for_writers(const GuidPrefix& prefix, MonoTime now) {
+        sedp_.ask_for_writers(prefix, now, outbox_);
+    }
     // Whether a younger process has the owner's port, so that no ICMP error reveals its end.
     [[nodiscard]] bool replaced(const discovery::RemoteParticipant& owner) const;
     // NumberingRestarted was a mistake: the writer has dropped what it wrote last.

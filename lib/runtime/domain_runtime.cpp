@@ -108,6 +108,7 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     options.host_name = host_name();
     options.is_first_of_boot = is_first_of_boot;
     options.process_group_of = find_process_group;
+    options.control_group_of = find_control_group;
     store::Inventory inventory = (*store)->inventory();
     runtime->loading_ = !inventory.groups.empty();
     options.take(std::move(inventory));

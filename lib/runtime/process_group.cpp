@@ -6,9 +6,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cerrno>
 #include <csignal>
 #include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <limits>
 #include <optional>
 #include <set>
 #include <string>
@@ -59,12 +63,33 @@ bool may_be_application(::pid_t process) {
     return process != 1 && (::tgkill(process, process, 0) == 0 || errno == EPERM);
 }
 
-::pid_t group_of(const discovery::ParticipantData& participant) {
+// The processes of inner PID namespaces that have one of `ids` there, as far as /proc shows them.
+std::vector<std::uint32_t> in_containers(const std::vector<std::uint32_t>& ids) {
+    std::vector<std::uint32_t> found;
+    std::error_code error;
+    for (fs::directory_iterator entry("/proc", error); !error && entry != fs::directory_iterator();
+         entry.increment(error)) {
+        if (std::isdigit(static_cast<unsigned char>(entry->path().filename().c_str()[0])) == 0)
+            continue;
+        std::ifstream status(entry->path() / "status");
+        std::string word;
+        while (status >> word && word != "NSpid:")
+            status.ignore(std::numeric_limits<std::streamsize>::max(), '\n');
+        // One id for each namespace, from the outermost to the process's own.
+        const std::vector<std::uint32_t> own(std::istream_iterator<std::uint32_t>{status}, {});
+        if (own.size() > 1 && std::ranges::count(ids, own.back()) > 0) found.push_back(own.front());
+    }
+    return found;
+}
+
+// Nothing: none of the processes can be the participant's. 0: several can.
+std::optional<::pid_t> group_among(const std::vector<std::uint32_t>& processes,
+                                   const discovery::ParticipantData& participant) {
     std::optional<std::set<std::string>> sockets;
     std::vector<::pid_t> likely;
     // The main process of a unit leads its session, but so does every other system service.
     std::vector<::pid_t> session_leaders;
-    for (const std::uint32_t id : discovery::possible_process_ids(participant)) {
+    for (const std::uint32_t id : processes) {
         const auto process = static_cast<::pid_t>(id);
         const ::pid_t group = ::getpgid(process);
         if (group <= 0) continue;  // no such process, or a kernel thread
@@ -75,14 +100,24 @@ bool may_be_application(::pid_t process) {
             (::getsid(process) == process ? session_leaders : likely).push_back(group);
     }
     if (likely.empty()) likely = session_leaders;
+    if (likely.empty()) return std::nullopt;
     return likely.size() == 1 ? likely.front() : 0;
 }
 
 }  // namespace
 
 std::uint32_t find_process_group(const discovery::ParticipantData& participant) {
-    const ::pid_t group = group_of(participant);
-    return group == ::getpgrp() ? 0 : static_cast<std::uint32_t>(group);
+    const std::vector<std::uint32_t> ids = discovery::possible_process_ids(participant);
+    std::optional<::pid_t> group = group_among(ids, participant);
+    if (!group && !ids.empty()) group = group_among(in_containers(ids), participant);
+    return group == ::getpgrp() ? 0 : static_cast<std::uint32_t>(group.value_or(0));
+}
+
+std::uint64_t find_control_group(const discovery::ParticipantData& participant) {
+    const auto& locators = participant.metatraffic_unicast;
+    const auto udp = std::ranges::find_if(locators, &Locator::is_udp);
+    if (udp == locators.end() || udp->physical_port() == 0) return 0;
+    return net::control_group_of_port(udp->ip().family(), udp->physical_port());
 }
 
 }  // namespace durability::runtime

@@ -1,14 +1,12 @@
 #include "runtime/rule_book.hpp"
 
+#include "config/rule_lookup.hpp"
+
 #include <algorithm>
 #include <array>
 
 namespace durability::runtime {
 namespace {
-
-bool same_place(const TopicRule& a, const TopicRule& b) {
-    return a.topic == b.topic && a.type == b.type && a.partition == b.partition;
-}
 
 // A pattern that matches a name, and hardly anything else: patterns have no escapes.
 std::string as_pattern(std::string name) {
@@ -24,7 +22,7 @@ std::string as_pattern(std::string name) {
 
 bool RuleBook::add(TopicRule rule) {
     const auto same = std::ranges::find_if(
-        added_, [&](const TopicRule& other) { return same_place(rule, other); });
+        added_, [&](const TopicRule& other) { return config::have_same_selection(rule, other); });
     if (same != added_.end()) {
         added_.erase(same);
     } else if (added_.size() >= max_added) {
@@ -36,7 +34,7 @@ bool RuleBook::add(TopicRule rule) {
 
 bool RuleBook::widen(TopicRule rule) {
     const auto same = std::ranges::find_if(
-        added_, [&](const TopicRule& other) { return same_place(rule, other); });
+        added_, [&](const TopicRule& other) { return config::have_same_selection(rule, other); });
     if (same == added_.end()) return add(std::move(rule));
     same->serve = std::min(same->serve, rule.serve);
     return true;
@@ -53,7 +51,9 @@ void RuleBook::set_serve_unnamed(bool on,
         rule.topic = as_pattern(topic);
         rule.type = as_pattern(type);
         rule.origin = "auto-discovery, before it was disabled";
-        const auto same = [&](const TopicRule& other) { return same_place(rule, other); };
+        const auto same = [&](const TopicRule& other) {
+            return config::have_same_selection(rule, other);
+        };
         if (std::ranges::none_of(kept_, same)) kept_.push_back(std::move(rule));
     }
 }

@@ -100,6 +100,9 @@ std::vector<TopicRule> rules_for(const Runtime& runtime,
         rule.topic = topic;
         rule.type = one.type;
         rule.serve = to_serve_kind(one.durability);
+        // A command must not come to survive a reboot.
+        const TopicRule* before = service::find_rule(runtime.config().topics, topic, one.type, {});
+        if (before != nullptr && before->kind == TopicKind::command) rule.storage = before->storage;
         // A rule that is gone does not count any more; this one says what that said.
         if (one.contract) rule.contract = all_of(*one.contract);
         rule.origin = origin;

@@ -5,6 +5,7 @@
 #include "service/peers/unusable_input.hpp"
 #include "service/replay/replay.hpp"
 #include "service/report/diagnose.hpp"
+#include "service/rules/missed_names.hpp"
 #include "service/topics/match_healer.hpp"
 #include "service/topics/space_reclaimer.hpp"
 #include "service/topics/stall_monitor.hpp"
@@ -187,6 +188,7 @@ void DomainService::on_common_event(const participant::ParticipantEvent& event,
 void DomainService::on_ingest_event(const participant::ParticipantEvent& event, Now now) {
     if (const auto* found = std::get_if<discovery::WriterFound>(&event)) {
         report_ignored_policies(context_, found->data, now);
+        report_missed_name(context_, found->data, now);
         graph_->on_writer_found(found->data, now);
         ingest_->on_writer_found(found->data, now);
         topics_->retract_if_refused(found->data);
@@ -298,6 +300,8 @@ void DomainService::turn(Now now) {
     if (ingest_->writers().owners().tick(now)) replay_->wake_waiting();
     ingest_->losses().expire(now.mono);
     if (announced()) launches_->tick(now);
+    for (const GuidPrefix& participant : launches_->take_absent())
+        ingest_->writers().retire_covered(participant, now);
     reclaimer_->tick(now);
     diagnostics_->tick(now.mono);
     settle_publishers(now);

@@ -6,6 +6,7 @@
 #include "service/replay/replay.hpp"
 #include "service/report/holds.hpp"
 #include "service/ros/diagnostics_writer.hpp"
+#include "service/rules/missed_names.hpp"
 #include "service/topics/match_healer.hpp"
 #include "service/topics/put_handler.hpp"
 #include "service/topics/space_reclaimer.hpp"
@@ -75,7 +76,7 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
     services_ = std::make_unique<PeerServices>(
         context_, replay, announcement(options_, Side::replay, numbers_.of(Side::replay)));
     replay_ = std::make_unique<Replay>(
-        context_, replay, WriterView(ingest), *publishers_, *launches_, *cover_, *services_, rate);
+        context_, replay, ingest, *publishers_, *launches_, *cover_, *services_, rate);
     topics_ = std::make_unique<TopicManager>(
         context_, options_, phase_, replay, *ingest_, *replay_, *types_);
     stalls_ = std::make_unique<StallMonitor>(
@@ -165,6 +166,8 @@ std::vector<TopicEffect> DomainService::reload(Config next, Now now) {
     services_->set_priority(config().replay.priority);
     std::vector<TopicEffect> effects = topics_->reload(before, now);
     if (announced()) launches_->start(now.mono);
+    for (const auto& [guid, writer] : participants_[Side::ingest]->sedp().writers())
+        report_missed_name(context_, writer, now);
     if (access_of(before, options_.domain) != access_of(config(), options_.domain)) {
         gate_.follow();
         for (const auto& participant : participants_)
@@ -244,6 +247,7 @@ DomainOptions DomainService::successor() const {
     options.own_addresses = gate_.own_addresses();
     options.host_name = options_.host_name;
     options.process_group_of = options_.process_group_of;
+    options.control_group_of = options_.control_group_of;
     options.last_ticket = context_.last_ticket;
     options.given_types = topics_->given_types();
     options.limits = context_.limits;

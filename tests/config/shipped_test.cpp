@@ -236,7 +236,7 @@ TEST_CASE("the packaged rules give crash cover, except to topics that are comput
     const std::string space = GENERATE("rt/", "rt/r1/", "rt/fleet/r2/");
     const auto rule_for = [&](const std::string& name) {
         const auto found = std::ranges::find_if(loaded->config.topics, [&](const TopicRule& rule) {
-            return rule.type == "*" &&
+            return rule.type == "*" && rule.kind == TopicKind::any &&
                    ::fnmatch(rule.topic.c_str(), (space + name).c_str(), 0) == 0;
         });
         REQUIRE(found != loaded->config.topics.end());
@@ -260,7 +260,7 @@ TEST_CASE("the packaged rules give crash cover, except to topics that are comput
     }
     for (const std::string name : {"map", "map_metadata", "tf_static", "robot_description"})
         CHECK(rule_for(name).readers == ReaderHosts::all);
-    for (const std::string name : {"enable", "cmd_vel", "save_map"})
+    for (const std::string name : {"enable", "mode", "save_map"})
         CHECK(rule_for(name).readers == ReaderHosts::local);
     for (const std::string name : {"global_costmap/costmap",
                                    "local_costmap/voxel_layer_raw",

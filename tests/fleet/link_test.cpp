@@ -84,6 +84,16 @@ TEST_CASE_METHOD(Fleet,
     CHECK(head("r1").report.problems.empty());
 }
 
+TEST_CASE_METHOD(Fleet, "a name without its slash reports the ROS 2 topic that it misses") {
+    robot.daemon.publish("rt/map", "a namesake of a DDS topic");
+    run_for(3s);
+    CHECK(robot.count("TopicMissed") == 0);
+    robot.daemon.publish("rt/dock", "dock 1");
+    run_for(1min);
+    CHECK(robot.count("TopicMissed") == 1);
+    CHECK(head("r1").topics.size() == 1);
+}
+
 TEST_CASE_METHOD(Fleet, "deletes travel, in both directions") {
     robot.daemon.topics.erase("map");
     site.daemon.topics.erase("site_map");

@@ -4,6 +4,11 @@
 
 #include <catch2/catch.hpp>
 
+#include <filesystem>
+#include <fstream>
+
+#include <sys/stat.h>
+
 namespace bound_sockets_test {
 
 using namespace durability;
@@ -32,6 +37,26 @@ TEST_CASE("the socket list shows when a port is opened, closed and taken again")
     REQUIRE(second);
     CHECK(inode_at(7410) != 0);
     CHECK(inode_at(7410) != inode);
+}
+
+TEST_CASE("a port tells the control group of its process") {
+    boost::asio::io_context context;
+    const auto socket = net::UdpSocket::unicast(context, 7412);
+    REQUIRE(socket);
+    const std::uint64_t id = net::control_group_of_port(IpFamily::v4, 7412);
+    CHECK(id != 0);
+    CHECK(net::control_group_of_port(IpFamily::v4, 7414) == 0);
+
+    // Where the hierarchy is mounted, the id is the inode number of the group's directory.
+    std::ifstream groups("/proc/self/cgroup");
+    for (std::string line; std::getline(groups, line);) {
+        for (const std::string mount : {"/sys/fs/cgroup", "/sys/fs/cgroup/unified"}) {
+            struct ::stat directory {};
+            if (line.starts_with("0::") && std::filesystem::exists(mount + "/cgroup.controllers") &&
+                ::stat((mount + line.substr(3)).c_str(), &directory) == 0)
+                CHECK(id == directory.st_ino);
+        }
+    }
 }
 
 }  // namespace bound_sockets_test

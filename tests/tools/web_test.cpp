@@ -7,6 +7,8 @@
 
 #include <catch2/catch.hpp>
 
+#include <algorithm>
+#include <array>
 #include <initializer_list>
 #include <string>
 #include <utility>
@@ -85,19 +87,15 @@ void tell_numbers(types::ValueSink& sink, std::initializer_list<const char*> nam
     sink.end_members();
 }
 
-void tell_grid(GridPicture& picture,
-               std::uint64_t width,
-               std::uint64_t height,
-               std::initializer_list<int> cells) {
-    picture.member("width");
-    picture.scalar(width);
-    picture.member("height");
-    picture.scalar(height);
-    picture.member("data");
-    picture.begin_elements();
-    for (const int cell : cells)
-        picture.scalar(std::int64_t{cell});
-    picture.end_elements();
+GridPicture draw(std::uint32_t width,
+                 std::uint32_t height,
+                 const Buffer& cells,
+                 float resolution = 0.05F) {
+    return picture_of({.frame = "map",
+                       .resolution = resolution,
+                       .width = width,
+                       .height = height,
+                       .cells = cells});
 }
 
 }  // namespace
@@ -278,22 +276,35 @@ TEST_CASE("numbers that belong together stand in one line, and what is long is c
 }
 
 TEST_CASE("a map is drawn as small as a page needs it") {
-    GridPicture small;
-    tell_grid(small, 3, 2, {-1, 0, 100, 50, 99, 9, 100, 100});
-    CHECK(small.width() == 3);
-    CHECK(small.cells() == " 09590");
-    GridPicture large;
-    tell_grid(large, 1'024, 2, {0, 100, -1, -1, -1, 40});
-    CHECK(large.width() == 512);
-    CHECK(large.height() == 1);
-    CHECK(large.cells().substr(0, 4) == "9 4 ");
+    constexpr std::uint8_t unknown = 255;
+    const GridPicture small = draw(3, 2, {unknown, 0, 100, 50, 99, 9, 100, 100});
+    CHECK(small.width == 3);
+    CHECK(small.cells == " 09590");
+    const GridPicture large = draw(800, 2, {0, 100, unknown, unknown, unknown, 40});
+    CHECK(large.width == 400);
+    CHECK(large.height == 1);
+    CHECK(large.cells.substr(0, 4) == "9 4 ");
     // Whatever a message claims to be.
-    GridPicture none;
-    tell_grid(none, 0, 5, {1});
-    CHECK(none.cells().empty());
-    GridPicture huge;
-    tell_grid(huge, UINT32_MAX, UINT32_MAX, {1});
-    CHECK(huge.cells().size() == 512 * 512);
+    CHECK(draw(0, 5, {1}).cells.empty());
+    CHECK(draw(UINT32_MAX, UINT32_MAX, {1}).cells.size() == 400 * 400);
+}
+
+TEST_CASE("the pictures of versions share one scale, and keep a wall of one cell") {
+    const std::size_t wall = GENERATE(0U, 1U, 777U, 1'599U);
+    Buffer floor(1'600 * 800, 0);
+    for (std::size_t row = 0; row < 800; ++row)
+        floor[row * 1'600 + wall] = 100;
+    // 80 m, 20 m in finer cells, 20 m in coarser ones, and no map.
+    std::array pictures{draw(1'600, 800, floor),
+                        draw(800, 800, {}, 0.025F),
+                        draw(80, 80, {}, 0.25F),
+                        GridPicture{}};
+    share_scale(pictures);
+    CHECK(pictures[0].width == 160);
+    CHECK(std::ranges::count(pictures[0].cells, '9') == 80);
+    CHECK(pictures[1].width == 40);
+    CHECK(pictures[2].width == 40);
+    CHECK(pictures[3].cells.empty());
 }
 
 TEST_CASE("where to listen is an address, with a port if wanted") {

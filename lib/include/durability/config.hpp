@@ -123,6 +123,11 @@ enum class ReaderHosts : std::uint8_t {
     all,
     local
 };
+// The topics that a rule matches, beside its patterns.
+enum class TopicKind : std::uint8_t {
+    any,
+    command  // commands and flags, by the conventions of ROS 2: see durabilityd.yaml(5)
+};
 // The names of the daemon's two ROS 2 nodes.
 enum class RosNodeNames : std::uint8_t {
     hidden,  // begin with an underscore, and differ between hosts
@@ -201,6 +206,10 @@ struct TopicRule {
     bool each_node{false};
     // Takes the place of default_contract.scope. The loader sets it for a rule with a ROS 2 name.
     std::optional<ContractScope> default_scope{};
+    TopicKind kind{TopicKind::any};
+    // A second pattern that the rule matches; empty: none. The loader sets it for `serve: never`
+    // with a name that may be one of ROS 2 without its slash.
+    std::string ros_alias{};
     friend bool operator==(const TopicRule&, const TopicRule&) = default;
 };
 

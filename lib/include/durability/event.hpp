@@ -84,9 +84,10 @@ enum class EventKind : std::uint8_t {
     NoSocketTable,
     Ipv6Unused,
     WriterMoved,
+    RuleMissesTopic,
 };
 inline constexpr std::size_t event_kind_count =
-    static_cast<std::size_t>(EventKind::WriterMoved) + 1;
+    static_cast<std::size_t>(EventKind::RuleMissesTopic) + 1;
 
 struct Event {
     EventKind kind{};

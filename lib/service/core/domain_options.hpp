@@ -51,6 +51,8 @@ struct DomainOptions {
     bool is_first_of_boot{false};
     // The process group of a participant on this host; 0, or no function: not known.
     std::function<std::uint32_t(const discovery::ParticipantData&)> process_group_of;
+    // Likewise the id of its control group.
+    std::function<std::uint64_t(const discovery::ParticipantData&)> control_group_of;
     bool has_ipv6{false};  // the participants have IPv6 sockets
     // Whether network.ipv6 is off although ports of the domain are open for IPv6 on this host. May
     // be null.

@@ -1,5 +1,7 @@
 #include "service/cover/cover_judge.hpp"
 
+#include "model/ros_names.hpp"
+
 #include <algorithm>
 
 namespace durability::service {
@@ -29,6 +31,8 @@ std::string_view CoverJudge::why_withheld(const ServedGroup& group,
     const Publisher& publisher = publishers_.of(source);
     const bool needs_crash = group.policy.outlives == ServePolicy::Outlives::crash;
     if (publisher.is_live()) return "its publisher is alive";
+    // Such a node may share its process with those of the robot.
+    if (is_tool_node(publisher.node)) return "its publisher is a tool";
     if (needs_crash && publisher.end == Publisher::End::exit) return "its publisher exited cleanly";
     if (!publisher.location.is_on_this_machine()) return "its publisher ran on another host";
     if (needs_crash && publisher.end == Publisher::End::unknown)

@@ -6,6 +6,14 @@
 #include <string_view>
 
 namespace durability::service {
+namespace {
+
+bool are_in_other_control_groups(const LaunchMember& one, const LaunchMember& other) {
+    return one.control_group != 0 && other.control_group != 0 &&
+           one.control_group != other.control_group;
+}
+
+}  // namespace
 
 bool is_launcher(const LaunchMember& member) {
     const std::string_view node = member.node;
@@ -14,16 +22,23 @@ bool is_launcher(const LaunchMember& member) {
 }
 
 bool started_together(const LaunchMember& one, const LaunchMember& other) {
+    if (one.container != other.container) return false;
     if (one.process == other.process) return true;
     if (one.process_group != 0 && other.process_group != 0)
         return one.process_group == other.process_group;
-    return one.started <= after(other.started, Timing::launch_spread) &&
+    return !are_in_other_control_groups(one, other) &&
+           one.started <= after(other.started, Timing::launch_spread) &&
            other.started <= after(one.started, Timing::launch_spread);
 }
 
 bool is_respawn(const LaunchMember& earlier, const LaunchMember& later) {
     return earlier.process_group == 0 && later.process_group == 0 && !earlier.node.empty() &&
-           earlier.node == later.node;
+           earlier.node == later.node && earlier.container == later.container &&
+           !are_in_other_control_groups(earlier, later);
+}
+
+bool is_long_before(MonoTime goodbye, MonoTime crash) {
+    return goodbye != MonoTime::min() && after(goodbye, Timing::launch_shutdown) <= crash;
 }
 
 Buffer encode(const LaunchMember& member) {
@@ -40,6 +55,9 @@ Buffer encode(const LaunchMember& member) {
     out.i64(member.last_heard.time_since_epoch().count());
     out.u8(member.has_said_goodbye ? 1 : 0);
     out.u8(member.has_companions ? 1 : 0);
+    out.i64(member.companions_left.time_since_epoch().count());
+    write_sized_text(out, member.container);
+    out.u64(member.control_group);
     return value;
 }
 
@@ -58,6 +76,12 @@ std::optional<LaunchMember> decode_launch_member(ByteView value) {
         member.last_heard = MonoTime{Duration{in.i64()}};
         member.has_said_goodbye = in.u8() != 0;
         member.has_companions = in.u8() != 0;
+        if (member.has_companions) member.companions_left = MonoTime::max();
+    }
+    if (in.ok() && in.remaining() > 0) {
+        member.companions_left = MonoTime{Duration{in.i64()}};
+        member.container = read_sized_text(in);
+        member.control_group = in.u64();
     }
     if (!in.ok()) return std::nullopt;
     return member;

@@ -1,6 +1,7 @@
 #include "service/cover/launch_state.hpp"
 
 #include <algorithm>
+#include <optional>
 
 namespace durability::service {
 namespace {
@@ -20,43 +21,77 @@ LaunchState state_by_launcher(const LocalParticipants& all,
     return {child_heard <= launcher.last_heard ? Kind::launcher_exited : Kind::ended};
 }
 
-LaunchState state_by_companions(const LocalParticipants& all, MonoTime program_heard) {
-    LaunchState state;
+LaunchState state_by_companions(const LocalParticipants& all,
+                                MonoTime program_heard,
+                                MonoTime companions_left) {
+    using Kind = LaunchState::Kind;
+    LaunchState state{is_long_before(companions_left, program_heard) ? Kind::alone : Kind::ended};
     for (const auto& [prefix, other] : all) {
         if (!other.is_gone && other.covered_since < program_heard)
             state.witnesses.push_back(prefix);
     }
-    if (!state.witnesses.empty()) state.kind = LaunchState::Kind::companions_run;
+    if (!state.witnesses.empty()) state.kind = Kind::companions_run;
     return state;
+}
+
+MonoTime last_heard_of(const LocalParticipants& all, const std::set<GuidPrefix>& launch) {
+    MonoTime heard = MonoTime::min();
+    for (const GuidPrefix& prefix : launch)
+        heard = std::max(heard, all.at(prefix).last_heard);
+    return heard;
 }
 
 }  // namespace
 
+std::vector<GuidPrefix> note_companion_end(LocalParticipants& all, const GuidPrefix& companion) {
+    std::vector<GuidPrefix> changed;
+    const LaunchMember& ended = all.at(companion);
+    if (ended.covered_since == MonoTime::max()) return changed;
+    const MonoTime left = ended.has_said_goodbye ? ended.last_heard : MonoTime::max();
+    for (auto& [prefix, program] : all) {
+        const bool was_earlier = ended.last_heard != MonoTime::min() &&
+                                 ended.last_heard <= std::max(program.found, program.started);
+        const bool was_later = program.is_gone && program.last_heard <= ended.covered_since;
+        if (program.process == ended.process || !program.has_companions || was_earlier ||
+            was_later || left <= program.companions_left)
+            continue;
+        program.companions_left = left;
+        changed.push_back(prefix);
+    }
+    return changed;
+}
+
 bool has_several_processes(const LocalParticipants& all, const std::set<GuidPrefix>& launch) {
-    const GuidPrefix& first = all.at(*launch.begin()).process;
-    return std::ranges::any_of(launch,
-                               [&](const GuidPrefix& one) { return all.at(one).process != first; });
+    const MonoTime end = last_heard_of(all, launch);
+    const LaunchMember* first = nullptr;
+    for (const GuidPrefix& prefix : launch) {
+        const LaunchMember& member = all.at(prefix);
+        if (member.has_said_goodbye && is_long_before(member.last_heard, end)) continue;
+        if (first == nullptr) first = &member;
+        if (member.process != first->process) return true;
+    }
+    return false;
 }
 
 LaunchState state_of_launch(const LocalParticipants& all, const std::set<GuidPrefix>& launch) {
     using Kind = LaunchState::Kind;
     LaunchState running{Kind::running};
     GuidPrefix launcher = unknown_prefix;
-    MonoTime heard = MonoTime::min();
-    bool has_companions = false;
+    std::optional<MonoTime> companions_left;  // nothing: the crashed program has had none
     for (const GuidPrefix& prefix : launch) {
         const LaunchMember& member = all.at(prefix);
         if (!member.is_gone) running.witnesses.push_back(prefix);
         if (member.launcher != unknown_prefix) launcher = member.launcher;
-        heard = std::max(heard, member.last_heard);
         if (member.has_companions && member.covered_since != MonoTime::max() &&
             !member.has_said_goodbye)
-            has_companions = true;
+            companions_left = std::max(companions_left, std::optional(member.companions_left));
     }
     if (!running.witnesses.empty()) return running;
     if (has_several_processes(all, launch)) return {Kind::ended};
+    const MonoTime heard = last_heard_of(all, launch);
     if (launcher != unknown_prefix) return state_by_launcher(all, launch, launcher, heard);
-    return has_companions ? state_by_companions(all, heard) : LaunchState{Kind::alone};
+    return companions_left ? state_by_companions(all, heard, *companions_left)
+                           : LaunchState{Kind::alone};
 }
 
 }  // namespace durability::service

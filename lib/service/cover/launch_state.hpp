@@ -33,7 +33,12 @@ struct LaunchState {
     std::vector<GuidPrefix> witnesses{};  // an answer of one of them shows that the cover lasts
 };
 
-// `launch` has the members of one launch, and is not empty.
+// Notes the end of a participant in those that it was a companion of, and returns them.
+[[nodiscard]] std::vector<GuidPrefix> note_companion_end(LocalParticipants& all,
+                                                         const GuidPrefix& companion);
+
+// `launch` has the members of one launch, and is not empty. A process does not count if it has left
+// cleanly long before the end of another.
 [[nodiscard]] bool has_several_processes(const LocalParticipants& all,
                                          const std::set<GuidPrefix>& launch);
 [[nodiscard]] LaunchState state_of_launch(const LocalParticipants& all,

@@ -31,6 +31,13 @@ GuidPrefix process_key(const discovery::ParticipantData& participant) {
     return process;
 }
 
+// The processes of a container with both address families may be heard at different addresses.
+std::string container_of(const Location& location) {
+    if (location.is_local) return {};
+    return location.host_addresses.empty() ? location.host
+                                           : to_string(location.host_addresses.front());
+}
+
 // When the participant announced its oldest endpoint. max(): it has given no time. Nothing: it has
 // no endpoint.
 std::optional<WallTime> first_announcement(const discovery::Sedp& sedp, const GuidPrefix& prefix) {
@@ -87,6 +94,7 @@ void LaunchTable::start(MonoTime now) {
 void LaunchTable::on_found(const GuidPrefix& participant, MonoTime now) {
     const discovery::RemoteParticipant* remote = parts_.ingest.spdp().find(participant);
     if (remote == nullptr || !is_needed_) return;
+    if (absent_due_ != MonoTime::max()) note_replaced(now);
     if (const auto known = members_.find(participant); known != members_.end()) {
         // After a start the daemon finds the participants that it remembers, alive or not.
         // A discovery server also lists those that an earlier run has seen crash.
@@ -107,8 +115,9 @@ void LaunchTable::admit_identified(Now now) {
     std::erase_if(unidentified_, [&](const GuidPrefix& prefix) {
         const discovery::RemoteParticipant* remote = parts_.ingest.spdp().find(prefix);
         const RosGraph::Kind kind = parts_.graph.kind_of(prefix);
-        if (remote == nullptr || kind == RosGraph::Kind::tool) return true;
-        if (kind == RosGraph::Kind::pending) return false;
+        if (remote == nullptr) return true;
+        // A tool's process may add a node that is none.
+        if (kind == RosGraph::Kind::pending || kind == RosGraph::Kind::tool) return false;
         if (kind == RosGraph::Kind::not_ros && !parts_.publishers.has_samples_of(prefix)) {
             const MonoTime due = after(remote->found, Timing::graph_endpoints);
             if (now.mono < due) next_admission_ = std::min(next_admission_, due);
@@ -131,6 +140,9 @@ void LaunchTable::admit(const discovery::RemoteParticipant& remote, Now now) {
         member.started = std::min(member.started, now.mono - (now.wall - announced));
     if (parts_.options.process_group_of && remote.user->is_on_this_host)
         member.process_group = parts_.options.process_group_of(remote.data);
+    if (parts_.options.control_group_of && remote.user->is_on_this_host)
+        member.control_group = parts_.options.control_group_of(remote.data);
+    member.container = container_of(parts_.ingest.spdp().location_of(prefix));
     member.node = parts_.graph.first_node_of(prefix);
     if (!is_launcher(member)) launches_[prefix].members.insert(prefix);
     save(prefix);
@@ -154,6 +166,7 @@ void LaunchTable::on_lost(const discovery::ParticipantLost& lost, MonoTime now) 
         return on_gone(lost.prefix, lost.heard, now);
     found->second.has_said_goodbye = true;
     if (!found->second.is_gone) found->second.last_heard = now;
+    shutdowns_over_.push_back(after(now, Timing::launch_shutdown));
     on_loss(lost.prefix, now);
 }
 
@@ -168,6 +181,8 @@ void LaunchTable::on_loss(const GuidPrefix& participant, MonoTime now) {
         asked_[name] = launch.last_loss = next_round_ = now;
     }
     members_.at(participant).is_gone = has_losses_ = true;
+    lost_.push_back(participant);
+    if (members_.at(participant).found == MonoTime::min()) absent_.push_back(participant);
     find_companions();
     if (is_launcher(members_.at(participant))) parts_.publishers.on_launch_ended(participant);
     save(participant);
@@ -184,6 +199,25 @@ void LaunchTable::on_port_closed(const Locator& locator, MonoTime now) {
         if (std::ranges::count(remote->metatraffic->locators, locator) > 0 ||
             std::ranges::count(remote->user->locators, locator) > 0)
             on_gone(prefix, remote->heard, now);
+    }
+}
+
+// The next run of a launch takes the ports of the last, so no ICMP error reveals that one's end.
+void LaunchTable::note_replaced(MonoTime now) {
+    for (const auto& [prefix, member] : members_) {
+        if (member.is_gone || member.found != MonoTime::min()) continue;
+        const discovery::RemoteParticipant* remote = parts_.ingest.spdp().find(prefix);
+        if (remote != nullptr && !remote->confirmed && parts_.ingest.replaced(*remote))
+            on_gone(prefix, remote->heard, now);
+    }
+}
+
+// Only an answer shows that a process has outlived a goodbye for longer than a shutdown takes.
+void LaunchTable::probe_survivors() {
+    for (const auto& [prefix, member] : members_) {
+        if (!member.is_gone && member.covered_since != MonoTime::max() &&
+            parts_.ingest.spdp().find(prefix) != nullptr)
+            parts_.ingest.probe_participant(prefix);
     }
 }
 
@@ -266,8 +300,7 @@ void LaunchTable::note_covered(const ServedGroup& group, MonoTime now) {
 std::set<GuidPrefix> LaunchTable::find_companions() {
     std::set<GuidPrefix> awaited;
     for (auto& [prefix, program] : members_) {
-        const Launch* launch = launch_of(prefix);
-        if (launch == nullptr || has_several_processes(members_, launch->members)) continue;
+        if (is_launcher(program)) continue;
         const MonoTime ran_until =
             program.covered_since == MonoTime::max() ? MonoTime::max() : heard(prefix);
         for (const auto& [candidate, other] : members_) {
@@ -513,13 +546,21 @@ void LaunchTable::tick(Now now) {
         }
     }
     if (now.mono >= next_round_) probe_round(now.mono);
+    if (std::erase_if(shutdowns_over_, [&](MonoTime due) { return due <= now.mono; }) > 0)
+        probe_survivors();
+    // After the events of the turn, because a goodbye can be read after the closed port.
+    for (const GuidPrefix& participant : std::exchange(lost_, {})) {
+        for (const GuidPrefix& program : note_companion_end(members_, participant))
+            save(program);
+    }
     for (auto at = asked_.begin(); at != asked_.end();)
         settle(at++->first, now.mono);
     if (std::exchange(has_losses_, false)) remove_unneeded();
 }
 
 MonoTime LaunchTable::next_deadline() const {
-    return std::min({next_round_, next_admission_, absent_due_});
+    const MonoTime survivors = shutdowns_over_.empty() ? MonoTime::max() : shutdowns_over_.front();
+    return std::min({next_round_, next_admission_, absent_due_, survivors});
 }
 
 std::optional<LaunchTable::Status> LaunchTable::status_of(const GuidPrefix& participant) const {

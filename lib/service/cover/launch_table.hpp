@@ -11,6 +11,7 @@
 #include "service/ros/ros_graph.hpp"
 
 #include <cstddef>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -45,6 +46,8 @@ class LaunchTable {
     // Once per turn of the loop.
     void tick(Now now);
     [[nodiscard]] MonoTime next_deadline() const;
+    // The participants of the daemon's last run that have turned out to be gone, each once.
+    [[nodiscard]] std::vector<GuidPrefix> take_absent() { return std::exchange(absent_, {}); }
 
     struct Status {
         bool depends_on_others{false};  // false: a crash of the participant stays covered
@@ -89,6 +92,8 @@ class LaunchTable {
     void probe_round(MonoTime now);
     void probe_some(std::vector<GuidPrefix> candidates, MonoTime now);
     void on_loss(const GuidPrefix& participant, MonoTime now);
+    void note_replaced(MonoTime now);
+    void probe_survivors();
     void settle(GuidPrefix name, MonoTime now);
     void keep_only_maps(const Launch& launch);
     void remove(GuidPrefix launch, bool ends_cover);
@@ -112,6 +117,9 @@ class LaunchTable {
     std::set<GuidPrefix> unidentified_;         // participants that may still prove to be tools
     std::map<GuidPrefix, MonoTime> newcomers_;  // members that may belong to more: until when
     std::map<GuidPrefix, MonoTime> asked_;      // launches that owe an answer: since when
+    std::vector<GuidPrefix> lost_;              // since the last tick()
+    std::vector<GuidPrefix> absent_;
+    std::deque<MonoTime> shutdowns_over_;  // Timing::launch_shutdown after each goodbye
     MonoTime next_round_{MonoTime::max()};
     MonoTime companions_until_{MonoTime::min()};  // the end of the probes for find_companions()
     MonoTime next_admission_{MonoTime::max()};

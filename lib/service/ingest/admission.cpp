@@ -105,7 +105,7 @@ Admission::Candidate Admission::judge(const discovery::EndpointData& writer) con
     if (result.verdict != ServeVerdict::serve || !policy.is_cover()) return result;
     const RosGraph::Kind kind = graph_.kind_of(writer.guid.prefix);
     if (kind == RosGraph::Kind::tool) {
-        result.verdict = ServeVerdict::command_line_tool;
+        result.verdict = ServeVerdict::tool;
     } else if (kind == RosGraph::Kind::pending &&
                !is_listed_after_crash(writer, spdp_, publishers_)) {
         result.verdict = ServeVerdict::unnamed_node;
@@ -121,7 +121,7 @@ Admission::Candidate Admission::judge(const discovery::EndpointData& writer) con
 
 void Admission::refuse(const Candidate& writer) {
     refused_.insert_or_assign(writer.data.guid, writer);
-    if (writer.verdict == ServeVerdict::unnamed_node ||
+    if (writer.verdict == ServeVerdict::unnamed_node || writer.verdict == ServeVerdict::tool ||
         writer.verdict == ServeVerdict::other_host || writer.verdict == ServeVerdict::stream ||
         writer.verdict == ServeVerdict::confined_elsewhere)
         provisional_.insert(writer.data.guid);

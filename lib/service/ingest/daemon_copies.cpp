@@ -57,10 +57,14 @@ void DaemonCopies::set_fleet_topics(const FleetTopics& topics) {
     }
 }
 
+bool DaemonCopies::is_sent_to_fleet(const std::string& topic) const {
+    return matches_any_pattern(fleet_.send, topic);
+}
+
 // The samples of a publisher that this daemon has missed still fill the gap in a topic it sends.
 bool DaemonCopies::admits(const std::string& topic, const Guid& source) const {
     return !matches_any_pattern(fleet_.receive, topic) &&
-           !(is_put_writer(source) && matches_any_pattern(fleet_.send, topic));
+           !(is_put_writer(source) && is_sent_to_fleet(topic));
 }
 
 void DaemonCopies::drop_replaced(const std::string& topic,

@@ -21,6 +21,7 @@ class DaemonCopies {
     // Stores the topics. Those that have state of their own lose their copies of puts.
     void set_fleet_topics(const FleetTopics& topics);
 
+    [[nodiscard]] bool is_sent_to_fleet(const std::string& topic) const;
     [[nodiscard]] bool admits(const std::string& topic, const Guid& source) const;
     // The daemon at `sender` has made the put of `source`, which replaces its earlier puts. The
     // samples of these must have been submitted to the store.

@@ -68,6 +68,7 @@ class Recorder {
     [[nodiscard]] std::set<Guid> take_streams() { return std::exchange(streams_, {}); }
 
     [[nodiscard]] DaemonCopies& copies() { return copies_; }
+    [[nodiscard]] const DaemonCopies& copies() const { return copies_; }
     [[nodiscard]] std::size_t batch_bytes() const { return batch_.bytes(); }
     [[nodiscard]] const CoherentSets& sets() const { return sets_; }
     [[nodiscard]] std::uint64_t samples_taken() const { return samples_taken_; }

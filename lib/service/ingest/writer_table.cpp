@@ -468,6 +468,18 @@ void WriterTable::retire_absent(ServedGroup& group, Now now) {
     }
 }
 
+// Until then its value would outrank that of a crashed successor, as a live publisher's does.
+void WriterTable::retire_covered(const GuidPrefix& absent, Now now) {
+    for (const Guid& source : parts_.publishers.sources_of(absent)) {
+        const std::string topic = parts_.publishers.life_of(source).topic;
+        for (ServedGroup* group : context_.groups.of_topic(topic)) {
+            if (!group->policy.is_cover() || group->returning.erase(source) == 0) continue;
+            parts_.publishers.on_end(*group, source, Publisher::End::unknown, MonoTime::min());
+            retire(*group, source, now);
+        }
+    }
+}
+
 void WriterTable::on_forgotten(const store::WriterForgotten& forgotten) {
     const Guid& source = forgotten.source_writer;
     if (ServedGroup* const group = context_.groups.find(forgotten.group)) {

@@ -82,6 +82,8 @@ class WriterTable {
                 const EndedWriter* ended = nullptr);
     // Retires the writers that lived when the daemon stopped, and have not come back.
     void retire_absent(ServedGroup& group, Now now);
+    // The same under crash cover, for the writers of a participant that is known to be gone.
+    void retire_covered(const GuidPrefix& absent, Now now);
     void on_forgotten(const store::WriterForgotten& forgotten);
     // Forgets the writers that no group knows, such as those of memory topics after a reboot.
     void forget_unknown();

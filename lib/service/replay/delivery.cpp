@@ -134,6 +134,8 @@ void Delivery::add_reader(LateReader added, Now now) {
         ((is_found_late || !group_.policy.resends_in_doubt) &&
          !reader.location.is_on_this_machine()))
         reader.link_settles = after(now.mono, Timing::periodic_repair);
+    if (!group_.policy.resends_in_doubt && reader.entry != LateReader::Entry::returned)
+        reader.host_poll = LateReader::HostPoll::possible;
     begin_waiting(reader, now.mono);
     if (is_present(reader)) return;
     reader.ticket = context_.next_ticket();
@@ -226,8 +228,17 @@ void Delivery::on_delivered(const Guid& reader, MonoTime now) {
 
 bool Delivery::on_reader_answered(const Guid& reader, std::optional<Outage> outage, MonoTime now) {
     LateReader& late = readers_.at(reader);
-    if (outage && outage->is_long()) late.link_settles = after(now, Timing::periodic_repair);
+    if (outage && outage->is_long()) {
+        late.link_settles = after(now, Timing::periodic_repair);
+        late.host_poll = LateReader::HostPoll::none;
+    }
     return late.wants_history() && late.settling.on_reader_answered(scope(late, now), outage);
+}
+
+void Delivery::on_host_answered(const Guid& reader, MonoTime now) {
+    LateReader& late = readers_.at(reader);
+    if (late.host_poll == LateReader::HostPoll::started)
+        late.link_settles = std::min(late.link_settles, now);
 }
 
 void Delivery::note_progress(const LateReader& reader) {

@@ -35,6 +35,8 @@ class Delivery {
     [[nodiscard]] Settling& settling(const Guid& reader) { return readers_.at(reader).settling; }
     // False: nothing was waiting for the answer.
     bool on_reader_answered(const Guid& reader, std::optional<Outage> outage, MonoTime now);
+    // The writers of the reader's host are known.
+    void on_host_answered(const Guid& reader, MonoTime now);
     // Brings the reader's progress up to the time when it was last heard.
     void on_lease_expired(const Guid& reader, MonoTime last_heard);
     void save_progress();

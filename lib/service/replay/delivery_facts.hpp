@@ -88,6 +88,9 @@ struct StartHold {
 struct ProbeLaunch {
     GuidPrefix participant;
 };
+struct PollHost {  // of the reader
+    Guid reader;
+};
 struct TakeParticipant {  // from the daemon that has precedence
     GuidPrefix participant;
 };
@@ -116,6 +119,7 @@ using DeliveryAction = std::variant<action::ProbeWriter,
                                     action::Monitor,
                                     action::StartHold,
                                     action::ProbeLaunch,
+                                    action::PollHost,
                                     action::TakeParticipant,
                                     action::Prepare,
                                     action::Begin,

@@ -1,5 +1,6 @@
 // The way of a reader from waiting to done.
 #include "discovery/peer_facts.hpp"
+#include "model/map_topics.hpp"
 #include "service/replay/delivery.hpp"
 
 #include <fmt/format.h>
@@ -243,6 +244,10 @@ Circumstances Delivery::circumstances(const LateReader& reader, MonoTime now) co
     }
     if (is_resend && !(has_lacks && group_.policy.is_cover())) return result;
     result.publisher_until = facts_.hold_until(group_, reader);
+    // Many nodes use only the first map that they get.
+    if (may_be_outdated && is_map(group_.meta.key) && keeps_one_value(group_) &&
+        reader.settling.has_empty_writer(scope(reader, now)))
+        result.first_map_until = after(reader.waiting_since, Timing::first_map);
     result.launch_until = launch_until(reader);
     result.company_until = reader.siblings_until;
     return result;
@@ -289,6 +294,11 @@ MonoTime Delivery::start_ready(Now now) {
         if (known.publisher_until == MonoTime::max() && !reader->is_daemon())
             actions_.emplace_back(action::StartHold{reader->data.guid});
         if (is_left) continue;
+        if (reader->host_poll == LateReader::HostPoll::possible &&
+            now.mono < reader->link_settles && reader->link_settles <= known.returning_until) {
+            reader->host_poll = LateReader::HostPoll::started;
+            actions_.emplace_back(action::PollHost{reader->data.guid});
+        }
         if (const Waiting waiting = wait_and_probe(*reader, known, now.mono);
             waiting.reason != Wait::nothing) {
             any_waits = true;

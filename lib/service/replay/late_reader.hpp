@@ -33,6 +33,12 @@ struct LateReader {
         stayed,          // it was present when the daemon, or the topic, was last served
         returned,        // after its lease had expired
     };
+    // Whether an answer of the reader's host may end the wait for `link_settles`; see HostPolls.
+    enum class HostPoll : std::uint8_t {
+        none,
+        possible,
+        started
+    };
     discovery::EndpointData data;
     discovery::Location location;
     std::optional<std::uint64_t> daemon_run;  // set for the ingest reader of another daemon
@@ -56,7 +62,8 @@ struct LateReader {
     MonoTime waiting_since{};
     MonoTime siblings_until{MonoTime::min()};
     MonoTime link_settles{MonoTime::min()};  // writers behind the reader's link may be undiscovered
-    GuidPrefix left_to{};                    // another daemon
+    HostPoll host_poll{HostPoll::none};
+    GuidPrefix left_to{};  // another daemon
     MonoTime left_until{MonoTime::min()};
     // When the launches of the sources that it would get were probed. min(): not in this round.
     MonoTime launch_asked{MonoTime::min()};

@@ -18,7 +18,7 @@ std::optional<Outage> outage_of(const Reachability::Answer& answer, const LateRe
 
 Replay::Replay(Context& context,
                participant::Participant& participant,
-               WriterView sources,
+               participant::Participant& ingest,
                PublisherTable& publishers,
                LaunchTable& launches,
                const CoverJudge& cover,
@@ -30,7 +30,8 @@ Replay::Replay(Context& context,
       launches_(launches),
       cover_(cover),
       peers_(peers),
-      facts_(context, {participant, sources, publishers, cover, peers, reachability_}),
+      host_polls_(ingest),
+      facts_(context, {participant, WriterView(ingest), publishers, cover, peers, reachability_}),
       progress_(context),
       writers_(context, participant, progress_),
       deliveries_(context, progress_, facts_),
@@ -63,6 +64,9 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
         on_publishers_changed(delivery.group().meta.key.topic, now);
     } else if (const auto* launch = std::get_if<action::ProbeLaunch>(&action)) {
         launches_.ask(launch->participant, now.mono);
+    } else if (const auto* poll = std::get_if<action::PollHost>(&action)) {
+        host_polls_.start(
+            poll->reader.prefix, delivery.readers().at(poll->reader).location, now.mono);
     } else if (const auto* take = std::get_if<action::TakeParticipant>(&action)) {
         peers_.take(take->participant);
     } else if (auto* prepare = std::get_if<action::Prepare>(&action)) {
@@ -227,10 +231,20 @@ void Replay::tick_probes(Now now) {
     }
 }
 
+void Replay::tick_host_polls(MonoTime now) {
+    for (const GuidPrefix& participant : host_polls_.tick(now)) {
+        for (const auto& [reader, key] : deliveries_.of_participant(participant)) {
+            deliveries_.find(key)->on_host_answered(reader, now);
+            deliveries_.wake(*deliveries_.find(key));
+        }
+    }
+}
+
 void Replay::tick(Now now) {
     if (deliveries_.take_freed()) retry_refused(now);
     offer_copies();
     tick_probes(now);
+    tick_host_polls(now.mono);
     hide_idle(now);
     for (const DeliveryKey& key : deliveries_.take_due(now.mono)) {
         Delivery& delivery = *deliveries_.find(key);
@@ -247,6 +261,7 @@ MonoTime Replay::next_deadline() const {
                      fetcher_.next_deadline(),
                      writers_.next_deadline(),
                      reachability_.next_deadline(),
+                     host_polls_.next_deadline(),
                      next_probe_.first(),
                      hide_due_.first()});
 }

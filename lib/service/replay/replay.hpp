@@ -2,6 +2,7 @@
 // carries out their actions. No I/O; belongs to the loop.
 #pragma once
 
+#include "service/peers/host_polls.hpp"
 #include "service/replay/payload_fetcher.hpp"
 #include "service/replay/replay_writers.hpp"
 
@@ -17,7 +18,7 @@ class Replay {
     // `rate` is shared by all domains.
     Replay(Context& context,
            participant::Participant& participant,
-           WriterView sources,
+           participant::Participant& ingest,
            PublisherTable& publishers,
            LaunchTable& launches,
            const CoverJudge& cover,
@@ -75,6 +76,7 @@ class Replay {
     void carry_out(Delivery& delivery, DeliveryAction& action, Now now);
     void probe_readers(const ServedGroup& group, Now now);
     void tick_probes(Now now);
+    void tick_host_polls(MonoTime now);
     void offer_copies();
 
     // replay_visibility.cpp
@@ -107,6 +109,7 @@ class Replay {
     const CoverJudge& cover_;
     PeerServices& peers_;
     Reachability reachability_;
+    HostPolls host_polls_;
     DomainFacts facts_;
     ReaderProgress progress_;
     ReplayWriters writers_;

@@ -230,6 +230,18 @@ MonoTime Settling::answers_until(const Scope& scope, bool catches_up) const {
     return until;
 }
 
+bool Settling::has_empty_writer(const Scope& scope) const {
+    for (const ServedGroup* group : scope.facts.rivals(scope.group, scope.reader)) {
+        for (const auto& [guid, writer] : group->writers) {
+            const auto pair = pairs_.find(guid);
+            if (pair != pairs_.end() && !pair->second.has_ended() &&
+                !group->authors.contains(writer.source))
+                return true;
+        }
+    }
+    return false;
+}
+
 void Settling::complete(const Scope& scope, Claim& claim) {
     for (const auto& [source, lack] : std::exchange(doubts_.lacks, {})) {
         claim.doubts.add(source, lack, doubts_.reason);

@@ -55,6 +55,8 @@ class Settling {
     // When the round has waited long enough for the answers, and with `catches_up` for the samples
     // that they name.
     [[nodiscard]] MonoTime answers_until(const Scope& scope, bool catches_up) const;
+    // Whether a writer that matches the reader is live, and has not written yet.
+    [[nodiscard]] bool has_empty_writer(const Scope& scope) const;
     // Adds what the reader may lack, and what the writers have answered.
     void complete(const Scope& scope, Claim& claim);
     // The round leaves the samples from `first` on to the source's writer.

@@ -23,6 +23,7 @@ enum class Wait : std::uint8_t {
     store,              // the store looks for what is kept, or saves what was decided
     promised,           // living writers send it everything, unless they are lost soon
     launch,             // crash cover: whether a process of the publisher's launch is left
+    first_map,          // a live publisher of a map has no value yet
 };
 
 [[nodiscard]] std::string_view name(Wait wait);
@@ -41,6 +42,7 @@ struct Circumstances {
     MonoTime launch_until{MonoTime::min()};
     // When the reader counts as knowing the replay writer without evidence.
     MonoTime announcement_until{MonoTime::max()};
+    MonoTime first_map_until{MonoTime::min()};
 };
 struct Waiting {
     Wait reason{Wait::nothing};

@@ -16,6 +16,7 @@
 #include "service/replay/replay.hpp"
 #include "service/report/parts_remark.hpp"
 #include "service/report/report.hpp"
+#include "service/report/rule_remarks.hpp"
 #include "service/rules/contract_resolver.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/topics/stall_monitor.hpp"
@@ -341,6 +342,7 @@ TopicExplanation explain_topic(const DomainSnapshot& domain, const std::string& 
     explain_readers(domain, result);
     result.launches = explain_launches(domain, topic);
     remark_hidden(domain, result);
+    std::ranges::move(rule_remarks(domain, result), std::back_inserter(result.remarks));
     for (const ServedGroup* group : domain.groups.of_topic(topic)) {
         std::string remark = parts_remark(*group, domain.publishers);
         if (!remark.empty() && std::ranges::count(result.remarks, remark) == 0)

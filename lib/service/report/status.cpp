@@ -7,6 +7,7 @@
 #include "service/report/forecast.hpp"
 #include "service/report/holds.hpp"
 #include "service/report/report.hpp"
+#include "service/report/rule_remarks.hpp"
 #include "service/ros/buffer_channels.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
@@ -196,6 +197,8 @@ TopicStatus status_of(const DomainSnapshot& domain,
     topic.crash_cover = group.policy.is_cover();
     topic.until_launch_ends = group.policy.outlives == ServePolicy::Outlives::any_end_in_launch;
     topic.local_readers = group.policy.is_for_local_readers;
+    topic.is_sent_to_fleet = topic.storage == StorageKind::disk &&
+                             domain.ingest.recorder().copies().is_sent_to_fleet(topic.topic);
     for (const auto& [guid, writer] : group.writers)
         topic.publishers += domain.ingest.writers().has_crashed(writer.source) ? 0U : 1U;
     if (group.writers.empty() && group.unpublished_since)
@@ -462,6 +465,8 @@ DomainStatus domain_status(const DomainSnapshot& domain) {
     result.replay_prefix = domain.options.sides[Side::replay].identity.prefix;
     result.participants = domain.ingest_side.spdp().participants().size();
     result.hidden = hidden_processes(domain);
+    for (auto& [topic, text] : missed_names(domain))
+        result.missed_names.push_back(std::move(text));
     result.addresses = addresses(domain);
     result.discovery_servers = domain.servers.status();
     result.host = domain.options.host_name;

@@ -3,6 +3,7 @@
 #include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
 #include "discovery/peer_facts.hpp"
+#include "model/ros_names.hpp"
 #include "model/rtps_time.hpp"
 #include "wire/cdr.hpp"
 
@@ -48,6 +49,14 @@ std::optional<ParticipantNodes> decode(ByteView body, std::endian order, std::si
         return entry.first.prefix == result.participant;
     });
     return is_whole && is_own ? std::optional(std::move(result)) : std::nullopt;
+}
+
+// A transform listener adds a node of its own to any program.
+bool are_tool_nodes(const std::vector<std::string>& names) {
+    return std::ranges::any_of(names, is_tool_node) &&
+           std::ranges::all_of(names, [](const std::string& name) {
+               return is_tool_node(name) || name.starts_with("transform_listener_impl_");
+           });
 }
 
 // Many topics may come at once.
@@ -230,9 +239,7 @@ void RosGraph::take(const rtps::ReceivedSample& sample, Now now) {
     Nodes& nodes = nodes_[told->participant];
     // A process that shuts down removes its nodes first, and keeps its kind.
     if (!told->names.empty()) {
-        const bool is_tool = std::ranges::all_of(
-            told->names, [](const std::string& name) { return name.starts_with("_ros2cli_"); });
-        nodes.kind = is_tool ? Kind::tool : Kind::node;
+        nodes.kind = are_tool_nodes(told->names) ? Kind::tool : Kind::node;
         nodes.first = told->first_node;
     }
     auto& known = nodes.of_endpoint;

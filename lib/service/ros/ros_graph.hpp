@@ -55,7 +55,7 @@ class RosGraph {
         not_ros,  // no writer of the topic is known, so far
         pending,  // has such a writer, but has named no node yet
         node,
-        tool  // all its nodes are those of the ros2 command
+        tool  // see is_tool_node()
     };
 
     RosGraph(Context& context,

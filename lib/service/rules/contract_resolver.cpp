@@ -5,6 +5,7 @@
 #include "base/glob.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
+#include "config/command_topics.hpp"
 #include "model/cover_rule.hpp"
 #include "model/ros_names.hpp"
 #include "model/rtps_time.hpp"
@@ -78,6 +79,21 @@ ServeReason explain_internal(std::string_view topic, const TopicRule* rule) {
     return reason;
 }
 
+ServeReason explain_command(const TopicRule& rule) {
+    return {fmt::format("the topic is a command or a flag, which the rule at {} leaves out: an "
+                        "ended node's last value could move the robot",
+                        rule.origin),
+            "if an old value is safe, give the topic a rule with storage: memory and after: crash"};
+}
+
+// A writer's cleanup delay would delete what the operator has asked to keep. ROS 2 itself cannot
+// set one, but bridges do.
+bool overrides_announced_cleanup(const TopicRule& rule, const GroupKey& key) {
+    return config::is_written_by_keep(rule) ||
+           (ros_topic_of_dds(key.topic) && key.durability == DurabilityKind::transient_local &&
+            !asks_for_cover(rule));
+}
+
 ServeReason left_alone(std::string_view publisher) {
     return {fmt::format("crash cover does not record {}", publisher),
             format_advice("to keep the topic anyway, use 'sudo durabilityctl keep TOPIC'")};
@@ -90,7 +106,9 @@ const TopicRule* find_rule(std::span<const TopicRule> rules,
                            std::string_view type,
                            std::span<const std::string> partitions) {
     const auto matches = [&](const TopicRule& rule) {
-        if (!glob_matches(rule.topic, topic) || !glob_matches(rule.type, type)) return false;
+        if (!config::matches_name(rule, topic) || !glob_matches(rule.type, type) ||
+            (rule.kind == TopicKind::command && !config::is_command_or_flag(topic, type)))
+            return false;
         if (partitions.empty()) return glob_matches(rule.partition, "");
         return std::ranges::any_of(partitions, [&](const std::string& partition) {
             return glob_matches(rule.partition, partition);
@@ -113,6 +131,7 @@ ServeReason explain(ServeVerdict verdict,
             return {"the writer offers VOLATILE, so there is nothing to keep",
                     fmt::format("let the writer offer {}", name(weakest_served(rule)))};
         case ServeVerdict::too_weak: {
+            if (rule != nullptr && rule->kind == TopicKind::command) return explain_command(*rule);
             ServeReason reason{
                 fmt::format("the writer offers {}, and the weakest durability served {} is {}",
                             name(offered),
@@ -136,8 +155,8 @@ ServeReason explain(ServeVerdict verdict,
             return left_alone("a publisher with a liveliness lease or a deadline");
         case ServeVerdict::best_effort:
             return left_alone("a best-effort publisher");
-        case ServeVerdict::command_line_tool:
-            return left_alone("a command-line tool");
+        case ServeVerdict::tool:
+            return left_alone("a tool, such as the ros2 command, a bag player or rqt");
         case ServeVerdict::unnamed_node:
             return left_alone("a ROS 2 process that has not named its node yet");
         case ServeVerdict::other_host:
@@ -207,6 +226,12 @@ ResolvedContract resolve_group(const TopicRule* rule,
                                const Contract& daemon_default) {
     ResolvedContract result = resolve(rule, meta.qos.durability_service, daemon_default);
     Contract& contract = result.contract;
+    if (rule != nullptr && !rule->contract.cleanup_delay &&
+        contract.cleanup_delay < daemon_default.cleanup_delay &&
+        overrides_announced_cleanup(*rule, meta.key)) {
+        contract.cleanup_delay = daemon_default.cleanup_delay;
+        result.source = ContractSource::rule;
+    }
     // One broadcaster's transforms must not evict those of another.
     const bool evicts_frames =
         contract.history == ContractHistory::keep_last && is_static_transforms(meta.key);

@@ -19,7 +19,7 @@
 
 namespace durability::service {
 
-// The first rule whose topic, type and partition globs match; of several partitions one suffices.
+// The first rule whose topic, type, kind and partition match; of several partitions one suffices.
 [[nodiscard]] const TopicRule* find_rule(std::span<const TopicRule> rules,
                                          std::string_view topic,
                                          std::string_view type,
@@ -39,7 +39,7 @@ enum class ServeVerdict : std::uint8_t {
     // Crash cover leaves these writers alone (rules/crash_cover.hpp):
     silence_is_signal,  // finite liveliness lease or deadline
     best_effort,
-    command_line_tool,
+    tool,
     unnamed_node,  // not known yet to be a node or a tool
     other_host,
     stream,  // a writer of the topic publishes continuously
@@ -119,7 +119,8 @@ struct ResolvedContract {
                                        const Contract& daemon_default);
 
 // The same for a group. A requested history has scope `node` only if its rule says so. Otherwise
-// its limits count over the topic, and so across the restarts of its nodes.
+// its limits count over the topic, and so across the restarts of its nodes. An announced cleanup
+// delay does not shorten what `keep`, or a like rule for a latched ROS 2 topic, has promised.
 [[nodiscard]] ResolvedContract resolve_group(const TopicRule* rule,
                                              const GroupMeta& meta,
                                              const Contract& daemon_default);

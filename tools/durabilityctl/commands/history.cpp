@@ -1,5 +1,6 @@
 // durabilityctl history TOPIC
 #include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/sources/map_extents.hpp"
 #include "durabilityctl/sources/topic_sources.hpp"
 #include "durabilityctl/views/history_view.hpp"
 
@@ -19,7 +20,7 @@ Outcome run_history(const Arguments& arguments) {
     if (sources->domains.empty()) return no_such_topic(arguments);
     Histories all;
     for (const TopicSource& domain : sources->domains)
-        all.domains.push_back(domain.history);
+        add_map_extents(*domain.source, all.domains.emplace_back(domain.history));
     if (arguments.json) {
         print(control::encode_data(all) + "\n");
         return 0;

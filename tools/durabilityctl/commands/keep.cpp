@@ -14,6 +14,7 @@
 #include "base/quoting.hpp"
 #include "base/replace_file.hpp"
 #include "base/text.hpp"
+#include "model/group.hpp"
 
 #include <fmt/format.h>
 
@@ -267,6 +268,16 @@ std::string hold_text(const Arguments& arguments) {
                        format_duration(*arguments.hold));
 }
 
+// A rule of the operator's, or default_contract, can limit what `keep` promises.
+std::string cleanup_text(const std::vector<TopicStatus>& rows) {
+    Duration delay = infinite_duration;
+    for (const TopicStatus& row : rows)
+        delay = std::min(delay, delay_after_writer(row.contract));
+    if (delay == infinite_duration) return {};
+    return fmt::format("; cleanup_delay removes a publisher's messages {} after its end",
+                       format_duration(delay));
+}
+
 // What has become of a topic that is to be kept there.
 Result<std::string> outcome_of(const Arguments& arguments, const KeepRule& rule) {
     const StorageKind wanted = storage_of(arguments);
@@ -325,10 +336,11 @@ Result<std::string> outcome_of(const Arguments& arguments, const KeepRule& rule)
     }
     const std::string_view in_store =
         lacks_disk ? "survives its node, but no reboot" : "survives its node and a reboot";
-    return fmt::format("{} {}; {} kept now{}",
+    return fmt::format("{} {}; {} kept now{}{}",
                        rule.topic.label(),
                        wanted == StorageKind::memory ? survival_text(general) : in_store,
                        counted(samples, "message"),
+                       cleanup_text(rows),
                        by);
 }
 
@@ -392,8 +404,16 @@ Outcome forget_topic(const Arguments& arguments, const KeepRule& rule) {
     const RuleForTopic general = general_rule(*rules);
     RuleForTopic now = general;
     const std::vector<TopicStatus> rows = rows_of(*status, topic);
-    if (const auto served = std::ranges::find_if(rows, is_served); served != rows.end())
+    const auto served = std::ranges::find_if(rows, is_served);
+    // The rule for commands may decide, which only a row's type shows.
+    const auto is_left_out = [&](const RuleForTopic& one) {
+        return !one.storage && std::ranges::count(rows, one.where, &TopicStatus::rule) > 0;
+    };
+    if (served != rows.end()) {
         now = rule_of(*served);
+    } else if (std::ranges::any_of(*rules, is_left_out)) {
+        now = {};
+    }
     std::string by = now.where.empty() ? "its publisher asks for that"
                                        : fmt::format("the rule at {} says so", now.where);
     if (now.where == general.where && now.storage == StorageKind::disk &&

@@ -91,7 +91,9 @@ std::string rule_text(const TopicSelector& topic,
     if (general_rule(rules).where.empty()) rules.emplace_back();
     for (const RuleForTopic& rule : rules) {
         // The packaged rules for single types only choose the readers, and a kept topic has all.
-        if (rule.is_partial && is_packaged(rule) && !arguments.until_launch_ends) continue;
+        // The one for commands keeps nothing.
+        if (rule.is_partial && is_packaged(rule) && (!arguments.until_launch_ends || !rule.storage))
+            continue;
         text += fmt::format(
             "  - topic: {}\n"
             "    serve: transient_local\n"

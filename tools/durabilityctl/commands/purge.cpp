@@ -143,6 +143,19 @@ std::string kept_pins_line(const Arguments& arguments, const PurgeOutcome& outco
                        outcome.kept_pins == 1 ? "s" : "");
 }
 
+// Empty unless durability-fleet passes the purge on.
+std::string fleet_line(const Arguments& arguments, const PurgeOutcome& outcome) {
+    if (outcome.samples == 0 || !arguments.state_dir.empty()) return "";
+    const auto reply = ask_daemon(arguments, control::Request{control::Command::topics});
+    const auto is_sent = [&](const DomainStatus& domain) {
+        return std::ranges::any_of(domain.topics, [&](const TopicStatus& topic) {
+            return topic.topic == arguments.words.front() && topic.is_sent_to_fleet;
+        });
+    };
+    if (!reply || std::ranges::none_of(reply->status.domains, is_sent)) return "";
+    return "The purge also reaches the fleet's server, and from the site every robot.\n";
+}
+
 // Whether the person at the terminal wants it.
 Result<bool> is_wanted(const Arguments& arguments) {
     Arguments trial = arguments;
@@ -150,10 +163,11 @@ Result<bool> is_wanted(const Arguments& arguments) {
     const auto outcome = purge(trial);
     if (!outcome) return tl::unexpected(outcome.error());
     if (outcome->samples == 0 && outcome->versions == 0) return true;
-    print_text(fmt::format("This removes {}{}.\n{}Continue? [y/N] ",
+    print_text(fmt::format("This removes {}{}.\n{}{}Continue? [y/N] ",
                            what_goes(arguments, *outcome),
                            what_stays(*outcome),
-                           kept_pins_line(arguments, *outcome)));
+                           kept_pins_line(arguments, *outcome),
+                           fleet_line(arguments, *outcome)));
     flush();
     std::string answer;
     std::getline(std::cin, answer);
@@ -183,7 +197,7 @@ Outcome run_purge(const Arguments& arguments) {
                                    what_stays(*outcome));
     if (outcome->samples == 0 && outcome->latched == 0 && outcome->versions == 0)
         text += ": " + why_nothing(arguments, *outcome);
-    print_text(text + "\n" + kept_pins_line(arguments, *outcome));
+    print_text(text + "\n" + kept_pins_line(arguments, *outcome) + fleet_line(arguments, *outcome));
     if (outcome->damaged_files > 0 && (arguments.writer || arguments.instance)) {
         print_text(
             "The purge also applies to what 'durabilityctl repair' finds in damaged files.\n");

@@ -66,11 +66,11 @@ std::string text_of(const ReloadVerdict& verdict, bool is_store_in_memory) {
     return text;
 }
 
-bool moves_to_store_in_memory(const Arguments& arguments, const ReloadVerdict& verdict) {
-    if (std::ranges::count(verdict.topics, TopicEffect::Kind::to_disk, &TopicEffect::kind) == 0)
-        return false;
-    const auto reply = ask_daemon(arguments, control::Request{control::Command::topics});
-    return reply && has_store_in_memory(reply->status);
+void warn_of_missed_names(const ServiceStatus& status) {
+    for (const DomainStatus& domain : status.domains) {
+        for (const std::string& sentence : domain.missed_names)
+            print_error("warning: " + printable(sentence, 1'000));
+    }
 }
 
 }  // namespace
@@ -94,7 +94,9 @@ Outcome run_reload(const Arguments& arguments) {
         print_error("the configuration was not reloaded; the previous one stays in effect");
         return status;
     }
-    const std::string lines = text_of(verdict, moves_to_store_in_memory(arguments, verdict));
+    const auto after = ask_daemon(arguments, control::Request{control::Command::topics});
+    if (after) warn_of_missed_names(after->status);
+    const std::string lines = text_of(verdict, after && has_store_in_memory(after->status));
     print_text(lines.empty() ? std::string("nothing has changed\n") : lines);
     return status;
 }

@@ -4,7 +4,6 @@
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/nav2_release.hpp"
 #include "durabilityctl/sources/source.hpp"
-#include "durabilityctl/transfer/command_topics.hpp"
 #include "durabilityctl/transfer/topic_choice.hpp"
 #include "durabilityctl/views/overview.hpp"
 #include "durabilityctl/views/transfer_progress.hpp"
@@ -12,6 +11,7 @@
 
 #include "base/clock.hpp"
 #include "base/text.hpp"
+#include "config/command_topics.hpp"
 #include "exchange/state_file.hpp"
 #include "model/ros_names.hpp"
 
@@ -33,8 +33,9 @@ std::string last_name_in(std::string path) {
 // Why the topic is left out; empty if it is taken.
 std::string why_left_out(const state::TopicSummary& topic, Chosen chosen) {
     if (!topic.obstacle.empty() || chosen == Chosen::by_name) return topic.obstacle;
-    const std::string reason =
-        is_command_topic(topic.topic, topic.types) ? "it can move a robot" : topic.reservation;
+    const std::string reason = config::is_command_topic(topic.topic, topic.types)
+                                   ? "it can move a robot"
+                                   : topic.reservation;
     return reason.empty() ? reason : reason + how_to_name(topic.topic);
 }
 

@@ -45,6 +45,15 @@ std::string marks_text(const TopicVersion& version) {
     return fmt::format("{}", fmt::join(marks, ", "));
 }
 
+std::string measures_text(const TopicVersion& version) {
+    std::vector<std::string> parts;
+    if (version.extent)
+        parts.push_back(
+            fmt::format("{:.1f} x {:.1f} m", version.extent->width, version.extent->height));
+    if (version.stood) parts.push_back("stood for " + brief_duration(*version.stood));
+    return fmt::format("{}", fmt::join(parts, ", "));
+}
+
 std::string origin_text(const TopicVersion& version) {
     return fmt::format("{}, {}", sources_text(version), time_of_version(version));
 }
@@ -61,7 +70,9 @@ std::string history_text(const TopicHistory& history, std::size_t width) {
                    sources_text(version),
                    std::to_string(version.samples),
                    rounded_size(version.payload_bytes)});
-        if (const std::string marks = marks_text(version); !marks.empty()) table.add_note(marks);
+        std::vector notes{measures_text(version), marks_text(version)};
+        std::erase(notes, "");
+        if (!notes.empty()) table.add_note(fmt::format("{}", fmt::join(notes, "; ")));
     };
     add(history.current);
     std::ranges::for_each(history.versions, add);

@@ -11,6 +11,8 @@ namespace durability::ctl {
 [[nodiscard]] std::string sources_text(const TopicVersion& version);
 // "pinned", "same as current", "damaged", several of these, or nothing.
 [[nodiscard]] std::string marks_text(const TopicVersion& version);
+// "20.5 x 31.2 m, stood for 12 min", as far as that is known.
+[[nodiscard]] std::string measures_text(const TopicVersion& version);
 // "/slam_toolbox, 2024-05-01 12:00:00 +0200"
 [[nodiscard]] std::string origin_text(const TopicVersion& version);
 // A table of the current state and the versions, at most `width` wide (0: no limit).

@@ -93,10 +93,11 @@ std::string headline_of(const std::vector<TopicLine>& topics) {
     return fmt::format("{}: {}.", counted(names.size(), "latched topic"), fmt::join(parts, ", "));
 }
 
-// A reader that something could be done for.
+// A reader that something should be done for. A VOLATILE one has asked for no history.
 void add_unserved(const ReaderStatus& reader, std::vector<Concern>& concerns) {
     const bool is_stalled = reader.state == "stalled";
-    if (reader.cure.empty() && !is_stalled) return;
+    if (!is_stalled && (reader.cure.empty() || reader.durability == DurabilityKind::volatile_))
+        return;
     concerns.push_back({people_name(reader.topic),
                         fmt::format("{} {}: {}",
                                     people_name(reader.owner, to_string(reader.guid)),
@@ -293,6 +294,8 @@ Overview overview_of(const ServiceStatus& status) {
         for (const ReaderStatus& reader : domain.readers)
             add_unserved(reader, overview.concerns);
         for (const std::string& sentence : domain.hidden)
+            overview.concerns.push_back({"", printable(sentence, 1'000), ""});
+        for (const std::string& sentence : domain.missed_names)
             overview.concerns.push_back({"", printable(sentence, 1'000), ""});
     }
     std::ranges::stable_sort(overview.topics, {}, &TopicLine::name);

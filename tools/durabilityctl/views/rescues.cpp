@@ -24,8 +24,19 @@
 namespace durability::ctl {
 namespace {
 
-// A version on disk needs no action, so it is news only for a while.
+// A map on disk needs no action, so it is news only for a while.
 constexpr Duration news_period = std::chrono::hours{1};
+
+constexpr const char* export_purpose = "To export it for Nav2";
+
+// Whether a node has exited with a map that may exist in no file. A map server's came from one.
+bool may_be_unsaved(const WriterStatus& writer, const TopicStatus& topic) {
+    return writer.owner.end == "exit" && topic.publishers == 0 &&
+           topic.type == wire::occupancy_grid_type && topic.topic.ends_with("/map") &&
+           !writer.owner.node.ends_with("map_server") &&
+           (writer.is_served || !writer.withheld.empty()) &&
+           (topic.storage == StorageKind::memory || writer.owner.ended <= news_period);
+}
 
 class RescueFinder {
   public:
@@ -75,22 +86,31 @@ class RescueFinder {
         const bool stands_in =
             writer.is_served && (has_crashed || topic.until_launch_ends) &&
             (topic.crash_cover || (topic.publishers == 0 && ros_topic_of_dds(topic.topic)));
-        const bool can_be_saved = has_crashed && topic.crash_cover && !keep.empty() &&
-                                  !writer.withheld.empty() &&
-                                  survival_of(topic) != Survival::nothing && is_last(writer);
-        if (!stands_in && !can_be_saved) return;
+        const bool is_last_map =
+            !keep.empty() && survival_of(topic) != Survival::nothing && is_last(writer);
+        const bool can_be_saved = has_crashed ? topic.crash_cover && !writer.withheld.empty()
+                                              : may_be_unsaved(writer, topic);
+        if (!stands_in && !(is_last_map && can_be_saved)) return;
         RescuedTopic rescued{topic.topic,
                              fmt::format("({}) {}.",
                                          rounded_size(writer.retained_bytes),
-                                         stands_in ? "is served in its place"
-                                                   : "is stored, but not served: " +
-                                                         printable(writer.withheld, 400))};
+                                         writer.is_served ? "is served in its place"
+                                                          : "is stored, but not served: " +
+                                                                printable(writer.withheld, 400))};
         rescued.is_map = !keep.empty();
-        if (rescued.is_map && (topic.crash_cover || topic.storage == StorageKind::memory))
+        if (is_last_map && topic.type == wire::occupancy_grid_type)
+            rescued.steps.push_back(
+                {export_purpose, command("export --map rescued --topic", topic.topic)});
+        if (rescued.is_map && (topic.crash_cover || topic.storage == StorageKind::memory)) {
             rescued.steps.push_back({"To save it", keep});
-        rescued.steps.push_back({"To drop it",
-                                 is_alone(writer, topic) ? command("purge", topic.topic)
-                                                         : purge_of(writer.guid, topic.topic)});
+        } else if (has_earlier_map(topic.topic)) {
+            rescued.steps.push_back(
+                {"To go back to the map before", command("rollback", topic.topic)});
+        }
+        rescued.steps.push_back(
+            {topic.is_sent_to_fleet ? "To drop it, also on the fleet's server" : "To drop it",
+             is_alone(writer, topic) ? command("purge", topic.topic)
+                                     : purge_of(writer.guid, topic.topic)});
         add(people_name(writer.owner, to_string(writer.guid)),
             describe_end(writer.owner),
             std::move(rescued));
@@ -104,6 +124,11 @@ class RescueFinder {
                                          version.number,
                                          version.is_in_memory ? ", until the reboot" : "")};
         rescued.is_map = true;
+        if (map.type == wire::occupancy_grid_type)
+            rescued.steps.push_back(
+                {export_purpose,
+                 command(fmt::format("export --map rescued --version {} --topic", version.number),
+                         map.topic)});
         if (version.is_in_memory) {
             rescued.steps.push_back({"To save it", keep_suggestion(map.topic, map.type)});
         } else {
@@ -111,15 +136,16 @@ class RescueFinder {
                 {"To serve it, stop the publisher and run",
                  fmt::format("{} {}", command("rollback", map.topic), version.number)});
         }
-        if (map.type == wire::occupancy_grid_type)
-            rescued.steps.push_back(
-                {"To export it",
-                 command(fmt::format("export --map rescued --version {} --topic", version.number),
-                         map.topic)});
         if (map.writer) rescued.steps.push_back({"To drop it", purge_of(*map.writer, map.topic)});
         if (std::ranges::count(domain_.map_versions, map.topic, &MapVersion::topic) > 1)
             rescued.steps.push_back({"To list all versions", command("history", map.topic)});
         add(sources_text(version), "crashed, and its map was replaced", std::move(rescued));
+    }
+
+    [[nodiscard]] bool has_earlier_map(const std::string& topic) const {
+        return std::ranges::any_of(domain_.map_versions, [&](const MapVersion& map) {
+            return map.topic == topic && !map.version.is_current && !map.version.is_damaged;
+        });
     }
 
     void add(const std::string& node, const std::string& end, RescuedTopic topic) {

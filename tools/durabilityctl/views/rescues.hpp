@@ -1,4 +1,5 @@
-// Which nodes have crashed, what the daemon has of them, and how to save or drop that. Pure.
+// Which nodes have crashed or have left a map behind, what the daemon has of them, and how to save
+// or drop that. Pure.
 #pragma once
 
 #include "model/status.hpp"
@@ -20,7 +21,7 @@ struct RescuedTopic {
     bool is_map{false};
 };
 
-// The crash of one node.
+// The end of one node.
 struct Rescue {
     std::uint32_t domain{0};
     std::string node;

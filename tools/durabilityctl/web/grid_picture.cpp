@@ -1,48 +1,65 @@
 #include "durabilityctl/web/grid_picture.hpp"
 
+#include "durabilityctl/sources/map_extents.hpp"
+
 #include <algorithm>
-#include <variant>
+#include <cmath>
+#include <cstdint>
 
 namespace durability::ctl {
 namespace {
 
-std::int64_t number_of(const types::Scalar& value) {
-    if (const auto* number = std::get_if<std::int64_t>(&value)) return *number;
-    const auto* number = std::get_if<std::uint64_t>(&value);
-    return number == nullptr ? 0 : static_cast<std::int64_t>(*number);
+// `factor` is at least 1: the side of a pixel, in pixels of the original. `shade` gives those.
+template <class Shade>
+GridPicture shrunk(const GridPicture& original, std::size_t count, double factor, Shade shade) {
+    const auto place = [factor](std::size_t at) {
+        return static_cast<std::size_t>(static_cast<double>(at) / factor);
+    };
+    GridPicture picture{place(original.width - 1) + 1, place(original.height - 1) + 1};
+    picture.metres_per_pixel = original.metres_per_pixel * factor;
+    picture.cells.assign(picture.width * picture.height, ' ');
+    for (std::size_t row = 0, at = 0; row < original.height && at < count; ++row) {
+        const std::size_t first = place(row) * picture.width;
+        for (std::size_t column = 0; column < original.width && at < count; ++column, ++at) {
+            char& pixel = picture.cells[first + place(column)];
+            pixel = std::max(pixel, shade(at));  // a blank is less than every digit
+        }
+    }
+    return picture;
+}
+
+double longest_side(const GridPicture& picture) {
+    return static_cast<double>(std::max(picture.width, picture.height));
 }
 
 }  // namespace
 
-void GridPicture::member(std::string_view name) {
-    member_ = name == "width"    ? Member::width
-              : name == "height" ? Member::height
-              : name == "data"   ? Member::data
-                                 : Member::other;
+GridPicture picture_of(const wire::OccupancyGrid& grid) {
+    if (grid.width == 0 || grid.height == 0) return {};
+    GridPicture whole{grid.width, grid.height};
+    if (extent_of(grid)) whole.metres_per_pixel = static_cast<double>(grid.resolution);
+    const double factor = std::ceil(longest_side(whole) / message_picture_side);
+    return shrunk(whole, grid.cells.size(), factor, [&](std::size_t at) {
+        constexpr int fully_occupied = 99;
+        const std::uint8_t cell = grid.cells[at];  // an int8, which is negative where unknown
+        if (cell > INT8_MAX) return ' ';
+        return static_cast<char>('0' + std::min<int>(cell, fully_occupied) / 10);
+    });
 }
 
-void GridPicture::begin_elements() {
-    if (member_ != Member::data || real_width_ == 0 || real_height_ == 0) return;
-    scale_ = (std::max(real_width_, real_height_) + longest_side - 1) / longest_side;
-    width_ = (real_width_ + scale_ - 1) / scale_;
-    height_ = (real_height_ + scale_ - 1) / scale_;
-    cells_.assign(width_ * height_, ' ');
-}
-
-void GridPicture::scalar(const types::Scalar& value) {
-    const std::int64_t number = number_of(value);
-    constexpr std::int64_t largest = UINT32_MAX;
-    if (member_ == Member::width)
-        real_width_ = static_cast<std::uint64_t>(std::clamp<std::int64_t>(number, 0, largest));
-    if (member_ == Member::height)
-        real_height_ = static_cast<std::uint64_t>(std::clamp<std::int64_t>(number, 0, largest));
-    if (member_ != Member::data || cells_.empty()) return;
-    const std::uint64_t row = next_ / real_width_;
-    const std::uint64_t column = next_++ % real_width_;
-    if (row >= real_height_ || number < 0) return;
-    char& cell = cells_[(row / scale_) * width_ + column / scale_];
-    // A blank is less than every digit.
-    cell = std::max(cell, static_cast<char>('0' + std::min<std::int64_t>(number, 99) / 10));
+void share_scale(std::span<GridPicture> pictures) {
+    double scale = 0;
+    for (const GridPicture& one : pictures) {
+        if (one.cells.empty()) continue;
+        const double factor = std::max(1.0, longest_side(one) / version_picture_side);
+        scale = std::max(scale, one.metres_per_pixel * factor);
+    }
+    for (GridPicture& one : pictures) {
+        if (one.cells.empty()) continue;
+        one = shrunk(one, one.cells.size(), scale / one.metres_per_pixel, [&](std::size_t at) {
+            return one.cells[at];
+        });
+    }
 }
 
 }  // namespace durability::ctl

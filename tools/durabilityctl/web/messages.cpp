@@ -1,5 +1,6 @@
 #include "durabilityctl/web/messages.hpp"
 
+#include "durabilityctl/sources/map_extents.hpp"
 #include "durabilityctl/sources/ros_environment.hpp"
 #include "durabilityctl/sources/topic_sources.hpp"
 #include "durabilityctl/views/history_view.hpp"
@@ -24,13 +25,16 @@ constexpr std::size_t most_messages = 10;
 constexpr std::size_t most_versions = 12;
 constexpr std::size_t longest_message = 64U << 10U;
 
-// Null unless the message is a map.
-PageJson grid_json(const state::VisitedSample& one, const state::MessageReader& reader) {
-    GridPicture grid;
-    if (one.group.key.type != wire::occupancy_grid_type ||
-        !reader.read(one.sample.payload, 0, grid).empty() || grid.cells().empty())
-        return nullptr;
-    return {{"width", grid.width()}, {"height", grid.height()}, {"cells", grid.cells()}};
+// Nothing unless the message is a map.
+std::optional<wire::OccupancyGrid> grid_in(const state::VisitedSample& one) {
+    if (one.group.key.type != wire::occupancy_grid_type) return std::nullopt;
+    return wire::decode_occupancy_grid(one.sample.payload);
+}
+
+// Null for an empty picture.
+PageJson grid_json(const GridPicture& picture) {
+    if (picture.cells.empty()) return nullptr;
+    return {{"width", picture.width}, {"height", picture.height}, {"cells", picture.cells}};
 }
 
 class MessagesView {
@@ -88,7 +92,8 @@ class MessagesView {
         json["problem"] = reader.read(one.sample.payload, 0, value);
         if (text.size() >= longest_message) text += "...\n";
         json["text"] = valid_utf8(text);
-        if (PageJson grid = grid_json(one, reader); !grid.is_null()) json["grid"] = std::move(grid);
+        if (const auto grid = grid_in(one); grid && !grid->cells.empty())
+            json["grid"] = grid_json(picture_of(*grid));
         return json;
     }
 
@@ -97,14 +102,20 @@ class MessagesView {
         PageJson rows = PageJson::array();
         const auto history = source_.history(topic_);
         if (!history || history->versions.empty()) return rows;
-        rows.push_back(version_json(history->current));
+        std::vector<GridPicture> pictures;
+        rows.push_back(version_json(history->current, pictures.emplace_back()));
         for (const TopicVersion& version : history->versions) {
-            if (rows.size() <= most_versions) rows.push_back(version_json(version));
+            if (rows.size() <= most_versions)
+                rows.push_back(version_json(version, pictures.emplace_back()));
         }
+        share_scale(pictures);
+        for (std::size_t i = 0; i < pictures.size(); ++i)
+            rows[i]["grid"] = grid_json(pictures[i]);
         return rows;
     }
 
-    PageJson version_json(const TopicVersion& version) {
+    // Also draws the version's map, if it is one.
+    PageJson version_json(TopicVersion version, GridPicture& picture) {
         PageJson json;
         json["name"] = version.number == 0 ? "Current" : fmt::format("Version {}", version.number);
         json["marks"] = marks_text(version);
@@ -118,11 +129,14 @@ class MessagesView {
                 valid_utf8(fmt::format("{} {}", command_for("rollback", topic_), version.number));
         if (version.is_in_memory) json["keep"] = valid_utf8(command_for("keep", topic_));
         Arrival newest = 0;
-        const auto walked = walk(version.number, 1, [&](const auto& one, const auto& reader) {
-            if (one.sample.arrival < newest) return;
+        const auto walked = walk(version.number, 1, [&](const auto& one, const auto& /*reader*/) {
+            const auto grid = grid_in(one);
+            if (!grid || one.sample.arrival < newest) return;
             newest = one.sample.arrival;
-            json["grid"] = grid_json(one, reader);
+            picture = picture_of(*grid);
+            version.extent = extent_of(*grid);
         });
+        json["measures"] = measures_text(version);
         if (!walked) json["marks"] = printable(walked.error().text(), 400);
         return json;
     }

@@ -148,10 +148,18 @@ function latest_messages(publishers) {
 
 // The versions of a topic, side by side
 
-function version_card(one) {
+// The pictures have one scale, and `side` is the longest side of any.
+function version_drawing(grid, side) {
+  const canvas = drawing(grid);
+  canvas.style.width = 100 * grid.width / side + '%';
+  return canvas;
+}
+
+function version_card(one, side) {
   return make('li', {},
     make('p', {}, make('strong', {}, one.name), one.marks && make('span', {class: 'quiet small'}, ' ' + one.marks)),
-    one.grid ? drawing(one.grid) : '',
+    one.grid ? version_drawing(one.grid, side) : '',
+    one.measures ? make('p', {class: 'small'}, one.measures) : '',
     quiet(one.source, one.written_ms && clock(one.written_ms), one.size),
     one.keep ? make('p', {class: 'small'}, 'To save it: ', make('code', {}, one.keep)) : '',
     one.command ? make('p', {class: 'small'}, one.keep ? 'Then, to restore it: ' : 'To restore it: ',
@@ -160,10 +168,11 @@ function version_card(one) {
 
 function versions_section() {
   const is_shown = document.getElementById('versions')?.dataset.version === messages.version;
+  const side = Math.max(...(messages.versions ?? []).map(({grid}) => grid ? Math.max(grid.width, grid.height) : 0));
   return messages.versions?.length ? make('section', {id: 'earlier'},
     make('h2', {}, 'Versions'),
     make('ul', {id: 'versions', 'data-version': messages.version},
-      is_shown ? [] : messages.versions.map(version_card))) : '';
+      is_shown ? [] : messages.versions.map((one) => version_card(one, side)))) : '';
 }
 
 // The line of time

@@ -1,5 +1,6 @@
 #include "fleet/protocol/link.hpp"
 
+#include "fleet/protocol/missed_names.hpp"
 #include "fleet/protocol/pin_restorer.hpp"
 #include "fleet/protocol/pin_sender.hpp"
 #include "fleet/protocol/receiver.hpp"
@@ -64,6 +65,7 @@ Due Link::Incarnation::step(MonoTime now) {
     };
     then([&] { return restorer.step(now); });
     then([&] { return site.step(now); });
+    report_missed_names(context, site.head());
     then([&] { return receiver.step(now); });
     then([&] { return upkeep.step(sender.upload(), now); });
     // Pins get the rate after current states on the way down. On the way up they get it first,

@@ -1,4 +1,4 @@
-#include "durabilityctl/transfer/command_topics.hpp"
+#include "config/command_topics.hpp"
 
 #include "config/quantity.hpp"
 #include "model/ros_names.hpp"
@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <array>
 
-namespace durability::ctl {
+namespace durability::config {
 namespace {
 
 // clang-format off
@@ -32,20 +32,23 @@ bool is_map_or_drawing(const std::string& type) {
            type.starts_with("moveit_msgs::msg::dds_::Display");
 }
 
-bool is_command_type(const std::string& dds_type) {
-    const std::string ros_type = ros_type_of_dds(dds_type).value_or("");
-    std::string_view type = ros_type;
+// "geometry_msgs/msg/Twist" for a TwistStamped. Empty for a type that is none of ROS 2.
+std::string type_stem(std::string_view dds_type) {
+    std::string type = ros_type_of_dds(dds_type).value_or("");
     for (const std::string_view suffix : {"Array", "Stamped", "Array", "2D", "s"}) {
-        if (type.ends_with(suffix)) type.remove_suffix(suffix.size());
+        if (type.ends_with(suffix)) type.erase(type.size() - suffix.size());
     }
-    return std::ranges::any_of(command_packages,
-                               [type](auto one) { return type.starts_with(one); }) ||
-           std::ranges::any_of(command_type_endings,
-                               [type](auto one) { return type.ends_with(one); });
+    return type;
+}
+
+bool is_command_type(const std::string& dds_type) {
+    const std::string type = type_stem(dds_type);
+    return std::ranges::any_of(command_packages, [&](auto one) { return type.starts_with(one); }) ||
+           std::ranges::any_of(command_type_endings, [&](auto one) { return type.ends_with(one); });
 }
 
 bool is_command_name(std::string_view dds_topic) {
-    const std::string topic = config::lower_case(ros_topic_of_dds(dds_topic).value_or(""));
+    const std::string topic = lower_case(ros_topic_of_dds(dds_topic).value_or(""));
     const std::string words = fmt::format("_{}_", topic.substr(topic.rfind('/') + 1));
     const auto has_word = [&](std::string_view word) {
         return words.find(fmt::format("_{}_", word)) != std::string::npos;
@@ -66,4 +69,10 @@ bool is_command_topic(std::string_view topic, std::span<const std::string> types
            });
 }
 
-}  // namespace durability::ctl
+bool is_command_or_flag(std::string_view topic, std::string_view type) {
+    const std::string stem = type_stem(type);
+    return stem.ends_with("/Bool") || stem.ends_with("/Empty") ||
+           is_command_topic(topic, std::array{std::string(type)});
+}
+
+}  // namespace durability::config

@@ -1,0 +1,81 @@
+#include "service/peers/host_polls.hpp"
+
+#include "service/core/timing.hpp"
+
+#include <algorithm>
+
+namespace durability::service {
+namespace {
+
+constexpr Duration poll_interval = 2 * Timing::probe_answer;
+
+}  // namespace
+
+void HostPolls::start(const GuidPrefix& participant, const Location& location, MonoTime now) {
+    const auto [poll, is_new] = polls_.try_emplace(location.host, Poll{location, now, now});
+    poll->second.participants.insert(participant);
+    if (is_new) ingest_.search_other_hosts(now);
+}
+
+std::vector<GuidPrefix> HostPolls::tick(MonoTime now) {
+    std::vector<GuidPrefix> answered;
+    for (auto at = polls_.begin(); at != polls_.end();) {
+        Poll& poll = at->second;
+        if (now >= poll.due) {
+            poll.due = after(now, poll_interval);
+            if (probe(poll, now)) {
+                std::erase_if(poll.participants, [&](const GuidPrefix& participant) {
+                    if (!are_announcements_answered(participant, now)) return false;
+                    answered.push_back(participant);
+                    return true;
+                });
+            }
+        }
+        const bool is_over =
+            poll.participants.empty() || now >= after(poll.began, Timing::periodic_repair);
+        at = is_over ? polls_.erase(at) : std::next(at);
+    }
+    return answered;
+}
+
+// Any datagram counts as an answer, so all are probed a few times in case the true one is lost.
+bool HostPolls::probe(const Poll& poll, MonoTime now) {
+    const discovery::Spdp& spdp = ingest_.spdp();
+    const bool is_early = now < after(poll.began, Timing::host_answer);
+    bool have_all_answered = !is_early;
+    for (const auto& [prefix, remote] : spdp.participants()) {
+        if (remote.user->is_on_this_host ||
+            !discovery::have_same_host(spdp.location_of(prefix), poll.host))
+            continue;
+        if (remote.admission == discovery::Admission::pending) {
+            have_all_answered = false;
+        } else if (is_early || remote.heard <= poll.began ||
+                   ingest_.sedp().lacks_writers_of(prefix)) {
+            have_all_answered = false;
+            ingest_.ask_for_writers(prefix, now);
+        }
+    }
+    return have_all_answered;
+}
+
+// A participant whose lease has just expired here may still know the daemon, and would not answer.
+bool HostPolls::are_announcements_answered(const GuidPrefix& participant, MonoTime now) const {
+    const discovery::Spdp& spdp = ingest_.spdp();
+    const discovery::RemoteParticipant* const remote = spdp.find(participant);
+    if (remote == nullptr || remote->is_client() ||
+        !(remote->sighting.uses_multicast || spdp.location_of(participant).is_unicast_peer))
+        return false;
+    const IpAddress address = remote->metatraffic->locators.front().ip();
+    return std::ranges::none_of(spdp.missed(now), [&](const discovery::MissedParticipant& missed) {
+        return std::ranges::count(missed.metatraffic->locators, address, &Locator::ip) > 0;
+    });
+}
+
+MonoTime HostPolls::next_deadline() const {
+    MonoTime due = MonoTime::max();
+    for (const auto& [host, poll] : polls_)
+        due = std::min(due, poll.due);
+    return due;
+}
+
+}  // namespace durability::service
