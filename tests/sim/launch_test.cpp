@@ -204,7 +204,7 @@ TEST_CASE_METHOD(Robot, "a lone program is covered until its companions have gon
     separate();
     if (GENERATE(false, true)) restart_daemon();
     slam.crash();
-    latch("latecomer", "/goal", {1});
+    latch("latecomer", "/task", {1});
     world.run(25s);
     if (GENERATE(false, true)) restart_daemon();
     CHECK(echo("/enable") == "1");
@@ -262,13 +262,13 @@ TEST_CASE_METHOD(Robot, "cover ends when the node is back with its publisher", "
 
 TEST_CASE_METHOD(Robot, "a namesake that ran beside a node is not its return", "[launch]") {
     start_daemon();
-    RosProcess server = latch("server", "/map", {1});
+    RosProcess server = latch("server", "/mode", {1});
     separate();
-    start("server").advertise("/map");
+    start("server").advertise("/mode");
     world.run(100ms);
     server.crash();
     world.run(25s);
-    CHECK(echo("/map") == "1");
+    CHECK(echo("/mode") == "1");
 }
 
 TEST_CASE_METHOD(Robot, "until: launch_end serves after any end within the launch", "[launch]") {
@@ -276,12 +276,12 @@ TEST_CASE_METHOD(Robot, "until: launch_end serves after any end within the launc
     rule.until = ServeUntil::launch_end;
     rule.after = GENERATE(ServeAfter::crash, ServeAfter::any_end);
     start_daemon();
-    latch("alone", "/goal", {1}).exit();
+    latch("alone", "/task", {1}).exit();
     separate();
     RosProcess planner = start("planner", 1);
     latch("script", "/mode", {1}, 1).exit();
     CHECK(echo("/mode") == "1");
-    CHECK(echo("/goal").empty());
+    CHECK(echo("/task").empty());
     world.end_daemon(Ending::killed);
     start_daemon();
     CHECK(echo("/mode") == "1");

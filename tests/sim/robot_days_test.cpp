@@ -87,6 +87,7 @@ struct Script {
 // The packaged rules after `durabilityctl keep` for every topic.
 Config keeping_config() {
     Config config = packaged_config();
+    std::erase_if(config.topics, [](const TopicRule& rule) { return rule.kind != TopicKind::any; });
     for (TopicRule& rule : config.topics) {
         if (rule.after != ServeAfter::crash) continue;
         rule.after = ServeAfter::any_end;
@@ -162,6 +163,13 @@ TEST_CASE("robot days: launchers, units and sessions, with and without process g
           "[days][generator]") {
     auto [played, situations, seeds_by_fault] = play_days(
         days_with_launchers, packaged_config(), Rules::crash_cover, generate_day_with_launchers);
+    check_known_limits(played, seeds_by_fault);
+}
+
+TEST_CASE("robot days: passing children, empty map servers, tools and containers",
+          "[days][generator]") {
+    auto [played, situations, seeds_by_fault] =
+        play_days(150, packaged_config(), Rules::crash_cover, generate_mapping_day);
     check_known_limits(played, seeds_by_fault);
 }
 
@@ -322,7 +330,12 @@ TEST_CASE_METHOD(Script, "day oracle: only a crashed node's last values may be a
         CHECK(faults() == "without_crash");
     }
     SECTION("tool") {
-        CHECK(serve_late(end(latch({"_ros2cli_1"}))) == "of_tool");
+        const std::string tool = GENERATE("_ros2cli_1", "rosbag2_player");
+        CHECK(serve_late(end(latch({tool}))) == "of_tool");
+    }
+    SECTION("command") {
+        topic = "/cmd_vel";
+        CHECK(serve_late(end(latch())) == "of_command");
     }
     SECTION("volatile publisher") {
         CHECK(serve_late(end(latch({}, {}, {false}))) == "not_covered");
@@ -398,6 +411,35 @@ TEST_CASE_METHOD(Script, "day oracle: cover ends with the last companion", "[day
         end(companion, GENERATE(Action::crash, Action::exit));
         CHECK(serve_late(message) == "of_ended_launch");
     }
+}
+
+TEST_CASE_METHOD(Script, "day oracle: an exit long before a crash ends no cover", "[days]") {
+    const std::uint32_t launch = GENERATE(0U, 1U);
+    const Action action = GENERATE(Action::exit, Action::crash);
+    const Duration pause = GENERATE(10s, 20s);
+    const std::size_t message = latch({.name = "slam", .launch = 1});
+    topic = "/mode";
+    end(latch({.name = "passer", .launch = launch}), action);
+    topic = "/map";
+    plan.wait(pause);
+    end(message);
+    if (action == Action::exit && pause == 20s) {
+        CHECK(serve_nothing() == "missing");
+    } else {
+        CHECK(serve_late(message) == "of_ended_launch");
+    }
+}
+
+TEST_CASE_METHOD(Script, "day oracle: an old map waits for a live publisher's first", "[days]") {
+    const std::size_t message = end(latch());
+    plan.advertise(plan.start({"map_server"}), topic);
+    plan.wait(1s);
+    subscribe();
+    const auto [wait, expected] =
+        GENERATE(table<Duration, std::string>({{5s, "premature"}, {10s, ""}, {15s, "missing"}}));
+    plan.wait(wait);
+    from_daemon(message);
+    CHECK(faults() == expected);
 }
 
 TEST_CASE_METHOD(Script, "day oracle: only latched subscribers within reach are served", "[days]") {

@@ -31,7 +31,8 @@ TEST_CASE("a wiped robot gets its state back, and a late reader receives it") {
         CHECK(wiped.flaws_of(map, "rt/map", vendor) == "");
     CHECK(!wiped.has_said("event=TopicSent"));
 
-    run_tool(wiped.world(), {"purge", "/map", "--yes"});
+    CHECK_THAT(run_tool(wiped.world(), {"purge", "/map", "--yes"}),
+               Catch::Contains("The purge also reaches the fleet's server"));
     wiped.await("event=TopicDeleted topic=/map");
     CHECK(status_of(servers, "r1").at("topics").empty());
 }

@@ -68,8 +68,8 @@ TEST_CASE("the description of a killed publisher is served when the hold is over
 TEST_CASE("crash cover ends at a reboot even if the runtime directory is on a disk", "[cover]") {
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon();
-        latch_and_end(site.robot, {site.robot, vendor, "planner"}, "/goal", "go", Fate::killed);
-        expect_late_subscribers(site.robot, {{"/goal", {"go"}}});
+        latch_and_end(site.robot, {site.robot, vendor, "planner"}, "/task", "go", Fate::killed);
+        expect_late_subscribers(site.robot, {{"/task", {"go"}}});
         site.robot.world().stop_daemon();
         // A reboot changes the boot id. The test changes the recorded one instead.
         const std::filesystem::directory_iterator run(site.robot.world().directory() / "run");
@@ -78,7 +78,7 @@ TEST_CASE("crash cover ends at a reboot even if the runtime directory is on a di
                 std::filesystem::rename(entry, entry.path().string() + "-earlier");
         }
         site.robot.start_daemon();
-        expect_late_subscribers(site.robot, {{"/goal", {}}});
+        expect_late_subscribers(site.robot, {{"/task", {}}});
     });
 }
 
@@ -141,16 +141,16 @@ TEST_CASE("a killed publisher with a liveliness lease or a deadline falls silent
 // `ros2 topic pub --once` publishes at its first match and exits.
 Node start_waiting_tool(const Host& host, Vendor vendor) {
     Node tool(host, vendor, "_ros2cli_4711");
-    host.await_output({"explain", "/goal"}, tool.advertise("/goal"));
-    expect(!test::wait_until([&] { return tool.matched("/goal") > 0; }, 3s),
+    host.await_output({"explain", "/task"}, tool.advertise("/task"));
+    expect(!test::wait_until([&] { return tool.matched("/task") > 0; }, 3s),
            "the tool has no match before a subscriber starts");
     return tool;
 }
 
 void publish_once(Node& tool, const Node& subscriber) {
-    tool.reach(subscriber, "/goal");
-    tool.publish("/goal", "kitchen");
-    subscriber.await_value("/goal", "kitchen");
+    tool.reach(subscriber, "/task");
+    tool.publish("/task", "kitchen");
+    subscriber.await_value("/task", "kitchen");
     tool.end(Fate::ended);
     watch();
 }
@@ -160,9 +160,9 @@ TEST_CASE("a tool that waits for a subscriber does not count the daemon", "[cove
         site.robot.start_daemon();
         Node tool = start_waiting_tool(site.robot, vendor);
         Node planner(site.robot, vendor, "planner");
-        planner.subscribe("/goal", "volatile depth=10");
+        planner.subscribe("/task", "volatile depth=10");
         publish_once(tool, planner);
-        planner.expect_received("/goal", {"kitchen"});
+        planner.expect_received("/task", {"kitchen"});
     });
 }
 
@@ -170,14 +170,14 @@ TEST_CASE("a tool is not matched even when a node publishes the same topic", "[c
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon();
         Node mission(site.robot, vendor, "mission");
-        mission.latch("/goal", "dock");
-        site.robot.await_stored("/goal", "dock");
+        mission.latch("/task", "dock");
+        site.robot.await_stored("/task", "dock");
         Node tool = start_waiting_tool(site.robot, vendor);
         Node planner(site.robot, vendor, "planner");
-        planner.subscribe("/goal");
-        planner.await_value("/goal", "dock");
+        planner.subscribe("/task");
+        planner.await_value("/task", "dock");
         publish_once(tool, planner);
-        planner.expect_received("/goal", {"dock", "kitchen"});
+        planner.expect_received("/task", {"dock", "kitchen"});
     });
 }
 

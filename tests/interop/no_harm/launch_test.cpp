@@ -190,6 +190,54 @@ TEST_CASE("nodes in containers on a bridge are covered, for that bridge alone", 
     });
 }
 
+// Two containers start together, and the first is killed.
+void restart_first_container(
+    Host& robot, const Host& first, const Host& second, Vendor vendor, const Words& options) {
+    robot.start_daemon();
+    Node planner(first, vendor, "planner", options);
+    const Node driver(second, vendor, "driver", options);
+    Node server(first, vendor, "map_server", options, &planner);
+    latch_named(robot, server, "/map", "old");
+    server.end(Fate::killed);
+    expect_late_subscribers(second, {{"/map", {"old"}}});
+    planner.end(Fate::killed);
+    expect_late_subscribers(first, {{"/map", {}}});
+}
+
+TEST_CASE("containers that start together on a bridge are separate launches", "[launch]") {
+    for_each_vendor([](Site& site, Vendor vendor) {
+        const Host first("first", 3);
+        const Host second("second", 4);
+        site.robot.contain(first);
+        site.robot.contain(second);
+        restart_first_container(site.robot, first, second, vendor, {});
+    });
+}
+
+TEST_CASE("containers that start together on the host's network are so too", "[launch]") {
+    for_each_vendor([](Site& site, Vendor vendor) {
+        restart_first_container(site.robot, site.robot, site.robot, vendor, {"pid_namespace"});
+    });
+}
+
+TEST_CASE("a daemon in the robot's launch covers a crash early in the second run", "[launch]") {
+    for_each_vendor([](Site& site, Vendor vendor) {
+        for (const std::string run : {"first", "second"}) {
+            // The time for the last run's nodes to return, which is otherwise 30 s.
+            site.robot.start_daemon("", "network_lease: 10min\n");
+            Node planner(site.robot, vendor, "planner", long_lease());
+            Node slam(site.robot, vendor, "slam", long_lease(), &planner);
+            latch_named(site.robot, slam, "/map", run);
+            if (run == "second") {
+                slam.end(Fate::killed);
+                expect_late_subscribers(site.robot, {{"/map", {run}}});
+                site.robot.await_output({"explain", "/map"}, "the daemon serves its samples");
+            }
+            site.robot.world().stop_daemon();
+        }
+    });
+}
+
 TEST_CASE("a node does not wait for the acknowledgement of a stopped daemon", "[launch]") {
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon("", "network_lease: 10min\n");

@@ -23,11 +23,11 @@ TEST_CASE("a nameless node may be a tool, and has no crash cover", "[nameless]")
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon();
         Node node(site.robot, vendor, "brief", {"nameless"});
-        node.latch("/goal", "go");
-        site.robot.await_output({"explain", "/goal"}, "has not named its node yet");
-        expect(node.matched("/goal") == 0, "no subscription of the daemon");
+        node.latch("/task", "go");
+        site.robot.await_output({"explain", "/task"}, "has not named its node yet");
+        expect(node.matched("/task") == 0, "no subscription of the daemon");
         node.end(Fate::killed);
-        expect_late_subscribers(site.robot, {{"/goal", {}}});
+        expect_late_subscribers(site.robot, {{"/task", {}}});
     });
 }
 

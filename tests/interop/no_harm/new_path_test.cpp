@@ -80,8 +80,8 @@ TEST_CASE("a laptop on a second network does not reach nodes that use only eth0"
         expect(run_tool(site.robot.world(), {}).find("[eth0, lo]") != std::string::npos,
                "the overview names the fix");
         // The laptop is still recorded.
-        teleop.latch("/goal", "dock");
-        site.robot.await_stored("/goal", "dock");
+        teleop.latch("/task", "dock");
+        site.robot.await_stored("/task", "dock");
     });
 }
 

@@ -12,27 +12,27 @@ void go_then_stop(std::string_view rules) {
         std::array motors{Node(site.robot, Vendor::cyclone, "left"),
                           Node(site.robot, Vendor::fastdds, "right")};
         Node safety(site.robot, vendor, "safety");
-        safety.advertise("/cmd", "volatile");
+        safety.advertise("/drive", "volatile");
         for (Node& motor : motors) {
-            motor.subscribe("/cmd", "volatile depth=10");
-            safety.reach(motor, "/cmd");
+            motor.subscribe("/drive", "volatile depth=10");
+            safety.reach(motor, "/drive");
         }
         outlast_daemon_startup();
         Node teleop(site.robot, vendor, "teleop");
-        teleop.advertise("/cmd");
+        teleop.advertise("/drive");
         for (const Node& motor : motors)
-            teleop.reach(motor, "/cmd");
-        teleop.publish("/cmd", "GO");
+            teleop.reach(motor, "/drive");
+        teleop.publish("/drive", "GO");
         for (const Node& motor : motors)
-            motor.await_value("/cmd", "GO");
-        site.robot.await_stored("/cmd", "GO");
-        safety.publish("/cmd", "STOP");
+            motor.await_value("/drive", "GO");
+        site.robot.await_stored("/drive", "GO");
+        safety.publish("/drive", "STOP");
         for (const Node& motor : motors)
-            motor.await_value("/cmd", "STOP");
+            motor.await_value("/drive", "STOP");
         teleop.end(fate);
         watch(node_lease + 4s);
         for (const Node& motor : motors)
-            motor.expect_received("/cmd", {"GO", "STOP"});
+            motor.expect_received("/drive", {"GO", "STOP"});
     });
 }
 

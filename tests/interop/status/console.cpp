@@ -64,6 +64,12 @@ std::string Console::await_text(const std::string& line, const std::string& text
     return output;
 }
 
+std::string Console::follow(const std::string& label) const {
+    await_text("durabilityctl", label);
+    const std::string overview = run("durabilityctl").output;
+    return type(commands_in(overview.substr(overview.find(label))).at(0));
+}
+
 std::string Console::page(const std::string& path) const {
     const auto server = start("exec durabilityctl web --listen 127.0.0.1:0");
     const std::string address = server->wait_line("http://127.0.0.1:", patience).value_or("");
@@ -73,7 +79,7 @@ std::string Console::page(const std::string& path) const {
             R"(exec 3<>/dev/tcp/127.0.0.1/{}; printf 'GET {} HTTP/1.0\r\nHost: localhost\r\n\r\n' >&3; cat <&3; echo)",
             std::stoi(address.substr(address.rfind(':') + 1)),
             path),
-        "\"daemon\"");
+        path.starts_with("/api/messages") ? "\"versions\"" : "\"daemon\"");
 }
 
 void Console::restart_after(const std::string& line) const {

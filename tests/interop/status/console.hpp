@@ -21,6 +21,8 @@ class Console {
     std::string type(const std::string& line) const;
     // Waits until the line's output contains `text`, and returns it in the same form.
     std::string await_text(const std::string& line, const std::string& text) const;
+    // Types the first command that the overview offers behind `label`.
+    std::string follow(const std::string& label) const;
     // What `durabilityctl web` answers.
     [[nodiscard]] std::string page(const std::string& path) const;
     // Runs `line` while the daemon is stopped.

@@ -38,9 +38,9 @@ void check_store_on(const std::string& mount, bool is_in_memory) {
             console.run("durabilityd --check-config").output, "lies in memory", is_in_memory);
 
         Node planner(site.robot, Vendor::cyclone, "planner");
-        planner.latch_acknowledged("/goal", "go");
+        planner.latch_acknowledged("/task", "go");
         const std::string reloaded = console.type(
-            "echo 'topics: [{topic: /goal, storage: disk}]' >conf.d/goal.yaml; durabilityctl "
+            "echo 'topics: [{topic: /task, storage: disk}]' >conf.d/task.yaml; durabilityctl "
             "reload");
         expect_text(reloaded, "survives no reboot", is_in_memory);
         expect_text(reloaded, "then survives a reboot", !is_in_memory);

@@ -14,13 +14,6 @@ namespace {
 // Longer than any wait: the lease cannot be what reveals a crash.
 constexpr const char* long_lease = "lease=300000";
 
-// Runs the first command that the overview offers behind `label`.
-std::string follow(const Console& console, const std::string& label) {
-    console.await_text("durabilityctl", label);
-    const std::string overview = console.run("durabilityctl").output;
-    return console.type(commands_in(overview.substr(overview.find(label))).at(0));
-}
-
 std::unique_ptr<test::Process> start_slam(const Console& console,
                                           const std::string& node,
                                           std::uint32_t side) {
@@ -66,11 +59,11 @@ TEST_CASE("the overview and the page begin with the crash, and suggest keeping o
         const std::string page = console.page("/api/overview");
         expect_text(page, R"("rescues":[{"headline":"/slam crashed )");
         expect_text(page, R"("robot":"robot")");
-        follow(console, "To save it");
-        follow(console, "/emergency_stop (");
+        console.follow("To save it");
+        console.follow("/emergency_stop (");
         expect_late_subscribers(site.robot, {{"/map", {"floor"}}, {"/emergency_stop", {}}});
         expect_text(console.type("durabilityctl"), "1 survives a reboot");
-        follow(console, "To drop it");
+        console.follow("To drop it");
         expect_text(console.type("durabilityctl"), "crashed", false);
     });
 }
@@ -95,12 +88,12 @@ TEST_CASE("a crashed map is a version after the respawn, and keep saves it", "[r
         const auto respawned = start_slam(console, "slam", 4);
         console.await_text("durabilityctl history /map", "its node crashed, until the reboot");
         console.restart_after("test -z \"$(find state -name '*.version')\"");
-        expect_text(follow(console, "To export it"), "(80 x 80 cells)");
+        expect_text(console.follow("To export it"), "(80 x 80 cells)");
         expect_text(console.run("durabilityctl pin /map 1").output, "durabilityctl keep");
-        expect_text(follow(console, "To save it"), "1 version");
+        expect_text(console.follow("To save it"), "1 version");
         meet(*respawned, Fate::ended);
         site.robot.reboot();
-        follow(console, "To serve it");
+        console.follow("To serve it");
         expect_text(console.type("durabilityctl export --map back"), "(80 x 80 cells)");
         expect_text(console.type("durabilityctl"), "crashed", false);
     });
@@ -113,7 +106,7 @@ TEST_CASE("the maps of nodes with changing names are versions until the reboot",
             meet(*start_slam(console, fmt::format("mapper_{}", side), side), Fate::killed);
         console.await_text("durabilityctl history /map", "/mapper_8 1 ");
         console.await_text("durabilityctl topics --json", R"("retained_samples":1,)");
-        expect_text(follow(console, "To export it"), "(80 x 80 cells)");
+        expect_text(console.follow("/mapper_80 crashed"), "(80 x 80 cells)");
         console.type(
             commands_in(console.run("durabilityctl | grep -A9 '^/mapper_80' | grep purge").output)
                 .at(0));

@@ -17,10 +17,10 @@ void expect_wait_to_time_out(const Console& console,
     expect(ran.status == 75, fmt::format("wait times out, but: {} {}", ran.status, ran.output));
 }
 
-// For the daemon's only topic, /goal.
+// For the daemon's only topic, /task.
 void expect_withheld(const Console& console, const std::string& reason) {
-    expect_wait_to_time_out(console, "/goal");
-    const Words views{console.run("durabilityctl explain /goal | tr -s '\\n ' ' '; echo").output,
+    expect_wait_to_time_out(console, "/task");
+    const Words views{console.run("durabilityctl explain /task | tr -s '\\n ' ' '; echo").output,
                       console.type("durabilityctl"),
                       console.page("/api/overview")};
     for (const std::string& view : views) {
@@ -28,7 +28,7 @@ void expect_withheld(const Console& console, const std::string& reason) {
             expect_text(view, claim, false);
     }
     // A sweep may have deleted expired samples by now, and left nothing to explain.
-    if (kept_samples(console.host().world(), "rt/goal") == 0) return;
+    if (kept_samples(console.host().world(), "rt/task") == 0) return;
     expect_text(views[0], reason);
     expect_text(views[1], reason);
     expect_text(views[2], "\"withheld\"");
@@ -38,12 +38,12 @@ TEST_CASE("a value past its LIFESPAN is not shown as served") {
     run_once([](Site& site) {
         const Console console(site.robot, requested);
         Node planner(site.robot, cyclone, "planner");
-        planner.latch_acknowledged("/goal", "go", "lifespan=2000");
+        planner.latch_acknowledged("/task", "go", "lifespan=2000");
         planner.end(Fate::ended);
-        site.robot.await_live_writers("/goal", 0);
+        site.robot.await_live_writers("/task", 0);
         watch(2s);
         expect_withheld(console, "its LIFESPAN has ended");
-        expect_late_subscribers(site.robot, {{"/goal", {}}});
+        expect_late_subscribers(site.robot, {{"/task", {}}});
     });
 }
 
@@ -51,21 +51,21 @@ TEST_CASE("wait goes by each writer's own LIFESPAN") {
     run_once([](Site& site) {
         const Console console(site.robot, requested);
         Node brief(site.robot, cyclone, "brief");
-        brief.latch_acknowledged("/goal", "old", "lifespan=1000");
-        latch_and_end(site.robot, {site.robot, cyclone, "lasting"}, "/goal", "new", Fate::ended);
+        brief.latch_acknowledged("/task", "old", "lifespan=1000");
+        latch_and_end(site.robot, {site.robot, cyclone, "lasting"}, "/task", "new", Fate::ended);
         brief.end(Fate::ended);
         watch(1s);
-        expect_late_subscribers(site.robot, {{"/goal", {"new"}}});
-        console.type("durabilityctl wait /goal --timeout 10");
+        expect_late_subscribers(site.robot, {{"/task", {"new"}}});
+        console.type("durabilityctl wait /task --timeout 10");
     });
 }
 
 TEST_CASE("a value that seems to have expired during a downtime is not shown as served") {
     run_once([](Site& site) {
         const Console console(site.robot,
-                              "  - {topic: /goal, storage: disk, contract: {max_age: 5s}}\n");
+                              "  - {topic: /task, storage: disk, contract: {max_age: 5s}}\n");
         Node planner(site.robot, cyclone, "planner");
-        planner.latch_acknowledged("/goal", "go");
+        planner.latch_acknowledged("/task", "go");
         planner.end(Fate::ended);
         site.robot.world().stop_daemon();
         watch(5s);
@@ -74,7 +74,7 @@ TEST_CASE("a value that seems to have expired during a downtime is not shown as 
             "exec unshare --time --boottime 1000 strace -DD -o /dev/null -e "
             "inject=/adjtime:retval=5 durabilityd");
         expect(daemon->wait_line("event=Ready", patience).has_value(), "the daemon starts");
-        expect_late_subscribers(site.robot, {{"/goal", {}}});
+        expect_late_subscribers(site.robot, {{"/task", {}}});
         expect_withheld(console, "no time service confirms the clock");
     });
 }
@@ -82,35 +82,35 @@ TEST_CASE("a value that seems to have expired during a downtime is not shown as 
 TEST_CASE("a kept value is not shown as served while an unrecorded writer may have a newer one") {
     run_once([](Site& site) {
         const Console console(site.robot, requested);
-        latch_and_end(site.robot, {site.robot, cyclone, "planner"}, "/goal", "go", Fate::ended);
+        latch_and_end(site.robot, {site.robot, cyclone, "planner"}, "/task", "go", Fate::ended);
         console.restart_after("echo 'limits: {served_groups: 1}' >>durabilityd.yaml");
         Node other(site.robot, cyclone, "other");
-        other.advertise("/goal", "deadline=60000");
-        console.await_text("durabilityctl explain /goal", "limits.served_groups is reached");
-        expect_late_subscribers(site.robot, {{"/goal", {}}});
+        other.advertise("/task", "deadline=60000");
+        console.await_text("durabilityctl explain /task", "limits.served_groups is reached");
+        expect_late_subscribers(site.robot, {{"/task", {}}});
         expect_withheld(console, "a writer that is not recorded may have a newer value");
 
         other.end(Fate::ended);
-        console.type("durabilityctl wait /goal");
-        console.await_text("durabilityctl explain /goal", serves);
-        expect_late_subscribers(site.robot, {{"/goal", {"go"}}});
+        console.type("durabilityctl wait /task");
+        console.await_text("durabilityctl explain /task", serves);
+        expect_late_subscribers(site.robot, {{"/task", {"go"}}});
     });
 }
 
 TEST_CASE("a publisher without a message does not make a withheld value count") {
     for_each_vendor([](Site& site, Vendor vendor) {
         const Console console(site.robot);
-        latch_and_end(site.robot, {site.robot, vendor, "planner"}, "/goal", "old", Fate::ended);
+        latch_and_end(site.robot, {site.robot, vendor, "planner"}, "/task", "old", Fate::ended);
         Node next(site.robot, vendor, "teleop");
-        next.advertise("/goal");
-        next.await_acknowledged("/goal");
-        expect_late_subscribers(site.robot, {{"/goal", {}}});
-        expect_wait_to_time_out(console, "/goal");
-        expect_text(console.type("durabilityctl"), "Withheld (/goal)");
-        expect_text(console.page("/api/topic?0/rt/goal"), "crash cover does not stand in");
+        next.advertise("/task");
+        next.await_acknowledged("/task");
+        expect_late_subscribers(site.robot, {{"/task", {}}});
+        expect_wait_to_time_out(console, "/task");
+        expect_text(console.type("durabilityctl"), "Withheld (/task)");
+        expect_text(console.page("/api/topic?0/rt/task"), "crash cover does not stand in");
 
-        next.publish("/goal", "new");
-        console.type("durabilityctl wait /goal");
+        next.publish("/task", "new");
+        console.type("durabilityctl wait /task");
         expect_text(console.type("durabilityctl"), "Withheld", false);
     });
 }
@@ -118,14 +118,14 @@ TEST_CASE("a publisher without a message does not make a withheld value count") 
 TEST_CASE("in a localhost-only shell, wait does not count another host's value") {
     run_once([](Site& site) {
         const Console console(site.robot, requested);
-        latch_and_end(site.robot, {site.remote, cyclone, "laptop"}, "/goal", "go", Fate::ended);
+        latch_and_end(site.robot, {site.remote, cyclone, "laptop"}, "/task", "go", Fate::ended);
         Node confined(site.robot, cyclone, "driver", {"localhost_only"});
-        site.robot.await_output({"readers", "/goal", "--json"}, confined.subscribe("/goal"));
-        expect_late_subscribers(site.robot, {{"/goal", {"go"}}}, "depth=10", "go");
-        confined.expect_received("/goal", {});
-        console.type("durabilityctl wait /goal");
-        expect_wait_to_time_out(console, "/goal", "ROS_LOCALHOST_ONLY=1");
-        expect_text(console.type("durabilityctl explain /goal"),
+        site.robot.await_output({"readers", "/task", "--json"}, confined.subscribe("/task"));
+        expect_late_subscribers(site.robot, {{"/task", {"go"}}}, "depth=10", "go");
+        confined.expect_received("/task", {});
+        console.type("durabilityctl wait /task");
+        expect_wait_to_time_out(console, "/task", "ROS_LOCALHOST_ONLY=1");
+        expect_text(console.type("durabilityctl explain /task"),
                     "confined to localhost get no value");
     });
 }
@@ -135,15 +135,15 @@ TEST_CASE("explain says why another host gets nothing of a confined publisher") 
         const Console console(site.robot, requested);
         latch_and_end(site.robot,
                       {site.robot, cyclone, "planner", {"localhost_only"}},
-                      "/goal",
+                      "/task",
                       "go",
                       Fate::ended);
         Node laptop(site.remote, cyclone, "laptop");
         const std::string text =
-            console.await_text("durabilityctl explain /goal", laptop.subscribe("/goal"));
+            console.await_text("durabilityctl explain /task", laptop.subscribe("/task"));
         expect_text(text, "offered localhost, requested another host");
-        console.type("ROS_LOCALHOST_ONLY=1 durabilityctl wait /goal");
-        laptop.expect_received("/goal", {});
+        console.type("ROS_LOCALHOST_ONLY=1 durabilityctl wait /task");
+        laptop.expect_received("/task", {});
     });
 }
 

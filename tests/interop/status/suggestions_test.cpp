@@ -57,14 +57,14 @@ TEST_CASE("the commands for a withheld and for a covered map keep them", "[cpu:5
         latch_and_end(
             site.robot, {site.robot, Vendor::cyclone, "slam"}, "/map", "floor", Fate::ended);
         Node planner(site.robot, Vendor::cyclone, "planner");
-        planner.latch_acknowledged("/goal", "go");
+        planner.latch_acknowledged("/task", "go");
         planner.latch_acknowledged("/upstairs/map", "attic");
         console.await_text("durabilityctl", "Withheld");
         follow(console, console.run("durabilityctl").output, 2);
         planner.end(Fate::ended);
         site.robot.reboot();
         expect_late_subscribers(site.robot,
-                                {{"/map", {"floor"}}, {"/upstairs/map", {"attic"}}, {"/goal", {}}});
+                                {{"/map", {"floor"}}, {"/upstairs/map", {"attic"}}, {"/task", {}}});
     });
 }
 

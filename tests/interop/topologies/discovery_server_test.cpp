@@ -208,12 +208,12 @@ TEST_CASE("crash cover outlasts a restart of the daemon while the server lists t
 TEST_CASE("a clean exit that the server cannot pass on is not taken for a crash", "[server]") {
     if (!has_server_program()) return;
     CoveredRobot robot;
-    const Peer publisher = robot.latch("/goal");
+    const Peer publisher = robot.latch("/task");
     robot.server.kill();
     meet(*publisher, Fate::ended);
     robot.server.start();
-    robot.expect_withheld(*robot.subscribe("/goal"), "/goal");
-    CHECK(kept_samples(robot.world, "/goal") == 1);
+    robot.expect_withheld(*robot.subscribe("/task"), "/task");
+    CHECK(kept_samples(robot.world, "/task") == 1);
 }
 
 // A UDP port of the test on loopback.

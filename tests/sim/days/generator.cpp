@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <random>
 #include <utility>
 
@@ -17,7 +18,8 @@ std::vector<Endpoint> of_node(std::vector<Endpoint> endpoints, std::size_t node)
 enum class Starts : std::uint8_t {
     alone,
     launches,
-    launchers
+    launchers,
+    mapping
 };
 
 // A day is a sequence of episodes with pauses between them. No function call has two arguments
@@ -27,7 +29,8 @@ class DayGenerator {
     DayGenerator(std::uint64_t seed, Starts starts)
         : random_(seed),
           has_launches_(starts != Starts::alone),
-          has_launchers_(starts == Starts::launchers) {}
+          has_launchers_(starts >= Starts::launchers),
+          has_mapping_(starts == Starts::mapping) {}
 
     Plan generate() && {
         choose_setting();
@@ -35,7 +38,13 @@ class DayGenerator {
         start_publisher();
         for (std::size_t left = 6 + below(8); left > 0; --left) {
             pause();
-            if (has_launchers_ && percent(25)) {
+            if (has_mapping_ && percent(50)) {
+                make_way();
+                (this->*pick(std::array{&DayGenerator::save_map,
+                                        &DayGenerator::start_navigation,
+                                        &DayGenerator::play_bag,
+                                        &DayGenerator::restart_container}))();
+            } else if (has_launchers_ && percent(25)) {
                 run_launcher();
             } else if (has_launchers_ && percent(20)) {
                 run_session();
@@ -398,6 +407,81 @@ class DayGenerator {
         view(where);
     }
 
+    // --- episodes of a mapping day
+
+    RosNodeChoice member(std::string_view name, const Placement& where, std::uint32_t launch) {
+        return {fmt::format("{}_{}", name, launch), pick(both_vendors), where, release_, launch};
+    }
+
+    // A child of SLAM, or a companion, leaves shortly or long before SLAM crashes.
+    void save_map() {
+        const std::uint32_t launch = ++last_launch_;
+        const Placement where = placement();
+        std::optional<std::size_t> launcher;
+        if (percent(50)) launcher = start_process(member("launch_ros", where, launch));
+        const std::size_t slam = latch(member("slam", where, launch), topics_);
+        if (!hides_groups(where)) pause();
+        const bool is_child = percent(65);
+        const std::size_t passer = is_child
+                                       ? start_process(member("map_saver", where, launch))
+                                       : latch(member("teleop", where, ++last_launch_), {"/mode"});
+        if (is_child) subscribe(passer, topics_.front(), true);
+        plan_.wait(300ms + up_to(2000ms));
+        end(passer, percent(85) ? Action::exit : Action::crash);
+        plan_.wait(pick(std::array{0s, 12s, 15s, 15s}));
+        pause();
+        if (launcher) {
+            end_launcher(*launcher, {slam});
+        } else {
+            end(slam, Action::crash);
+        }
+        view(where);
+    }
+
+    // Nav2 configures its map server and AMCL, and then may activate them.
+    void start_navigation() {
+        const Placement where = placement();
+        const std::size_t slam = latch(member("slam", where, ++last_launch_), {topics_.front()});
+        plan_.wait(300ms);
+        end(slam, Action::crash);
+        pause();
+        const std::uint32_t launch = ++last_launch_;
+        const std::size_t server = start_process(member("map_server", where, launch));
+        const std::size_t map = plan_.advertise(server, topics_.front());
+        short_pause();
+        const std::size_t amcl = start_process(member("amcl", where, launch));
+        subscribe(amcl, topics_.front(), true);
+        pause();
+        if (percent(60)) publish(map);
+        plan_.wait(14100ms);
+        end(amcl, Action::exit);
+        end(server, Action::exit);
+    }
+
+    void play_bag() {
+        const Placement where = placement();
+        const std::string name = pick(std::array{"rosbag2_player", "rqt_gui_py_node_7"});
+        const std::size_t player = latch({name, pick(both_vendors), where, release_}, topics_);
+        pause();
+        end(player, Action::crash);
+        view(where);
+    }
+
+    // As `docker compose up`, and later `docker kill` of one of its containers.
+    void restart_container() {
+        if (!plan_.has_bridge) return;
+        const Placement where{.is_in_container = true};
+        const std::uint32_t launch = ++last_launch_;
+        const std::size_t planner = start_process(member("planner", where, launch));
+        const std::size_t server = latch(member("server", where, launch), topics_);
+        const std::size_t driver = plan_.start(member("driver", where, ++last_launch_));
+        pause();
+        end(planner, Action::crash);
+        end(server, Action::crash);
+        view(where);
+        end(driver, Action::exit);
+    }
+
     // Live publishers would hide what the daemon serves.
     void make_way() {
         if (percent(25)) return;
@@ -502,6 +586,7 @@ class DayGenerator {
     std::mt19937_64 random_;
     bool has_launches_;
     bool has_launchers_;
+    bool has_mapping_;
     std::uint32_t last_launch_{0};
     Plan plan_;
     bool has_crashes_{false};
@@ -526,6 +611,10 @@ Plan generate_day_with_launches(std::uint64_t seed) {
 
 Plan generate_day_with_launchers(std::uint64_t seed) {
     return DayGenerator(seed, Starts::launchers).generate();
+}
+
+Plan generate_mapping_day(std::uint64_t seed) {
+    return DayGenerator(seed, Starts::mapping).generate();
 }
 
 }  // namespace durability::test::days

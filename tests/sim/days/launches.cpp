@@ -48,7 +48,8 @@ std::set<std::size_t> Launches::companions(std::size_t node, bool is_seen) const
     std::set<std::size_t> found;
     for (const EndpointLife& other : timeline_.publishers) {
         if (other.process == node || other.messages.empty() || !other.qos.is_latched ||
-            other.node.is_tool() || other.node.placement.host != plan_.nodes[node].placement.host)
+            is_command(other.topic) || other.node.is_tool() ||
+            other.node.placement.host != plan_.nodes[node].placement.host)
             continue;
         if (ran_during(node, {timeline_.published[other.messages.front()], other.life.to}, is_seen))
             found.insert(other.process);
@@ -61,9 +62,25 @@ bool Launches::has_crashed(std::size_t node) const {
                               Step{timeline_.processes[node].to, Action::crash, node}) > 0;
 }
 
+bool Launches::has_passed(std::size_t other, std::size_t node, bool is_seen) const {
+    const Period since{timeline_.processes[other].to, timeline_.processes[node].to};
+    if (has_crashed(other) || since.from + 15s + (is_seen ? 200ms : 0ms) > since.to) return false;
+    return !is_seen || !any_overlaps(timeline_.daemon_down[plan_.nodes[node].placement.host],
+                                     {since.from - 4s, since.to});
+}
+
+bool Launches::have_all_passed(const std::set<std::size_t>& others,
+                               std::size_t node,
+                               bool is_seen) const {
+    return std::ranges::all_of(
+        others, [&](std::size_t one) { return one == node || has_passed(one, node, is_seen); });
+}
+
 bool Launches::spares(std::size_t parent, const EndpointLife& publisher, bool is_seen) const {
     for (std::size_t later = publisher.process + 1; later < plan_.nodes.size(); ++later) {
-        if (later != parent && ran_together(later, parent, is_seen)) return false;
+        if (later != parent && ran_together(later, parent, is_seen) &&
+            !has_passed(later, publisher.process, !is_seen))
+            return false;
     }
     // The daemon needs a round trip to see that the child has outlived the goodbye.
     const Duration round_trip = is_seen ? 2ms : 0ms;
@@ -75,12 +92,12 @@ bool Launches::has_ended(const EndpointLife& publisher, Duration time) const {
     const std::size_t node = publisher.process;
     const auto is_left = [&](std::size_t one) { return timeline_.processes[one].to >= time; };
     if (std::ranges::any_of(members(node, false), is_left)) return false;
-    if (members(node, true).size() > 1) return true;
+    if (!have_all_passed(members(node, true), node, false)) return true;
     if (const auto parent = launcher(node, false)) {
         if (is_left(*parent)) return false;
         if (launcher(node, true) && !spares(*parent, publisher, true)) return true;
     }
-    return !companions(node, true).empty() &&
+    return !have_all_passed(companions(node, true), node, false) &&
            std::ranges::none_of(companions(node, false), is_left);
 }
 
@@ -94,7 +111,8 @@ bool Launches::lasts(const EndpointLife& publisher, const Period& period) const 
         if (launcher(node, true) && stays(*parent)) return true;
         if (!spares(*parent, publisher, false)) return false;
     }
-    return companions(node, false).empty() || std::ranges::any_of(companions(node, true), stays);
+    return have_all_passed(companions(node, false), node, true) ||
+           std::ranges::any_of(companions(node, true), stays);
 }
 
 }  // namespace durability::test::days

@@ -18,7 +18,10 @@ class Launches {
     [[nodiscard]] bool has_ended(const EndpointLife& publisher, Duration time) const;
     // It has seen enough to know that the cover outlasts `period`.
     [[nodiscard]] bool lasts(const EndpointLife& publisher, const Period& period) const;
-    [[nodiscard]] bool is_alone(std::size_t node) const { return members(node, false).size() == 1; }
+    // No other process of its launch can have lasted until shortly before its end.
+    [[nodiscard]] bool is_alone(std::size_t node) const {
+        return have_all_passed(members(node, false), node, true);
+    }
 
     // `is_seen`: only those that ran side by side for long enough while the daemon was up.
     [[nodiscard]] std::optional<std::size_t> launcher(std::size_t node, bool is_seen) const;
@@ -29,6 +32,11 @@ class Launches {
     [[nodiscard]] std::set<std::size_t> members(std::size_t node, bool is_seen) const;
     [[nodiscard]] bool ran_together(std::size_t one, std::size_t other, bool is_seen) const;
     [[nodiscard]] bool ran_during(std::size_t node, const Period& period, bool is_seen) const;
+    // Whether `other` exited cleanly long before the node's end. `is_seen`: and the daemon knows.
+    [[nodiscard]] bool has_passed(std::size_t other, std::size_t node, bool is_seen) const;
+    [[nodiscard]] bool have_all_passed(const std::set<std::size_t>& others,
+                                       std::size_t node,
+                                       bool is_seen) const;
     // Whether the end of the launcher leaves the publisher covered.
     [[nodiscard]] bool spares(std::size_t parent,
                               const EndpointLife& publisher,

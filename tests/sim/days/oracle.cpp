@@ -19,6 +19,8 @@ constexpr Duration time_to_send = 50ms;
 constexpr Duration time_to_rediscover = 4s;
 // A late subscriber gets a due value within this time, which includes any packaged `hold`.
 constexpr Duration time_to_serve = 4s;
+// An ended node's map waits this long for the first map of a live publisher.
+constexpr Duration time_for_first_map = 10s;
 // The clocks of two hosts that seem to agree can differ by this much.
 constexpr Duration clock_error = 100ms;
 
@@ -50,9 +52,13 @@ bool is_latched_node(const EndpointLife& endpoint) {
     return endpoint.qos.is_latched && !endpoint.node.is_tool();
 }
 
-// The packaged rules cannot tell any other topic from a command.
+bool is_map(const std::string& topic) {
+    return topic == "/map" || topic == "/robot_description";
+}
+
+// Any other topic may be a command, whatever its name.
 bool is_descriptive(const std::string& topic) {
-    return topic == "/map" || topic == "/robot_description" || has_frames(topic);
+    return is_map(topic) || has_frames(topic);
 }
 
 // No limit excuses a stale command.
@@ -91,12 +97,14 @@ class DayRules {
         if (!subscriber.qos.is_latched) return Fault::to_volatile;
         if (!could_discover(subscriber, publisher)) return Fault::bridged;
         if (is_kept_) {
+            if (is_premature(subscriber, publisher, extra)) return Fault::premature;
             if (is_kept_map(publisher) && is_outranked(subscriber, publisher, extra))
                 return Fault::superseded;
             return publisher.qos.is_latched ? check_order(subscriber, publisher, received, index)
                                             : Fault::not_covered;
         }
         if (publisher.node.is_tool()) return Fault::of_tool;
+        if (is_command(publisher.topic)) return Fault::of_command;
         if (!is_descriptive(subscriber.topic) && extra.daemon != subscriber.node.placement.host)
             return Fault::to_other_host;
         if (is_follow_up(subscriber, publisher, received, index)) {
@@ -104,6 +112,7 @@ class DayRules {
             return order == Fault::outdated ? Fault::outdated : Fault::followed_up;
         }
         if (const auto fault = check_cover(publisher, extra.at)) return fault;
+        if (is_premature(subscriber, publisher, extra)) return Fault::premature;
         if (publisher.messages.end() - std::ranges::find(publisher.messages, value) >
             publisher.qos.depth)
             return Fault::not_last;
@@ -142,14 +151,25 @@ class DayRules {
         return std::nullopt;
     }
 
+    // When a value that is due must have reached the subscriber.
+    [[nodiscard]] Duration deadline(const EndpointLife& subscriber) const {
+        const Period wait{subscriber.life.from, subscriber.life.from + time_to_serve};
+        const bool awaits_map =
+            std::ranges::any_of(timeline_.publishers, [&](const EndpointLife& other) {
+                return other.topic == subscriber.topic && is_map(other.topic) &&
+                       other.messages.empty() && other.life.overlaps(wait);
+            });
+        return wait.to + (awaits_map ? time_for_first_map : 0s);
+    }
+
     // The parts of the last message of `publisher` that `subscriber` must get.
     [[nodiscard]] std::vector<RosMessage> due(const EndpointLife& subscriber,
                                               const EndpointLife& publisher) const {
-        if (!publisher.crashed && !is_kept_) return {};
+        if (!is_kept_ && (!publisher.crashed || is_command(publisher.topic))) return {};
         if (publisher.messages.empty() || publisher.topic != subscriber.topic) return {};
         if (!is_latched_node(publisher) || !is_latched_node(subscriber)) return {};
         if (publisher.node.placement != subscriber.node.placement) return {};
-        const Period wait{subscriber.life.from, subscriber.life.from + time_to_serve};
+        const Period wait{subscriber.life.from, deadline(subscriber)};
         if (wait.from <= publisher.life.to || !subscriber.life.contains(wait)) return {};
         const std::size_t last = publisher.messages.back();
         if (published(last) + time_to_record > publisher.life.to) return {};
@@ -168,7 +188,23 @@ class DayRules {
 
   private:
     [[nodiscard]] bool is_kept_map(const EndpointLife& publisher) const {
-        return is_kept_ && is_descriptive(publisher.topic) && !has_frames(publisher.topic);
+        return is_kept_ && is_map(publisher.topic);
+    }
+
+    // Whether a publisher beside the late subscriber was still to publish its first map.
+    [[nodiscard]] bool is_premature(const EndpointLife& subscriber,
+                                    const EndpointLife& ended,
+                                    const Reception& extra) const {
+        const Placement& here = subscriber.node.placement;
+        if (!is_map(ended.topic) || ended.life.to + time_to_record > subscriber.life.from ||
+            extra.daemon != here.host || extra.at >= subscriber.life.from + time_for_first_map)
+            return false;
+        return std::ranges::any_of(timeline_.publishers, [&](const EndpointLife& other) {
+            return other.topic == ended.topic && other.node.placement == here &&
+                   is_latched_node(other) && daemon_watched(other, extra.at) &&
+                   other.life.contains({subscriber.life.from - time_to_record, extra.at}) &&
+                   (other.messages.empty() || published(other.messages.front()) > extra.at);
+        });
     }
 
     // A live node's map outranks the newer one of an ended node.
@@ -422,8 +458,10 @@ class DayRules {
                    concern_the_same(part, plan_.messages[message].content);
         };
         const bool is_live = other.life.overlaps(wait);
-        if (is_live && (other.messages.empty() || published(other.messages.front()) > wait.from))
-            return true;
+        // A map is due after the wait for that of a publisher that was there before the subscriber.
+        if (other.messages.empty())
+            return is_live && (!is_map(other.topic) || other.life.from > wait.from);
+        if (is_live && published(other.messages.front()) > wait.from) return true;
         return std::ranges::any_of(other.messages, [&](std::size_t message) {
             return competes(message) &&
                    (is_live || later.contains({published(message), published(message)}));
@@ -473,7 +511,7 @@ std::vector<DueValue> due_values(const Plan& plan, const Timeline& timeline, Rul
         const EndpointLife& subscriber = timeline.subscribers[index];
         for (const EndpointLife& publisher : timeline.publishers) {
             for (RosMessage& part : day.due(subscriber, publisher))
-                values.push_back({index, std::move(part), subscriber.life.from + time_to_serve});
+                values.push_back({index, std::move(part), day.deadline(subscriber)});
         }
     }
     return values;

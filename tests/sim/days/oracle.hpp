@@ -24,7 +24,8 @@ enum class Fault : std::uint8_t {
     invented,       // nobody published it on this topic
     to_volatile,    // H1
     bridged,        // H3: the subscriber could not have discovered the publisher
-    of_tool,        // a command-line tool published it
+    of_tool,        // a tool published it
+    of_command,     // the topic is a command
     without_crash,  // its publisher is alive, or exited cleanly
     of_ended_launch,
     node_is_back,   // with its publisher
@@ -34,6 +35,7 @@ enum class Fault : std::uint8_t {
     duplicate,
     outdated,    // H2: the subscriber had received a newer value
     superseded,  // H2: a live publisher on the same host had a value
+    premature,   // a live publisher on the same host had no map yet, and got no time for one
     stale_end,  // the subscriber ends with an outdated value, and the daemon had time to correct it
     // A late subscriber did not get a value that was due.
     missing,

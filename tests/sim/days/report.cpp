@@ -105,6 +105,10 @@ std::string_view fault_name(Fault fault) {
             return "bridged";
         case Fault::of_tool:
             return "of_tool";
+        case Fault::of_command:
+            return "of_command";
+        case Fault::premature:
+            return "premature";
         case Fault::without_crash:
             return "without_crash";
         case Fault::of_ended_launch:

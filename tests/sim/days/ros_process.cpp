@@ -27,7 +27,8 @@ EndpointChoice ros_endpoint(std::string topic, std::string type, RosQos qos, Ros
 EndpointChoice topic_endpoint(const std::string& topic, RosQos qos, RosRelease release) {
     const char* type =
         has_frames(topic) ? "tf2_msgs::msg::dds_::TFMessage_" : "std_msgs::msg::dds_::UInt32_";
-    return ros_endpoint("rt" + topic, type, qos, release);
+    return ros_endpoint(
+        "rt" + topic, std::string(qos.type.empty() ? type : qos.type), qos, release);
 }
 
 EndpointChoice graph_endpoint(std::int32_t depth, RosRelease release) {

@@ -46,13 +46,17 @@ struct RosNodeChoice {
     Placement placement{};
     RosRelease release{RosRelease::iron};
     std::uint32_t launch{0};  // see World::start_application()
-    [[nodiscard]] bool is_tool() const { return name.starts_with("_ros2cli_"); }
+    [[nodiscard]] bool is_tool() const {
+        return name.starts_with("_ros2cli_") || name == "rosbag2_player" ||
+               name.starts_with("rqt_gui_py_node_");
+    }
     [[nodiscard]] bool is_launcher() const { return name.starts_with("launch_ros_"); }
 };
 
 struct RosQos {
     bool is_latched{true};
     std::int32_t depth{1};
+    std::string_view type{};  // a DDS name in place of the topic's usual one; the payload stays
 };
 
 // A std_msgs/UInt32, or on tf_static a TFMessage in which every child frame has the value.
@@ -66,6 +70,10 @@ inline constexpr std::uint32_t malformed_value = 0xffffffffU;
 
 [[nodiscard]] inline bool has_frames(std::string_view topic) {
     return topic.ends_with("/tf_static");
+}
+// Of the topics that the days use.
+[[nodiscard]] inline bool is_command(std::string_view topic) {
+    return topic == "/cmd_vel" || topic == "/goal";
 }
 // Nothing for a sample without data, which ROS 2 does not pass to a callback.
 [[nodiscard]] std::optional<RosMessage> ros_message(const AppReader& reader,
