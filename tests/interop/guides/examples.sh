@@ -52,6 +52,17 @@ case_ros2_never() {
     survives_crash /mode
 }
 
+case_ros2_rescue() {
+    exec {orders}> >(exec setsid ros_node_cyclone slam_toolbox localhost_only >publisher.log 2>&1)
+    publisher=$!
+    printf '%s\n' 'advertise /map grid' 'publish /map 2' >&"$orders"
+    await shows '2 x 2 cells' durabilityctl export --map live --force
+    crash
+    await shows 'export --map rescued --topic /map' durabilityctl
+    run_example ros2-rescue
+    cmp live.pgm rescued.pgm || fail "rescued.pgm is another map"
+}
+
 case_ros2_keep() {
     run_example ros2-keep
     publish /map 1 --node mapper
