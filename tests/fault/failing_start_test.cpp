@@ -45,7 +45,6 @@ class Day {
         world_.options.segment_bytes = 4096;
         world_.options.compaction_floor = 300;
         world_.options.logs_to_back_up = uses_write_ahead_log ? 1 : 1'000;
-        world_.options.limits.uncommitted_bytes = 64U << 10U;  // and so a small write-ahead log
         REQUIRE(start());
         for (int round = 0; round < 5; ++round) {
             send();
@@ -179,6 +178,36 @@ class Day {
     bool has_fault_begun_{true};
 };
 
+void check_each_call(FirstEnd end, bool uses_write_ahead_log, Fault fault, Afterwards afterwards) {
+    std::string wrong;
+    std::uint64_t call = 0;
+    for (bool is_reached = true; is_reached && wrong.empty();) {
+        Day day(end, uses_write_ahead_log);
+        day.inject(fault, ++call);
+        wrong = day.finish(afterwards);
+        is_reached = day.has_fault_begun();
+    }
+    CAPTURE(end, fault, afterwards, call);
+    CHECK(wrong == "");
+    CHECK(call > 50);
+}
+
+void check_all_combinations(bool uses_write_ahead_log) {
+    const FirstEnd end = GENERATE(FirstEnd::killed_before_sync,
+                                  FirstEnd::killed_while_syncs_fail,
+                                  FirstEnd::stopped_while_syncs_fail);
+    const Fault fault = GENERATE(Fault::one_call,
+                                 Fault::one_call_without_space,
+                                 Fault::all_calls,
+                                 Fault::all_syncs,
+                                 Fault::read_only);
+    const Afterwards afterwards = GENERATE(Afterwards::restart,
+                                           Afterwards::restart_with_cold_cache,
+                                           Afterwards::healing,
+                                           Afterwards::power_cut);
+    check_each_call(end, uses_write_ahead_log, fault, afterwards);
+}
+
 }  // namespace
 
 TEST_CASE("a start on a failing disk is degraded, and acknowledges only what is committed") {
@@ -198,30 +227,18 @@ TEST_CASE("a start on a failing disk is degraded, and acknowledges only what is 
 }
 
 TEST_CASE("a fault at any call of a start or a stop loses no acknowledged sample") {
-    const FirstEnd end = GENERATE(FirstEnd::killed_before_sync,
-                                  FirstEnd::killed_while_syncs_fail,
-                                  FirstEnd::stopped_while_syncs_fail);
-    const bool uses_write_ahead_log = GENERATE(false, true);
-    const Fault fault = GENERATE(Fault::one_call,
-                                 Fault::one_call_without_space,
-                                 Fault::all_calls,
-                                 Fault::all_syncs,
-                                 Fault::read_only);
-    const Afterwards afterwards = GENERATE(Afterwards::restart,
-                                           Afterwards::restart_with_cold_cache,
-                                           Afterwards::healing,
-                                           Afterwards::power_cut);
-    std::string wrong;
-    std::uint64_t call = 0;
-    for (bool is_reached = true; is_reached && wrong.empty();) {
-        Day day(end, uses_write_ahead_log);
-        day.inject(fault, ++call);
-        wrong = day.finish(afterwards);
-        is_reached = day.has_fault_begun();
-    }
-    CAPTURE(end, uses_write_ahead_log, fault, afterwards, call);
-    CHECK(wrong == "");
-    CHECK(call > 50);
+    check_all_combinations(false);
+}
+
+TEST_CASE("a fault at any call of a write-ahead log's replay loses no acknowledged sample") {
+    check_each_call(FirstEnd::killed_while_syncs_fail,
+                    true,
+                    GENERATE(Fault::one_call, Fault::all_syncs),
+                    GENERATE(Afterwards::restart_with_cold_cache, Afterwards::power_cut));
+}
+
+TEST_CASE("nor does any other combination of faults with a write-ahead log", "[slow]") {
+    check_all_combinations(true);
 }
 
 }  // namespace failing_start_test

@@ -1,6 +1,7 @@
 #include "support/faulty_file_system.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <tuple>
@@ -11,6 +12,18 @@ namespace {
 std::string parent_of(const std::string& path) {
     const std::size_t slash = path.find_last_of('/');
     return slash == std::string::npos ? std::string() : path.substr(0, slash);
+}
+
+// Where the zeros begin that end the content. A write-ahead log is padded with many.
+std::size_t end_of_data(const Buffer& content) {
+    static constexpr std::array<std::uint8_t, 1024> zeros{};
+    std::size_t end = content.size();
+    while (end >= zeros.size() &&
+           std::memcmp(&content[end - zeros.size()], zeros.data(), zeros.size()) == 0)
+        end -= zeros.size();
+    while (end > 0 && content[end - 1] == 0)
+        --end;
+    return end;
 }
 
 // A file's content now, and as far as it is on disk. A name holds a node; so does the disk's idea
@@ -37,8 +50,9 @@ struct Node {
         durable = std::move(next);
     }
     void fail_to_sync() {
-        dropped.resize(live.size());
-        for (std::size_t at = 0; at < live.size(); ++at)
+        const std::size_t end = std::max({end_of_data(live), end_of_data(durable), dropped.size()});
+        dropped.resize(std::min(end, live.size()));
+        for (std::size_t at = 0; at < dropped.size(); ++at)
             dropped[at] = dropped[at] || live[at] != on_disk(at);
     }
     void evict() {
@@ -193,7 +207,7 @@ class FaultyFile final : public store::File {
     Result<std::uint64_t> next_data(std::uint64_t offset) override {
         const std::lock_guard lock(state_->mutex);
         const Buffer& content = node_->live;
-        if (offset >= content.size()) return std::uint64_t{content.size()};
+        if (offset >= end_of_data(content)) return std::uint64_t{content.size()};
         const auto from = content.begin() + static_cast<std::ptrdiff_t>(offset);
         const auto found = std::find_if(from, content.end(), [](auto octet) { return octet != 0; });
         return static_cast<std::uint64_t>(found - content.begin());
