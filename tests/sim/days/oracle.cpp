@@ -96,13 +96,7 @@ class DayRules {
             return Fault::invented;
         if (!subscriber.qos.is_latched) return Fault::to_volatile;
         if (!could_discover(subscriber, publisher)) return Fault::bridged;
-        if (is_kept_) {
-            if (is_premature(subscriber, publisher, extra)) return Fault::premature;
-            if (is_kept_map(publisher) && is_outranked(subscriber, publisher, extra))
-                return Fault::superseded;
-            return publisher.qos.is_latched ? check_order(subscriber, publisher, received, index)
-                                            : Fault::not_covered;
-        }
+        if (is_kept_) return check_kept(subscriber, publisher, received, index);
         if (publisher.node.is_tool()) return Fault::of_tool;
         if (is_command(publisher.topic)) return Fault::of_command;
         if (!is_descriptive(subscriber.topic) && extra.daemon != subscriber.node.placement.host)
@@ -189,6 +183,17 @@ class DayRules {
   private:
     [[nodiscard]] bool is_kept_map(const EndpointLife& publisher) const {
         return is_kept_ && is_map(publisher.topic);
+    }
+
+    [[nodiscard]] std::optional<Fault> check_kept(const EndpointLife& subscriber,
+                                                  const EndpointLife& publisher,
+                                                  std::span<const Reception> received,
+                                                  std::size_t index) const {
+        if (is_premature(subscriber, publisher, received[index])) return Fault::premature;
+        if (is_kept_map(publisher) && is_outranked(subscriber, publisher, received[index]))
+            return Fault::superseded;
+        return publisher.qos.is_latched ? check_order(subscriber, publisher, received, index)
+                                        : Fault::not_covered;
     }
 
     // Whether a publisher beside the late subscriber was still to publish its first map.
