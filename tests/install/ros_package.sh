@@ -28,23 +28,23 @@ start_daemon
 driver=$!
 await "$ctl" status --check
 sleep 5
-publish goal && crash "$publisher"
-expect_served goal
+publish mode && crash "$publisher"
+expect_served mode
 crash $driver
 await says withheld "$ctl" status
 
-# The next launch must not get the last one's command, even if the daemon saw no end of that launch.
+# The next launch must not get the last one's value, even if the daemon saw no end of that launch.
 publish companion
 companion=$publisher
-publish command && crash "$publisher"
-expect_served command
+publish task && crash "$publisher"
+expect_served task
 kill $daemon
 wait $daemon || fail "the daemon exits with $?"
 crash $companion
 start_daemon
 publish companion
-! says SAMPLE "$peers/peer_cyclone" sub "${latched[@]}" --topic rt/command --expect 1 --timeout 3 </dev/null ||
-    fail "a new launch gets the command of the last one"
+! says SAMPLE "$peers/peer_cyclone" sub "${latched[@]}" --topic rt/task --expect 1 --timeout 3 </dev/null ||
+    fail "a new launch gets the value of the last one"
 crash "$publisher"
 
 durabilityctl() { "$ctl" "$@"; }

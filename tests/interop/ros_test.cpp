@@ -276,11 +276,11 @@ TEST_CASE("every latched ROS 2 topic can be kept, and services, actions and logs
     world.start_daemon();
     for (const Vendor vendor : both_vendors) {
         check_excluded(world, vendor, "transient_local");
-        const RosTopic goal{fmt::format("rt/goal_{}", name(vendor)), "a_msgs::msg::dds_::Goal_"};
-        const auto writer = node(world, vendor, goal, 1);
+        const RosTopic dock{fmt::format("rt/dock_{}", name(vendor)), "a_msgs::msg::dds_::Dock_"};
+        const auto writer = node(world, vendor, dock, 1);
         meet(*writer, Fate::killed);
         for (const Vendor reader : both_vendors)
-            CHECK(flaws(*late_node(world, reader, goal, 1), 1) == "");
+            CHECK(flaws(*late_node(world, reader, dock, 1), 1) == "");
     }
     // A durable writer would need no rule, were it of any other topic.
     check_excluded(world, Vendor::cyclone, "transient");
@@ -289,7 +289,7 @@ TEST_CASE("every latched ROS 2 topic can be kept, and services, actions and logs
     CHECK_THAT(run_tool_until(world, {"explain", "/local_costmap/costmap"}, {"serve: never"}),
                Contains("/local_costmap/costmap in domain"));
     CHECK(run_tool(world, {"topics", "--names"}) ==
-          "/goal_cyclone\n/goal_fastdds\n/local_costmap/costmap\n");
+          "/dock_cyclone\n/dock_fastdds\n/local_costmap/costmap\n");
     world.stop_daemon();
 }
 

@@ -52,6 +52,7 @@ TEST_CASE("a pinned map survives five mornings of SLAM and a dead card") {
             old_card.await("event=TopicSent");
         }
         pin = oldest_local_version(old_card);
+        pin.erase("stood_ns");  // the fleet's format has no such member
     }
     CHECK_THAT(servers.run({"history", "r1"}).output, Contains("(pinned)"));
     Computer robot(servers, "r1");
