@@ -39,7 +39,7 @@ exec 9<>"$root/orders"
 # start_server VENDOR TOPIC: returns when the daemon has acknowledged the map.
 start_server() {
     : >"$root/server"
-    "$build/bin/peer_$1" pub "${latched[@]}" --topic "rt$2" --node "${2//\//_}_server" --count 1 --size 150000 \
+    "$build/bin/peer_$1" pub "${latched[@]}" --topic "rt$2" --node "server${2//\//_}" --count 1 --size 150000 \
         --wait-matched 1 --timeout 120 <&9 >"$root/server" 2>&1 &
     server=$!
     echo wait_acks >&9
