@@ -2,6 +2,7 @@
 
 #include "model/map_topics.hpp"
 #include "store/maintenance/expiry.hpp"
+#include "store/maintenance/pin_scrubber.hpp"
 #include "store/operations/pin_imports.hpp"
 #include "store/operations/put_table.hpp"
 #include "store/operations/version_keeper.hpp"
@@ -12,6 +13,7 @@
 #include "store/read/topics.hpp"
 #include "store/recovery/loaded_store.hpp"
 #include "store/recovery/record_salvage.hpp"
+#include "store/recovery/withheld_versions.hpp"
 
 #include <tuple>
 
@@ -47,6 +49,7 @@ struct Store::Impl : LoadedStore {
     Migration migration{{context, lock, quota, health, writer, compactor}};
     VersionSaver saver{{context, records, lock, clock, versions, takeovers, quota, buffer}};
     VersionMover mover{{context, lock, versions, quota}};
+    PinScrubber scrubber{files, versions};
     UnpinLog unpins{records, versions, committer};
     VersionKeeper keeper{{context, records, lock, clock, versions, saver, mover, unpins}};
     PinImports pin_imports{{context, clock, versions, saver, unpins}};
@@ -91,7 +94,16 @@ struct Store::Impl : LoadedStore {
     }
     void execute(const RemoveGroup& command, Out& out) { lifecycle.remove_group(command, out); }
     void execute(const SetGroupType& command, Out& out) { lifecycle.set_group_type(command, out); }
-    void execute(const PurgeSamples& command, Out& out) { lifecycle.purge(command, out); }
+    void execute(const PurgeSamples& command, Out& out) {
+        const bool is_operators = command.ticket != 0 && !command.dry_run;
+        if (is_operators && groups.contains(command.group) &&
+            formats.withheld().contains(groups[command.group]->hash)) {
+            const Purge purge{arrivals.next() - 1, command.source_writer, command.instance};
+            committer.save_record(
+                withheld_purge_record(groups[command.group]->meta.key.topic, purge), out);
+        }
+        lifecycle.purge(command, out);
+    }
     void execute(const Append& command, Out& out) { writers.append(command.batch, out); }
     void execute(const WriterGone& command, Out& out) { writers.gone(command, out); }
     void execute(const ResumeWriter& command, Out& out) {
@@ -117,7 +129,11 @@ struct Store::Impl : LoadedStore {
         out.push_back(std::move(listed));
     }
     void execute(ReadContent& command, Out& out) {
-        out.push_back(read_content(context, records, versions, std::move(command)));
+        const StoredVersion* const version = versions.find(command.topic, command.version);
+        ContentRead read = read_content(context, records, versions, std::move(command));
+        if (version != nullptr && !read.result)
+            versions.note_unreadable(*version, read.result.error());
+        out.push_back(std::move(read));
     }
     void execute(BeginPut& command, Out& /*out*/) {
         if (command.mode == PutMode::pin) return pin_imports.begin(std::move(command));
@@ -162,6 +178,7 @@ struct Store::Impl : LoadedStore {
         expiry.sweep(command, out);
         chores.checkpoint_for_rollback();
         keeper.expire();
+        scrubber.on_sweep(command.mono);
         if (quota.free_space(StorageKind::disk) > 0) writer.write_all_commit_frames(out);
         queue.consider_all();
         review_limits(out);
@@ -194,7 +211,11 @@ struct Store::Impl : LoadedStore {
         result.highest_use.raise_to(quota.highest_use());
         result.disk_bytes += records.size() + recent.size() + versions.bytes(StorageKind::disk);
         result.memory_bytes += versions.bytes(StorageKind::memory);
-        if (!totals_only) result.map_versions = list_map_versions(context, versions);
+        if (!totals_only) {
+            result.map_versions = list_map_versions(context, versions);
+            result.damaged_versions = list_damaged_versions(context, versions);
+            result.disk_space = quota.disk_space();
+        }
         result.failed_syncs = committer.failed_syncs();
         result.compactions = compactor.compactions();
         return result;
@@ -446,8 +467,9 @@ void Store::retry(std::vector<Completion>& out) {
 }
 
 bool Store::work_due() const {
-    return !impl_->lock.is_lost() && (impl_->recovery.is_loading() || impl_->compactor.work_due() ||
-                                      impl_->puts.work_due() || impl_->saver.work_due());
+    return !impl_->lock.is_lost() &&
+           (impl_->recovery.is_loading() || impl_->compactor.work_due() || impl_->puts.work_due() ||
+            impl_->saver.work_due() || impl_->scrubber.work_due());
 }
 bool Store::is_crowded() const {
     return !impl_->recovery.is_loading() && impl_->compactor.is_crowded();
@@ -456,7 +478,10 @@ void Store::do_slice(std::vector<Completion>& out) {
     if (!work_due()) return;
     impl_->puts.do_slice(out);
     if (impl_->saver.work_due()) return impl_->saver.do_slice(out);
-    if (!impl_->recovery.is_loading()) return impl_->compactor.do_slice(out);
+    if (!impl_->recovery.is_loading()) {
+        const bool scrubs = impl_->scrubber.work_due() && !impl_->compactor.work_due();
+        return scrubs ? impl_->scrubber.do_slice() : impl_->compactor.do_slice(out);
+    }
     Group* const loaded = impl_->recovery.load_slice(out);
     if (loaded == nullptr) return;
     impl_->health.report_failures(out);

@@ -256,7 +256,7 @@ TEST_CASE("newer records withhold no sample, and return behind those since") {
     CHECK(found['Q'].cover_end == Publisher::CoverEnd::replaced);
 }
 
-TEST_CASE("a newer version outlasts rotation, limits and a purge") {
+TEST_CASE("a newer version outlasts rotation and limits, but not a purge") {
     Robot robot;
     robot.roll_back(".version", GENERATE(true, false));
     CHECK(robot.kept(robot.topic) == Numbers{2, 4});
@@ -268,12 +268,47 @@ TEST_CASE("a newer version outlasts rotation, limits and a purge") {
     limits.total_bytes_disk = 1;
     robot.world.reload(limits);
     robot.world.work();
-    robot.world.tell(AskVersions{1, "t", AskVersions::Action::purge});
-    CHECK(last_result<VersionsAnswered>(robot.world));
+    const bool purges = GENERATE(false, true);
+    if (purges) {
+        robot.world.tell(AskVersions{1, "t", AskVersions::Action::purge});
+        CHECK(last_result<VersionsAnswered>(robot.world));
+        CHECK(!robot.files.content(std::exchange(robot.changed, {}).begin()->first));
+    }
     robot.world.reload({});
     robot.upgrade();
     robot.world.tell(ReadContent{1, "t", nullptr, 1});
-    CHECK(last_result<ContentRead>(robot.world));
+    CHECK(last_result<ContentRead>(robot.world).has_value() == !purges);
+}
+
+TEST_CASE("withheld samples that were purged do not return as a version") {
+    Robot robot;
+    robot.roll_back(GENERATE_REF(robot.folder(), "/"));
+    // The withheld state has 2 of writer 1 and instance 1, and 4 of writer 2 and instance 0.
+    using Writer = std::optional<Guid>;
+    using Instance = std::optional<KeyHash>;
+    const auto [writer, instance, is_hit] =
+        GENERATE(table<Writer, Instance, bool>({{Writer(), Instance(), true},
+                                                {writer_guid(1), Instance(), true},
+                                                {Writer(), key_of(0), true},
+                                                {writer_guid(1), key_of(1), true},
+                                                {writer_guid(1), key_of(0), false},
+                                                {Writer(), key_of(7), false}}));
+    const bool imports = GENERATE(false, true);
+    CAPTURE(writer.has_value(), instance.has_value(), is_hit, imports);
+    robot.world.tell(PurgeSamples{1, robot.world.group(robot.topic), writer, instance});
+    robot.world.drop();
+    robot.files.restart(PowerCut::drop_unsynced);
+    robot.start();
+    if (imports) {
+        REQUIRE(Upload(robot.world, 7, {robot.topic}).add({payload_of(9)}, 1'000, true).commit());
+    } else {
+        robot.write(robot.topic, 3, 5, 3);
+        robot.write(robot.topic, 3, 6, 3);
+        robot.compact();
+    }
+    robot.upgrade();
+    robot.world.tell(ReadContent{1, "t", nullptr, 2});
+    if (is_hit || imports) CHECK(last_result<ContentRead>(robot.world).has_value() == !is_hit);
 }
 
 TEST_CASE("purges and imports cover the withheld samples, and a backup does not replace them") {

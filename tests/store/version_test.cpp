@@ -91,6 +91,30 @@ struct MapStore {
             all.push_back(value_of(version.number));
         return all;
     }
+    // The same without damaged versions.
+    Values intact_values() {
+        const TopicHistory history = ask().value();
+        Values all{value_of(0)};
+        for (const TopicVersion& version : history.versions) {
+            if (!version.is_damaged) all.push_back(value_of(version.number));
+        }
+        return all;
+    }
+    // From here on the disk has so many free bytes, less what the store adds.
+    void leave_free(std::uint64_t bytes) {
+        files.set_capacity("disk", files.bytes_in("disk") + bytes);
+        world.tell(Sweep{now});
+    }
+    void flip_bit(const std::string& path, std::size_t at) {
+        const Buffer flipped{static_cast<std::uint8_t>(files.content(path).value().at(at) ^ 4U)};
+        REQUIRE(files.open(path, OpenMode::read_write).value()->write(at, flipped));
+    }
+    // Does nothing if the file lacks the value.
+    void damage_value(const std::string& path, int value) {
+        const Buffer content = files.content(path).value();
+        const auto found = std::ranges::search(content, payload(value));
+        if (found) flip_bit(path, static_cast<std::size_t>(found.end() - content.begin()) - 1);
+    }
     [[nodiscard]] std::vector<std::string> version_files() const {
         std::vector<std::string> paths = files.files();
         std::erase_if(paths, [](const std::string& path) {
@@ -312,6 +336,154 @@ TEST_CASE_METHOD(Plain, "a pin stays when others fill the disk to the reserve") 
     files.set_free_bytes(unlimited / 2);
     restart(PowerCut::keep_everything);
     CHECK(values() == Values{3, 2, 1});
+}
+
+TEST_CASE_METHOD(Plain, "a replaced state may use the reserve, and then outlasts updates") {
+    size = 100'000;
+    const std::uint64_t reserve = world.options.limits.reserve_disk;
+    const std::uint64_t free = GENERATE_COPY(
+        reserve / 8, std::uint64_t{100} << 20U, reserve - 1, reserve + 50'000, reserve + 150'000);
+    CAPTURE(free);
+    publish_anew(1);
+    leave_free(free);
+    size = 600;
+    publish_anew(2);
+    for (int value = 3; value < 6; ++value) {
+        world.heal();
+        world.work();
+        update(value);
+    }
+    CHECK(world.count(EventKind::VersionLost) == 0);
+    CHECK(world.store->status().disk_space.value_or(DiskSpace{}).reserve == reserve);
+    restart(PowerCut::drop_unsynced);
+    size = 100'000;
+    CHECK(values().back() == 1);
+}
+
+TEST_CASE("a put saves the state that it replaces or changes nothing, however full the disk is") {
+    // An import goes before versions only under limits.total_bytes_disk.
+    const PutMode mode = GENERATE(PutMode::exact, PutMode::replace);
+    const bool is_quota = mode == PutMode::exact && GENERATE(false, true);
+    std::set<bool> outcomes;
+    for (std::uint64_t room = 0; room < 600'000; room += 17'000) {
+        CAPTURE(mode, is_quota, room);
+        MapStore map;
+        map.size = 100'000;
+        Limits limits;
+        limits.reserve_disk = is_quota ? 0 : 400'000;
+        limits.total_bytes_disk = is_quota ? 101'000 + room : unlimited;
+        map.world.reload(limits);
+        map.publish_anew(1);
+        if (!is_quota) map.leave_free(room);
+        // A second attempt must not take the first one's failure for permission.
+        bool is_stored = false;
+        for (std::uint64_t id = 1; id <= 2 && !is_stored; ++id)
+            is_stored =
+                Upload(map.world, id, {map.meta}, mode).add({map.payload(2)}).commit().has_value();
+        outcomes.insert(is_stored);
+        REQUIRE(map.values() == (is_stored ? Values{2, 1} : Values{1}));
+    }
+    CHECK(outcomes.size() == 2);
+}
+
+TEST_CASE("a put that meets an I/O error at any call loses no state") {
+    bool was_complete = false;
+    for (std::uint64_t call = 1; !was_complete; ++call) {
+        CAPTURE(call);
+        MapStore map;
+        map.publish_anew(1);
+        const std::uint64_t failing = map.files.calls() + call;
+        map.files.fail_at(failing, EIO);
+        const bool is_stored = map.put(2);
+        was_complete = map.files.calls() < failing;
+        map.restart(PowerCut::keep_everything);
+        const Values found = map.values();
+        CAPTURE(found);
+        REQUIRE((found == Values{2, 1} || (found == Values{1} && !is_stored)));
+    }
+}
+
+TEST_CASE_METHOD(Plain, "a damaged state does not prevent a rollback") {
+    publish_anew(1);
+    for (const std::string& path : files.files())
+        damage_value(path, 1);
+    CHECK(put(2));
+    CHECK(values() == Values{2});
+}
+
+TEST_CASE("nothing relies on a pin with a flipped bit") {
+    enum class Then : std::uint8_t {
+        nothing,
+        pin_again,
+        restart,
+        sweep
+    };
+    const Then then = GENERATE(Then::nothing, Then::pin_again, Then::restart, Then::sweep);
+    const bool is_put = GENERATE(false, true);
+    for (std::size_t at = 3; at < 900; at += 59) {
+        CAPTURE(then, is_put, at);
+        MapStore map;
+        map.publish_anew(1);
+        REQUIRE(map.ask(Action::pin));
+        map.flip_bit(map.version_files().at(0), at);
+        if (then == Then::pin_again) REQUIRE(map.ask(Action::pin));
+        if (then == Then::restart) map.restart(PowerCut::keep_everything);
+        if (then == Then::sweep) map.world.tell(Sweep{map.now});
+        map.world.work();
+        if (then == Then::sweep) REQUIRE(map.pins().pinned.empty());
+        if (then == Then::pin_again) REQUIRE(map.pins().pinned.at(0).number == 2);
+        is_put ? static_cast<void>(map.put(2)) : map.publish_anew(2);
+        REQUIRE(map.intact_values() == Values{2, 1});
+
+        const auto damaged = map.world.store->status().damaged_versions;
+        REQUIRE(damaged.size() == 1);
+        REQUIRE((damaged[0].topic == "t" && damaged[0].is_pinned && damaged[0].is_corrupt));
+        REQUIRE(map.ask(Action::pin, 1).error().code == Errc::corrupt);
+        REQUIRE(map.ask(Action::unpin, 1));
+        REQUIRE(map.world.store->status().damaged_versions.empty());
+    }
+}
+
+TEST_CASE_METHOD(Plain, "a damaged copy neither refuses a backup's pin nor displaces its twin") {
+    REQUIRE(put_pin({payload(1)}));
+    damage_value(version_files().at(0), 1);
+    CHECK(put_pin({payload(1)}).value() == PutOutcome::Kind::stored);
+
+    for (const int value : {1, 2})
+        publish_anew(value);
+    REQUIRE(version_files().size() == 3);
+    damage_value(version_files().at(2), 1);
+    REQUIRE(ask(Action::unpin, 2));
+    CHECK(intact_values() == Values{2, 1});
+}
+
+TEST_CASE("the content of a topic can be read while its disk fails") {
+    const Call failing = GENERATE(Call::write, Call::sync);
+    const int error = GENERATE(ENOSPC, EIO, EROFS);
+    const bool has_new_writer = GENERATE(false, true);
+    CAPTURE(failing, error, has_new_writer);
+    FaultyFileSystem files;
+    StoreWorld world{files};
+    REQUIRE(world.open());
+    const GroupMeta meta = unkeyed_topic("t", keep_all(10));
+    const GroupHandle group = world.group(meta);
+    // The second size is read in pieces.
+    std::vector<Buffer> written{payload_of(1), payload_of(2, 700'000), payload_of(3)};
+    world.append(group, writer_guid(1), 1, written[0]);
+    world.work();
+    files.fail_all(failing, error);
+    for (std::int64_t number = 2; number <= 3; ++number) {
+        world.append(
+            group, writer_guid(has_new_writer ? 2 : 1), number, written[number == 2 ? 1 : 2]);
+        world.work();
+    }
+    REQUIRE(world.store->degraded());
+    world.store->execute(ReadContent{1, "t", nullptr}, world.out);
+    SnapshotContent content(last_result<ContentRead>(world).value().snapshot);
+    // The snapshot outlasts the move of the pending frames.
+    files.fail_all(failing, std::nullopt);
+    REQUIRE(world.heal());
+    CHECK((read_all(content).value() == written));
 }
 
 TEST_CASE_METHOD(Plain, "pins take at most half of the disk's limit, and samples get the rest") {

@@ -63,6 +63,9 @@ Result<store::BeginPut> PutHandler::plan(const TopicDescription& content,
                                          const PutOptions& options,
                                          std::uint64_t id) const {
     auto put = plan_put(context_, content, options, id);
+    // The server keeps the site's earlier states, and a robot must not stay on an outdated one.
+    if (put && is_fleet_origin(options.origin) && publishers_.is_delivered(content.topic))
+        put->needs_version = false;
     // A restore reaches the readers that the state had. An operator and the site vouch for theirs.
     if (!put || (is_fleet_origin(options.origin) && !publishers_.is_delivered(content.topic)))
         return put;

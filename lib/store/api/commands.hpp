@@ -348,6 +348,8 @@ struct BeginPut {
     // Whether a payload may be sent to the group's readers. Pure; may be empty.
     std::function<bool(const GroupKey&, ByteView)> is_readable{};
     WallTime now{};
+    // The put fails if the state that it replaces should become a version, and cannot.
+    bool needs_version{true};
 };
 struct PutSamples {
     std::uint64_t ticket{0};

@@ -91,6 +91,8 @@ struct StoreStatus {
     std::uint64_t failed_syncs{0};  // since start
     std::uint64_t compactions{0};
     std::vector<MapVersion> map_versions{};
+    std::vector<DamagedVersion> damaged_versions{};
+    std::optional<DiskSpace> disk_space{};
 };
 
 // What the store alone knows of a topic and of a writer, in the form that status, topics and

@@ -94,7 +94,6 @@ Status FallbackView::rename(const std::string& from, const std::string& to) {
 }
 
 Status FallbackView::remove(const std::string& path) {
-    if (auto allowed = check(path); !allowed) return tl::unexpected(allowed.error());
     return real_.remove(real_path(path));
 }
 

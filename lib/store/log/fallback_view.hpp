@@ -28,7 +28,7 @@ class FallbackView final : public FileSystem {
     void protect(std::string name);
     void release(const std::string& name);
     [[nodiscard]] bool is_protected(std::string_view name) const;
-    // The file stays listed, but opening, renaming and removing it fail with Errc::version.
+    // The file stays listed, but opening and renaming it fail with Errc::version.
     void refuse(std::string path, std::string reason);
 
     Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode) override;

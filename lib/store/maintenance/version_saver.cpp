@@ -36,13 +36,17 @@ Result<std::shared_ptr<Snapshot>> VersionSaver::snapshot_of(const std::string& t
     return take_snapshot(*this, records_.table(), topic, entries);
 }
 
-bool VersionSaver::needs_version(const Group& group, const SourceWriter& writer) const {
+bool VersionSaver::needs_version(const Group& group,
+                                 const SourceWriter& writer,
+                                 bool tries_again) const {
+    const std::string& topic = group.meta.key.topic;
     if (writer.retained == 0 || !versions_.is_versioned(group, writer)) return false;
     const SampleIndex& index = group.histories[writer.history]->index;
     for (auto at = index.end_position(); at != index.begin_position();) {
         const SampleIndex::Entry& entry = index.at(--at);
         if (!entry.dead && &group.writers[segments_[entry.log].writer] == &writer)
-            return !versions_.covers(group.meta.key.topic, writer.guid, entry.arrival);
+            return (tries_again || !versions_.has_given_up(topic, entry.arrival)) &&
+                   !versions_.covers(topic, writer.guid, entry.arrival);
     }
     return false;
 }
@@ -97,14 +101,15 @@ void VersionSaver::save_succeeded(const SaveVersion& command, Out& out) {
 void VersionSaver::save_before_put(const std::string& topic,
                                    const std::set<Guid>& staying,
                                    const Result<std::shared_ptr<Snapshot>>& put,
+                                   Unsaved on_unsaved,
                                    Out& out) {
-    const auto save = std::make_shared<Save>();
+    const auto save = std::make_shared<Save>(Save{.on_unsaved = std::move(on_unsaved)});
     bool is_needed = false;
     for (const Group* const group : groups_of_topic(groups_, topic)) {
         for (const SourceWriter& writer : group->writers) {
             if (writer.retained == 0 || staying.contains(writer.guid)) continue;
             save->replaced.insert(writer.guid);
-            is_needed = is_needed || needs_version(*group, writer);
+            is_needed = is_needed || needs_version(*group, writer, save->on_unsaved != nullptr);
         }
     }
     if (!is_needed) return;
@@ -161,7 +166,7 @@ void VersionSaver::enqueue(const std::string& topic,
     auto snapshot = snapshot_of(topic, std::move(state));
     if (!snapshot) {
         if (save->done) return save->done(tl::unexpected(snapshot.error()), out);
-        return versions_.note_lost(topic, newest.arrival, {{"reason", snapshot.error().text()}});
+        return give_up(*save, topic, newest.arrival, snapshot.error());
     }
     save->state = *std::move(snapshot);
     save->values.emplace(options_, *save->state);
@@ -229,9 +234,15 @@ Result<VersionWriter> VersionSaver::create_file(const StoredVersion& version,
         if (auto fits = versions_.check_new_pin(version.name.topic, size); !fits)
             return tl::unexpected(fits.error());
     }
-    if (const std::string_view limit = quota_.reserve_version(version.storage, size);
-        !limit.empty())
-        return fail(Errc::resource_limit, fmt::format("{} leaves no space for the version", limit));
+    if (const std::string_view limit = version.name.is_pinned
+                                           ? quota_.reserve_version(version.storage, size)
+                                           : quota_.reserve_replaced(version.storage, size);
+        !limit.empty()) {
+        const bool is_disk_full = !version.name.is_pinned && version.storage == StorageKind::disk &&
+                                  !quota_.fits_in_reserve(size);
+        return fail(is_disk_full ? Errc::io : Errc::resource_limit,
+                    fmt::format("{} leaves no space for the version", limit));
+    }
     versions_.begin(version, summary, size);
     if (auto made = files_.make_directory(versions_.folder(version.storage)); !made)
         return tl::unexpected(made.error());
@@ -313,13 +324,20 @@ void VersionSaver::add_work(SyncWork& job) {
     }
 }
 
+// A damaged state must not stand in the way of a rollback.
+void VersionSaver::give_up(const Save& save,
+                           const std::string& topic,
+                           Arrival newest,
+                           const Error& error) {
+    if (save.on_unsaved && error.code != Errc::corrupt && save.on_unsaved(error)) return;
+    versions_.note_lost(topic, newest, {{"reason", error.text()}});
+}
+
 void VersionSaver::finish(Save& save, const Status& outcome, Out& out) {
     const StoredVersion& version = *save.version;
     changed_.insert(version.topic);
     if (!outcome) {
-        if (!save.done)
-            versions_.note_lost(
-                version.topic, version.revision.newest, {{"reason", outcome.error().text()}});
+        if (!save.done) give_up(save, version.topic, version.revision.newest, outcome.error());
         save.file = {};
         std::ignore = versions_.remove(version);
         if (save.done) save.done(tl::unexpected(outcome.error()), out);

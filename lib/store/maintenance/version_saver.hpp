@@ -36,6 +36,8 @@ class VersionSaver : private VersionSaverParts {
     using Entries = std::vector<SampleIndex::Entry>;
     // Gets the version's number, or why there is none.
     using Done = std::function<void(const Result<std::uint64_t>& number, Out& out)>;
+    // True if the put is refused for that error, so that the state stays.
+    using Unsaved = std::function<bool(const Error& error)>;
 
     explicit VersionSaver(const VersionSaverParts& parts) : VersionSaverParts(parts) {}
 
@@ -43,9 +45,11 @@ class VersionSaver : private VersionSaverParts {
     void save_takeovers(Out& out);
     void save_succeeded(const SaveVersion& command, Out& out);
     // Before a put with that content replaces the samples of all writers but `staying`.
+    // `on_unsaved`, if given, is asked before an intact state that cannot be saved is given up.
     void save_before_put(const std::string& topic,
                          const std::set<Guid>& staying,
                          const Result<std::shared_ptr<Snapshot>>& put,
+                         Unsaved on_unsaved,
                          Out& out);
     // Before the group gets `next`, if that merges the histories of its nodes beyond its depth.
     void save_before_merge(const Group& group, const Contract& next, Out& out);
@@ -83,6 +87,7 @@ class VersionSaver : private VersionSaverParts {
         VersionSummary summary{};
         bool is_pinned{false};
         Done done{};
+        Unsaved on_unsaved{};
         const StoredVersion* version{nullptr};
         std::shared_ptr<Snapshot> state{};
         std::optional<Fingerprint> values{};  // of `state`
@@ -94,8 +99,11 @@ class VersionSaver : private VersionSaverParts {
     [[nodiscard]] Entries entries_of(const std::string& topic, const Wanted& is_wanted) const;
     [[nodiscard]] Result<std::shared_ptr<Snapshot>> snapshot_of(const std::string& topic,
                                                                 Entries entries) const;
-    // Whether the writer has samples that become a version, and that no version has yet.
-    [[nodiscard]] bool needs_version(const Group& group, const SourceWriter& writer) const;
+    // Whether the writer has samples that become a version, and that no version has yet. With
+    // `tries_again`, also if such a version was given up.
+    [[nodiscard]] bool needs_version(const Group& group,
+                                     const SourceWriter& writer,
+                                     bool tries_again = false) const;
     // Memory if all of the samples are there.
     [[nodiscard]] StorageKind storage_of(const Entries& state) const;
     // Whether the sample's publisher has crashed on this machine since the boot.
@@ -109,6 +117,7 @@ class VersionSaver : private VersionSaverParts {
     void count_wear(const StoredVersion& version);
     [[nodiscard]] Status begin_file(Save& save);
     [[nodiscard]] std::string temporary_path(const StoredVersion& version) const;
+    void give_up(const Save& save, const std::string& topic, Arrival newest, const Error& error);
     void finish(Save& save, const Status& outcome, Out& out);
 
     std::deque<std::shared_ptr<Save>> copying_;  // the first is at work

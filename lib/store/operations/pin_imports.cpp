@@ -95,7 +95,7 @@ void PinImports::commit(const CommitPut& command, Out& out) {
     Import& pin = imports_.at(command.id);
     const Status done = pin.outcome ? end_file(pin) : pin.outcome;
     const Revision revision = state_of_topic(*this, pin.description.topic).revision;
-    if (!done || versions_.has_pin(pin.description.topic, pin.summary.digest)) {
+    if (!done || versions_.has_intact_pin(pin.description.topic, pin.summary.digest)) {
         const auto same = [&] { return PutResult{PutOutcome::Kind::same, revision}; };
         out.push_back(PutAnswered{command.ticket, done.map(same)});
         return abort(command.id);

@@ -110,6 +110,8 @@ bool PutTable::begin_comparing(Put& put) {
     StagedPut& staged = put.staged;
     const std::string& topic = staged.request().description.topic;
     put.left_out = writers_to_leave_out(put);
+    // Equal samples that only wait in memory are not stored.
+    if (std::ranges::any_of(groups_of_topic(groups_, topic), &Group::is_degraded)) return false;
     const FeedTopic state = state_without(*this, topic, put.left_out);
     if (state.revision.samples == 0 && !put.left_out.empty()) return false;
     std::uint64_t payload_bytes = 0;
@@ -265,9 +267,26 @@ bool PutTable::is_replacing() const {
 
 bool PutTable::save_replaced(Put& put, const TopicReplacement& change, Out& out) {
     if (std::exchange(put.has_saved, true)) return true;
-    saver_.save_before_put(
-        put.staged.request().description.topic, change.staying(), snapshot_of(put.staged), out);
-    return is_quiet(put).value_or(false);
+    const BeginPut& request = put.staged.request();
+    // Under limits.total_bytes_*, versions give way to an import as they do to a publisher.
+    const bool gives_way = request.mode != PutMode::exact;
+    const VersionSaver::Unsaved refuse = [this, id = request.id, gives_way](const Error& error) {
+        if (gives_way && error.code == Errc::resource_limit) return false;
+        const auto found = puts_.find(id);
+        if (found == puts_.end()) return true;
+        found->second->outcome =
+            fail(error.code,
+                 fmt::format("nothing was changed, because the current state cannot be saved as a "
+                             "version: {}; make space, or export and purge the topic first",
+                             error.text()));
+        return true;
+    };
+    saver_.save_before_put(request.description.topic,
+                           change.staying(),
+                           snapshot_of(put.staged),
+                           request.needs_version ? refuse : nullptr,
+                           out);
+    return put.outcome && is_quiet(put).value_or(false);
 }
 
 void PutTable::add_commit(Put& put, SyncWork& job, Out& out) {
@@ -283,7 +302,10 @@ void PutTable::add_commit(Put& put, SyncWork& job, Out& out) {
     TopicReplacement& change = put.replacement.emplace(
         static_cast<const TopicReplacementParts&>(*this), put.staged, put.request.live);
     if (const auto verdict = judge(put, change)) return finish(put, *verdict, out);
-    if (!save_replaced(put, change, out)) return;
+    if (!save_replaced(put, change, out)) {
+        if (!put.outcome) finish(put, tl::unexpected(put.outcome.error()), out);
+        return;
+    }
     Chore chore;
     Status staged = put.staged.drop_empty_writers();
     if (staged) staged = change.stage_group_files(chore);

@@ -57,7 +57,7 @@ class PutTable : private PutTableParts {
         Put(const StagedPutParts& parts, BeginPut command) : staged(parts, std::move(command)) {}
         StagedPut staged;
         Stage stage{Stage::staging};
-        Status outcome{};  // of syncing its segments so far
+        Status outcome{};  // of syncing its segments, and of saving the replaced state
         CommitPut request{};
         std::vector<GroupHandle> pinned{};                 // the groups that get samples
         std::unique_ptr<SnapshotComparison> comparison{};  // while comparing

@@ -49,23 +49,36 @@ void VersionKeeper::execute(const AskVersions& command, Out& out) {
     if (lock_.is_lost())
         return answer(command, fail(Errc::unavailable, "the store has lost its folder"), out);
     if (command.action == Action::purge) return conclude(command, purge(command, out), out);
-    if (command.number != 0)
-        return conclude(command, set_pinned(command, command.number, out), out);
+    if (command.number != 0) return conclude(command, change_named(command, out), out);
     if (command.action == Action::unpin) return conclude(command, unpin_all(command, out), out);
     pin_current(command, out);
 }
 
 void VersionKeeper::pin_current(const AskVersions& command, Out& out) {
-    const VersionList list = list_versions(*this, versions_, command.topic);
-    if (!list.current.empty())
-        return conclude(
-            command, set_pinned(command, pin_or_first(list.current).name.number, out), out);
+    std::vector<const StoredVersion*> equal =
+        list_versions(*this, versions_, command.topic).current;
+    std::erase_if(equal, [this](const StoredVersion* one) { return !versions_.verify(*one); });
+    if (!equal.empty())
+        return conclude(command, set_pinned(command, pin_or_first(equal).name.number, out), out);
     const auto on_saved = [this, command](const Result<std::uint64_t>& number, Out& to) {
         answer(command,
                number ? set_pinned(command, *number, to) : tl::unexpected(number.error()),
                to);
     };
     saver_.save_pinned(command.topic, on_saved, out);
+}
+
+VersionKeeper::Changed VersionKeeper::change_named(const AskVersions& command, Out& out) {
+    const StoredVersion* const version = versions_.find(command.topic, command.number);
+    if (version == nullptr) return no_such_version(command.number);
+    if (command.action == AskVersions::Action::pin) {
+        if (auto intact = versions_.verify(*version); !intact)
+            return tl::unexpected(intact.error());
+    } else if (version->is_corrupt) {
+        const std::vector gone{shown_version(*version)};
+        return versions_.remove(*version).map([&gone] { return Changed::value_type(gone); });
+    }
+    return set_pinned(command, command.number, out);
 }
 
 VersionKeeper::Changed VersionKeeper::set_pinned(const AskVersions& command,
@@ -115,7 +128,7 @@ VersionKeeper::Changed VersionKeeper::purge(const AskVersions& command, Out& out
 // A version that cannot be read may have such a sample.
 bool VersionKeeper::is_purged(const StoredVersion& version, const AskVersions& command) const {
     if (version.name.is_pinned && !command.purges_pins) return false;
-    if (version.is_damaged) return !version.is_newer;
+    if (version.is_damaged) return true;
     if (command.writer && !version.writers.contains(*command.writer)) return false;
     if (!command.instance) return true;
     SnapshotContent content(VersionReader::open(files_, versions_.path_of(version)));
@@ -166,11 +179,25 @@ void VersionKeeper::rotate() {
         if (versions_.of(topic).empty()) return true;
         if (must_wait(topic) || std::ranges::any_of(groups_of_topic(groups_, topic), is_unsettled))
             return false;
-        // A file that stays is no longer listed, and the next review tries again.
-        for (const StoredVersion* const version : list_versions(*this, versions_, topic).surplus)
-            std::ignore = versions_.remove(*version);
-        return true;
+        return remove_surplus(topic);
     });
+}
+
+bool VersionKeeper::remove_surplus(const std::string& topic) {
+    const VersionList list = list_versions(*this, versions_, topic);
+    // A version goes in favour of a newer one with its values only if that one is intact.
+    for (const StoredVersion* const kept : list.kept) {
+        const auto is_twin = [kept](const StoredVersion* surplus) {
+            return surplus->summary.digest == kept->summary.digest;
+        };
+        if (!kept->is_damaged && std::ranges::any_of(list.surplus, is_twin) &&
+            !versions_.verify(*kept))
+            return false;
+    }
+    // A file that stays is no longer listed, and the next review tries again.
+    for (const StoredVersion* const version : list.surplus)
+        std::ignore = versions_.remove(*version);
+    return true;
 }
 
 void VersionKeeper::expire() {

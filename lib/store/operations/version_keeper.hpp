@@ -50,10 +50,14 @@ class VersionKeeper : private VersionKeeperParts {
     [[nodiscard]] bool must_wait(const std::string& topic) const;
     void execute(const AskVersions& command, Out& out);
     void pin_current(const AskVersions& command, Out& out);
+    // Pins the command's version if it is intact. An unpin deletes one that is corrupt.
+    [[nodiscard]] Changed change_named(const AskVersions& command, Out& out);
     [[nodiscard]] Changed set_pinned(const AskVersions& command, std::uint64_t number, Out& out);
     [[nodiscard]] Changed unpin_all(const AskVersions& command, Out& out);
     [[nodiscard]] Changed purge(const AskVersions& command, Out& out);
     [[nodiscard]] bool is_purged(const StoredVersion& version, const AskVersions& command) const;
+    // False if the topic has to be reviewed again.
+    [[nodiscard]] bool remove_surplus(const std::string& topic);
     // Answers after the next sync job, if files were changed.
     void conclude(const AskVersions& command, Changed changed, Out& out);
     void answer(const AskVersions& command, Changed changed, Out& out) const;

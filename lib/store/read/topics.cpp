@@ -2,6 +2,7 @@
 
 #include "base/byte_writer.hpp"
 #include "model/put_writer.hpp"
+#include "store/read/failed_log_view.hpp"
 
 #include <fmt/format.h>
 
@@ -82,10 +83,9 @@ std::set<Guid> not_own_writers(const std::vector<Group*>& groups,
 
 Status check_readable(const StoreContext& store, const std::string& topic) {
     for (const Group* group : groups_of_topic(store.groups_, topic)) {
-        if (!group->is_loaded() || group->is_degraded()) {
-            return fail(
-                Errc::unavailable,
-                fmt::format("{} is being loaded or moved, or is not writable", group->folder));
+        if (!group->is_loaded() || is_being_copied(*group)) {
+            return fail(Errc::unavailable,
+                        fmt::format("{} is being loaded or moved", group->folder));
         }
     }
     return {};
@@ -139,9 +139,11 @@ class SnapshotWriters {
         const auto origin_of = [this](LogId id) {
             Segment& segment = store_.segments_[id];
             const auto open = [this, &segment]() -> Result<std::shared_ptr<File>> {
-                if (auto opened = store_.segments_.open(segment); !opened)
+                const LogFile& log = segment.file;
+                const bool needs_file = !log.failed() || log.safe() > 0;
+                if (auto opened = needs_file ? store_.segments_.open(segment) : Status{}; !opened)
                     return tl::unexpected(opened.error());
-                return segment.file.file;
+                return log.failed() ? view_of_failed(log) : log.file;
             };
             return Snapshot::Origin{open,
                                     segment.file.path(),

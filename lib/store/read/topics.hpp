@@ -33,8 +33,8 @@ void ensure_store_id(RecordFile& records);
                                        const RecordFile& records,
                                        const ListTopics& command);
 
-// `records` has the publishers' nodes. Errors: unavailable (a group takes no writes, so its files
-// may lack samples), and those of Snapshot::make().
+// `records` has the publishers' nodes. The snapshot includes samples that a failing disk has not
+// taken. Errors: unavailable (a group is being loaded or moved), and those of Snapshot::make().
 [[nodiscard]] Result<std::shared_ptr<Snapshot>> take_snapshot(const StoreContext& store,
                                                               const RecordFile::Table& records,
                                                               const std::string& topic);

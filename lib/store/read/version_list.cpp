@@ -1,6 +1,6 @@
 #include "store/read/version_list.hpp"
 
-#include "store/tables/version_rotation.hpp"
+#include "model/version_rotation.hpp"
 
 #include <algorithm>
 
@@ -49,6 +49,18 @@ WallTime time_of_reception(SegmentTable& segments,
                 decode_sample(entry.flags, fields, frame))
                 return frame.received;
         }
+    }
+    return {};
+}
+
+// A file that is damaged at its front names its topic only by a hash. Empty: no other file helps.
+std::string topic_of(const StoreContext& store, const VersionTable::Versions& versions) {
+    for (const StoredVersion& version : versions) {
+        if (!version.topic.empty()) return version.topic;
+    }
+    for (const auto& group : store.groups_) {
+        const std::string& topic = group->meta.key.topic;
+        if (hash_of_topic(topic) == versions.front().name.topic) return topic;
     }
     return {};
 }
@@ -147,6 +159,22 @@ TopicHistory history_of_topic(const StoreContext& store,
         history.versions.back().is_current = std::ranges::count(list.current, version) > 0;
     }
     return history;
+}
+
+std::vector<DamagedVersion> list_damaged_versions(const StoreContext& store,
+                                                  const VersionTable& versions) {
+    std::vector<DamagedVersion> damaged;
+    for (const auto& [hash, all] : versions.all()) {
+        for (const StoredVersion& version : all) {
+            if (!version.is_damaged || version.is_newer) continue;
+            damaged.push_back({topic_of(store, all),
+                               version.name.number,
+                               versions.path_of(version),
+                               version.name.is_pinned,
+                               version.is_corrupt});
+        }
+    }
+    return damaged;
 }
 
 std::vector<std::string> source_names(const RecordFile::Table& records,

@@ -25,6 +25,9 @@ struct VersionList {
                                             const VersionTable& versions,
                                             const std::string& topic);
 
+// Of all topics. A version of a newer format is not damaged.
+[[nodiscard]] std::vector<DamagedVersion> list_damaged_versions(const StoreContext& store,
+                                                                const VersionTable& versions);
 // The names of the writers' publishers for people, each once.
 [[nodiscard]] std::vector<std::string> source_names(const RecordFile::Table& records,
                                                     const std::set<Guid>& writers);

@@ -132,8 +132,10 @@ Status NewerFormats::merge_fallbacks(bool is_read_only, Out& out) {
     }
     if (groups.empty()) return {};
     if (auto done = finish_merges(view_.real(), options_, false); !done) return done;
-    for (const GroupHash& hash : groups)
+    for (const GroupHash& hash : groups) {
+        erase_withheld_purges(records_, withheld_.at(hash).topic);
         release(hash);
+    }
     return {};
 }
 

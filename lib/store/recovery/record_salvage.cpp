@@ -8,8 +8,8 @@ bool stands_alone(const RecordFile::Key& key) {
     if (key.second.empty()) return false;
     if (key.first == RecordKind::store) return key.second == Buffer{'i'};
     // Publishers in their three forms, their scopes, IPv6 parts and marks, losses, and the fleet's
-    // topics.
-    constexpr std::string_view about_samples = "PQnS6IDMLF";
+    // topics and backup.
+    constexpr std::string_view about_samples = "PQnS6IDMLFB";
     return key.first == RecordKind::identity &&
            about_samples.find(static_cast<char>(key.second.front())) != std::string_view::npos;
 }

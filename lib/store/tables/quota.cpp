@@ -62,18 +62,46 @@ bool Quota::reserve_space(const Group& group, std::uint64_t size) {
 }
 
 void Quota::evict_versions(StorageKind storage, std::uint64_t size) {
-    if (versions_.bytes(storage) > 0 &&
-        versions_.give_way(storage, excess_over_reserve(storage, size), reserve_names[storage]))
+    if (versions_.bytes(storage) == 0) return;
+    const std::uint64_t excess = excess_over_reserve(storage, size);
+    if (can_free(storage, excess) && versions_.give_way(storage, excess, reserve_names[storage]))
         poll(storage);
 }
 
+std::uint64_t Quota::versions_in_reserve(StorageKind storage) const {
+    if (storage == StorageKind::memory || versions_.bytes(storage) == 0) return 0;
+    // Compaction needs the other half.
+    return std::min(versions_.spare_bytes(storage), options_.limits.reserve_disk / 2);
+}
+
+bool Quota::can_free(StorageKind storage, std::uint64_t excess) const {
+    return excess <= versions_.spare_bytes(storage) - versions_in_reserve(storage);
+}
+
 std::string_view Quota::reserve_version(StorageKind storage, std::uint64_t size) {
+    const std::uint64_t excess = excess_over_reserve(storage, size);
+    if (storage == StorageKind::disk && !can_free(storage, excess)) return reserve_names.disk;
+    return make_space_for_version(storage, size, excess);
+}
+
+std::string_view Quota::reserve_replaced(StorageKind storage, std::uint64_t size) {
+    if (storage == StorageKind::memory) return reserve_version(storage, size);
+    return make_space_for_version(storage, size, excess_over_margin(size));
+}
+
+std::uint64_t Quota::excess_over_margin(std::uint64_t size) const {
+    const std::uint64_t free = files_.free_bytes(options_.disk_directory).value_or(unlimited);
+    return space_below(options_.limits.reserve_disk / 16 + size, free);
+}
+
+std::string_view Quota::make_space_for_version(StorageKind storage,
+                                               std::uint64_t size,
+                                               std::uint64_t lacking) {
     if (storage == StorageKind::memory) poll(storage);
     const std::uint64_t over_limit = excess_over_limit(storage, size);
-    const std::uint64_t over_reserve = excess_over_reserve(storage, size);
     const std::string_view limit =
-        over_limit >= over_reserve ? limit_of_versions(storage) : reserve_names[storage];
-    if (!versions_.give_way(storage, std::max(over_limit, over_reserve), limit)) return limit;
+        over_limit >= lacking ? limit_of_versions(storage) : reserve_names[storage];
+    if (!versions_.give_way(storage, std::max(over_limit, lacking), limit)) return limit;
     poll(storage);
     budget_[storage] = std::min(budget_[storage], space_below(free_space(storage), size));
     return "";
@@ -113,7 +141,7 @@ std::uint64_t Quota::reserve_of(StorageKind storage, std::uint64_t free) const {
     constexpr std::uint64_t part = 16;
     const std::uint64_t reserve = options_.limits.reserve_disk;
     return storage == StorageKind::disk
-               ? reserve
+               ? reserve - versions_in_reserve(storage)
                : std::min(reserve, (free + reusable_bytes(storage)) / part);
 }
 
@@ -156,6 +184,14 @@ std::uint64_t Quota::free_space(StorageKind storage) const {
     // What is not to be had is left to the writes to find out.
     if (!free) return unlimited;
     return space_below(*free, reserve_of(storage, *free));
+}
+
+std::optional<DiskSpace> Quota::disk_space() const {
+    const auto free = files_.free_bytes(options_.disk_directory);
+    if (!free) return std::nullopt;
+    return DiskSpace{*free,
+                     options_.limits.reserve_disk,
+                     space_below(byte_limit(StorageKind::disk), held_bytes(StorageKind::disk))};
 }
 
 bool Quota::pause(Group& group,

@@ -49,6 +49,12 @@ class Quota {
     // Makes space for a new version at the cost of older, unpinned ones. Returns the name of the
     // limit that prevents this; empty on success.
     [[nodiscard]] std::string_view reserve_version(StorageKind storage, std::uint64_t size);
+    // The same for a state that is being replaced, which may use most of the disk's reserve.
+    [[nodiscard]] std::string_view reserve_replaced(StorageKind storage, std::uint64_t size);
+    // Whether `size` more bytes fit on the disk if they may use most of the reserve.
+    [[nodiscard]] bool fits_in_reserve(std::uint64_t size) const {
+        return excess_over_margin(size) == 0;
+    }
     // Removes unpinned versions until all fit into what the samples leave of limits.total_bytes_*.
     void bound_versions();
     [[nodiscard]] Error no_space_error(const Group& group) const;
@@ -56,6 +62,8 @@ class Quota {
     void poll(StorageKind storage);
     // Without the reserve.
     [[nodiscard]] std::uint64_t free_space(StorageKind storage) const;
+    // Nothing if the file system does not say how much is free.
+    [[nodiscard]] std::optional<DiskSpace> disk_space() const;
     // The configured limit, or less on a small file system.
     [[nodiscard]] std::uint64_t effective_limit(StorageKind storage) const {
         return std::min(byte_limit(storage), quota_[storage]);
@@ -92,9 +100,21 @@ class Quota {
     // By how much `size` more bytes would exceed the limit of versions, and eat into the reserve.
     [[nodiscard]] std::uint64_t excess_over_limit(StorageKind storage, std::uint64_t size) const;
     [[nodiscard]] std::uint64_t excess_over_reserve(StorageKind storage, std::uint64_t size) const;
+    // The same for the part of the disk's reserve that only checkpoints and records may use.
+    [[nodiscard]] std::uint64_t excess_over_margin(std::uint64_t size) const;
     [[nodiscard]] std::string_view limit_of_versions(StorageKind storage) const;
     // Removes unpinned versions, if the file system then has space for `size` more bytes.
     void evict_versions(StorageKind storage, std::uint64_t size);
+    // Reserves the space of a version, once unpinned ones have freed `lacking` bytes of the file
+    // system.
+    [[nodiscard]] std::string_view make_space_for_version(StorageKind storage,
+                                                          std::uint64_t size,
+                                                          std::uint64_t lacking);
+    // The bytes of unpinned versions that count as part of the reserve. They take no space from
+    // current data, so removing them gains none.
+    [[nodiscard]] std::uint64_t versions_in_reserve(StorageKind storage) const;
+    // Whether removing unpinned versions can make up for that excess over the reserve.
+    [[nodiscard]] bool can_free(StorageKind storage, std::uint64_t excess) const;
     [[nodiscard]] std::uint64_t reserve_of(StorageKind storage, std::uint64_t free) const;
     // The bytes of the store's files that count as available to samples.
     [[nodiscard]] std::uint64_t reusable_bytes(StorageKind storage) const;

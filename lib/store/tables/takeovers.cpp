@@ -1,6 +1,6 @@
 #include "store/tables/takeovers.hpp"
 
-#include "store/tables/version_rotation.hpp"
+#include "model/version_rotation.hpp"
 
 #include <algorithm>
 
@@ -25,7 +25,7 @@ void Takeovers::compare(Group& group,
     if (!is_unsaved(group, old)) return;
     const auto digest = disposes(entry.flags) ? std::nullopt : digest_of(group, entry, payload);
     if (!digest || digest != digest_of(group, old, std::nullopt))
-        return add(group, author, entry.arrival);
+        return add(group, old, entry.arrival);
     writer.state_since = std::min(writer.state_since, author.state_since);
 }
 
@@ -41,7 +41,7 @@ void Takeovers::compare_size(Group& group, const SampleIndex::Entry& entry, Wall
         std::chrono::abs(received - writer.state_since) <
             std::min(group.flush.interval, long_lifetime))
         return;
-    add(group, group.writers[segments_[old.log].writer], entry.arrival);
+    add(group, old, entry.arrival);
     writer.shrunk_from = old.payload_size;
     writer.state_since = received;
 }
@@ -53,10 +53,13 @@ bool Takeovers::is_unsaved(const Group& group, const SampleIndex::Entry& old) co
                one.generations.contains(old.log);
     };
     return versions_.is_versioned(group, author) && std::ranges::none_of(pending_, has_it) &&
-           !versions_.covers(group.meta.key.topic, author.guid, old.arrival);
+           !versions_.has_given_up(group.meta.key.topic, old.arrival) &&
+           !versions_.is_known_to_cover(group.meta.key.topic, author.guid, old.arrival);
 }
 
-void Takeovers::add(const Group& group, const SourceWriter& author, Arrival arrival) {
+void Takeovers::add(const Group& group, const SampleIndex::Entry& old, Arrival arrival) {
+    const SourceWriter& author = group.writers[segments_[old.log].writer];
+    if (versions_.covers(group.meta.key.topic, author.guid, old.arrival)) return;
     Takeover& takeover = pending_.emplace_back(
         Takeover{.group = group.handle, .arrival = arrival, .since = author.state_since});
     const SampleIndex& index = group.histories[author.history]->index;

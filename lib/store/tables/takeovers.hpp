@@ -32,7 +32,7 @@ struct Takeover {
 
 class Takeovers {
   public:
-    Takeovers(const StoreOptions& options, SegmentTable& segments, const VersionTable& versions)
+    Takeovers(const StoreOptions& options, SegmentTable& segments, VersionTable& versions)
         : options_(options), segments_(segments), versions_(versions) {}
 
     // Call it before `entry` is retained. `key` may be null. Without `payload`, the frame of
@@ -53,9 +53,10 @@ class Takeovers {
 
   private:
     void compare_size(Group& group, const SampleIndex::Entry& entry, WallTime received);
-    // Whether the state with the sample `old` becomes a version, and is none yet.
+    // Whether the state with the sample `old` becomes a version, and is not known to be one yet.
     [[nodiscard]] bool is_unsaved(const Group& group, const SampleIndex::Entry& old) const;
-    void add(const Group& group, const SourceWriter& author, Arrival arrival);
+    // The sample at `arrival` replaces `old`. Adds nothing if an intact version has `old`.
+    void add(const Group& group, const SampleIndex::Entry& old, Arrival arrival);
     void compare(Group& group,
                  const SampleIndex::Entry& entry,
                  const InstanceKey* key,
@@ -67,7 +68,7 @@ class Takeovers {
 
     const StoreOptions& options_;
     SegmentTable& segments_;
-    const VersionTable& versions_;
+    VersionTable& versions_;
     std::vector<Takeover> pending_;  // by arrival within a group
 };
 

@@ -5,12 +5,13 @@
 #include "base/text.hpp"
 #include "model/map_topics.hpp"
 #include "model/pins.hpp"
+#include "model/version_rotation.hpp"
 #include "store/log/folders.hpp"
-#include "store/tables/version_rotation.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <tuple>
 
 namespace durability::store {
@@ -102,14 +103,9 @@ void VersionTable::load_file(const VersionName& name, StorageKind storage, Out& 
     } else if (reader.error().code == Errc::version) {
         version.is_damaged = version.is_newer = true;  // NewerFormats has reported it
     } else {
-        version.is_damaged = true;
         if (const auto file = files_.open(path_of(version), OpenMode::read_only))
             version.file_size = (*file)->size().value_or(0);
-        reporter_.report(out,
-                         EventKind::CorruptLog,
-                         {{"file", path_of(version)},
-                          {"reason", reader.error().text()},
-                          {"action", "the version cannot be used, and may be deleted"}});
+        set_damaged(version, reader.error(), out);
     }
     bytes_[storage] += version.file_size;
     if (name.is_pinned) pinned_bytes_ += version.file_size;
@@ -138,12 +134,52 @@ const StoredVersion* VersionTable::find(const std::string& topic, std::uint64_t 
     return nullptr;
 }
 
-bool VersionTable::covers(const std::string& topic, const Guid& writer, Arrival arrival) const {
-    const auto lost = lost_through_.find(topic);
-    if (lost != lost_through_.end() && arrival <= lost->second) return true;
+bool VersionTable::covers(const std::string& topic, const Guid& writer, Arrival arrival) {
+    if (is_known_to_cover(topic, writer, arrival)) return true;
+    for (const StoredVersion& version : of(topic)) {
+        if (version.has_sample(writer, arrival) && verify(version))
+            return locate(version)->is_confirmed = true;
+    }
+    return false;
+}
+
+bool VersionTable::is_known_to_cover(const std::string& topic,
+                                     const Guid& writer,
+                                     Arrival arrival) const {
     return std::ranges::any_of(of(topic), [&](const StoredVersion& version) {
-        return arrival <= version.revision.newest && version.writers.contains(writer);
+        return version.has_sample(writer, arrival) && (version.is_confirmed || !version.is_saved);
     });
+}
+
+bool VersionTable::has_given_up(const std::string& topic, Arrival arrival) const {
+    const auto lost = lost_through_.find(topic);
+    return lost != lost_through_.end() && arrival <= lost->second;
+}
+
+Status VersionTable::verify(const StoredVersion& version) {
+    invariant(version.is_saved, "only a complete file is read");
+    const auto reader = VersionReader::open(files_, path_of(version));
+    Status done = reader.map([](const auto& /*open*/) {});
+    for (Buffer piece; done && !(*reader)->at_end();)
+        done = (*reader)->read(piece);
+    if (!done) note_unreadable(version, done.error());
+    return done;
+}
+
+void VersionTable::note_unreadable(const StoredVersion& version, const Error& error) {
+    const bool is_about_file = error.code == Errc::corrupt || error.code == Errc::not_found ||
+                               error.code == Errc::permission || error.sys_errno == EIO;
+    if (is_about_file && !version.is_damaged) set_damaged(*locate(version), error, events_);
+}
+
+void VersionTable::set_damaged(StoredVersion& version, const Error& error, Out& out) {
+    version.is_damaged = true;
+    version.is_corrupt = error.code == Errc::corrupt || error.code == Errc::not_found;
+    reporter_.report(out,
+                     EventKind::CorruptLog,
+                     {{"file", path_of(version)},
+                      {"reason", error.text()},
+                      {"action", "the version cannot be used, and may be deleted"}});
 }
 
 std::optional<std::uint64_t> VersionTable::limit_of(const Group& group) const {
@@ -160,6 +196,13 @@ bool VersionTable::is_versioned(const Group& group, const SourceWriter& writer) 
 bool VersionTable::has_pin(const std::string& topic, const Digest& values) const {
     return std::ranges::any_of(of(topic), [&](const StoredVersion& version) {
         return version.is_readable_pin() && version.summary.digest == values;
+    });
+}
+
+bool VersionTable::has_intact_pin(const std::string& topic, const Digest& values) {
+    return std::ranges::any_of(of(topic), [&](const StoredVersion& version) {
+        return version.is_readable_pin() && version.summary.digest == values &&
+               verify(version).has_value();
     });
 }
 
@@ -248,6 +291,7 @@ void VersionTable::set_saved(const StoredVersion& version,
     row.summary = std::move(summary);
     set_size(row, size);
     row.is_saved = true;
+    row.is_confirmed = !row.name.is_pinned;
     end_saving(row.topic);
 }
 
@@ -271,6 +315,7 @@ Status VersionTable::set_pinned(const StoredVersion& version, bool is_pinned) {
     if (done) done = files_.rename(path_of(version), path_of(next, version.storage));
     if (!done) return done;
     locate(version)->name = next;
+    locate(version)->is_confirmed = false;
     pinned_bytes_ =
         is_pinned ? pinned_bytes_ + version.file_size : pinned_bytes_ - version.file_size;
     return {};

@@ -20,9 +20,12 @@ struct StoredVersion {
     // Takes over what the table needs of the version's content.
     void describe(const TopicDescription& description);
     [[nodiscard]] bool is_readable_pin() const { return name.is_pinned && is_saved && !is_damaged; }
+    [[nodiscard]] bool has_sample(const Guid& writer, Arrival arrival) const {
+        return !is_damaged && arrival <= revision.newest && writers.contains(writer);
+    }
     // Whether it may give way when that storage lacks space.
     [[nodiscard]] bool is_spare_in(StorageKind place) const {
-        return is_saved && !name.is_pinned && storage == place;
+        return is_saved && !name.is_pinned && !is_newer && storage == place;
     }
 
     VersionName name{};  // the number is 0 until the file is begun
@@ -37,8 +40,11 @@ struct StoredVersion {
     Duration cleanup_delay{infinite_duration};
     std::uint64_t file_size{0};  // an upper bound until the file is saved
     bool is_saved{false};        // the file is complete, and on disk also durable
-    bool is_damaged{false};      // only `name` and `file_size` are known
-    bool is_newer{false};        // not damaged in fact, but of a newer format; never removed
+    bool is_damaged{false};      // the file cannot be used; maybe only its name and size are known
+    bool is_corrupt{false};      // damaged in its bytes, and not merely unreadable
+    bool is_newer{false};        // not damaged in fact, but of a newer format; only purged
+    // The file was written or read when its state was replaced, so covers() need not read it.
+    bool is_confirmed{false};
     StorageKind storage{StorageKind::disk};
 };
 
@@ -68,14 +74,28 @@ class VersionTable {
         return options_.limits.total_bytes_disk / 2;
     }
     [[nodiscard]] bool has_pin(const std::string& topic, const Digest& values) const;
+    // The same after reading the pins with these values.
+    [[nodiscard]] bool has_intact_pin(const std::string& topic, const Digest& values);
     // Whether the bounds allow one more pin with a file of that size. Errors: resource_limit.
     [[nodiscard]] Status check_new_pin(const TopicHash& topic, std::uint64_t size) const;
     // Whether the samples of an unsaved version are still needed in the topic's segments.
     [[nodiscard]] bool is_saving(const std::string& topic) const {
         return unsaved_.contains(topic);
     }
-    // Whether a version has the sample, or had to be given up after the sample arrived.
-    [[nodiscard]] bool covers(const std::string& topic, const Guid& writer, Arrival arrival) const;
+    // Whether an intact version has a sample that is being replaced. Reads unconfirmed files.
+    [[nodiscard]] bool covers(const std::string& topic, const Guid& writer, Arrival arrival);
+    // The same without reading, so an unconfirmed version does not count.
+    [[nodiscard]] bool is_known_to_cover(const std::string& topic,
+                                         const Guid& writer,
+                                         Arrival arrival) const;
+    // Whether a version had to be given up after the sample arrived.
+    [[nodiscard]] bool has_given_up(const std::string& topic, Arrival arrival) const;
+
+    // Reads the whole file of a saved version. Errors: those of VersionReader, which also go to
+    // note_unreadable().
+    [[nodiscard]] Status verify(const StoredVersion& version);
+    // Marks the version as damaged and reports it, unless the error says nothing about the file.
+    void note_unreadable(const StoredVersion& version, const Error& error);
 
     void set_limit(GroupHandle group, std::uint64_t versions) { limits_[group] = versions; }
     void forget_group(GroupHandle group) { limits_.erase(group); }
@@ -114,6 +134,7 @@ class VersionTable {
     void resolve_clashes(Versions& versions, bool is_read_only);
     [[nodiscard]] Versions::iterator locate(const StoredVersion& version);
     void end_saving(const std::string& topic);
+    void set_damaged(StoredVersion& version, const Error& error, Out& out);
     void set_size(StoredVersion& version, std::uint64_t size);
     [[nodiscard]] std::uint64_t take_number(const TopicHash& topic);
 

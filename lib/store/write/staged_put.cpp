@@ -188,7 +188,10 @@ Status StagedPut::flush(Tail& tail, ByteView more) {
     const Group& group = staged_[group_of(segment)];
     const std::uint64_t end = segment.size + tail.batch.size() + more.size();
     const std::uint64_t padding = (frame_alignment - end % frame_alignment) % frame_alignment;
-    if (!quota_.reserve_space(group, end + padding - segment.size))
+    const std::uint64_t size = end + padding - segment.size;
+    // A rollback may use the reserve, as the version did that it brings back.
+    const bool is_rollback = request().mode == PutMode::exact && group.on_disk();
+    if (!(is_rollback && quota_.fits_in_reserve(size)) && !quota_.reserve_space(group, size))
         return tl::unexpected(quota_.no_space_error(group));
     const auto file = files_.open(segment.path, OpenMode::read_write);
     if (!file) return tl::unexpected(file.error());

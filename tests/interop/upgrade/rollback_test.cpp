@@ -185,4 +185,24 @@ TEST_CASE("the daemon serves beside files of a newer format, which count again a
                    !Contains("ForeignFile") && !Contains("InvariantBroken"));
 }
 
+TEST_CASE("a map that is purged beside files of a newer format stays purged") {
+    World world(robot_rules);
+    use_store(world);
+    world.stop_daemon();
+    const Files readable = store_files(world);
+    for (const auto& [path, content] : readable)
+        overwrite(path, test::as_newer(content, true));
+    world.start_daemon();
+    run_tool(world, {"purge", "/map", "--pinned", "--yes"});
+    latch(world, "map", 4);
+    run_tool(world, {"compact"});
+    world.stop_daemon();
+    for (const auto& [path, content] : readable) {
+        if (fs::exists(path)) overwrite(path, content);
+    }
+    world.start_daemon();
+    check_latched(world, "map", 4);
+    CHECK_THAT(ask_daemon(world, {"history", "/map"}), Contains("\"versions\":[]"));
+}
+
 }  // namespace rollback_test

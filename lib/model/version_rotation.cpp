@@ -1,8 +1,8 @@
-#include "store/tables/version_rotation.hpp"
+#include "model/version_rotation.hpp"
 
 #include <algorithm>
 
-namespace durability::store {
+namespace durability {
 namespace {
 
 bool is_short_beside(Duration lifetime, Duration other) {
@@ -33,4 +33,4 @@ std::vector<bool> rotated_out(std::span<const Duration> lifetimes, std::uint64_t
     return is_out;
 }
 
-}  // namespace durability::store
+}  // namespace durability

@@ -8,15 +8,15 @@
 #include <span>
 #include <vector>
 
-namespace durability::store {
+namespace durability {
 
 // Lifetimes below the first count as equal, and so do those above the second.
 inline constexpr Duration brief_lifetime = std::chrono::seconds{5};
 inline constexpr Duration long_lifetime = std::chrono::minutes{5};
 
-// Takes the VersionSummary::lifetime of each version, oldest first, and says which are surplus.
+// Takes for how long each version has stood, oldest first, and says which are surplus.
 // More than `places` stay only where each further one has stood less than half as long.
 [[nodiscard]] std::vector<bool> rotated_out(std::span<const Duration> lifetimes,
                                             std::uint64_t places);
 
-}  // namespace durability::store
+}  // namespace durability
