@@ -370,6 +370,8 @@ void App::on_request(const control::Request& request, ControlServer::Answer answ
             return transfers_->versions(request, std::move(answer));
         case Command::feed:
             return transfers_->feed(request, std::move(answer));
+        case Command::backup:
+            return transfers_->backup(request, answer);
         case Command::get:  // these two go to TransferServer::take()
         case Command::put:
         case Command::data:

@@ -45,6 +45,13 @@ void TransferServer::look(const std::shared_ptr<FeedWait>& wait, Duration delay)
         });
 }
 
+void TransferServer::backup(const control::Request& request, const ControlServer::Answer& answer) {
+    const auto transfers = runtime_.transfers(request.domain);
+    if (!transfers) return answer(control::encode_reply(transfers.error()));
+    (*transfers)->on_backup_report(request.backup.value_or(BackupReport{}));
+    answer(control::encode_reply("{}"));
+}
+
 void TransferServer::versions(const control::Request& request, ControlServer::Answer answer) {
     using Action = store::AskVersions::Action;
     store::AskVersions question{.topic = request.topic, .number = request.number};

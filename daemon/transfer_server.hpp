@@ -30,6 +30,7 @@ class TransferServer {
     ~TransferServer() { close(); }
 
     void feed(const control::Request& request, ControlServer::Answer answer);
+    void backup(const control::Request& request, const ControlServer::Answer& answer);
     // `history`, `pin` and `unpin`.
     void versions(const control::Request& request, ControlServer::Answer answer);
     // `input` was read behind the request's line.

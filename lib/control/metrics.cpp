@@ -27,16 +27,17 @@ using Labels = std::vector<Label>;
 // A label's value as both formats quote it. Names that a terminal or a parser might stumble over
 // are shown escaped, as everywhere.
 std::string quoted(const std::string& text) {
-    const bool plain = is_utf8(text) && std::none_of(text.begin(), text.end(), [](char c) {
-                           const auto octet = static_cast<unsigned char>(c);
-                           return octet < 0x20 || octet == 0x7f;
-                       });
-    std::string out = "\"";
-    for (const char c : plain ? text : printable(text, 4'096)) {
-        if (c == '"' || c == '\\') out += '\\';
-        out += c;
-    }
-    return out + '"';
+    const auto with_backslashes = [](const std::string& value) {
+        std::string out;
+        for (const char c : value) {
+            if (c == '"' || c == '\\') out += '\\';
+            out += c;
+        }
+        return out;
+    };
+    // printable() escapes quotes and backslashes as the formats do.
+    const std::string shown = printable(text, 4'096);
+    return '"' + (shown == with_backslashes(text) ? shown : with_backslashes(shown)) + '"';
 }
 
 std::string label_text(const Labels& labels) {
@@ -309,6 +310,50 @@ void put_discovery_servers(const ServiceStatus& status, Page& page) {
         &DiscoveryServerStatus::participants);
 }
 
+struct BackupFigure {
+    std::string_view name;
+    std::string_view help;
+    std::optional<std::uint64_t> (*value)(const BackupStatus&);
+};
+using OptionalFigure = std::optional<std::uint64_t>;
+
+constexpr std::array backup_figures{
+    BackupFigure{"fleet_link_up",
+                 "Whether the fleet link runs and is connected.",
+                 [](const BackupStatus& one) { return OptionalFigure(one.down_reason.empty()); }},
+    BackupFigure{"fleet_backup_age_seconds",
+                 "Time since the fleet's server last got a state.",
+                 [](const BackupStatus& one) {
+                     return one.age ? OptionalFigure(*one.age / std::chrono::seconds{1})
+                                    : OptionalFigure();
+                 }},
+    BackupFigure{"fleet_unsent_topics",
+                 "Topics whose current state the fleet's server lacks.",
+                 [](const BackupStatus& one) { return OptionalFigure(one.unsent.size()); }},
+    BackupFigure{"fleet_outdated_topics",
+                 "Topics of the site whose newest state this computer lacks.",
+                 [](const BackupStatus& one) { return OptionalFigure(one.site.outdated); }},
+    BackupFigure{"fleet_problems",
+                 "Lasting problems of the fleet link.",
+                 [](const BackupStatus& one) { return OptionalFigure(one.problems.size()); }}};
+
+void put_disk_and_backup(const ServiceStatus& status, Page& page) {
+    page.begin("store_free_bytes", Kind::gauge, "Free bytes on the file system of the store.");
+    for (const DomainStatus& domain : status.domains) {
+        if (domain.disk_space) page.add({of_domain(domain)}, domain.disk_space->free);
+    }
+    page.begin("versions_damaged", Kind::gauge, "Versions and pins that cannot be read.");
+    for (const DomainStatus& domain : status.domains)
+        page.add({of_domain(domain)}, domain.damaged_versions.size());
+    for (const BackupFigure& figure : backup_figures) {
+        page.begin(figure.name, Kind::gauge, figure.help);
+        for (const DomainStatus& domain : status.domains) {
+            const auto value = domain.backup ? figure.value(*domain.backup) : std::nullopt;
+            if (value) page.add({of_domain(domain)}, *value);
+        }
+    }
+}
+
 void put_domains(const ServiceStatus& status, Page& page) {
     for (const DomainFigure& figure : domain_figures) {
         page.begin(figure.name, figure.kind, figure.help);
@@ -396,6 +441,7 @@ std::string metrics_text(const ServiceStatus& status,
         "log_lines_dropped", Kind::counter, "Log lines dropped because the log was too slow.");
     page.add({}, status.log_lines_dropped);
     put_domains(status, page);
+    put_disk_and_backup(status, page);
     put_discovery_servers(status, page);
     put_topics(status, page);
     return page.take();

@@ -136,6 +136,7 @@ TopicStatus read_topic(const Json& json) {
     topic.until_launch_ends = json.value("until_launch_ends", false);
     topic.local_readers = json.value("local_readers", false);
     topic.is_sent_to_fleet = json.value("sent_to_fleet", false);
+    topic.is_missing = json.value("missing", false);
     topic.withheld = json.value("withheld", topic.withheld);
     topic.availability = availability_named(get_name(json, "availability"));
     topic.confined_availability = availability_named(get_name(json, "confined_availability"));
@@ -260,6 +261,7 @@ ServiceStatus read_status(const Json& data) {
         domain.compactions = row.value("compactions", std::uint64_t{0});
         domain.datagrams_dropped = row.value("datagrams_dropped", std::uint64_t{0});
         domain.media = read_media(row);
+        read_health(row, domain);
         domain.clock = get_name(row, "clock");
         domain.host = get_name(row, "host");
         for (const Json& server : row.value("discovery_servers", Json::array())) {

@@ -60,7 +60,8 @@ enum class Command : std::uint8_t {
     get,
     put,
     data,   // the next piece of a put
-    commit  // the end of a put
+    commit,  // the end of a put
+    backup   // the fleet link says what its server has
 };
 [[nodiscard]] std::string_view name(Command command);
 
@@ -88,6 +89,7 @@ struct Request {
     bool pinned{false};                  // purge: deletes pinned versions too
     std::optional<FleetTopics> fleet{};  // feed
     Authors authors{Authors::all};       // get
+    std::optional<BackupReport> backup{};
     friend bool operator==(const Request&, const Request&) = default;
 };
 

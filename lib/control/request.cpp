@@ -2,6 +2,7 @@
 #include "base/text.hpp"
 #include "control/json.hpp"
 #include "control/protocol.hpp"
+#include "control/rows.hpp"
 #include "control/transfer_protocol.hpp"
 
 #include <fmt/format.h>
@@ -32,6 +33,7 @@ enum Member : std::uint32_t {
     own_only = 1U << 14U,
     version_number = 1U << 15U,
     pinned = 1U << 16U,
+    backup_report = 1U << 17U,
 };
 // A run's name is short; another text names none of ours.
 constexpr std::size_t longest_run = 64;
@@ -69,7 +71,8 @@ constexpr std::array command_rules{
     Rule{"get", topic | own_only | domain | version_number, topic},
     Rule{"put", topic | domain | mode | origin | dry_run | bytes, topic | bytes},
     Rule{"data", bytes, bytes},
-    Rule{"commit"}};
+    Rule{"commit"},
+    Rule{"backup", domain | backup_report, backup_report}};
 
 // In the order of PutMode.
 constexpr std::array<std::string_view, 4> mode_names{"replace", "restore", "exact", "pin"};
@@ -106,6 +109,11 @@ Status read_fleet_member(const std::string& key,
         if (!value.is_boolean()) return refuse("own is neither true nor false");
         request.authors = value.get<bool>() ? Authors::own : Authors::all;
         return {};
+    }
+    if (key == "report") {
+        seen |= backup_report;
+        request.backup = read_backup_report(value);
+        return request.backup ? Status{} : refuse("report is not that of a fleet link");
     }
     if (key != "send" && key != "receive")
         return refuse(fmt::format("unknown member {}", quote_if_needed(key)));
@@ -264,6 +272,8 @@ std::string_view name_of(std::uint32_t member) {
             return "bytes";
         case version_number:
             return "number";
+        case backup_report:
+            return "report";
         case pinned:
             return "pinned";
         default:
@@ -273,7 +283,7 @@ std::string_view name_of(std::uint32_t member) {
 
 Status check_members(const Request& request, std::uint32_t seen) {
     const Rule& rule = command_rules[static_cast<std::size_t>(request.command)];
-    for (std::uint32_t member = goodbye; member <= pinned; member <<= 1U) {
+    for (std::uint32_t member = goodbye; member <= backup_report; member <<= 1U) {
         if ((seen & member & ~rule.takes) != 0)
             return refuse(fmt::format("{} takes no member {}", rule.name, name_of(member)));
         if ((rule.needs & member & ~seen) != 0)
@@ -339,6 +349,7 @@ std::string encode(const Request& request) {
         json["send"] = request.fleet->send;
         json["receive"] = request.fleet->receive;
     }
+    if (request.backup) json["report"] = backup_report_json(*request.backup);
     if (request.authors == Authors::own) json["own"] = true;
     if (!request.state.empty()) json["state"] = request.state;
     if (request.mode != PutMode::replace)
@@ -352,9 +363,9 @@ std::string encode(const Request& request) {
 
 Result<Request> decode_request(std::string_view line) {
     if (line.size() > largest_request) return refuse("the request is too long");
-    // A request is flat; the parser recurses no deeper than this before it is asked to stop.
+    // A request is nearly flat; the parser recurses no deeper than this before it is asked to stop.
     const auto shallow = [](int depth, Json::parse_event_t /*event*/, Json& /*parsed*/) {
-        return depth <= 2;
+        return depth <= 3;
     };
     const Json json = Json::parse(line, shallow, false);
     if (json.is_discarded()) return refuse("the request is not JSON");

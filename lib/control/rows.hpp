@@ -24,6 +24,14 @@ void put_owner(Json& json, const EndpointOwner& owner);
 [[nodiscard]] TopicVersion read_version(const Json& json);
 [[nodiscard]] MapVersion read_map_version(const Json& json);
 
+// The members of a domain's row about its disk, its damaged versions and its backup. The reader
+// throws if one has another type.
+void put_health(Json& json, const DomainStatus& domain);
+void read_health(const Json& json, DomainStatus& domain);
+[[nodiscard]] Json backup_report_json(const BackupReport& report);
+// Foreign bytes. Nothing if a member has another type; unknown members are ignored.
+[[nodiscard]] std::optional<BackupReport> read_backup_report(const Json& json);
+
 // A member that is missing or of another type leaves the default.
 [[nodiscard]] DurabilityKind read_durability(const Json& json);
 [[nodiscard]] EndpointOwner read_owner(const Json& json);

@@ -105,6 +105,7 @@ Json topic_json(std::uint32_t domain, const TopicStatus& topic) {
     if (topic.until_launch_ends) json["until_launch_ends"] = true;
     if (topic.local_readers) json["local_readers"] = true;
     if (topic.is_sent_to_fleet) json["sent_to_fleet"] = true;
+    if (topic.is_missing) json["missing"] = true;
     if (topic.availability != Availability::unknown) {
         json["availability"] = name(topic.availability);
         json["confined_availability"] = name(topic.confined_availability);
@@ -207,6 +208,7 @@ Json domain_json(const DomainStatus& domain) {
     json["compactions"] = domain.compactions;
     json["datagrams_dropped"] = domain.datagrams_dropped;
     put_media(json, domain.media);
+    put_health(json, domain);
     put_if_any(json, "clock", domain.clock);
     put_if_any(json, "host", domain.host);
     Json servers = Json::array();

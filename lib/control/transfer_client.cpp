@@ -61,6 +61,12 @@ Result<Feed> feed(const DaemonAddress& daemon,
     return decode_feed(*line);
 }
 
+Status report_backup(const DaemonAddress& daemon, const BackupReport& report) {
+    Request request = transfer_request(Command::backup, daemon, {});
+    request.backup = report;
+    return ask(daemon.socket_path, request, daemon.timeout).map([](const Reply& /*empty*/) {});
+}
+
 Result<std::unique_ptr<ContentSource>> get(const DaemonAddress& daemon,
                                            const std::string& topic,
                                            std::uint64_t version,

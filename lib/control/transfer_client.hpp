@@ -6,6 +6,7 @@
 #pragma once
 
 #include "base/time.hpp"
+#include "model/backup.hpp"
 #include "model/topic_history.hpp"
 #include "model/transfer.hpp"
 
@@ -27,6 +28,9 @@ struct DaemonAddress {
 [[nodiscard]] Result<Feed> feed(const DaemonAddress& daemon,
                                 const std::string& known_state = {},
                                 const std::optional<FleetTopics>& fleet = {});
+
+// For the daemon's status. Further error: invalid_argument (the daemon is older than 0.9.1).
+[[nodiscard]] Status report_backup(const DaemonAddress& daemon, const BackupReport& report);
 
 // The topic's content at one moment, whatever is published while it is read. A topic without
 // samples has an empty description and is no error. The daemon ends a get that is not read for 30

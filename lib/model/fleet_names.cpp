@@ -1,5 +1,8 @@
 #include "model/fleet_names.hpp"
 
+#include "base/byte_strings.hpp"
+#include "base/md5.hpp"
+
 #include <algorithm>
 
 #include <fnmatch.h>
@@ -23,6 +26,11 @@ std::string fleet_origin(std::string_view member) {
 
 bool is_fleet_origin(std::string_view origin) {
     return origin.starts_with(fleet_origin_start);
+}
+
+std::string backup_mark(std::string_view topic, const Revision& revision) {
+    constexpr std::size_t digits = 16;
+    return to_hex(md5(bytes_of(to_string(revision) + ' ' + std::string(topic)))).substr(0, digits);
 }
 
 }  // namespace durability

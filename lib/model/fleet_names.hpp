@@ -1,6 +1,8 @@
 // The names that the daemon and durability-fleet must read alike (lib/control/PROTOCOL.md).
 #pragma once
 
+#include "model/topic_content.hpp"
+
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,5 +17,8 @@ namespace durability {
 // this text and stores keep it, so it must not change.
 [[nodiscard]] std::string fleet_origin(std::string_view member);
 [[nodiscard]] bool is_fleet_origin(std::string_view origin);
+
+// Stands for one state of one topic in a BackupReport: 16 hexadecimal digits.
+[[nodiscard]] std::string backup_mark(std::string_view topic, const Revision& revision);
 
 }  // namespace durability

@@ -5,9 +5,11 @@
 #include "durability/config.hpp"
 #include "durability/contract.hpp"
 #include "model/availability.hpp"
+#include "model/backup.hpp"
 #include "model/guid.hpp"
 #include "model/qos.hpp"
 #include "model/storage_media.hpp"
+#include "model/store_health.hpp"
 #include "model/topic_history.hpp"
 
 #include <algorithm>
@@ -144,6 +146,7 @@ struct TopicStatus {
     std::string restarting{};
     StorageMedia media{};
     bool is_sent_to_fleet{false};  // durability-fleet sends its changes, a purge too
+    bool is_missing{false};  // with not_kept: the rules keep the topic, but nothing was stored
 };
 
 // One source writer of a served group.
@@ -261,6 +264,9 @@ struct DomainStatus {
     std::string host{};  // the name of the daemon's machine; empty: not reported
     // A sentence for each ROS 2 topic that a rule misses, because its name lacks the slash.
     std::vector<std::string> missed_names{};
+    std::vector<DamagedVersion> damaged_versions{};
+    std::optional<DiskSpace> disk_space{};  // nothing: not reported
+    std::optional<BackupStatus> backup{};   // nothing: no fleet link has reported
 };
 
 struct ServiceStatus {

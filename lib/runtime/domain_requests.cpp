@@ -55,6 +55,7 @@ void DomainRuntime::with_probed_status(std::function<void()> done) {
 }
 
 void DomainRuntime::status(std::function<void(DomainStatus)> done) {
+    transfers_.refresh_backup_status();
     with_probed_status([this, done = std::move(done)] {
         DomainStatus status =
             service::domain_status({service_->view(), last_status_, system_now()});
@@ -66,6 +67,7 @@ void DomainRuntime::status(std::function<void(DomainStatus)> done) {
             const discovery::Spdp& spdp = service_->participant_of(service::Side::ingest).spdp();
             std::ranges::move(groups_->remarks(spdp), std::back_inserter(status.hidden));
         }
+        status.backup = transfers_.backup_status();
         status.clock = clock_state_name(clock_state());
         status.sync_times = store_->sync_times();
         status.queue_depth = store_->queue_depth();

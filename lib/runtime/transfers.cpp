@@ -4,6 +4,7 @@
 #include "base/clock.hpp"
 #include "base/md5.hpp"
 #include "service/domain_service.hpp"
+#include "service/report/backup_watch.hpp"
 #include "service/report/naming.hpp"
 #include "service/topics/put_handler.hpp"
 
@@ -62,6 +63,25 @@ void Transfers::feed(const std::optional<FleetTopics>& fleet,
             feed->state = state_of_feed(*feed);
             done(std::move(feed));
         });
+}
+
+void Transfers::on_backup_report(BackupReport report) {
+    if (!service_->announced()) return;  // its record may not be read yet; the link repeats it
+    service_->backup().on_report(std::move(report), system_now());
+    turn_();
+}
+
+void Transfers::refresh_backup_status() {
+    if (!service_->backup().has_link()) return;
+    requests_.send<store::TopicsListed>(store::ListTopics{0, Authors::own},
+                                        [this](Result<Feed> feed) {
+                                            if (feed) own_topics_ = std::move(feed->topics);
+                                        });
+}
+
+std::optional<BackupStatus> Transfers::backup_status() const {
+    if (!service_->backup().has_link()) return std::nullopt;
+    return service_->backup().status(own_topics_, system_now());
 }
 
 void Transfers::get(const std::string& topic,
@@ -170,7 +190,7 @@ void Transfers::adopt(const std::string& topic, std::function<void(Result<std::u
 }
 
 void Transfers::dismiss(const std::string& topic, std::function<void(Result<std::uint64_t>)> done) {
-    answer_synced(service_->dismiss(topic), std::move(done));
+    answer_synced(service_->dismiss(topic, system_now().mono), std::move(done));
 }
 
 void Transfers::start_hold(const std::string& topic) {

@@ -3,6 +3,7 @@
 // can put that off without end.
 #pragma once
 
+#include "model/backup.hpp"
 #include "model/transfer.hpp"
 #include "runtime/store_requests.hpp"
 
@@ -33,6 +34,12 @@ class Transfers {
 
     // With `fleet`, the feed is of Authors::own.
     void feed(const std::optional<FleetTopics>& fleet, std::function<void(Result<Feed>)> done);
+    void on_backup_report(BackupReport report);
+    // Asks the store for what backup_status() needs. The store answers in order, so that is known
+    // once it has answered any later question.
+    void refresh_backup_status();
+    // Nothing if no fleet link has reported.
+    [[nodiscard]] std::optional<BackupStatus> backup_status() const;
     // The first piece is the topic's description. To get the next one, pass the last as `before`,
     // unless its snapshot is null. Version 0 is the current state.
     void get(const std::string& topic,
@@ -75,6 +82,7 @@ class Transfers {
     std::function<void()> turn_;
     std::map<std::uint64_t, std::shared_ptr<service::PendingPut>> puts_;  // by id
     std::vector<WaitingGet> gets_;
+    std::vector<FeedTopic> own_topics_;  // as of refresh_backup_status()
 };
 
 }  // namespace durability::runtime

@@ -4,6 +4,7 @@
 #include "service/ingest/ingest.hpp"
 #include "service/peers/deaf_peers.hpp"
 #include "service/replay/replay.hpp"
+#include "service/report/backup_watch.hpp"
 #include "service/report/holds.hpp"
 #include "service/ros/diagnostics_writer.hpp"
 #include "service/rules/missed_names.hpp"
@@ -85,6 +86,7 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
     deaf_ = std::make_unique<DeafPeers>(context_, ingest);
     reclaimer_ = std::make_unique<SpaceReclaimer>(context_, *publishers_, *cover_, ingest_->gate());
     diagnostics_ = std::make_unique<DiagnosticsWriter>(context_, replay);
+    backup_ = std::make_unique<BackupWatch>(context_, ingest_->recorder().copies());
 }
 
 DomainService::~DomainService() = default;
@@ -102,6 +104,7 @@ void DomainService::start(Now now) {
         services_->restore(record.kind, record.key);
         peers_.restore(record, options_.sides[Side::ingest].is_new);
     }
+    backup_->start(records, now.mono);
     retractions_.start(now.mono);
     healer_->start(now.mono);
     if (options_.is_first_of_boot) ingest_->losses().on_reboot(options_.groups);
@@ -190,9 +193,10 @@ Result<std::uint64_t> DomainService::adopt(const std::string& topic, Now now) {
     return topics_->adopt(topic, now);
 }
 
-Result<std::uint64_t> DomainService::dismiss(const std::string& topic) {
+Result<std::uint64_t> DomainService::dismiss(const std::string& topic, MonoTime now) {
     if (phase_ == Phase::ended)
         return fail(Errc::unavailable, "the domain is restarting; try again");
+    backup_->dismiss(topic, now);
     return ingest_->losses().dismiss(topic);
 }
 

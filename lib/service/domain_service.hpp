@@ -33,6 +33,7 @@
 
 namespace durability::service {
 
+class BackupWatch;
 class DeafPeers;
 class DiagnosticsWriter;
 class LaunchTable;
@@ -130,8 +131,9 @@ class DomainService {
     [[nodiscard]] PutHandler puts();
     // See DaemonCopies::set_fleet_topics().
     void set_fleet_topics(const FleetTopics& topics);
-    // See LossTable::dismiss().
-    [[nodiscard]] Result<std::uint64_t> dismiss(const std::string& topic);
+    [[nodiscard]] BackupWatch& backup() { return *backup_; }
+    // See LossTable::dismiss() and BackupWatch::dismiss().
+    [[nodiscard]] Result<std::uint64_t> dismiss(const std::string& topic, MonoTime now);
     // Starts the rule's `hold`, unless a reader has done so.
     void start_hold(const std::string& topic, Now now);
     // See TopicManager::adopt().
@@ -185,6 +187,7 @@ class DomainService {
     std::unique_ptr<DeafPeers> deaf_;
     std::unique_ptr<SpaceReclaimer> reclaimer_;
     std::unique_ptr<DiagnosticsWriter> diagnostics_;
+    std::unique_ptr<BackupWatch> backup_;
     std::optional<Locator> twin_;
     std::uint64_t store_events_{0};
     MonoTime announce_due_{MonoTime::max()};

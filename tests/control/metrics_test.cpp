@@ -88,6 +88,7 @@ TEST_CASE("any name of a topic makes a label that can be read") {
                                 topic("line\nbreak", 1),
                                 topic("no utf-8 \xff\xfe", 1),
                                 topic("größe", 1),
+                                topic("right\xe2\x80\x8fto left", 1),
                                 topic(std::string(1'000, 'x') + "}", 1),
                                 topic("", 1)};
     for (const bool openmetrics : {false, true}) {
@@ -102,6 +103,8 @@ TEST_CASE("any name of a topic makes a label that can be read") {
                   "durabilityd_samples_stored_total{domain=\"7\",topic=\"a\\\"b\\\\c\"}") == 1);
         CHECK(page.samples.count(
                   "durabilityd_samples_stored_total{domain=\"7\",topic=\"größe\"}") == 1);
+        for (const auto& [sample, value] : page.samples)
+            CHECK(sample.find("\xe2\x80\x8f") == std::string::npos);
     }
 }
 

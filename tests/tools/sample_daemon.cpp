@@ -182,6 +182,8 @@ ServiceStatus sample_status() {
     domain.datagrams_received = 5'000;
     domain.datagrams_sent = 4'000;
     domain.sync_times.add(3ms);
+    domain.disk_space = {41ULL << 30U, 128U << 20U, 8ULL << 30U};
+    domain.backup = {.sent_topics = 1, .age = 125s, .site = {1, 0, "rt/site_map"}};
     domain.addresses = {"10.0.0.7", "127.0.0.1"};
     domain.topics = {sample_topic("rt/map", 105),
                      sample_topic("rt/odd \x1b[2J", 5),
@@ -269,6 +271,7 @@ std::string sample_answer(const control::Request& request) {
         case Command::put:
         case Command::data:
         case Command::commit:
+        case Command::backup:
         case Command::history:
         case Command::pin:
         case Command::unpin:

@@ -124,7 +124,9 @@ void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus
                          limit + " is reached: new samples cannot be stored",
                          fmt::format("raise {}, or purge topics that you do not need", limit));
     }
-    if (group.lacks_newest) {
+    // Once the writers have gone, the refusal lasts as long as its loss does.
+    if (group.lacks_newest && (!group.writers.empty() || group.policy.is_cover() ||
+                               domain.ingest.losses().find(group.meta.key) != nullptr)) {
         return put_state(topic,
                          TopicState::full,
                          "its newest message is larger than limits.sample_size, and is not kept",
@@ -295,6 +297,7 @@ std::vector<TopicStatus> not_kept(const DomainView& domain) {
         topic.type = data.type;
         topic.durability = data.qos.durability;
         topic.rule = origin_of(rule);
+        topic.is_missing = verdict == ServeVerdict::no_room;
         const ServeReason reason = why_not_recorded(domain, data, verdict, rule);
         put_state(topic, TopicState::not_kept, reason.text, reason.cure);
     }
@@ -307,6 +310,7 @@ std::vector<TopicStatus> not_kept(const DomainView& domain) {
         topic.topic = key.topic;
         topic.type = key.type;
         topic.durability = key.durability;
+        topic.is_missing = true;
         ServeReason reason = explain(loss);
         put_state(topic, TopicState::not_kept, std::move(reason.text), std::move(reason.cure));
     }
@@ -473,6 +477,8 @@ DomainStatus domain_status(const DomainSnapshot& domain) {
     result.map_versions = store.map_versions;
     for (MapVersion& map : result.map_versions)
         map.age = domain.now.wall - map.replaced;
+    result.damaged_versions = store.damaged_versions;
+    result.disk_space = store.disk_space;
     result.media = store.media;
     result.disk_bytes = store.disk_bytes;
     result.memory_bytes = store.memory_bytes;

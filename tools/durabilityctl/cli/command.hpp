@@ -48,6 +48,7 @@ struct Arguments {
     std::string config_file;  // empty: not given
     bool watch{false};
     bool check{false};
+    bool strict{false};
     bool wide{false};
     bool prometheus{false};
     bool utc{false};

@@ -28,7 +28,7 @@ constexpr std::array all_commands{
             "Show what is kept and what needs attention (the default).",
             0,
             0,
-            "socket json watch check wide utc",
+            "socket json watch check strict wide utc",
             run_status},
     Command{"Monitoring",
             "topics",

@@ -4,6 +4,7 @@
 #include "durabilityctl/sources/topic_sources.hpp"
 #include "durabilityctl/transfer/export_map.hpp"
 #include "durabilityctl/transfer/export_target.hpp"
+#include "durabilityctl/transfer/salvaged_state.hpp"
 #include "durabilityctl/transfer/topic_choice.hpp"
 #include "durabilityctl/views/overview.hpp"
 #include "durabilityctl/views/transfer_progress.hpp"
@@ -203,6 +204,24 @@ Outcome export_version(const Arguments& arguments, ExportTarget& target) {
     return Export(*found->source, target, std::move(*topics), arguments).run();
 }
 
+// The second attempt after `failure`, which is the result unless other topics can be read.
+Outcome export_readable(const Arguments& arguments,
+                        state::StateSource& source,
+                        const std::vector<ExportedTopic>& topics,
+                        const Error& failure) {
+    SalvagedState salvaged(source, [&arguments] { return open_domain_files(arguments); });
+    std::vector<ExportedTopic> readable;
+    std::ranges::copy_if(topics, std::back_inserter(readable), [&](const ExportedTopic& topic) {
+        return salvaged.probe(topic.topic);
+    });
+    if (salvaged.remarks().empty() || readable.empty()) return tl::unexpected(failure);
+    for (const std::string& remark : salvaged.remarks())
+        print_error(remark);
+    auto target = ExportTarget::create(arguments);
+    if (!target) return tl::unexpected(target.error());
+    return Export(salvaged, *target, std::move(readable), arguments).run();
+}
+
 }  // namespace
 
 Outcome run_export(const Arguments& arguments) {
@@ -223,7 +242,11 @@ Outcome run_export(const Arguments& arguments) {
     const auto kept = source ? (*source)->topics() : tl::unexpected(source.error());
     auto topics = kept ? topics_to_export(*kept, arguments) : tl::unexpected(kept.error());
     if (!topics) return tl::unexpected(topics.error());
-    return Export(**source, *target, std::move(*topics), arguments).run();
+    Outcome outcome = Export(**source, *target, *topics, arguments).run();
+    if (outcome || (outcome.error().code != Errc::corrupt && outcome.error().code != Errc::io))
+        return outcome;
+    target = tl::unexpected(outcome.error());  // removes the unfinished file
+    return export_readable(arguments, **source, *topics, outcome.error());
 }
 
 }  // namespace durability::ctl

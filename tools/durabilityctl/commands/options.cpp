@@ -214,6 +214,7 @@ constexpr auto all_options = std::to_array<CommandOption>({
     {"force", "", "replace FILE if it exists", turn_on<&Arguments::force>},
     {"watch", "", "refresh every second, until q is pressed", turn_on<&Arguments::watch>},
     {"check", "", "health check: fail if the daemon cannot record", turn_on<&Arguments::check>},
+    {"strict", "", "with --check: fail for all that needs attention", turn_on<&Arguments::strict>},
     {"format", "KIND", "openmetrics (default) or prometheus", read_format_option},
     {"wide", "", "show all details, in long lines", turn_on<&Arguments::wide>},
     {"utc", "", "print times in UTC", turn_on<&Arguments::utc>},
@@ -264,6 +265,7 @@ Status check_combinations(const Arguments& arguments) {
         return bad_option("--socket asks a daemon, --state-dir opens a store: give one of them");
     if (arguments.check && (arguments.watch || arguments.wide))
         return bad_option("--check prints one line, and goes with neither --watch nor --wide");
+    if (arguments.strict && !arguments.check) return bad_option("--strict goes with --check");
     if (!arguments.map_mode.empty() && arguments.map.empty())
         return bad_option("--mode is for a Nav2 map, and needs --map NAME");
     if (arguments.json && (arguments.names || arguments.watch)) {

@@ -63,11 +63,14 @@ Outcome change_pin(const Arguments& arguments, bool is_pinned) {
     }
     for (const TopicHistory& domain : after->domains) {
         for (const TopicVersion& version : domain.changed) {
+            const bool is_deleted = !find_version(domain, version.number) && version.is_damaged;
+            const char* const unpinned =
+                is_deleted ? "damaged, and was deleted" : "no longer pinned";
             print_text(fmt::format("Version {} of {} ({}) is {}.\n",
                                    version.number,
                                    name,
                                    origin_text(version),
-                                   is_pinned ? "pinned" : "no longer pinned"));
+                                   is_pinned ? "pinned" : unpinned));
         }
         if (domain.changed.empty()) print_text(fmt::format("No version of {} is pinned.\n", name));
     }

@@ -1,4 +1,4 @@
-// durabilityctl [status] [--wide] [--watch] [--check]
+// durabilityctl [status] [--wide] [--watch] [--check [--strict]]
 #include "durabilityctl/commands/other_domains.hpp"
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/ros_environment.hpp"
@@ -24,10 +24,8 @@ namespace {
 const control::Request the_status{control::Command::status};
 const control::Request the_events{control::Command::events};
 
-std::string screen_text(const Arguments& arguments,
-                        const ServiceStatus* before,
-                        const ServiceStatus& now,
-                        const std::vector<control::Reply::EventText>& events) {
+// With what this computer shows beside the daemon's answer.
+Overview local_overview(const Arguments& arguments, const ServiceStatus& now) {
     Overview overview = overview_of(now);
     if (arguments.domain >= 0) overview.rescues = rescues_of(now, true);
     std::ranges::move(concerns_of(look_around(callers_variable("ROS_DOMAIN_ID")), now),
@@ -36,7 +34,14 @@ std::string screen_text(const Arguments& arguments,
         std::ranges::move(other_domain_notes(now), std::back_inserter(overview.notes));
     if (auto concern = container_network_concern(now))
         overview.concerns.push_back(*std::move(concern));
-    std::string text = overview_text(overview);
+    return overview;
+}
+
+std::string screen_text(const Arguments& arguments,
+                        const ServiceStatus* before,
+                        const ServiceStatus& now,
+                        const std::vector<control::Reply::EventText>& events) {
+    std::string text = overview_text(local_overview(arguments, now));
     if (arguments.wide) text += "\n" + details_text(before, now, events);
     return text;
 }
@@ -69,12 +74,26 @@ Outcome watch(const Arguments& arguments, control::Reply first) {
     return 0;
 }
 
-// A stalled peer, or an earlier loss, is no reason to restart the daemon.
+// A stalled peer, an earlier loss, or a limit that no publisher meets any more is no reason to
+// restart the daemon, or to keep nodes from starting.
+bool cannot_store(const TopicLine& topic) {
+    return topic.state == TopicState::failed || topic.is_degraded ||
+           (topic.state == TopicState::full && topic.publishers > 0);
+}
+
 Outcome check_health(const Arguments& arguments, const ServiceStatus& status) {
-    const Overview overview = overview_of(status);
+    const Overview overview =
+        arguments.strict ? local_overview(arguments, status) : overview_of(status);
+    if (arguments.strict && !overview.concerns.empty()) {
+        std::string text = "needs attention:";
+        for (const Concern& concern : overview.concerns) {
+            text += "\n  " + (concern.about.empty() ? "" : concern.about + ": ") + concern.text;
+            if (!concern.cure.empty()) text += "\n    To do: " + concern.cure;
+        }
+        return fail(Errc::unavailable, text);
+    }
     for (const TopicLine& topic : overview.topics) {
-        if (topic.state == TopicState::failed || topic.state == TopicState::full ||
-            topic.state == TopicState::degraded)
+        if (cannot_store(topic))
             return fail(
                 Errc::unavailable,
                 fmt::format("unhealthy: {} ({}): {}", topic.name, topic.state_text, topic.reason));

@@ -88,11 +88,13 @@ Result<std::uint32_t> only_domain_of(const TopicSources& sources) {
 }  // namespace
 
 Result<std::unique_ptr<state::StateSource>> open_domain(const Arguments& arguments) {
-    if (arguments.state_dir.empty()) {
-        const auto status = ask_about_domain(arguments, control::Command::topics);
-        if (!status) return tl::unexpected(status.error());
-        return state::daemon_state({socket_path(arguments), status->domain});
-    }
+    if (!arguments.state_dir.empty()) return open_domain_files(arguments);
+    const auto status = ask_about_domain(arguments, control::Command::topics);
+    if (!status) return tl::unexpected(status.error());
+    return state::daemon_state({socket_path(arguments), status->domain});
+}
+
+Result<std::unique_ptr<state::StateSource>> open_domain_files(const Arguments& arguments) {
     const auto folders = folders_in(store_directories(arguments), arguments.domain);
     const auto domain =
         folders ? only_domain(domains_in(*folders)) : tl::unexpected(folders.error());

@@ -18,6 +18,10 @@ namespace durability::ctl {
 // only_domain().
 [[nodiscard]] Result<std::unique_ptr<state::StateSource>> open_domain(const Arguments& arguments);
 
+// The same domain from the files of the store, also while a daemon uses them.
+[[nodiscard]] Result<std::unique_ptr<state::StateSource>> open_domain_files(
+    const Arguments& arguments);
+
 // A domain that has the topic.
 struct TopicSource {
     std::unique_ptr<state::StateSource> source;

@@ -1,6 +1,7 @@
 #include "durabilityctl/views/overview.hpp"
 
 #include "durabilityctl/formats/topic_selector.hpp"
+#include "durabilityctl/views/safekeeping.hpp"
 #include "durabilityctl/views/wear.hpp"
 
 #include "base/advice.hpp"
@@ -56,6 +57,7 @@ TopicLine line_of(const TopicStatus& topic, std::uint32_t domain, std::string na
     line.publishers = topic.publishers;
     line.late_readers = topic.readers;
     line.state = topic.state;
+    line.is_degraded = topic.degraded || topic.state == TopicState::degraded;
     line.withheld = is_withheld(topic);
     line.state_text = state_label(topic.state, line.withheld);
     if (topic.state == TopicState::gone && topic.unpublished.count() >= 0)
@@ -160,7 +162,7 @@ void add_topics(const DomainStatus& domain, bool several, Overview& overview) {
             }
             TopicLine line =
                 line_of(topic, domain.domain, line_name(topic, domain.domain, several));
-            if (is_trouble(line.state))
+            if (is_trouble(line.state) || topic.is_missing)
                 overview.concerns.push_back({line.name, line.reason, printable(topic.cure, 400)});
             if (auto concern = wear_concern(topic, line.name))
                 overview.concerns.push_back(*std::move(concern));
@@ -281,6 +283,8 @@ Overview overview_of(const ServiceStatus& status) {
              "The last reload failed, and the previous configuration stays in effect.",
              format_advice("'sudo durabilityctl reload' prints the error")});
     }
+    if (std::string line = safekeeping_line(status); !line.empty())
+        overview.notes.push_back(std::move(line));
     for (const DomainStatus& domain : status.domains)
         add_network(domain, overview);
     if (status.log_lines_dropped > 0) {
@@ -298,6 +302,7 @@ Overview overview_of(const ServiceStatus& status) {
         for (const std::string& sentence : domain.missed_names)
             overview.concerns.push_back({"", printable(sentence, 1'000), ""});
     }
+    std::ranges::move(safekeeping_concerns(status), std::back_inserter(overview.concerns));
     std::ranges::stable_sort(overview.topics, {}, &TopicLine::name);
     overview.headline = headline_of(overview.topics);
     overview.rescues = rescues_of(status);

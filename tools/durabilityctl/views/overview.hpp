@@ -50,6 +50,7 @@ struct TopicLine {
     std::string why_withheld{};  // see withholding_reason()
     bool is_released_by_keep{false};
     std::string keep_command{};  // see keep_suggestion()
+    bool is_degraded{false};     // also where `state` names another problem first
 };
 
 struct Overview {
