@@ -18,12 +18,17 @@ class MemoryDaemon final : public Daemon {
         bool is_confined{false};
         bool has_live_publisher{false};
         std::string writer{};
+        std::uint64_t published{0};
     };
 
     std::string store{"first"};
     std::map<std::string, Topic> topics;
-    std::optional<Error> refusal;  // of every put
+    std::optional<Error> refusal;      // of every put
+    std::optional<Error> pin_refusal;  // of a put in mode pin
     unsigned puts{0};
+    std::uint32_t domain{0};
+    std::function<std::uint64_t()> clock;  // seconds since 1970; empty: states have no time
+    BackupReport report;                   // the last one
     FeedPins pins;
     std::vector<std::string> versions{""};  // the values, by number
 
@@ -43,6 +48,7 @@ class MemoryDaemon final : public Daemon {
         Topic& topic = topics[name];
         topic.writer = store + writer;
         topic.value = std::move(value);
+        topic.published = clock ? clock() : 0;
         topic.facts.topic = name;
         topic.facts.revision = {++arrival_, 1};
         topic.facts.payload_bytes = topic.value.size();
@@ -55,7 +61,7 @@ class MemoryDaemon final : public Daemon {
     }
 
     Result<Feed> feed() override {
-        Feed feed{0, store, {}, {}, pins};
+        Feed feed{domain, store, {}, {}, pins};
         for (const auto& [name, topic] : topics)
             feed.topics.push_back(topic.facts);
         return feed;
@@ -69,7 +75,7 @@ class MemoryDaemon final : public Daemon {
                      topic.facts.revision,
                      topic.facts.is_protected,
                      topic.is_confined,
-                     {digest},
+                     {digest, topic.published},
                      {{topic.writer, digest}}};
     }
 
@@ -86,7 +92,9 @@ class MemoryDaemon final : public Daemon {
         if (refusal) return tl::unexpected(*refusal);
         const std::string value(reinterpret_cast<const char*>(file.data()), file.size());
         if (options.mode == PutMode::pin) {
-            pin(name, value);
+            if (pin_refusal) return tl::unexpected(*pin_refusal);
+            if (std::ranges::count(pins.pinned, pin_id(name, sha256_hex(file)), &FeedPin::id) == 0)
+                pin(name, value);
             return PutOutcome{};
         }
         if (const auto found = topics.find(name); found != topics.end()) {
@@ -106,6 +114,8 @@ class MemoryDaemon final : public Daemon {
         facts.has_local_writer = false;
         return PutOutcome{PutOutcome::Kind::stored, facts.revision};
     }
+
+    void report_backup(const BackupReport& latest) override { report = latest; }
 
   private:
     Arrival arrival_{0};

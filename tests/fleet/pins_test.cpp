@@ -61,6 +61,8 @@ TEST_CASE("only an unpin ends a pin, whatever is lost and whichever request fail
         CAPTURE(seed, step, action, value);
         if (action == 0) {
             robot.wipe();
+            // The publisher below precedes the restore, so the backup becomes a pin.
+            if (step > 0) pinned.insert(std::to_string(step - 1));
         } else if (action == 1) {
             robot.daemon.pins.pinned.clear();
         } else if (action == 2) {

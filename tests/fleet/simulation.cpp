@@ -38,7 +38,10 @@ MonoTime Member::step(MonoTime now) {
     if (now < due_) return due_;
     const Due due = link_->step(now);
     due_ = due.value_or(now + std::chrono::seconds{1});
-    if (!due) link_->on_connected();
+    if (!due) {
+        link_->step_offline(due.error().text(), now);
+        link_->on_connected();
+    }
     if (simulation_.check) simulation_.check();
     return due_;
 }

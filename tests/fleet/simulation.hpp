@@ -90,6 +90,7 @@ class Simulation {
     bool run_until(const std::function<bool()>& condition,
                    Duration most = std::chrono::minutes{10});
     void run_for(Duration duration);
+    [[nodiscard]] MonoTime now() const { return now_; }
 
     [[nodiscard]] Head head(std::string_view member) const;
     // What a reader would assemble: empty without an entry, and "torn" if it has not the hash.

@@ -80,8 +80,10 @@ TEST_CASE("a robot's topic keeps the last three states that another source repla
         }
         settle(fleet, robot, model);
     }
-    // Only the head, the current state and the versions take space.
-    const auto is_filled = [](const auto& message) { return !message.second.bytes.empty(); };
+    // Beside the pins of unrestored backups, only the head, the state and the versions take space.
+    const auto is_filled = [](const auto& message) {
+        return !message.second.bytes.empty() && !message.first.starts_with("dur.r1.pins.");
+    };
     CHECK(static_cast<std::size_t>(std::ranges::count_if(fleet.stream.messages, is_filled)) ==
           1 + model.versions.size() + (model.current.empty() ? 0 : 1));
 }

@@ -33,6 +33,7 @@ class Computer {
     [[nodiscard]] World& world() { return *world_; }
 
     // For the next start of the link.
+    void rename(const std::string& name) { name_ = name; }
     void send(const std::string& topic) { sent_ = topic; }
     void receive(const std::string& topic) { received_ = topic; }
     void start_link(const std::string& max_rate = "unlimited");

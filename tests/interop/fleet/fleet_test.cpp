@@ -174,7 +174,9 @@ TEST_CASE("a map that a new card has published stays, and the former one can be 
     CHECK(status_of(servers, "r1").at("versions") == 1);
     CHECK(!robot.has_said("NameInUse"));
     robot.kill_link();
-    CHECK(servers.run({"forget", "r1"}).status == 0);
+    // The first card's map was never restored.
+    CHECK_THAT(servers.run({"forget", "r1"}).output, Contains("Kept 1 pin"));
+    CHECK(servers.run({"forget", "r1", "--pinned"}).status == 0);
     CHECK_THAT(servers.run({"status"}).output, Contains("1 replica, 0 B") && Contains("No member"));
 }
 

@@ -615,11 +615,12 @@ TEST_CASE("a copy that a failing disk could not drop is not uploaded") {
         files.import(r2, {2}, own_map);
         REQUIRE(r1.world().daemon().wait_line("event=StoreDegraded", patience));
         r1.start_link();
-        r1.await("event=SendFailed");
-        limit_files("unlimited");
         r1.await("event=TopicSent");
+        limit_files("unlimited");
         REQUIRE(gets_count(r1, own_map, 1));
         CHECK(r1.flaws_of({1}) == "");
+        // What the link sent while the disk was failing has not been replaced.
+        CHECK(status_of(servers, "r1").at("versions") == 0);
     }
     CHECK(flaws_after_new_card(servers, {1}) == "");
 }

@@ -200,9 +200,175 @@ case_revocation_lasts() {
     cp -a /etc/durability-fleet backup
     erase_server
     mv backup /etc/durability-fleet
-    fleet 0 init 127.0.0.1 --force
-    fleet 0 enroll r1 r2
+    fleet 0 init 127.0.0.1
     only_the_lost_stay_out
+}
+
+# use_computer NAME: commands then run on it. A computer is a prefix with the programs and a daemon of its own.
+use_computer() {
+    export COMPUTER=$scratch/computers/$1
+    PATH=$COMPUTER/bin:$PATH
+    if [ -d "$COMPUTER" ]; then
+        cd "$COMPUTER"
+        return
+    fi
+    mkdir -p "$COMPUTER"/{bin,etc/durabilityd/conf.d}
+    cd "$COMPUTER"
+    local program
+    for program in durabilityd durabilityctl durability-fleet; do
+        : >bin/$program
+        mount --bind "$programs/$program" bin/$program
+    done
+    printf 'store: {directory: %s/state, runtime_directory: %s/run}\nlimits: {reserve_disk: 1MiB}\n' "$PWD" "$PWD" \
+        >etc/durabilityd/durabilityd.yaml
+    boot_computer "${2:-0}"
+}
+
+# boot_computer DOMAIN
+boot_computer() {
+    rm -f daemon.log
+    durabilityd --domain "$1" 2>daemon.log &
+    echo $! >daemon.pid
+    await has_logged daemon event=Ready
+}
+
+stop_daemon() {
+    kill "$(cat daemon.pid)"
+    wait "$(cat daemon.pid)"
+}
+
+switch_off() {
+    systemctl stop durability-fleet.service
+    stop_daemon
+}
+
+# join_installed NAME [OPTION]: the packaged link has a fixed folder, which each computer binds to its own.
+join_installed() {
+    mkdir -p link /var/lib/durability-fleet
+    mount --bind link /var/lib/durability-fleet
+    fleet 0 join "$scratch/$1.bundle" "${@:2}"
+    umount /var/lib/durability-fleet
+}
+
+# import_shade SHADE TOPIC
+import_shade() {
+    echo "P2 2 2 255 $1 0 254 254" >map.pgm
+    printf 'image: map.pgm\nresolution: 0.05\norigin: [0, 0, 0]\nnegate: 0\noccupied_thresh: 0.65\nfree_thresh: 0.25\n' >map.yaml
+    durabilityctl import map.yaml --topic "$2"
+}
+
+picture_of() { durabilityctl export --map seen --force --topic "$1" >/dev/null && md5sum <seen.pgm; }
+all_is_well() { ends_with 0 status --check; }
+
+installed_fleet() {
+    echo '127.0.0.1 a.example' >>/etc/hosts
+    fleet 0 init a.example "$@"
+    fleet 0 enroll r17 r18
+    use_computer site 1
+    join_installed site
+    expect 'Next: .*durability-fleet setup'
+    fleet 0 setup
+    import_shade 0 /site_map
+    await has_logged link 'event=TopicSent topic=/site_map'
+}
+
+case_new_card() {
+    installed_fleet --robot-topics /map,/dock
+    use_computer old 7
+    join_installed r17
+    expect 'no backup of r17 yet'
+    expect "/site_map has the site's newest state"
+    import_shade 254 /map
+    import_shade 0 /dock
+    local good
+    good=$(picture_of /map)
+    await has_logged link 'event=TopicSent topic=/map'
+    await has_logged link 'event=TopicSent topic=/dock'
+    switch_off
+
+    echo "The new card starts in domain 0, and the site has shortened the list."
+    cd "$scratch"
+    fleet 0 init a.example --force --robot-topics /map
+    fleet 0 enroll r17
+    use_computer new
+    join_installed r17
+    expect 'Needs attention: DomainDiffers: .*domain 7'
+    expect "also has /dock, which is not restored"
+    ! grep -q Restored output || fail "restored into domain 0"
+    names_the_domain() { ! durabilityctl status --check --strict >output 2>&1 && grep -q DomainDiffers output; }
+    await names_the_domain
+    switch_off
+    boot_computer 7
+    sed -i 's|^send:.*|send: [/map, /dock]|' etc/durabilityd/fleet.yaml
+    join_installed r17
+    expect "'send' stays \[/dock, /map\]; the bundle has \[/map\]"
+    expect 'Restored /map'
+    expect 'Restored /dock'
+    expect 'served in DDS domain 7\.'
+    [ "$(picture_of /map)" = "$good" ] || fail "another map was restored"
+    switch_off
+
+    echo "A spare that was r18 takes its place."
+    use_computer spare 7
+    join_installed r18
+    import_shade 0 /map
+    await has_logged link 'event=TopicSent topic=/map'
+    join_installed r17 --force
+    expect 'This computer was r18'
+    expect 'Restored /map'
+    [ "$(picture_of /map)" = "$good" ] || fail "the spare serves its old map"
+}
+
+# With the manual's blocks. The robots and the two sites have domains of their own, because they share a network.
+case_new_site() {
+    installed_fleet --robot-topics /map,/dock
+    echo 'every: 2s' >>/etc/durability-fleet/robot.yaml
+    local site_map robot line
+    site_map=$(picture_of /site_map)
+    for robot in 17 18; do
+        use_computer r$robot $robot
+        join_installed r$robot
+        import_shade 254 /map
+        durabilityctl pin /map
+        await has_logged link event=PinSent
+    done
+    cd "$scratch"
+    fleet 0 revoke r18
+    cp /etc/durability-fleet/robot.yaml template
+
+    # shellcheck disable=SC2317
+    sudo() { "$@"; }
+    # shellcheck disable=SC2317
+    scp() { cp "$scratch/computers/${1%%:*}/${1#*:}" "$2"; }
+    use_computer site
+    eval "$(example fleet-site-backup)"
+    mv ./*.tar.gz "$scratch"
+    switch_off
+    systemctl stop nats-server
+    erase_server
+    rm -rf /var/lib/nats "$COMPUTER/state"
+
+    use_computer new_site 1
+    mv "$scratch"/*.tar.gz .
+    mkdir link
+    mount --bind link /var/lib/durability-fleet
+    while read -r line; do
+        echo "[$SECONDS s] $line"
+        if [[ $line == site* ]]; then use_computer new_site; else use_computer r17; fi
+        eval "${line#*\$ }" </dev/null >output 2>&1 || fail "status $?: $line"
+        cat output
+    done < <(example fleet-site-rebuild)
+
+    use_computer new_site
+    await all_is_well
+    expect '^r17 .* up to date +/map'
+    has_pin() { ends_with 0 history r17 /map && grep -q pinned output; }
+    await has_pin
+    cmp "$scratch/template" /etc/durability-fleet/robot.yaml
+    [ "$(picture_of /site_map)" = "$site_map" ] || fail "the site has another map"
+    use_computer r18
+    fleet 77 status
+    expect 'is revoked'
 }
 
 case_revoke_fails() {

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Stands for systemctl in provisioning.sh, for the unit nats-server only. Runs the server with the configuration
-# $SERVER.conf, and keeps its log and process id beside that.
+# Stands for systemctl in provisioning.sh, for two units. Runs the server with the configuration $SERVER.conf, and keeps
+# its log and process id beside that. Runs the link of $COMPUTER, if that is set.
 set -euo pipefail
+[[ $* != *durability-fleet.service ]] || SERVER=${COMPUTER:?}/link
 pid=$(cat "$SERVER.pid" 2>/dev/null || true)
 is_running() { [ -n "$pid" ] && [ -e "/proc/$pid/exe" ]; }
 stop() {
@@ -15,6 +16,13 @@ case "$*" in
     *ActiveState\ nats-server*) is_running && echo ActiveState=active ;;
     *--signal=HUP\ nats-server*) kill -HUP "$pid" ;;
     *stop\ nats-server*) stop ;;
+    *LoadState\ durability-fleet.service) echo LoadState=loaded ;;
+    *stop\ durability-fleet.service) stop ;;
+    *restart\ durability-fleet.service)
+        stop
+        durability-fleet run --state-dir "$SERVER" </dev/null >"$SERVER.log" 2>&1 &
+        echo $! >"$SERVER.pid"
+        ;;
     *restart\ nats-server*)
         stop
         : >"$SERVER.log"

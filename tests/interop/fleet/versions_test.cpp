@@ -28,11 +28,14 @@ void send_from_an_old_card(const NatsServers& servers, const Map& map) {
 }
 
 // Of the member's first topic, newest first.
-std::vector<int> version_numbers(const NatsServers& servers, const std::string& name) {
+std::vector<int> version_numbers(const NatsServers& servers,
+                                 const std::string& name,
+                                 bool is_pinned = false) {
     const auto history = nlohmann::json::parse(servers.run({"history", name, "--json"}).output);
     std::vector<int> numbers;
-    for (const auto& version : history.at("topics").at(0).at("versions"))
-        numbers.push_back(version.at("number"));
+    for (const auto& version : history.at("topics").at(0).at("versions")) {
+        if (version.at("is_pinned") == is_pinned) numbers.push_back(version.at("number"));
+    }
     return numbers;
 }
 
@@ -77,7 +80,9 @@ TEST_CASE("the good map comes back when two blank cards in a row have started SL
     robot.publish({3});
     robot.start_link();
     robot.await("event=TopicSent");
-    CHECK(version_numbers(servers, "r1") == std::vector{2, 1});
+    // Each backup became a pin before it was replaced.
+    CHECK(version_numbers(servers, "r1", true) == std::vector{3, 1});
+    CHECK(version_numbers(servers, "r1") == std::vector{4, 2});
 
     Computer viewer(servers, "r2");
     const std::string file = servers.path("version.mcap");
@@ -140,9 +145,10 @@ TEST_CASE("on a terminal, forget asks before it deletes a backup") {
     };
     CHECK(answer({"forget", "r1"}, "\n") == 69);
     CHECK(answer({"forget", "r1", "--former"}, "n\n") == 69);
-    CHECK(version_numbers(servers, "r1") == std::vector{1});
+    CHECK(version_numbers(servers, "r1") == std::vector{2});
     CHECK(answer({"forget", "r1", "--former"}, "y\n") == 0);
     CHECK(version_numbers(servers, "r1").empty());
+    CHECK(version_numbers(servers, "r1", true) == std::vector{1});
     CHECK(answer({"forget", "r1", "--yes"}, "") == 0);
     CHECK(status_of(servers, "r1").is_null());
 }

@@ -59,7 +59,7 @@ constexpr std::array commands{
             revoke_members},
     Command{"join",
             "BUNDLE [--force]",
-            "Makes this computer the bundle's member, and starts its link.",
+            "Makes this computer the bundle's member, and waits for its first exchange.",
             1,
             1,
             nullptr,

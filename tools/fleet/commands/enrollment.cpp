@@ -64,6 +64,37 @@ Result<MemberTemplates> new_templates(const Arguments& arguments,
     return templates;
 }
 
+// Keeps an operator's edits, and changes only what the command line names. `fresh` takes the place
+// of templates that are no longer valid.
+MemberTemplates updated_templates(MemberTemplates known,
+                                  const Arguments& arguments,
+                                  const std::vector<ServerAddress>& servers,
+                                  const MemberTemplates& fresh) {
+    if (arguments.has("site-topics")) {
+        const auto topics = split_list(arguments.value("site-topics"));
+        known = {with_list(known.site, "send", topics), with_list(known.robot, "receive", topics)};
+    }
+    if (arguments.has("robot-topics"))
+        known.robot = with_list(known.robot, "send", split_list(arguments.value("robot-topics")));
+    std::vector<std::string> addresses(servers.size());
+    std::ranges::transform(servers, addresses.begin(), &ServerAddress::text);
+    for (const auto& [text, name] :
+         {std::pair(&known.site, "site"), std::pair(&known.robot, "r")}) {
+        auto settings = checked_settings(name, settings_of_member(name, *text));
+        if (settings &&
+            !std::ranges::equal(settings->servers, addresses, {}, &ServerAddress::text)) {
+            *text = with_list(*text, "servers", addresses);
+            settings = checked_settings(name, settings_of_member(name, *text));
+        }
+        if (settings) continue;
+        warn(fmt::format("warning: {} and {} are written anew, because one is invalid",
+                         site_template_file,
+                         robot_template_file));
+        return fresh;
+    }
+    return known;
+}
+
 // Another authority would lock out every member that the server knows.
 Result<Identity> find_or_make_authority(const AuthorityFolder& folder) {
     auto authority = folder.read_authority();
@@ -171,6 +202,29 @@ Result<std::string> with_members(const std::string& present,
     return config;
 }
 
+bool has_fleet(const std::string& server_config) {
+    return std::ranges::count(users_of(server_config), site_name, &Subject::name) > 0;
+}
+
+// A server without the fleet gets the robots that the folder lists. On any other server, a robot
+// that is missing was removed on purpose.
+Result<std::string> with_known_members(const AuthorityFolder& folder,
+                                       const std::string& config,
+                                       bool is_new_server,
+                                       const Revocations& revocations) {
+    const auto names = is_new_server ? folder.read_members() : std::set<std::string>();
+    return names ? with_members(config, *names, revocations) : tl::unexpected(names.error());
+}
+
+void print_rebuilt(const std::string& server_config) {
+    const std::size_t robots = users_of(server_config).size() - 1;
+    print(format_advice(
+        "Rebuilt the server from {}, with {}. 'sudo durability-fleet enroll NAME' admits any "
+        "other with its present bundle.\n",
+        authority_folder,
+        counted(robots, "robot")));
+}
+
 void note_earlier_bundles(const std::vector<Subject>& users,
                           const std::set<std::string>& names,
                           const Revocations& revocations) {
@@ -187,8 +241,7 @@ void note_earlier_bundles(const std::vector<Subject>& users,
 
 Status init_site(const Arguments& arguments) {
     const auto servers = server_addresses(arguments);
-    const auto templates =
-        servers ? new_templates(arguments, *servers) : tl::unexpected(servers.error());
+    auto templates = servers ? new_templates(arguments, *servers) : tl::unexpected(servers.error());
     if (!templates) return tl::unexpected(templates.error());
     const auto account = config::service_account(server_user);
     if (!account || !server_program())
@@ -197,22 +250,29 @@ Status init_site(const Arguments& arguments) {
             "init runs on the server's computer; first run 'sudo apt-get install nats-server'");
     AuthorityFolder folder;
     if (auto opened = folder.open(true); !opened) return opened;
-    if (folder.read_templates() && !arguments.has("force")) {
+    const auto present = read_server_config();
+    if (!present) return tl::unexpected(present.error());
+    const auto known = folder.read_templates();
+    const bool is_new_server = !has_fleet(*present);
+    if (known && !is_new_server && !arguments.has("force")) {
         return fail(
             Errc::in_use,
             "this computer has a fleet already, to which 'enroll' adds robots; --force renews the "
-            "server's certificate and the members' settings, and keeps the authority");
+            "server's certificate, and keeps the authority");
     }
-    const auto present = read_server_config();
-    const auto config = present ? with_fleet(*present, local_server_facts()) : present;
+    if (known) templates = updated_templates(*known, arguments, *servers, *templates);
+    auto config = with_fleet(*present, local_server_facts());
     const auto authority = config ? find_or_make_authority(folder) : tl::unexpected(config.error());
     if (!authority) return tl::unexpected(authority.error());
     const auto revocations = folder.read_revocations(*config);
     if (!revocations) return tl::unexpected(revocations.error());
 
+    config = with_known_members(folder, *config, is_new_server, *revocations);
+    if (!config) return tl::unexpected(config.error());
     Status done = check_authority_dates(authority_certificate_file);
     if (done) done = install_server_files(*authority, *servers, *account);
-    if (done) done = replace_server_config(with_current_subjects(*config, *revocations));
+    if (done) done = replace_server_config(*config);
+    if (done) done = folder.write_members(*config);
     if (done) done = set_up_server_restart();
     if (done)
         done =
@@ -220,6 +280,7 @@ Status init_site(const Arguments& arguments) {
     // The templates come last, so that an init that has failed can be repeated.
     if (done) done = folder.write_templates(*templates);
     if (!done) return done;
+    if (known && is_new_server) print_rebuilt(*config);
     print(fmt::format("Configured the server in {}. Back up the authority in {}.\n",
                       server_config_file,
                       authority_folder));
@@ -241,8 +302,10 @@ Status enroll_members(const Arguments& arguments) {
     if (!config) return tl::unexpected(config.error());
     Status done = check_authority_dates(authority_certificate_file);
     if (done && *config != *present) done = replace_server_config(*config);
+    if (done) done = folder.write_members(*config);
     if (done) done = write_bundles(folder, *authority, *templates, *revocations, *names);
     if (!done) return done;
+    if (*config != *present) print(fmt::format("Back up {} again.\n", authority_folder));
     note_earlier_bundles(users_of(*present), *names, *revocations);
     // The `init` of 0.8 did not do this.
     if (auto added = set_up_server_restart(); !added) warn("warning: " + added.error().text());

@@ -1,6 +1,7 @@
 // `join`: installs a bundle on its member.
 #include "durabilityctl/sources/child_program.hpp"
 #include "fleet/commands/command.hpp"
+#include "fleet/commands/first_exchange.hpp"
 #include "fleet/pki/expiry.hpp"
 #include "fleet/protocol/head.hpp"
 #include "fleet/provisioning/bundle.hpp"
@@ -12,6 +13,7 @@
 #include "model/ros_names.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <filesystem>
 
@@ -85,6 +87,46 @@ Status keep_topics(const Policy& policy) {
     return {};
 }
 
+std::string patterns_text(const Selection& list) {
+    std::vector<std::string> names;
+    names.reserve(list.patterns.size());
+    for (const std::string& pattern : list.patterns)
+        names.push_back(printable(shown_name(pattern)));
+    std::ranges::sort(names);
+    return fmt::format("[{}]", fmt::join(names, ", "));
+}
+
+void print_list_differences(const Policy& present, const Policy& bundle, bool keeps_present) {
+    for (const auto& [name, list] :
+         {std::pair("send", &Policy::send), std::pair("receive", &Policy::receive)}) {
+        const std::string own = patterns_text(present.*list);
+        const std::string offered = patterns_text(bundle.*list);
+        if (own == offered) continue;
+        print(keeps_present
+                  ? fmt::format("'{}' stays {}; the bundle has {}, which --force takes.\n",
+                                name,
+                                own,
+                                offered)
+                  : fmt::format("'{}' was {}, and is now the bundle's {}.\n", name, own, offered));
+    }
+}
+
+// A server that is not there yet is no failure: the link keeps trying.
+Status start_link(const Arguments& arguments, const Settings& settings) {
+    FirstExchange exchange(arguments, settings);
+    Status exchanged = exchange.begin();
+    const auto restarted = restart_unit("durability-fleet.service");
+    if (!restarted) return tl::unexpected(restarted.error());
+    print(*restarted ? "The link runs.\n" : "To do: start 'durability-fleet run'.\n");
+    if (exchanged && *restarted) exchanged = exchange.await();
+    if (exchanged) return {};
+    if (settings.policy.name == site_name && exchanged.error().code == Errc::not_found)
+        print(format_advice("Next: sudo durability-fleet setup\n"));
+    else
+        warn("warning: nothing is known to be restored yet: " + exchanged.error().text());
+    return {};
+}
+
 }  // namespace
 
 Status join_fleet(const Arguments& arguments) {
@@ -102,6 +144,7 @@ Status join_fleet(const Arguments& arguments) {
         files ? keeps_present_settings(arguments, *settings) : tl::unexpected(files.error());
     if (!keeps_settings) return tl::unexpected(keeps_settings.error());
 
+    const auto present = load_settings(path);
     Status done = install_credentials(bundle->credentials, *files);
     if (done && !*keeps_settings) done = write_system_file(path, bundle->settings, {});
     if (!done && done.error().code == Errc::permission)
@@ -111,17 +154,14 @@ Status join_fleet(const Arguments& arguments) {
                       settings->policy.name,
                       *keeps_settings ? "Renewed its certificate, and kept" : "Wrote",
                       path));
+    if (present) print_list_differences(present->policy, settings->policy, *keeps_settings);
     if (auto valid = check_member_dates(*settings); !valid)
         warn("warning: " + valid.error().text());
     if (path != default_settings_file()) return {};
 
-    if (auto kept = keep_topics(load_settings(path).value_or(*settings).policy); !kept) return kept;
-    const auto restarted = restart_unit("durability-fleet.service");
-    if (!restarted) return tl::unexpected(restarted.error());
-    print(*restarted ? "The link runs.\n" : "To do: start 'durability-fleet run'.\n");
-    if (settings->policy.name == site_name && !*keeps_settings)
-        print(format_advice("Next: sudo durability-fleet setup\n"));
-    return {};
+    const Settings installed = load_settings(path).value_or(*settings);
+    if (auto kept = keep_topics(installed.policy); !kept) return kept;
+    return start_link(arguments, installed);
 }
 
 }  // namespace durability::fleet

@@ -72,6 +72,7 @@ Result<bool> revoke_here(const Arguments& arguments,
     const std::string changed = with_current_subjects(config, revocations);
     Status done = folder.write_revocations(revocations);
     if (done && changed != config) done = replace_server_config(changed);
+    if (done) done = folder.write_members(changed);
     if (!done) return tl::unexpected(done.error());
     print(fmt::format(
         "Revoked all bundles of {}; the backup stays. For a replacement: {}.\nBack up {} again.\n",

@@ -47,6 +47,7 @@ class LinkService final : public Host {
     // Returns only if libnats refuses the TLS files at the start.
     Status run() {
         Duration spread{};
+        link_.step_offline({}, system_now().mono);
         for (bool is_first = true;; is_first = false) {
             const MonoTime begun = system_now().mono;
             Status connected = connect();
@@ -54,6 +55,7 @@ class LinkService final : public Host {
                 return connected;
             note_down(connected ? serve() : connected.error());
             stream_.disconnect();
+            link_.step_offline(down_reason_, system_now().mono);
             if (system_now().mono - begun > 3 * longest_pause) spread = {};
             spread = std::min(spread + shortest_pause, longest_pause - shortest_pause);
             const auto jitter = random() % static_cast<std::uint64_t>(spread.count());

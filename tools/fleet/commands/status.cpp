@@ -30,6 +30,8 @@ struct MemberRow {
     std::vector<std::string> outdated{};
     bool is_silent{false};  // by this computer's clock
     bool is_revoked{false};
+    // Of `outdated`, those of which the site has no trace, as after the loss of its computer.
+    std::vector<std::string> lost_at_site{};
 
     [[nodiscard]] bool is_sound() const {
         return problems.empty() && outdated.empty() && (!is_silent || is_revoked);
@@ -50,6 +52,17 @@ std::vector<std::string> outdated_topics(const Report& report, const Head& site)
     }
     for (const Report::Received& received : report.received) {
         if (find_entry(site.topics, received.topic) == nullptr)
+            topics.push_back(shown_name(received.topic));
+    }
+    return topics;
+}
+
+// A purge leaves a version.
+std::vector<std::string> topics_lost_at_site(const Report& report, const Head& site) {
+    std::vector<std::string> topics;
+    for (const Report::Received& received : report.received) {
+        if (find_entry(site.topics, received.topic) == nullptr &&
+            find_entry(site.versions, received.topic) == nullptr)
             topics.push_back(shown_name(received.topic));
     }
     return topics;
@@ -82,7 +95,10 @@ Result<std::vector<MemberRow>> read_rows(Stream& stream, std::vector<std::string
             continue;
         }
         if (name == site_name) site = *head;
-        if (site) row.outdated = outdated_topics(head->report, *site);
+        if (site) {
+            row.outdated = outdated_topics(head->report, *site);
+            row.lost_at_site = topics_lost_at_site(head->report, *site);
+        }
         row.problems = head->report.problems;
         const auto is_disputed = has_rival(stream, name, *head, message->time);
         if (!is_disputed) return tl::unexpected(is_disputed.error());
@@ -207,9 +223,17 @@ std::string topics_text(const std::vector<Entry>& entries) {
 
 std::string notes_of(const MemberRow& row) {
     std::string notes;
-    for (const std::string& topic : row.outdated)
-        notes +=
-            fmt::format("{}: lacks the site's newest state of {}\n", row.name, printable(topic));
+    for (const std::string& topic : row.outdated) {
+        if (std::ranges::count(row.lost_at_site, topic) == 0)
+            notes += fmt::format(
+                "{}: lacks the site's newest state of {}\n", row.name, printable(topic));
+        else
+            notes += fmt::format(
+                "{}: has {}, which the site lacks; if the site has lost it, export "
+                "it there and import it at the site\n",
+                row.name,
+                printable(topic));
+    }
     if (row.is_revoked)
         notes += fmt::format("{}: is revoked; its backup stays for a replacement\n", row.name);
     else if (row.is_silent && row.last_heard != 0)

@@ -62,6 +62,10 @@ Result<PutOutcome> SocketDaemon::put(const std::string& topic,
     return control::put(address_, *(*state)->content(0), options);
 }
 
+void SocketDaemon::report_backup(const BackupReport& report) {
+    std::ignore = control::report_backup(address_, report);
+}
+
 Result<std::unique_ptr<exchange::StateFile>> open_state(exchange::Source& source,
                                                         const std::string& topic) {
     exchange::ReadLimits limits;

@@ -29,6 +29,7 @@ class SocketDaemon final : public Daemon {
     Result<PutOutcome> put(const std::string& topic,
                            ByteView file,
                            const PutOptions& options) override;
+    void report_backup(const BackupReport& report) override;
 
   private:
     control::DaemonAddress address_;

@@ -41,6 +41,7 @@ class LocalStore {
     // `feed` is of the same store.
     void update(Feed feed) { feed_ = std::move(feed); }
     [[nodiscard]] const std::vector<FeedTopic>& topics() const { return feed_.topics; }
+    [[nodiscard]] std::uint32_t domain() const { return feed_.domain; }
     [[nodiscard]] const FeedTopic* find(const std::string& topic) const;
     // Empty for a topic without samples.
     [[nodiscard]] Revision revision(const std::string& topic) const;

@@ -41,6 +41,8 @@ Json entries_json(const std::vector<Entry>& entries) {
         item["first_sequence"] = entry.first_sequence;
         item["last_sequence"] = entry.last_sequence;
         if (entry.number > 0) item["number"] = entry.number;
+        if (entry.since > 0) item["since"] = entry.since;
+        if (entry.stood) item["stood"] = *entry.stood;
         if (entry.provenance == Provenance{}) continue;
         item["content"] = entry.provenance.content;
         item["published"] = entry.provenance.published;
@@ -69,6 +71,8 @@ bool read_entries(const Json& json, const char* key, std::vector<Entry>& entries
             !is_hex(entry.sha256, 64) || entry.size == 0 || entry.size > largest_state ||
             entry.number > largest_number || entry.provenance.published > largest_number)
             return false;
+        entry.since = number_of(item, "since");
+        if (item.contains("stood")) entry.stood = number_of(item, "stood");
         entries.push_back(std::move(entry));
     }
     return true;
@@ -156,6 +160,7 @@ Buffer encode_head(const Head& head) {
     json["former"] = entries_json(former);
     json["older"] = entries_json(older);
     json["last_number"] = head.last_number;
+    if (head.domain) json["domain"] = *head.domain;
     json["spent"] = entries_json(head.spent);
     json["receive"] = head.report.receive;
     json["problems"] = head.report.problems;
@@ -190,6 +195,7 @@ Result<Head> parse_head(ByteView bytes) {
         !read_entries(json, "spent", head.spent) || head.topics.size() > most_topics ||
         !has_each_topic_once(head.topics) || !has_each_place_once(head))
         return fail(Errc::corrupt, "the head has an invalid list of topics");
+    if (json.contains("domain")) head.domain = number_of(json, "domain");
     head.report.receive = texts_of(json, "receive");
     head.report.problems = texts_of(json, "problems");
     for (const Json& item : list_of(json, "received")) {

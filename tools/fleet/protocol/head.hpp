@@ -6,6 +6,7 @@
 #include "durability/error.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,7 +28,7 @@ inline constexpr std::size_t largest_head = 1'000'000;
 // What a state holds and where it came from. All is empty for a state in a head of format 1.
 struct Provenance {
     std::string content{};       // a digest; equal for states with equal values
-    std::uint64_t published{0};  // seconds since 1970 by the member's clock; only for people
+    std::uint64_t published{0};  // seconds since 1970 by the member's clock
     std::string source{};        // the node that wrote the newest sample, if it is known
     friend bool operator==(const Provenance&, const Provenance&) = default;
 
@@ -50,6 +51,10 @@ struct Entry {
     Provenance provenance{};
     std::uint64_t number{0};  // of a version: unique within the member; else 0
     bool is_pinned{false};    // it is in the member's PinList, and not in its head
+    // Of a current state: when its source began, on the clock of Provenance::published; 0: unknown.
+    std::uint64_t since{0};
+    // Of a version: the seconds from then until its replacement. Unknown counts as long.
+    std::optional<std::uint64_t> stood{};
     friend bool operator==(const Entry&, const Entry&) = default;
 
     [[nodiscard]] std::size_t parts() const { return (size + part_size - 1) / part_size; }
@@ -85,6 +90,7 @@ struct Head {
     Report report;
     std::uint64_t unsent_seconds{0};  // the age of the oldest change that is not in the stream
     std::uint64_t last_number{0};     // the highest that a version has had
+    std::optional<std::uint64_t> domain{};  // the DDS domain of the topics; nothing: unknown
     friend bool operator==(const Head&, const Head&) = default;
 };
 

@@ -33,7 +33,38 @@ Writers writers_of(const Json& topic) {
     return writers;
 }
 
+Json leftovers_json(const Leftovers& leftovers) {
+    Json json;
+    json["name"] = leftovers.name;
+    json["pins"] = leftovers.pins;
+    for (const auto& [topic, leftover] : leftovers.topics) {
+        Json& item = json["topics"].emplace_back();
+        item["topic"] = topic;
+        item["unsent"] = leftover.is_unsent;
+        item["writers"] = writers_json(leftover.writers);
+    }
+    return json;
+}
+
+Leftovers leftovers_of(const Json& json) {
+    Leftovers leftovers{text_of(json, "name")};
+    for (const Json& item : list_of(json, "topics"))
+        leftovers.topics[text_of(item, "topic")] = {member_of(item, "unsent") == true,
+                                                    writers_of(item)};
+    for (const Json& id : list_of(json, "pins")) {
+        if (id.is_string()) leftovers.pins.insert(id.get<std::string>());
+    }
+    return leftovers;
+}
+
 }  // namespace
+
+bool awaits_restore(const Entry& entry, const Ledger& ledger) {
+    const auto own = ledger.own.find(entry.topic);
+    if (own == ledger.own.end()) return entry.incarnation != ledger.incarnation;
+    return own->second.phase == OwnTopic::Phase::unrestored ||
+           own->second.phase == OwnTopic::Phase::adopted;
+}
 
 std::string encode_ledger(const Ledger& ledger) {
     Json json;
@@ -58,6 +89,12 @@ std::string encode_ledger(const Ledger& ledger) {
         item["lineage"] = received.lineage;
         item["revision"] = to_string(received.revision);
         item["sha256"] = received.sha256;
+    }
+    if (ledger.leftovers != Leftovers{}) json["leftovers"] = leftovers_json(ledger.leftovers);
+    for (const auto& [id, topic] : ledger.unrestored) {
+        Json& item = json["unrestored"].emplace_back();
+        item["pin"] = id;
+        item["topic"] = topic;
     }
     return to_text(json) + '\n';
 }
@@ -90,6 +127,9 @@ std::optional<Ledger> parse_ledger(std::string_view text) {
         ledger.received[text_of(item, "topic")] = {
             text_of(item, "lineage"), text_of(item, "sha256"), *revision};
     }
+    ledger.leftovers = leftovers_of(member_of(json, "leftovers"));
+    for (const Json& item : list_of(json, "unrestored"))
+        ledger.unrestored[text_of(item, "pin")] = text_of(item, "topic");
     return ledger;
 }
 

@@ -1,6 +1,7 @@
 // What a computer remembers of the fleet between runs.
 #pragma once
 
+#include "fleet/protocol/head.hpp"
 #include "fleet/protocol/writers.hpp"
 
 #include "model/topic_content.hpp"
@@ -8,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,6 +37,20 @@ struct ReceivedTopic {
     friend bool operator==(const ReceivedTopic&, const ReceivedTopic&) = default;
 };
 
+// A topic's state from the time when this computer was another member.
+struct LeftoverTopic {
+    bool is_unsent{false};  // the other member's backup lacks it, and it has no pin yet
+    Writers writers{};      // empty until the state was read
+    friend bool operator==(const LeftoverTopic&, const LeftoverTopic&) = default;
+};
+
+struct Leftovers {
+    std::string name{};  // of the other member
+    std::map<std::string, LeftoverTopic> topics{};
+    std::set<std::string> pins{};  // their ids; they stay on this computer
+    friend bool operator==(const Leftovers&, const Leftovers&) = default;
+};
+
 struct Ledger {
     std::string name;
     std::string store;
@@ -46,8 +62,14 @@ struct Ledger {
     std::map<std::string, OwnTopic> own{};
     std::map<std::string, ReceivedTopic> received{};
     std::uint64_t site_count{0};  // of the site's last head that was believed
+    Leftovers leftovers{};
+    // The backups that gave way to a local publisher and await a decision: topics by pin id.
+    std::map<std::string, std::string> unrestored{};
     friend bool operator==(const Ledger&, const Ledger&) = default;
 };
+
+// Until this is false, the topic is neither sent nor deleted.
+[[nodiscard]] bool awaits_restore(const Entry& entry, const Ledger& ledger);
 
 [[nodiscard]] std::string encode_ledger(const Ledger& ledger);
 [[nodiscard]] std::optional<Ledger> parse_ledger(std::string_view text);

@@ -1,11 +1,14 @@
 #include "fleet/protocol/link.hpp"
 
+#include "fleet/protocol/leftover_remover.hpp"
 #include "fleet/protocol/missed_names.hpp"
 #include "fleet/protocol/pin_restorer.hpp"
 #include "fleet/protocol/pin_sender.hpp"
 #include "fleet/protocol/receiver.hpp"
 #include "fleet/protocol/restorer.hpp"
 #include "fleet/protocol/sender.hpp"
+
+#include "model/fleet_names.hpp"
 
 #include <algorithm>
 
@@ -31,13 +34,19 @@ struct Link::Incarnation {
     Due step(MonoTime now);
     Status watch_store();
     [[nodiscard]] Report report() const;
+    [[nodiscard]] std::uint64_t unsent_seconds(MonoTime now) const {
+        return std::max(sender.unsent_seconds(now), pin_sender.unsent_seconds(now));
+    }
+    [[nodiscard]] BackupReport backup_report(MonoTime now) const;
 
     Context context;
     Ownership ownership{context};
     Upkeep upkeep{context, ownership};
     Restorer restorer{context, ownership};
-    Sender sender{context, ownership, upkeep};
     PinRecord pins{context, ownership};
+    LeftoverRemover leftovers{context, pins};
+    UnrestoredBackups unrestored{context, ownership, pins};
+    Sender sender{context, ownership, upkeep, unrestored};
     PinSender pin_sender{context, pins, sender.pacer()};
     PinRestorer pin_restorer{context, pins};
     SiteWatch site{context};
@@ -46,31 +55,32 @@ struct Link::Incarnation {
 };
 
 Due Link::Incarnation::step(MonoTime now) {
-    if (std::exchange(has_new_feed, false)) {
-        if (auto watched = watch_store(); !watched) return tl::unexpected(watched.error());
-    }
-    ownership.set_report(
-        report(), std::max(sender.unsent_seconds(now), pin_sender.unsent_seconds(now)), now);
-
-    const bool had_head = ownership.has_head();
-    Due due = ownership.step(now);
-    if (!had_head && ownership.has_head()) {
-        upkeep.distrust_spent(now);
-        pins.read_again();
-    }
+    const bool is_feed_new = std::exchange(has_new_feed, false);
+    if (auto watched = is_feed_new ? watch_store() : Status{}; !watched)
+        return tl::unexpected(watched.error());
+    Due due = leftovers.step(now);
     const auto then = [&due](auto next_step) {
         if (!due) return;
         const Due next = next_step();
         due = next ? Due(std::min(*due, *next)) : next;
     };
+    ownership.set_report(report(), unsent_seconds(now), now);
+
+    const bool had_head = ownership.has_head();
+    then([&] { return ownership.step(now); });
+    if (!had_head && ownership.has_head()) {
+        upkeep.distrust_spent(now);
+        pins.read_again();
+    }
     then([&] { return restorer.step(now); });
     then([&] { return site.step(now); });
-    report_missed_names(context, site.head());
+    if (is_feed_new) report_missed_names(context, site.head());
     then([&] { return receiver.step(now); });
     then([&] { return upkeep.step(sender.upload(), now); });
     // Pins get the rate after current states on the way down. On the way up they get it first,
     // because a topic that changes all the time would leave them none.
     then([&] { return pins.step(pin_sender.upload(), now); });
+    then([&] { return unrestored.step().map([] { return never; }); });
     then([&] { return pin_sender.step(now); });
     then([&] { return pin_restorer.step(now); });
     then([&] { return sender.step(now); });
@@ -103,6 +113,31 @@ Report Link::Incarnation::report() const {
     return report;
 }
 
+BackupReport Link::Incarnation::backup_report(MonoTime now) const {
+    constexpr std::size_t most_problems = 10;  // a request to the daemon is short
+    constexpr Duration longest_delay = std::chrono::minutes{10};
+    const Report own = report();
+    BackupReport backup{.problems = own.problems};
+    backup.problems.resize(std::min(backup.problems.size(), most_problems));
+    backup.is_overdue =
+        std::chrono::seconds{unsent_seconds(now)} > context.policy.every + longest_delay;
+    for (const auto& [topic, sent] : context.ledger.own) {
+        if (sent.phase != OwnTopic::Phase::synced || sent.sha256.empty()) continue;
+        // The server may have lost what it had.
+        const Entry* const entry = find_entry(ownership.head().topics, topic);
+        if (!ownership.has_head() || (entry != nullptr && entry->sha256 == sent.sha256))
+            backup.sent.push_back(backup_mark(topic, sent.revision));
+    }
+    if (site.head() == nullptr) return backup;
+    for (const Entry& entry : site.head()->topics) {
+        if (!context.policy.receives(entry.topic)) continue;
+        backup.site.only = ++backup.site.count == 1 ? entry.topic : "";
+        if (std::ranges::count(own.received, Report::Received{entry.topic, entry.sha256}) == 0)
+            ++backup.site.outdated;
+    }
+    return backup;
+}
+
 Link::Link(
     const Policy& policy, Stream& stream, Daemon& daemon, Host& host, std::optional<Ledger> ledger)
     : policy_(policy), stream_(stream), daemon_(daemon), host_(host), saved_(std::move(ledger)) {}
@@ -111,7 +146,28 @@ Link::~Link() = default;
 
 Due Link::step(MonoTime now) {
     if (!follow_daemon(now)) return feed_due_;
-    return incarnation_->step(now).map([this](MonoTime due) { return std::min(due, feed_due_); });
+    return incarnation_->step(now).map([this, now](MonoTime due) {
+        if (now >= report_due_) report_backup({}, now);
+        return std::min(due, feed_due_);
+    });
+}
+
+void Link::step_offline(const std::string& reason, MonoTime now) {
+    if (!follow_daemon(now)) return;
+    // A ledger that cannot be saved ends the next connection, with its error.
+    std::ignore = incarnation_->leftovers.step(now);
+    if (!reason.empty()) report_backup(reason, now);
+}
+
+void Link::report_backup(const std::string& down_reason, MonoTime now) {
+    constexpr std::size_t longest_reason = 1'024;
+    report_due_ = feed_due_;
+    BackupReport report = incarnation_->backup_report(now);
+    report.down_reason = down_reason.substr(0, longest_reason);
+    if (report == reported_ && now < reported_at_ + backup_report_period) return;
+    daemon_.report_backup(report);
+    reported_ = std::move(report);
+    reported_at_ = now;
 }
 
 void Link::on_connected() {
@@ -157,11 +213,18 @@ bool Link::follow_daemon(MonoTime now) {
 
 void Link::begin_incarnation(Feed feed) {
     Ledger ledger = std::exchange(saved_, std::nullopt).value_or(Ledger{});
-    const bool is_same_member = ledger.name == policy_.name && ledger.store == feed.store;
+    const bool is_same_store = ledger.store == feed.store;
+    const bool is_same_member = is_same_store && ledger.name == policy_.name;
     if (std::exchange(is_adopting_, false) || !is_same_member) {
-        auto own = adopted_topics(is_same_member ? ledger : Ledger{});
-        ledger = {policy_.name, feed.store, to_id(host_.random())};
-        ledger.own = std::move(own);
+        const Ledger former =
+            std::exchange(ledger, {policy_.name, feed.store, to_id(host_.random())});
+        if (is_same_member) {
+            ledger.own = adopted_topics(former);
+            ledger.leftovers = former.leftovers;
+            ledger.unrestored = former.unrestored;
+        } else if (is_same_store) {
+            ledger.leftovers = find_leftovers(former, feed, policy_);
+        }
         host_.report({"NewIncarnation",
                       Severity::notice,
                       {{"name", ledger.name}, {"incarnation", ledger.incarnation}}});

@@ -24,6 +24,9 @@ class Link {
 
     // Transfers at most one part in each direction. After an error, connect anew.
     Due step(MonoTime now);
+    // What needs no server, for the time without a connection. The daemon hears of `reason`,
+    // unless it is empty.
+    void step_offline(const std::string& reason, MonoTime now);
     // Reads both heads again: anything may have happened while there was no connection.
     void on_connected();
     // A message on the subject of the site's head.
@@ -37,6 +40,7 @@ class Link {
 
     bool follow_daemon(MonoTime now);
     void begin_incarnation(Feed feed);
+    void report_backup(const std::string& down_reason, MonoTime now);
 
     const Policy& policy_;
     Stream& stream_;
@@ -47,6 +51,9 @@ class Link {
     std::unique_ptr<Incarnation> incarnation_;
     MonoTime feed_due_{};
     std::string daemon_error_;  // of the last feed
+    BackupReport reported_;
+    MonoTime report_due_{};  // the next comparison with `reported_`
+    MonoTime reported_at_{};
 };
 
 }  // namespace durability::fleet

@@ -151,6 +151,7 @@ Result<bool> Ownership::commit(const std::string& topic,
     next.unsent_seconds = unsent_seconds;
     std::vector<Entry> replaced;
     move_entry(next.topics, keeps_version ? replaced : next.spent, topic);
+    if (!replaced.empty()) end_state(replaced.front(), entry);
     const std::size_t depth = context_.policy.name == site_name ? site_versions : robot_versions;
     const auto dropped = replaced.empty() ? replaced : add_version(next, replaced.front(), depth);
     if (entry != nullptr) {
@@ -207,6 +208,11 @@ Result<bool> Ownership::write(Head next, bool advances, MonoTime now) {
         next.count = std::max(next.count, ledger.count) + 1;
         next.token = next_token_;
     }
+    // Topics that await their restore are still those of the predecessor's domain.
+    if (std::ranges::none_of(next.topics, [&](const Entry& entry) {
+            return context_.policy.sends(entry.topic) && awaits_restore(entry, ledger);
+        }))
+        next.domain = context_.store.domain();
     const Buffer bytes = encode_head(next);
     const auto sequence =
         bytes.size() > largest_head

@@ -19,7 +19,7 @@ tl::unexpected<Error> invalid_pin_list() {
 }  // namespace
 
 LocalPin find_local(const Pin& pin, const FeedPins& store) {
-    // A version file keeps the digest of the release that saved it, and a restore computes it anew.
+    // As Pin::has_id(), with one digest for all of the store's ids.
     const std::string restored_id = pin_id(pin.entry.topic, pin.entry.provenance.content);
     const auto is_its = [&](const std::string& id) { return id == pin.id || id == restored_id; };
     LocalPin local;
@@ -48,6 +48,7 @@ Buffer encode_pin_list(const PinList& list) {
         Json& item = json["pins"].emplace_back(entries_json({pin.entry}).front());
         item["id"] = pin.id;
         item["holder"] = pin.holder;
+        if (pin.is_unrestored) item["unrestored"] = true;
     }
     json["spent"] = entries_json(list.spent);
     const std::string text = to_text(json);
@@ -77,7 +78,10 @@ Result<PinList> parse_pin_list(ByteView bytes) {
         }
     }
     for (const Json& item : list_of(json, "pins")) {
-        Pin pin{entries[list.pins.size()], text_of(item, "id"), text_of(item, "holder")};
+        Pin pin{entries[list.pins.size()],
+                text_of(item, "id"),
+                text_of(item, "holder"),
+                member_of(item, "unrestored") == true};
         if (pin.id.size() != pin_id_digits || pin.entry.number <= list.last_number())
             return invalid_pin_list();
         list.pins.push_back(std::move(pin));

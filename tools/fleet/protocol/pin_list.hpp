@@ -14,9 +14,15 @@ namespace durability::fleet {
 
 struct Pin {
     Entry entry;
-    std::string id;      // as the store that sent it has named it
-    std::string holder;  // the incarnation whose unpin deletes it
+    std::string id;             // as the store that sent it has named it
+    std::string holder;         // the incarnation whose unpin deletes it
+    bool is_unrestored{false};  // see UnrestoredBackups
     friend bool operator==(const Pin&, const Pin&) = default;
+
+    // A version file keeps the digest of the release that saved it, and a restore computes it anew.
+    [[nodiscard]] bool has_id(const std::string& other) const {
+        return other == id || other == pin_id(entry.topic, entry.provenance.content);
+    }
 };
 
 struct PinList {

@@ -43,7 +43,8 @@ Result<bool> PinSender::follow_unpins(MonoTime now) {
             deleted.push_back(pin.entry);
             next.spent.push_back(pin.entry);
         } else {
-            next.pins.push_back({pin.entry, pin.id, is_unpinned ? pin.holder : own});
+            next.pins.push_back(
+                {pin.entry, pin.id, is_unpinned ? pin.holder : own, is_unrestored(pin)});
         }
     }
     if (next == record_.list()) return false;
@@ -58,6 +59,11 @@ Result<bool> PinSender::follow_unpins(MonoTime now) {
     return true;
 }
 
+bool PinSender::is_unrestored(const Pin& pin) const {
+    return std::ranges::any_of(context_.ledger.unrestored,
+                               [&](const auto& one) { return pin.has_id(one.first); });
+}
+
 std::vector<FeedPin> PinSender::unsent() const {
     const FeedPins& store = *context_.store.pins();
     std::set<const FeedPin*> sent;
@@ -68,7 +74,9 @@ std::vector<FeedPin> PinSender::unsent() const {
     }
     std::vector<FeedPin> pins;
     for (const FeedPin& pin : store.pinned) {
-        if (!sent.contains(&pin) && context_.policy.sends(pin.topic)) pins.push_back(pin);
+        if (!sent.contains(&pin) && context_.policy.sends(pin.topic) &&
+            !context_.ledger.leftovers.pins.contains(pin.id))
+            pins.push_back(pin);
     }
     return pins;
 }
@@ -153,7 +161,8 @@ Status PinSender::commit(Entry entry, MonoTime now) {
     PinList next = record_.list();
     std::erase_if(next.spent, [&](const Entry& place) { return place.has_place_of(entry); });
     entry.number = record_.next_number();
-    next.pins.push_back({entry, chosen_.id, context_.ledger.incarnation});
+    Pin& pin = next.pins.emplace_back(Pin{entry, chosen_.id, context_.ledger.incarnation});
+    pin.is_unrestored = is_unrestored(pin);
     const auto written = record_.write(std::move(next), now);
     if (!written) return tl::unexpected(written.error());
     if (*written) {

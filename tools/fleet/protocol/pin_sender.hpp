@@ -26,6 +26,7 @@ class PinSender {
   private:
     // True if the list had to change.
     Result<bool> follow_unpins(MonoTime now);
+    [[nodiscard]] bool is_unrestored(const Pin& pin) const;
     [[nodiscard]] std::vector<FeedPin> unsent() const;
     [[nodiscard]] std::string objection(const Daemon::State& state, const PinList& others) const;
     Due choose(MonoTime now);

@@ -24,6 +24,7 @@ struct Policy {
     Duration every{std::chrono::seconds{10}};
     std::uint64_t max_rate{256 * 1024};  // bytes a second, each way
     bool is_encrypted{true};             // the connection
+    bool has_domain{false};              // the operator has chosen the DDS domain
 
     // Two patterns can overlap. Such a topic has no owner, and goes neither way.
     [[nodiscard]] bool sends(const std::string& topic) const {

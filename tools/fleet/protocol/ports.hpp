@@ -7,6 +7,7 @@
 #include "base/bytes.hpp"
 #include "base/time.hpp"
 #include "durability/event.hpp"
+#include "model/backup.hpp"
 #include "model/transfer.hpp"
 
 #include <cstdint>
@@ -67,6 +68,8 @@ class Daemon {
     virtual Result<PutOutcome> put(const std::string& topic,
                                    ByteView file,
                                    const PutOptions& options) = 0;
+    // For the daemon's status. A report that fails is replaced by the next one.
+    virtual void report_backup(const BackupReport& report) = 0;
 };
 
 struct LinkEvent {

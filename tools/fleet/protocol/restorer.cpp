@@ -1,5 +1,7 @@
 #include "fleet/protocol/restorer.hpp"
 
+#include "fleet/protocol/unrestored_backups.hpp"
+
 #include "base/advice.hpp"
 #include "base/quoting.hpp"
 #include "model/fleet_names.hpp"
@@ -7,13 +9,6 @@
 #include <algorithm>
 
 namespace durability::fleet {
-
-bool awaits_restore(const Entry& entry, const Ledger& ledger) {
-    const auto own = ledger.own.find(entry.topic);
-    if (own == ledger.own.end()) return entry.incarnation != ledger.incarnation;
-    return own->second.phase == OwnTopic::Phase::unrestored ||
-           own->second.phase == OwnTopic::Phase::adopted;
-}
 
 Status Restorer::watch_store() {
     std::vector<std::string> damaged;
@@ -50,7 +45,8 @@ Status Restorer::watch_store() {
 }
 
 bool Restorer::is_wanted(const Entry& entry) const {
-    if (!context_.policy.sends(entry.topic) || !awaits_restore(entry, context_.ledger))
+    if (!context_.policy.sends(entry.topic) || !awaits_restore(entry, context_.ledger) ||
+        context_.ledger.leftovers.topics.contains(entry.topic) || awaits_domain(entry))
         return false;
     const FeedTopic* local = context_.store.find(entry.topic);
     if (local == nullptr) return true;
@@ -58,8 +54,32 @@ bool Restorer::is_wanted(const Entry& entry) const {
                              : local->storage == StorageKind::disk;
 }
 
+// Other robots may use domain 0. A local publisher shows that this robot's nodes do.
+bool Restorer::awaits_domain(const Entry& entry) const {
+    if (ownership_.head().domain.value_or(0) == 0 || context_.store.domain() != 0 ||
+        context_.policy.has_domain)
+        return false;
+    const FeedTopic* local = context_.store.find(entry.topic);
+    return context_.policy.sends(entry.topic) && awaits_restore(entry, context_.ledger) &&
+           (local == nullptr || !local->has_local_writer);
+}
+
+void Restorer::check_domain() {
+    const Head& head = ownership_.head();
+    if (std::ranges::none_of(head.topics, [this](const Entry& one) { return awaits_domain(one); }))
+        return context_.problems.clear("DomainDiffers", {});
+    context_.problems.raise(
+        "DomainDiffers",
+        {},
+        format_advice("the backup is of DDS domain {0}, so it is not restored into domain 0; run "
+                      "'sudo ROS_DOMAIN_ID={0} durabilityctl setup', or name the nodes' domain as "
+                      "'domain' in fleet.yaml",
+                      head.domain.value_or(0)));
+}
+
 Due Restorer::step(MonoTime now) {
     if (!ownership_.has_head()) return never;
+    check_domain();
     Download* download = downloads_.current();
     if (download == nullptr) return choose(now);
     const Entry entry = download->entry();
@@ -114,8 +134,10 @@ Status Restorer::restore(const Entry& entry, ByteView file, MonoTime now) {
         file,
         {*outdated ? PutMode::replace : PutMode::restore, fleet_origin(context_.policy.name)});
     if (!outcome) return note_failure(entry, outcome.error(), now);
-    downloads_.end();
     const bool is_kept = outcome->kind == PutOutcome::Kind::kept_local;
+    if (auto pinned = is_kept ? pin_unrestored(context_, entry, file) : Status{}; !pinned)
+        return note_failure(entry, pinned.error(), now);
+    downloads_.end();
     context_.note_withheld(entry.topic, *outcome);
     Status noted = note(
         entry, is_kept ? OwnTopic::Phase::superseded : OwnTopic::Phase::synced, outcome->revision);

@@ -9,9 +9,6 @@
 
 namespace durability::fleet {
 
-// Until this is false, the topic is neither sent nor deleted.
-[[nodiscard]] bool awaits_restore(const Entry& entry, const Ledger& ledger);
-
 class Restorer {
   public:
     Restorer(Context& context, const Ownership& ownership)
@@ -23,6 +20,9 @@ class Restorer {
 
   private:
     [[nodiscard]] bool is_wanted(const Entry& entry) const;
+    // The backup is of another DDS domain than the default one, in which a new card starts.
+    [[nodiscard]] bool awaits_domain(const Entry& entry) const;
+    void check_domain();
     Result<bool> is_outdated(const std::string& topic);
     Writers local_writers(const std::string& topic, Revision revision);
     Due choose(MonoTime now);

@@ -1,6 +1,6 @@
 #include "fleet/protocol/sender.hpp"
 
-#include "fleet/protocol/restorer.hpp"
+#include "fleet/protocol/versions.hpp"
 
 #include "base/text.hpp"
 
@@ -35,15 +35,17 @@ Due Sender::step(MonoTime now) {
 
 std::uint64_t Sender::unsent_seconds(MonoTime now, std::string_view except) const {
     MonoTime oldest = now;
-    for (const auto& [topic, since] : unsent_since_) {
-        if (topic != except) oldest = std::min(oldest, since);
+    for (const auto& [topic, change] : unsent_) {
+        if (topic != except) oldest = std::min(oldest, change.noticed);
     }
     return static_cast<std::uint64_t>(
         std::chrono::floor<std::chrono::seconds>(now - oldest).count());
 }
 
 bool Sender::is_unsent(const std::string& topic) const {
-    if (!context_.policy.sends(topic) || !context_.store.is_reliable(topic)) return false;
+    if (!context_.policy.sends(topic) || !context_.store.is_reliable(topic) ||
+        context_.ledger.leftovers.topics.contains(topic) || unrestored_.holds_back(topic))
+        return false;
     const Revision revision = context_.store.revision(topic);
     const Entry* entry = find_entry(ownership_.head().topics, topic);
     if (entry == nullptr) return revision.samples > 0;
@@ -64,20 +66,21 @@ MonoTime Sender::plan_round(MonoTime now) {
     for (const FeedTopic& local : context_.store.topics()) {
         if (is_unsent(local.topic)) sizes[local.topic] = local.payload_bytes;
     }
-    std::erase_if(unsent_since_, [&](const auto& known) { return !sizes.contains(known.first); });
+    std::erase_if(unsent_, [&](const auto& known) { return !sizes.contains(known.first); });
     std::erase_if(not_before_, [now](const auto& known) { return known.second <= now; });
 
     MonoTime due = never;
     std::vector<std::string> unsent;
     for (const auto& [topic, size] : sizes) {
         unsent.push_back(topic);
-        unsent_since_.try_emplace(topic, now);
+        unsent_.try_emplace(topic, Change{now, last_round_});
         const auto limit = not_before_.find(topic);
         const MonoTime ready =
             std::max(backoff_.due(topic), limit == not_before_.end() ? now : limit->second);
         if (ready <= now) round_.push_back(topic);
         due = std::min(due, ready);
     }
+    last_round_ = now;
     context_.problems.keep_only("SendFailed", unsent);
     context_.problems.keep_only("TopicNotSent", unsent);
     std::ranges::stable_sort(
@@ -125,6 +128,7 @@ Status Sender::begin(const std::string& topic, MonoTime now) {
     }
     Entry entry{topic, context_.ledger.incarnation, *slot, state->file.size(), sha256};
     entry.provenance = state->provenance;
+    entry.since = since_of(entry, now);
     const auto claimed = ownership_.claim(entry, needs_space_, now);
     if (!claimed) return tl::unexpected(claimed.error());
     if (*claimed) {
@@ -163,6 +167,15 @@ bool Sender::keeps_version(const std::string& topic, const Entry* successor) con
     return own != context_.ledger.own.end() && own->second.phase == OwnTopic::Phase::superseded;
 }
 
+std::uint64_t Sender::since_of(const Entry& next, MonoTime now) const {
+    const Entry* old = find_entry(ownership_.head().topics, next.topic);
+    if (old != nullptr && !keeps_version(next.topic, &next)) return old->since;
+    const auto change = unsent_.find(next.topic);
+    const auto after = change == unsent_.end() ? std::nullopt : change->second.after;
+    return estimate_since(
+        next.provenance.published, old, after ? std::optional(now - *after) : std::nullopt);
+}
+
 Status Sender::commit(const std::string& topic, const Entry* entry, MonoTime now) {
     const auto committed = ownership_.commit(
         topic, entry, keeps_version(topic, entry), unsent_seconds(now, topic), now);
@@ -187,7 +200,7 @@ Status Sender::commit(const std::string& topic, const Entry* entry, MonoTime now
 
 Status Sender::note_synced(const std::string& topic, const std::string& sha256) {
     backoff_.reset(topic);
-    unsent_since_.erase(topic);
+    unsent_.erase(topic);
     context_.problems.clear("SendFailed", topic);
     context_.problems.clear("TopicNotSent", topic);
     auto& own = context_.ledger.own;

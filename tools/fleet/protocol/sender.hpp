@@ -3,6 +3,7 @@
 #pragma once
 
 #include "fleet/protocol/transfer.hpp"
+#include "fleet/protocol/unrestored_backups.hpp"
 #include "fleet/protocol/upkeep.hpp"
 
 #include <map>
@@ -14,8 +15,15 @@ namespace durability::fleet {
 
 class Sender {
   public:
-    Sender(Context& context, Ownership& ownership, const Upkeep& upkeep)
-        : context_(context), ownership_(ownership), upkeep_(upkeep), up_(context.policy.max_rate) {}
+    Sender(Context& context,
+           Ownership& ownership,
+           const Upkeep& upkeep,
+           const UnrestoredBackups& unrestored)
+        : context_(context),
+          ownership_(ownership),
+          upkeep_(upkeep),
+          unrestored_(unrestored),
+          up_(context.policy.max_rate) {}
 
     Due step(MonoTime now);
 
@@ -30,6 +38,8 @@ class Sender {
     [[nodiscard]] bool is_unsent(const std::string& topic) const;
     [[nodiscard]] std::string objection(const std::string& topic, const Daemon::State& state) const;
     [[nodiscard]] bool keeps_version(const std::string& topic, const Entry* successor) const;
+    // Entry::since for the topic's next state.
+    [[nodiscard]] std::uint64_t since_of(const Entry& next, MonoTime now) const;
     MonoTime plan_round(MonoTime now);
     Status begin(const std::string& topic, MonoTime now);
     Status advance(Upload& upload, MonoTime now);
@@ -40,9 +50,15 @@ class Sender {
     Context& context_;
     Ownership& ownership_;
     const Upkeep& upkeep_;
+    const UnrestoredBackups& unrestored_;
     Pacer up_;
     Backoff backoff_{std::chrono::minutes{5}};
-    std::map<std::string, MonoTime> unsent_since_;
+    struct Change {
+        MonoTime noticed;
+        std::optional<MonoTime> after;  // the last round that did not see it; nothing: none
+    };
+    std::map<std::string, Change> unsent_;  // by topic
+    std::optional<MonoTime> last_round_;
     std::map<std::string, MonoTime> not_before_;  // by Policy::every
     // The smallest topic comes last and goes first. Each round ends, so that none is starved.
     std::vector<std::string> round_;

@@ -1,6 +1,7 @@
 #include "fleet/provisioning/authority_folder.hpp"
 
 #include "fleet/pki/credentials.hpp"
+#include "fleet/protocol/head.hpp"
 #include "fleet/provisioning/server_config.hpp"
 #include "fleet/provisioning/system.hpp"
 
@@ -12,6 +13,7 @@
 #include <fmt/format.h>
 
 #include <cerrno>
+#include <sstream>
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -22,6 +24,7 @@ namespace {
 
 constexpr const char* authority_key_file = "/etc/durability-fleet/ca.key";
 constexpr const char* revocations_file = "/etc/durability-fleet/revocations";
+constexpr const char* members_file = "/etc/durability-fleet/members";
 constexpr const char* public_revocations_file = "/etc/nats/revocations";
 
 Result<Revocations> merged_with_file(Revocations revocations, const char* path) {
@@ -85,6 +88,37 @@ Result<Revocations> AuthorityFolder::read_revocations(std::string_view server_co
     for (const Subject& user : users_of(server_config))
         revocations->add_user(user);
     return revocations;
+}
+
+Result<std::set<std::string>> AuthorityFolder::read_members() const {
+    constexpr std::size_t largest = 64 * 1024 * 1024;
+    invariant(static_cast<bool>(lock_), "the folder is locked while it is read");
+    std::set<std::string> names;
+    const auto text = read_regular(members_file, largest);
+    if (!text && text.error().code == Errc::not_found) return names;
+    if (!text) return tl::unexpected(text.error());
+    std::istringstream lines(*text);
+    std::size_t number = 1;
+    for (std::string line; std::getline(lines, line); ++number) {
+        std::istringstream words(line.substr(0, line.find('#')));
+        for (std::string name; words >> name;) {
+            if (!is_member_name(name))
+                return fail(Errc::corrupt,
+                            fmt::format("{}:{}: that is no member's name", members_file, number));
+            names.insert(name);
+        }
+    }
+    return names;
+}
+
+Status AuthorityFolder::write_members(std::string_view server_config) const {
+    std::set<std::string> names;
+    for (const Subject& user : users_of(server_config))
+        names.insert(user.name);
+    std::string text = "# Written by durability-fleet(8). 'init' admits these on a new server.\n";
+    for (const std::string& name : names)
+        text += name == site_name ? "" : name + '\n';
+    return write(members_file, text);
 }
 
 Status AuthorityFolder::write_authority(const Identity& authority) const {

@@ -1,4 +1,5 @@
-// The folder that `init` makes: the authority, its revocations, and the settings of new bundles.
+// The folder that `init` makes: the authority, its members and revocations, and the settings of new
+// bundles.
 #pragma once
 
 #include "fleet/pki/authority.hpp"
@@ -6,6 +7,7 @@
 
 #include "base/unique_fd.hpp"
 
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -35,6 +37,11 @@ class AuthorityFolder {
     // from an older backup.
     [[nodiscard]] Result<Revocations> read_revocations(std::string_view server_config) const;
 
+    // The robots that write_members() has noted; none if a release before 0.9.1 made the folder.
+    [[nodiscard]] Result<std::set<std::string>> read_members() const;
+
+    // Notes the robots of the server's configuration, for a server that is built anew.
+    Status write_members(std::string_view server_config) const;
     Status write_authority(const Identity& authority) const;
     Status write_templates(const MemberTemplates& templates) const;
     Status write_revocations(const Revocations& revocations) const;

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <sstream>
 
 namespace durability::fleet {
 namespace {
@@ -32,6 +33,21 @@ std::string settings_template(const std::vector<ServerAddress>& servers,
                        bundle_key_file,
                        yaml_list(send),
                        receive.empty() ? "" : fmt::format("receive: {}\n", yaml_list(receive)));
+}
+
+std::string with_list(std::string_view settings_template,
+                      std::string_view option,
+                      const std::vector<std::string>& names) {
+    std::string text;
+    bool is_old_value = false;
+    std::istringstream lines{std::string(settings_template)};
+    for (std::string line; std::getline(lines, line);) {
+        // A value goes on in lines that are indented, or are items of a list.
+        const bool goes_on = line.find_first_of(" \t\r-]#") == 0 || line.empty();
+        if (!goes_on) is_old_value = line.substr(0, line.find_first_of(" :")) == option;
+        if (!is_old_value || line.starts_with('#')) text += line + '\n';
+    }
+    return fmt::format("{}{}: {}\n", text, option, yaml_list(names));
 }
 
 std::string settings_of_member(const std::string& name, std::string_view settings_template) {

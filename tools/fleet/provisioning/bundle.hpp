@@ -24,6 +24,10 @@ struct Bundle {
 [[nodiscard]] std::string settings_template(const std::vector<ServerAddress>& servers,
                                             const std::vector<std::string>& send,
                                             const std::vector<std::string>& receive);
+// Gives a template's option that list as its value, and leaves the other lines.
+[[nodiscard]] std::string with_list(std::string_view settings_template,
+                                    std::string_view option,
+                                    const std::vector<std::string>& names);
 [[nodiscard]] std::string settings_of_member(const std::string& name,
                                              std::string_view settings_template);
 

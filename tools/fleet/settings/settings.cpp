@@ -264,6 +264,7 @@ class SettingsReader {
         if (error != std::errc{} || end != text.data() + text.size() || domain > highest_domain)
             return refuse(node, "domain", "is not a domain", hint);
         settings_.domain = domain;
+        settings_.policy.has_domain = true;
     }
 
     const config::Document& document_;
