@@ -295,6 +295,7 @@ case_new_card() {
     expect 'Needs attention: DomainDiffers: .*domain 7'
     expect "also has /dock, which is not restored"
     ! grep -q Restored output || fail "restored into domain 0"
+    # shellcheck disable=SC2317
     names_the_domain() { ! durabilityctl status --check --strict >output 2>&1 && grep -q DomainDiffers output; }
     await names_the_domain
     switch_off
@@ -362,6 +363,7 @@ case_new_site() {
     use_computer new_site
     await all_is_well
     expect '^r17 .* up to date +/map'
+    # shellcheck disable=SC2317
     has_pin() { ends_with 0 history r17 /map && grep -q pinned output; }
     await has_pin
     cmp "$scratch/template" /etc/durability-fleet/robot.yaml
