@@ -5,6 +5,7 @@
 
 #include "base/byte_strings.hpp"
 
+#include <algorithm>
 #include <map>
 #include <string>
 

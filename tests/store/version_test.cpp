@@ -112,8 +112,11 @@ struct MapStore {
     // Does nothing if the file lacks the value.
     void damage_value(const std::string& path, int value) {
         const Buffer content = files.content(path).value();
-        const auto found = std::ranges::search(content, payload(value));
-        if (found) flip_bit(path, static_cast<std::size_t>(found.end() - content.begin()) - 1);
+        const Buffer wanted = payload(value);
+        const auto found =
+            std::search(content.begin(), content.end(), wanted.begin(), wanted.end());
+        if (found != content.end())
+            flip_bit(path, static_cast<std::size_t>(found - content.begin()) + wanted.size() - 1);
     }
     [[nodiscard]] std::vector<std::string> version_files() const {
         std::vector<std::string> paths = files.files();
