@@ -602,6 +602,11 @@ TEST_CASE("a copy that a failing disk could not drop is not uploaded") {
     servers.set_up();
     MapFiles files(servers);
     Computer r2(servers, "r2");
+    const auto backup_digest = [&]() -> std::string {
+        const auto history = nlohmann::json::parse(servers.run({"history", "r1", "--json"}).output);
+        return history.at("topics").at(0).at("current").at("sha256");
+    };
+    std::string sent_while_failing;
     {
         Computer r1(servers, "r1");
         const auto limit_files = [&](const std::string& size) {
@@ -616,12 +621,13 @@ TEST_CASE("a copy that a failing disk could not drop is not uploaded") {
         REQUIRE(r1.world().daemon().wait_line("event=StoreDegraded", patience));
         r1.start_link();
         r1.await("event=TopicSent");
+        sent_while_failing = backup_digest();
         limit_files("unlimited");
         REQUIRE(gets_count(r1, own_map, 1));
         CHECK(r1.flaws_of({1}) == "");
-        // What the link sent while the disk was failing has not been replaced.
         CHECK(status_of(servers, "r1").at("versions") == 0);
     }
+    CHECK(backup_digest() == sent_while_failing);
     CHECK(flaws_after_new_card(servers, {1}) == "");
 }
 
