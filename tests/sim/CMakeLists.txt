@@ -6,7 +6,7 @@ durabilityd_add_test_library(durability_sim_peers
 # The daemon in a simulated world: scenarios, one file each, and schedules made at random.
 file(GLOB days CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/days/*.cpp)
 durabilityd_add_test_library(durability_sim_world
-    SOURCES ${days} enclaves.cpp sim_daemon.cpp world.cpp
+    SOURCES ${days} enclaves.cpp run_digest.cpp sim_daemon.cpp world.cpp
     LIBS durability_sim_peers durability::service durability_test_files durability_test_keystore durability_test_wire)
 durabilityd_optimize_model(durability_sim_peers durability_sim_world)
 

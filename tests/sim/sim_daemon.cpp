@@ -21,6 +21,8 @@ SimDaemon::SimDaemon(FaultyFileSystem& files,
       sweep_interval_(sweep_interval),
       sweep_due_(now.mono),
       now_(now) {
+    // The keys of a secured daemon are random.
+    if (!addresses.credentials) digest_ = RunDigest::if_requested(files);
     store::StoreOptions options;
     options.disk_directory = "/disk/0";
     options.load_later = true;
@@ -132,9 +134,14 @@ std::optional<rtps::Transmit> SimDaemon::next_transmit(service::Side side) {
         if (!record.empty()) stored.emplace(name, std::move(record));
     }
     auto& leaving = leaving_[side];
-    if (leaving.empty()) return service_->participant_of(side).next_transmit();
-    rtps::Transmit first = std::move(leaving.front());
-    leaving.pop_front();
+    std::optional<rtps::Transmit> first;
+    if (leaving.empty()) {
+        first = service_->participant_of(side).next_transmit();
+    } else {
+        first = std::move(leaving.front());
+        leaving.pop_front();
+    }
+    if (first && digest_) digest_->add(*first, now_.mono);
     return first;
 }
 
@@ -206,8 +213,11 @@ void SimDaemon::turn(Now now) {
     if (service_->twin() && !replacing_) replace_participants(now);
     if (farewell_due_ <= now.mono) take_leave();
     take_commands(now);
-    while (const auto event = events_.on_trace ? events_.next_event() : std::nullopt)
-        events_.on_trace(to_line(*event));
+    if (!events_.on_trace && !digest_) return;
+    while (const auto event = events_.next_event()) {
+        if (events_.on_trace) events_.on_trace(to_line(*event));
+        if (digest_) digest_->add(*event);
+    }
 }
 
 MonoTime SimDaemon::next_deadline() const {

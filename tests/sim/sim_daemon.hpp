@@ -3,6 +3,7 @@
 #pragma once
 
 #include "sim/application.hpp"
+#include "sim/run_digest.hpp"
 
 #include "base/time.hpp"
 #include "durability/config.hpp"
@@ -111,6 +112,7 @@ class SimDaemon {
     [[nodiscard]] security::StoredKeys keys_of(service::Side side);
     void take_leave();
 
+    std::unique_ptr<RunDigest> digest_;  // may be null
     service::EventLog events_;
     service::RateLimit rate_;
     std::unique_ptr<store::Store> store_;
