@@ -52,7 +52,7 @@ void DomainService::settle_publishers(Now now) {
         ingest_->writers().on_described(endpoint);
     // While the store takes no more, a successor's samples have not been submitted.
     if (context_.store_blocked) return;
-    const PublisherTable::Changes changes = publishers_->settle();
+    const SourceTable::Changes changes = publishers_->settle();
     for (const Guid& writer : changes.probes)
         participants_[Side::ingest]->probe_writer(writer, now.mono);
     for (const std::string& topic : changes.topics) {
@@ -108,7 +108,7 @@ void DomainService::complete(store::Completion completion, Now now) {
         ingest_->on_room(*room, now);
         reclaimer_->on_room(*room);
     } else if (const auto* answer = std::get_if<store::SamplesPurged>(&completion)) {
-        publishers_->on_purged(*answer);
+        publishers_->sources().on_purged(*answer);
         reclaimer_->on_purged();
         topics_->on_purged(answer->group, now);
     } else if (const auto* report = std::get_if<store::StatusReport>(&completion)) {
@@ -139,8 +139,8 @@ void DomainService::on_purged(const store::GroupPurged& purged) {
     const ServedGroup* const group = groups_.find(purged.group);
     if (group == nullptr || !group->policy.is_cover()) return;
     for (const Guid& source : group->authors) {
-        if (!publishers_->of(source).is_live())
-            publishers_->end_cover(source, Publisher::CoverEnd::replaced);
+        if (!publishers_->sources().of(source).is_live())
+            publishers_->cover_ends().end_cover(source, Publisher::CoverEnd::replaced);
     }
 }
 

@@ -69,10 +69,12 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
     secured_ = std::make_unique<SecuredPeers>(context_, participants_);
     servers_ = std::make_unique<DiscoveryServers>(context_, participants_, options_);
     graph_ = std::make_unique<RosGraph>(context_, ingest, replay, options_.host_name);
-    publishers_ = std::make_unique<PublisherTable>(context_, options_.is_first_of_boot);
+    publishers_ = std::make_unique<Publishers>(context_, options_.is_first_of_boot);
+    SourceTable& sources = publishers_->sources();
     launches_ = std::make_unique<LaunchTable>(
-        context_, LaunchTable::Parts{options_, ingest, *graph_, *publishers_});
-    cover_ = std::make_unique<CoverJudge>(*publishers_, *launches_);
+        context_,
+        LaunchTable::Parts{options_, ingest, *graph_, sources, publishers_->cover_ends()});
+    cover_ = std::make_unique<CoverJudge>(sources, *launches_);
     ingest_ = std::make_unique<Ingest>(context_, ingest, *graph_, *publishers_);
     services_ = std::make_unique<PeerServices>(
         context_, replay, announcement(options_, Side::replay, numbers_.of(Side::replay)));
@@ -84,7 +86,8 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
         context_, StallMonitor::Observed{ingest, replay, ingest_->gate(), replay_->deliveries()});
     healer_ = std::make_unique<MatchHealer>(context_, ingest, *stalls_);
     deaf_ = std::make_unique<DeafPeers>(context_, ingest);
-    reclaimer_ = std::make_unique<SpaceReclaimer>(context_, *publishers_, *cover_, ingest_->gate());
+    reclaimer_ = std::make_unique<SpaceReclaimer>(
+        context_, sources, publishers_->cover_ends(), *cover_, ingest_->gate());
     diagnostics_ = std::make_unique<DiagnosticsWriter>(context_, replay);
     backup_ = std::make_unique<BackupWatch>(context_, ingest_->recorder().copies());
 }
@@ -99,7 +102,7 @@ void DomainService::start(Now now) {
         entities_.restore(record);
         context_.access.restore(record);
         ingest_->restore(record);
-        publishers_->restore(record);
+        publishers_->sources().restore(record);
         launches_->restore(record);
         services_->restore(record.kind, record.key);
         peers_.restore(record, options_.sides[Side::ingest].is_new);
@@ -120,7 +123,7 @@ void DomainService::start_offline(Now now) {
     phase_ = Phase::offline;
     for (const store::Record& record : std::exchange(options_.records, {})) {
         context_.access.restore(record);
-        publishers_->restore(record);
+        publishers_->sources().restore(record);
     }
     topics_->start(std::exchange(options_.groups, {}), false, now);
 }
@@ -184,7 +187,8 @@ void DomainService::describe_type(const std::string& topic, TypeGiven given) {
 }
 
 PutHandler DomainService::puts() {
-    return PutHandler({context_, phase_, *publishers_, *types_, *replay_, *topics_});
+    return PutHandler(
+        {context_, phase_, publishers_->sources(), *publishers_, *types_, *replay_, *topics_});
 }
 
 Result<std::uint64_t> DomainService::adopt(const std::string& topic, Now now) {
@@ -204,7 +208,7 @@ void DomainService::start_hold(const std::string& topic, Now now) {
     if (!announced()) return;
     for (const ServedGroup* const group : groups_.of_topic(topic)) {
         for (const Guid& source : sources_with_hold(view(), *group))
-            publishers_->start_hold(source, now.mono);
+            publishers_->holds().start(source, now.mono);
     }
 }
 
@@ -291,7 +295,7 @@ DomainView DomainService::view() const {
             *participants_[Side::replay],
             gate_,
             *graph_,
-            *publishers_,
+            publishers_->sources(),
             *services_,
             *secured_,
             *servers_,

@@ -38,6 +38,7 @@ class DeafPeers;
 class DiagnosticsWriter;
 class LaunchTable;
 class MatchHealer;
+class Publishers;
 class PutHandler;
 class SpaceReclaimer;
 class StallMonitor;
@@ -172,7 +173,7 @@ class DomainService {
     PeerRecords peers_;
     EndedProcesses ended_processes_;
     std::unique_ptr<RosGraph> graph_;
-    std::unique_ptr<PublisherTable> publishers_;
+    std::unique_ptr<Publishers> publishers_;
     std::unique_ptr<LaunchTable> launches_;
     std::unique_ptr<CoverJudge> cover_;
     std::unique_ptr<GroupTypes> types_;

@@ -1,5 +1,5 @@
 // The records of publishers, and which publisher succeeds which.
-#include "service/ros/succession.hpp"
+#include "service/ros/succession_rules.hpp"
 
 #include <catch2/catch.hpp>
 

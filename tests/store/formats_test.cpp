@@ -3,9 +3,9 @@
 
 #include "base/sha256.hpp"
 #include "service/core/identity.hpp"
+#include "service/core/source_table.hpp"
 #include "service/cover/launch_member.hpp"
 #include "service/ingest/loss_table.hpp"
-#include "service/ros/publisher_table.hpp"
 #include "store/fs/posix_file_system.hpp"
 #include "store/read/snapshot.hpp"
 #include "store/repair/repair.hpp"
@@ -142,16 +142,16 @@ TEST_CASE("a store of format 5 opens with its disposes, its loss and its reader'
     CHECK(kept.back().lifecycle == Lifecycle::dispose);
 
     ServiceContext daemon;
-    service::PublisherTable publishers(daemon.context, false);
-    service::LossTable losses(daemon.context, publishers);
+    service::SourceTable sources(daemon.context, false);
+    service::LossTable losses(daemon.context, sources);
     for (const Record& record : world.store->records(RecordKind::identity)) {
         losses.restore(record);
-        publishers.restore(record);
+        sources.restore(record);
     }
     REQUIRE(losses.find(table.meta.key) != nullptr);
     CHECK(losses.find(table.meta.key)->limit == "max_instances");
-    CHECK(publishers.of(kept.back().writer).autodisposed_at.value == 3);
-    CHECK(publishers.of(kept.back().writer).seen_clock == WriterClock::synchronized);
+    CHECK(sources.of(kept.back().writer).autodisposed_at.value == 3);
+    CHECK(sources.of(kept.back().writer).seen_clock == WriterClock::synchronized);
     CHECK(std::ranges::any_of(world.store->records(RecordKind::readers), [](const Record& record) {
         const auto process = service::decode_covered(record.key, record.value);
         return process && std::ranges::any_of(process->readers, [](const auto& reader) {
@@ -165,8 +165,8 @@ TEST_CASE("a store of format 5 opens with its disposes, its loss and its reader'
                });
     }));
     const Guid lasting = world.kept(world.opened("lasting").handle).at(0).writer;
-    CHECK(publishers.of(lasting).endpoint != Guid{});
-    CHECK(publishers.of(lasting).endpoint != lasting);
+    CHECK(sources.of(lasting).endpoint != Guid{});
+    CHECK(sources.of(lasting).endpoint != lasting);
     CHECK(world.count(EventKind::CorruptLog) + world.count(EventKind::ForeignFile) == 0);
 }
 
@@ -174,16 +174,16 @@ TEST_CASE("a store of format 6 opens with its launches, and with the ends of the
     Unpacked stored("store/formats/format-6");
     StoreWorld& world = stored.world;
     ServiceContext daemon;
-    service::PublisherTable publishers(daemon.context, false);
+    service::SourceTable sources(daemon.context, false);
     std::map<std::string, service::LaunchMember> members;
     for (const Record& record : world.store->records(RecordKind::identity)) {
-        publishers.restore(record);
+        sources.restore(record);
         if (!source_of_key(SourceRecord::launch, record.key)) continue;
         const auto member = service::decode_launch_member(record.value).value();
         members[member.node] = member;
     }
     const auto publisher_of = [&](const std::string& topic) {
-        return publishers.of(world.kept(world.opened(topic).handle).at(0).writer);
+        return sources.of(world.kept(world.opened(topic).handle).at(0).writer);
     };
     CHECK(publisher_of("rt/enable").cover_end == Publisher::CoverEnd::launch_ended);
     CHECK(publisher_of("rt/map").cover_end == Publisher::CoverEnd::none);

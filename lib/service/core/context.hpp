@@ -80,6 +80,13 @@ struct Context {
     void save(store::RecordKind kind, Buffer key, Buffer value) {
         commands.emplace_back(store::SaveRecord{0, kind, std::move(key), std::move(value), false});
     }
+    // The same for a record about a source.
+    void erase(SourceRecord type, const Guid& source) {
+        erase(store::RecordKind::identity, source_key(type, source));
+    }
+    void save(SourceRecord type, const Guid& source, Buffer value) {
+        save(store::RecordKind::identity, source_key(type, source), std::move(value));
+    }
 };
 
 }  // namespace durability::service

@@ -17,6 +17,7 @@
 #include "service/core/restart_loop.hpp"
 #include "service/core/sample_pace.hpp"
 #include "service/core/serve_policy.hpp"
+#include "service/core/source_set.hpp"
 #include "store/api/commands.hpp"
 
 #include <cstdint>
@@ -122,12 +123,11 @@ struct ServedGroup {
     // What the replay writer is announced as; its entity id is data.guid.entity.
     discovery::EndpointData replay;
     bool is_hidden{false};  // applications are not told of that writer; set by ReplayWriters
-    std::map<Guid, SourceWriter> writers;  // by endpoint GUID
-    // Source writers that lived when the daemon went, and are not back yet.
-    std::set<Guid> returning;
-    // Source writers of which something may be kept.
-    std::set<Guid> authors;
-    // On tf_static: there are samples, and none has a transform. Set by PublisherTable.
+    // SourceTable decides who is in these three, and describes the states.
+    std::map<Guid, SourceWriter> writers;  // discovered writers, by endpoint GUID
+    SourceSet returning;  // sources that were live when the daemon stopped, and are not back yet
+    SourceSet authors;    // sources of which the store may have samples
+    // On tf_static: there are samples, and none has a transform. Set by FrameTable.
     bool lacks_frames{false};
     // When its last publisher went; nothing while one is there, or when it went before this run.
     std::optional<MonoTime> unpublished_since;
@@ -150,7 +150,7 @@ struct ServedGroup {
     };
     std::map<Guid, Oversized> oversized;
     MissedSamples missed;
-    RestartLoop restarts;  // written by PublisherTable
+    RestartLoop restarts;  // written by SourceTable
     // Late readers wait until then, because samples wait for their ruling. Set by OwnerWatch.
     MonoTime undecided_until{MonoTime::min()};
 

@@ -1,6 +1,8 @@
 #include "service/cover/cover_judge.hpp"
 
 #include "model/ros_names.hpp"
+#include "service/ros/succession_rules.hpp"
+#include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
 
@@ -28,7 +30,7 @@ std::string_view reason_of(Publisher::CoverEnd end) {
 std::string_view CoverJudge::why_withheld(const ServedGroup& group,
                                           const Guid& source,
                                           const discovery::Location& reader) const {
-    const Publisher& publisher = publishers_.of(source);
+    const Publisher& publisher = sources_.of(source);
     const bool needs_crash = group.policy.outlives == ServePolicy::Outlives::crash;
     if (publisher.is_live()) return "its publisher is alive";
     // Such a node may share its process with those of the robot.
@@ -53,15 +55,15 @@ std::string_view CoverJudge::why_withheld(const ServedGroup& group,
 bool CoverJudge::awaits_launch(const Guid& source, MonoTime since) const {
     const auto launch = launches_.status_of(source.prefix);
     return launch && launch->heard <= since &&
-           (launch->depends_on_others || publishers_.of(source).end != Publisher::End::crash);
+           (launch->depends_on_others || sources_.of(source).end != Publisher::End::crash);
 }
 
 std::string_view CoverJudge::why_withheld_now(const ServedGroup& group, const Guid& source) const {
     if (const std::string_view reason = why_withheld(group, source); !reason.empty()) return reason;
     if (awaits_launch(source, MonoTime::min())) return "no process of its launch answers";
     const auto overrides = [&](const auto& entry) {
-        const Publisher& other = publishers_.of(entry.second.source);
-        return other.is_live() && reaches_readers_of(other, publishers_.of(source));
+        const Publisher& other = sources_.of(entry.second.source);
+        return other.is_live() && reaches_readers_of(other, sources_.of(source));
     };
     if (keeps_one_value(group) && std::ranges::any_of(group.writers, overrides))
         return "a live publisher has a value";

@@ -10,8 +10,8 @@ namespace durability::service {
 
 class CoverJudge {
   public:
-    CoverJudge(const PublisherTable& publishers, const LaunchTable& launches)
-        : publishers_(publishers), launches_(launches) {}
+    CoverJudge(const SourceTable& sources, const LaunchTable& launches)
+        : sources_(sources), launches_(launches) {}
 
     // All of these expect a group under cover. A reason is for people; empty: the samples are
     // served, provided that the source's launch answers.
@@ -21,7 +21,7 @@ class CoverJudge {
     // The same for a reader beside the publisher.
     [[nodiscard]] std::string_view why_withheld(const ServedGroup& group,
                                                 const Guid& source) const {
-        return why_withheld(group, source, publishers_.of(source).location);
+        return why_withheld(group, source, sources_.of(source).location);
     }
     // Whether the source's cover depends on a launch that has not been heard after `since`.
     [[nodiscard]] bool awaits_launch(const Guid& source, MonoTime since) const;
@@ -32,7 +32,7 @@ class CoverJudge {
     [[nodiscard]] bool has_something_to_serve(const ServedGroup& group) const;
 
   private:
-    const PublisherTable& publishers_;
+    const SourceTable& sources_;
     const LaunchTable& launches_;
 };
 

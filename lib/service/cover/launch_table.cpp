@@ -118,7 +118,7 @@ void LaunchTable::admit_identified(Now now) {
         if (remote == nullptr) return true;
         // A tool's process may add a node that is none.
         if (kind == RosGraph::Kind::pending || kind == RosGraph::Kind::tool) return false;
-        if (kind == RosGraph::Kind::not_ros && !parts_.publishers.has_samples_of(prefix)) {
+        if (kind == RosGraph::Kind::not_ros && !parts_.sources.has_samples_of(prefix)) {
             const MonoTime due = after(remote->found, Timing::graph_endpoints);
             if (now.mono < due) next_admission_ = std::min(next_admission_, due);
             if (now.mono < due || !first_announcement(parts_.ingest.sedp(), prefix)) return false;
@@ -148,8 +148,8 @@ void LaunchTable::admit(const discovery::RemoteParticipant& remote, Now now) {
     save(prefix);
     companions_until_ = newcomers_[prefix] = after(now.mono, Timing::unreachable);
     next_round_ = now.mono;
-    for (const Guid& source : parts_.publishers.sources_of(prefix))
-        on_publishers_changed(parts_.publishers.life_of(source).topic, now.mono);
+    for (const Guid& source : parts_.sources.sources_of(prefix))
+        on_publishers_changed(parts_.sources.life_of(source).topic, now.mono);
 }
 
 void LaunchTable::on_gone(const GuidPrefix& participant, MonoTime last_heard, MonoTime now) {
@@ -184,7 +184,7 @@ void LaunchTable::on_loss(const GuidPrefix& participant, MonoTime now) {
     lost_.push_back(participant);
     if (members_.at(participant).found == MonoTime::min()) absent_.push_back(participant);
     find_companions();
-    if (is_launcher(members_.at(participant))) parts_.publishers.on_launch_ended(participant);
+    if (is_launcher(members_.at(participant))) parts_.cover_ends.on_launch_ended(participant);
     save(participant);
 }
 
@@ -459,20 +459,20 @@ void LaunchTable::settle(GuidPrefix name, MonoTime now) {
         asked_.erase(name);
         prune(launch);
         for (const GuidPrefix& participant : launch.members)
-            parts_.publishers.on_launch_changed(participant);
+            parts_.cover_ends.on_launch_changed(participant);
     }
 }
 
 // From now on the child counts as a program that was started alone.
 void LaunchTable::keep_only_maps(const Launch& launch) {
     for (const GuidPrefix& participant : launch.members) {
-        for (const Guid& source : parts_.publishers.sources_of(participant)) {
+        for (const Guid& source : parts_.sources.sources_of(participant)) {
             const auto is_its_map = [&](const ServedGroup* group) {
                 return group->authors.contains(source) && is_map(group->meta.key);
             };
-            const std::string& topic = parts_.publishers.life_of(source).topic;
+            const std::string& topic = parts_.sources.life_of(source).topic;
             if (std::ranges::none_of(context_.groups.of_topic(topic), is_its_map))
-                parts_.publishers.end_cover(source, Publisher::CoverEnd::launch_ended);
+                parts_.cover_ends.end_cover(source, Publisher::CoverEnd::launch_ended);
         }
     }
     for (const GuidPrefix& participant : launch.members) {
@@ -486,10 +486,10 @@ void LaunchTable::keep_only_maps(const Launch& launch) {
 void LaunchTable::remove(GuidPrefix launch, bool ends_cover) {
     const std::set<GuidPrefix>& members = launches_.at(launch).members;
     for (const GuidPrefix& participant : members) {
-        if (ends_cover) parts_.publishers.on_launch_ended(participant);
+        if (ends_cover) parts_.cover_ends.on_launch_ended(participant);
     }
     for (const GuidPrefix& participant : members) {
-        parts_.publishers.on_launch_changed(participant);
+        parts_.cover_ends.on_launch_changed(participant);
         erase(participant);
     }
     asked_.erase(launch);
@@ -503,8 +503,7 @@ void LaunchTable::remove_unneeded() {
     const auto is_needed = [this](const GuidPrefix& one) {
         const Member& member = members_.at(one);
         const auto launcher = members_.find(member.launcher);
-        return !member.is_gone || newcomers_.contains(one) ||
-               parts_.publishers.has_samples_of(one) ||
+        return !member.is_gone || newcomers_.contains(one) || parts_.sources.has_samples_of(one) ||
                (launcher != members_.end() && launcher->second.launch == one);
     };
     for (auto at = launches_.begin(); at != launches_.end();) {
@@ -524,7 +523,7 @@ void LaunchTable::remove_unneeded() {
 void LaunchTable::prune(Launch& launch) {
     std::vector<GuidPrefix> spare(launch.members.begin(), launch.members.end());
     std::erase_if(spare, [this](const GuidPrefix& one) {
-        return !members_.at(one).is_gone || parts_.publishers.has_samples_of(one);
+        return !members_.at(one).is_gone || parts_.sources.has_samples_of(one);
     });
     if (spare.size() <= most_gone_members) return;
     std::ranges::sort(

@@ -6,8 +6,9 @@
 
 #include "participant/participant.hpp"
 #include "service/core/domain_options.hpp"
+#include "service/core/source_table.hpp"
 #include "service/cover/launch_state.hpp"
-#include "service/ros/publisher_table.hpp"
+#include "service/ros/cover_ends.hpp"
 #include "service/ros/ros_graph.hpp"
 
 #include <cstddef>
@@ -27,7 +28,8 @@ class LaunchTable {
         const DomainOptions& options;
         participant::Participant& ingest;
         const RosGraph& graph;
-        PublisherTable& publishers;
+        const SourceTable& sources;
+        CoverEnds& cover_ends;
     };
     LaunchTable(Context& context, const Parts& parts) : context_(context), parts_(parts) {}
 

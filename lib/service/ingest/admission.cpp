@@ -43,15 +43,6 @@ Buffer type_hash_of(const EndpointQos& qos) {
     return {information->minimal->hash.begin(), information->minimal->hash.end()};
 }
 
-bool is_listed_after_crash(const discovery::EndpointData& writer,
-                           const discovery::Spdp& spdp,
-                           const PublisherTable& publishers) {
-    const discovery::RemoteParticipant* const owner = spdp.find(writer.guid.prefix);
-    const Publisher& known = publishers.of(writer.persistence_guid.value_or(writer.guid));
-    return owner != nullptr && owner->is_client() && known.end == Publisher::End::crash &&
-           (!writer.persistence_guid || known.endpoint == writer.guid);
-}
-
 // A reader may match one writer of a topic and not another. So a writer whose type description or
 // offered QoS differs from the first writer's gets a group, and a replay writer, of its own.
 GroupKey Admission::key_for(const discovery::EndpointData& writer) const {
@@ -106,8 +97,7 @@ Admission::Candidate Admission::judge(const discovery::EndpointData& writer) con
     const RosGraph::Kind kind = graph_.kind_of(writer.guid.prefix);
     if (kind == RosGraph::Kind::tool) {
         result.verdict = ServeVerdict::tool;
-    } else if (kind == RosGraph::Kind::pending &&
-               !is_listed_after_crash(writer, spdp_, publishers_)) {
+    } else if (kind == RosGraph::Kind::pending && !sources_.is_listed_after_crash(writer, spdp_)) {
         result.verdict = ServeVerdict::unnamed_node;
     } else if (policy.skips_streams && streams_.contains(key.topic)) {
         result.verdict = ServeVerdict::stream;

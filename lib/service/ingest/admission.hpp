@@ -4,7 +4,7 @@
 
 #include "discovery/spdp.hpp"
 #include "service/core/context.hpp"
-#include "service/ros/publisher_table.hpp"
+#include "service/core/source_table.hpp"
 #include "service/ros/ros_graph.hpp"
 #include "service/rules/contract_resolver.hpp"
 
@@ -19,11 +19,6 @@ namespace durability::service {
 [[nodiscard]] Buffer type_hash_of(const EndpointQos& qos);
 // See GroupKey::offer.
 [[nodiscard]] Buffer offer_of_group(const GroupMeta& meta);
-// A discovery server lists a crashed client until its lease expires, also for a restarted daemon.
-// Only an answer or a sample of such a writer shows that it lives.
-[[nodiscard]] bool is_listed_after_crash(const discovery::EndpointData& writer,
-                                         const discovery::Spdp& spdp,
-                                         const PublisherTable& publishers);
 
 class Admission {
   public:
@@ -37,8 +32,8 @@ class Admission {
     Admission(Context& context,
               const discovery::Spdp& spdp,
               const RosGraph& graph,
-              const PublisherTable& publishers)
-        : context_(context), spdp_(spdp), graph_(graph), publishers_(publishers) {}
+              const SourceTable& sources)
+        : context_(context), spdp_(spdp), graph_(graph), sources_(sources) {}
 
     [[nodiscard]] GroupKey key_for(const discovery::EndpointData& writer) const;
     [[nodiscard]] Candidate judge(const discovery::EndpointData& writer) const;
@@ -64,7 +59,7 @@ class Admission {
     Context& context_;
     const discovery::Spdp& spdp_;
     const RosGraph& graph_;
-    const PublisherTable& publishers_;
+    const SourceTable& sources_;
     std::map<Guid, Candidate> refused_;
     std::set<Guid> provisional_;                // of these, the verdict can change without a reload
     std::multimap<std::string, Guid> streams_;  // by topic

@@ -6,7 +6,8 @@
 #include "base/invariant.hpp"
 #include "model/fleet_names.hpp"
 #include "model/put_writer.hpp"
-#include "service/ros/publisher_table.hpp"
+#include "service/core/source_table.hpp"
+#include "service/ros/imports.hpp"
 
 #include <algorithm>
 
@@ -28,9 +29,9 @@ Buffer encode_fleet_topics(const FleetTopics& topics) {
 
 }  // namespace
 
-DaemonCopies::DaemonCopies(Context& context, PublisherTable& publishers)
-    : context_(context), publishers_(publishers) {
-    publishers_.set_delivered(
+DaemonCopies::DaemonCopies(Context& context, SourceTable& sources, Imports& imports)
+    : context_(context), sources_(sources) {
+    imports.set_delivered(
         [this](const std::string& topic) { return matches_any_pattern(fleet_.receive, topic); });
 }
 
@@ -73,7 +74,7 @@ void DaemonCopies::drop_replaced(const std::string& topic,
     invariant(is_put_writer(source), "only a put replaces a whole topic");
     // A copy without a program is from before 0.9.0, when daemons also passed copies on.
     const auto is_replaced = [&](const Guid& copy) {
-        const Publisher& earlier = publishers_.of(copy);
+        const Publisher& earlier = sources_.of(copy);
         return copy.prefix != source.prefix &&
                (earlier.program.empty() || (earlier.location.is_local == sender.is_local &&
                                             discovery::have_same_host(earlier.location, sender)));
@@ -84,7 +85,7 @@ void DaemonCopies::drop_replaced(const std::string& topic,
 
 bool DaemonCopies::has_own_state(const std::string& topic) const {
     const auto is_own = [this](const Guid& source) {
-        return !is_daemon_copy(source, publishers_.of(source));
+        return !is_daemon_copy(source, sources_.of(source));
     };
     return std::ranges::any_of(context_.groups.of_topic(topic), [&](const ServedGroup* group) {
         return std::ranges::any_of(group->authors, is_own);
@@ -95,9 +96,9 @@ void DaemonCopies::drop_copied_puts(const ServedGroup& group,
                                     const std::function<bool(const Guid&)>& is_chosen) {
     if (group.state != ServedGroup::State::open) return;
     for (const Guid& source : group.authors) {
-        if (is_put_writer(source) && is_daemon_copy(source, publishers_.of(source)) &&
+        if (is_put_writer(source) && is_daemon_copy(source, sources_.of(source)) &&
             is_chosen(source))
-            publishers_.purge(group, source);
+            sources_.purge(group, source);
     }
 }
 

@@ -8,11 +8,12 @@
 
 namespace durability::service {
 
-class PublisherTable;
+class Imports;
+class SourceTable;
 
 class DaemonCopies {
   public:
-    DaemonCopies(Context& context, PublisherTable& publishers);
+    DaemonCopies(Context& context, SourceTable& sources, Imports& imports);
     DaemonCopies(const DaemonCopies&) = delete;
     DaemonCopies& operator=(const DaemonCopies&) = delete;
 
@@ -35,7 +36,7 @@ class DaemonCopies {
                           const std::function<bool(const Guid&)>& is_chosen);
 
     Context& context_;
-    PublisherTable& publishers_;
+    SourceTable& sources_;
     FleetTopics fleet_;
 };
 

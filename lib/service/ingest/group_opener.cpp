@@ -129,11 +129,6 @@ ServedGroup* GroupOpener::on_group_opened(const store::GroupOpened& opened, Now 
         return nullptr;
     }
     group.meta = opened.result->meta;
-    for (const store::KnownWriter& writer : opened.result->writers) {
-        group.authors.insert(writer.source_writer);
-        if (!writer.retired && !group.has_writer_of(writer.source_writer))
-            group.returning.insert(writer.source_writer);
-    }
     context_.groups.set_open(group, opened.result->handle);
     if (group.origin == ServedGroup::Origin::store) {
         // The readers must exist for writers that never noticed our absence.

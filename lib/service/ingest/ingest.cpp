@@ -16,25 +16,25 @@ namespace durability::service {
 Ingest::Ingest(Context& context,
                participant::Participant& participant,
                RosGraph& graph,
-               PublisherTable& publishers)
+               Publishers& publishers)
     : context_(context),
       participant_(participant),
       publishers_(publishers),
       relayed_(context),
-      losses_(context, publishers),
+      losses_(context, publishers.sources()),
       gate_([this, &context](const Guid& writer) {
           if (readers_.marks().delays(writer)) return true;
           const ServedGroup* group = context.groups.of_writer(writer);
           return group != nullptr && group->types.holds_up_keyless_writers() &&
                  group->writers.at(writer).is_keyless;
       }),
-      admission_(context, participant.spdp(), graph, publishers),
+      admission_(context, participant.spdp(), graph, publishers.sources()),
       readers_(context, participant),
       standby_(participant, readers_),
       streams_(context, participant, admission_, readers_),
       opener_(context, readers_),
       recorder_(context, participant, publishers, relayed_, losses_),
-      moves_(context, publishers),
+      moves_(context, publishers.sources()),
       writers_(
           context,
           participant,
@@ -178,7 +178,8 @@ std::optional<EndedWriter> Ingest::on_writer_lost(const discovery::WriterLost& l
     readers_.marks().forget(lost.guid);
     const auto refused = admission_.forget(lost.guid);
     if (refused && refused->data.qos.durability != DurabilityKind::volatile_)
-        publishers_.on_unrecorded_writer(group_key(refused->data).topic, refused->location);
+        publishers_.cover_ends().on_unrecorded_writer(group_key(refused->data).topic,
+                                                      refused->location);
     const auto ended = writers_.remove(lost.guid, end, last_heard, now);
     if (ended) ++changes_;
     return ended;
@@ -251,7 +252,7 @@ bool Ingest::look_for_crashes(MonoTime now) {
 // What is read in the next moments has waited in the socket, and may precede a dropped goodbye.
 void Ingest::on_deaf(Now now) {
     probe_due_ = after(now.mono, Timing::probe_answer);
-    publishers_.on_deaf(probe_due_);
+    publishers_.sources().on_deaf(probe_due_);
 }
 
 void Ingest::begin_turn(Now now) {
@@ -281,9 +282,7 @@ ServedGroup* Ingest::on_group_opened(const store::GroupOpened& opened, Now now) 
     ++changes_;
     ServedGroup* const group = opener_.on_group_opened(opened, now);
     if (group == nullptr) return nullptr;
-    publishers_.check_imports(*opened.result);
-    publishers_.on_group_opened(*group);
-    publishers_.release_imported_map(*group, *opened.result);
+    publishers_.on_group_opened(*group, *opened.result);
     writers_.owners().add_group(*group, now);
     if (!group->authors.empty()) group->last_written = now.wall;
     for (auto& [guid, writer] : group->writers) {

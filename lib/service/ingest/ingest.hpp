@@ -19,7 +19,7 @@ class Ingest {
     Ingest(Context& context,
            participant::Participant& participant,
            RosGraph& graph,
-           PublisherTable& publishers);
+           Publishers& publishers);
 
     // Ignores records of other kinds.
     void restore(const store::Record& record) {
@@ -104,7 +104,7 @@ class Ingest {
 
     Context& context_;
     participant::Participant& participant_;
-    PublisherTable& publishers_;
+    Publishers& publishers_;
     RelayedSources relayed_;
     LossTable losses_;
     AckGate gate_;

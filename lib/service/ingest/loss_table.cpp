@@ -92,7 +92,7 @@ void LossTable::add(
         loss.instances[store::unkeyed_instance] = {values};
     }
     loss.writer = writer.source;
-    loss.node = publishers_.of(writer.source).node;
+    loss.node = sources_.of(writer.source).node;
     loss.lifetime = std::min(loss.lifetime, to_duration(writer.data.qos.lifespan));
     insert(group, std::move(loss), now);
 }
@@ -108,7 +108,7 @@ void LossTable::add(const ServedGroup& group, const store::SamplesDropped& dropp
     }
     if (group.authors.size() == 1) {
         loss.writer = *group.authors.begin();
-        loss.node = publishers_.of(loss.writer).node;
+        loss.node = sources_.of(loss.writer).node;
     }
     insert(group, std::move(loss), now);
 }
@@ -193,7 +193,7 @@ bool LossTable::count(const ServedGroup& group,
     } else {
         if (sample.published && *sample.published < loss.written_before) return false;
         const bool is_successor = restart_replaces(group) && !loss.node.empty() &&
-                                  publishers_.of(sample.id.writer).node == loss.node;
+                                  sources_.of(sample.id.writer).node == loss.node;
         if (!is_successor && (has_parts(group) || has_frames(group))) return false;
     }
     // Only a history owes a reader the values before the newest.

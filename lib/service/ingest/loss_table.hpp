@@ -4,8 +4,8 @@
 #pragma once
 
 #include "service/core/context.hpp"
+#include "service/core/source_table.hpp"
 #include "service/ingest/loss.hpp"
-#include "service/ros/publisher_table.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -17,8 +17,8 @@ namespace durability::service {
 
 class LossTable {
   public:
-    LossTable(Context& context, const PublisherTable& publishers)
-        : context_(context), publishers_(publishers) {}
+    LossTable(Context& context, const SourceTable& sources)
+        : context_(context), sources_(sources) {}
 
     // Ignores records of other kinds.
     void restore(const store::Record& record);
@@ -71,7 +71,7 @@ class LossTable {
     void save(Entry& entry, bool with_keys = false);
 
     Context& context_;
-    const PublisherTable& publishers_;
+    const SourceTable& sources_;
     std::map<GroupKey, Entry> groups_;
     MonoTime expiry_due_{MonoTime::min()};
 };

@@ -177,7 +177,7 @@ void Recorder::note_copy(ServedGroup& group,
         submit();
         copies_.drop_replaced(group.meta.key.topic, source, location);
     }
-    publishers_.on_copy(group, source, location, is_daemon, now.mono);
+    publishers_.sources().on_copy(group, source, location, is_daemon, now.mono);
     if (!group.has_writer_of(source)) relayed_.add(source);
 }
 
@@ -201,7 +201,7 @@ Duration Recorder::clock_error(const ServedGroup& group,
     // One timestamp in the future shows a clock that is ahead.
     if (source.clock != seen &&
         (!source.clock || is_in_time || source.clock == WriterClock::not_ahead))
-        publishers_.on_clock(source.source, source.clock.emplace(seen));
+        publishers_.sources().on_clock(source.source, source.clock.emplace(seen));
     // After a quick restart a backlog seems to be in time, but ownership depends on its true order.
     const bool is_starting = now < after(group.opened, Timing::periodic_repair);
     if (is_in_time && !(is_starting && group.meta.key.ownership == OwnershipKind::exclusive))
@@ -210,7 +210,8 @@ Duration Recorder::clock_error(const ServedGroup& group,
     // use the clock, unless the daemon is only just catching up with the topic.
     const bool is_catching_up = source.location.is_local && is_starting;
     if (delay < Duration{} ||
-        !(is_catching_up || publishers_.of(source.source).seen_clock == WriterClock::synchronized))
+        !(is_catching_up ||
+          publishers_.sources().of(source.source).seen_clock == WriterClock::synchronized))
         return infinite_duration;
     return source.location.is_local ? Duration{} : clock_tolerance;
 }

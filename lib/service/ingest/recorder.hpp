@@ -9,7 +9,7 @@
 #include "service/ingest/loss_table.hpp"
 #include "service/ingest/relayed_sources.hpp"
 #include "service/ingest/sample_verdict.hpp"
-#include "service/ros/publisher_table.hpp"
+#include "service/ros/publishers.hpp"
 
 #include <cstdint>
 #include <map>
@@ -24,7 +24,7 @@ class Recorder {
   public:
     Recorder(Context& context,
              participant::Participant& participant,
-             PublisherTable& publishers,
+             Publishers& publishers,
              RelayedSources& relayed,
              LossTable& losses)
         : context_(context),
@@ -32,7 +32,7 @@ class Recorder {
           publishers_(publishers),
           relayed_(relayed),
           losses_(losses),
-          copies_(context, publishers) {}
+          copies_(context, publishers.sources(), publishers.imports()) {}
 
     void take(ServedGroup& group, SourceWriter& source, rtps::ReceivedSample& sample, Now now);
     // Takes a sample from the replay writer of another daemon, under its original writer's name.
@@ -99,7 +99,7 @@ class Recorder {
 
     Context& context_;
     participant::Participant& participant_;
-    PublisherTable& publishers_;
+    Publishers& publishers_;
     RelayedSources& relayed_;
     LossTable& losses_;
     DaemonCopies copies_;

@@ -42,16 +42,15 @@ std::optional<GroupHandle> WriterMoves::bring_along(ServedGroup& group,
     });
     if (found == groups.end()) return std::nullopt;
     // The source was last seen confined, as by the previous run.
-    if (publishers_.of(source).location.is_confined) begin(key.topic, source);
+    if (sources_.of(source).location.is_confined) begin(key.topic, source);
     if (!is_waiting(source)) return std::nullopt;
     ServedGroup& from = **found;
     copies_.emplace(source, Copy{from.meta.key, group.handle});
-    if (from.returning.erase(source) != 0 && !qos) group.returning.insert(source);
-    group.authors.insert(source);
+    sources_.on_move(from, group, source);
     group.has_data = true;
     group.last_written = std::max(group.last_written, from.last_written);
     context_.commands.emplace_back(store::CopyWriter{
-        from.handle, group.handle, source, publishers_.of(source).restarted_after, qos});
+        from.handle, group.handle, source, sources_.of(source).restarted_after, qos});
     return from.handle;
 }
 
@@ -74,7 +73,7 @@ void WriterMoves::leave(ServedGroup& confined, const Guid& source, Now now) {
 // The release recorded the writer anew in the other group, and never changed these samples again.
 // Without a key they outdate nothing, so they stay unless the other group has taken their place.
 void WriterMoves::drop_if_outdated(ServedGroup& confined, const Guid& source, Now now) {
-    const Publisher& publisher = publishers_.of(source);
+    const Publisher& publisher = sources_.of(source);
     if (moving_.contains(source) || publisher.origin != Publisher::Origin::discovered ||
         !publisher.location.is_local || publisher.location.is_confined)
         return;
@@ -88,7 +87,7 @@ void WriterMoves::drop_if_outdated(ServedGroup& confined, const Guid& source, No
 void WriterMoves::on_copied(const store::WriterCopied& copied, Now now) {
     const Guid& source = copied.source_writer;
     if (!invariant(copies_.contains(source), "the store copies only what it is asked to")) return;
-    if (copied.restarted_after != 0) publishers_.on_restarted(source, copied.restarted_after);
+    if (copied.restarted_after != 0) sources_.on_restarted(source, copied.restarted_after);
     // The originals and the record stay, so the next run tries again.
     if (!copied.is_complete) return;
     copies_.at(source).last = copied.last;
@@ -117,8 +116,8 @@ void WriterMoves::finish(const Guid& source, Now now) {
 
 void WriterMoves::drop(ServedGroup& confined, const Guid& source, Now now) {
     invariant(confined.meta.key.stays_on_host, "only a confined group is left");
-    confined.authors.erase(source);
-    confined.returning.erase(source);
+    sources_.remove_author(confined, source);
+    sources_.stop_awaiting(confined, source);
     vacated_.insert(confined.meta.key);
     store::WriterGone gone{confined.handle, source, now.wall};
     gone.has_moved = true;

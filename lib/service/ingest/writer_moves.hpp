@@ -6,7 +6,7 @@
 #pragma once
 
 #include "service/core/context.hpp"
-#include "service/ros/publisher_table.hpp"
+#include "service/core/source_table.hpp"
 
 #include <map>
 #include <optional>
@@ -18,8 +18,7 @@ namespace durability::service {
 
 class WriterMoves {
   public:
-    WriterMoves(Context& context, PublisherTable& publishers)
-        : context_(context), publishers_(publishers) {}
+    WriterMoves(Context& context, SourceTable& sources) : context_(context), sources_(sources) {}
 
     // Ignores records of other kinds.
     void restore(const store::Record& record);
@@ -64,7 +63,7 @@ class WriterMoves {
     void erase(const Guid& source);
 
     Context& context_;
-    PublisherTable& publishers_;
+    SourceTable& sources_;
     std::set<Guid> moving_;  // the sources that have a record
     std::map<Guid, Copy> copies_;
     std::set<std::string> topics_;

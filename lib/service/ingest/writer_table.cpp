@@ -4,9 +4,7 @@
 #include "discovery/endpoint_location.hpp"
 #include "discovery/meeting.hpp"
 #include "discovery/peer_facts.hpp"
-#include "service/core/timing.hpp"
 #include "service/core/writer_view.hpp"
-#include "service/ingest/admission.hpp"
 #include "service/ros/buffer_channels.hpp"
 #include "service/rules/contract_resolver.hpp"
 #include "service/rules/crash_cover.hpp"
@@ -40,17 +38,8 @@ void note_missed(ServedGroup& group,
 SourceWriter& WriterTable::add(ServedGroup& group, const discovery::EndpointData& writer, Now now) {
     // Echo readers may have acknowledged for the writer so far.
     participant_.unmatch_writer(writer.guid);
-    SourceWriter& source = group.writers[writer.guid];
-    source.data = writer;
-    source.source = writer.persistence_guid.value_or(writer.guid);
-    source.location = discovery::location_of(participant_.spdp(), writer);
-    // A writer on another host that answers late may have been out of the readers' reach too.
-    const bool has_stayed =
-        group.returning.erase(source.source) != 0 &&
-        (source.location.is_local || now.mono <= after(group.opened, Timing::unreachable));
-    source.appeared = has_stayed ? MonoTime::min() : now.mono;
-    context_.groups.index_writer(writer.guid, group);
-    return source;
+    return sources_.add_writer(
+        group, writer, discovery::location_of(participant_.spdp(), writer), now.mono);
 }
 
 Publisher WriterTable::describe(const SourceWriter& writer) const {
@@ -97,7 +86,7 @@ void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
     const store::WriterQos qos = qos_of(group, writer, group.meta.contract);
     parts_.recorder.submit();
     const std::optional<GroupHandle> left = parts_.moves.bring_along(group, writer.source, qos);
-    if (!is_listed_after_crash(writer.data, participant_.spdp(), parts_.publishers))
+    if (!sources_.is_listed_after_crash(writer.data, participant_.spdp()))
         parts_.publishers.on_alive(group, writer, describe(writer));
     // The reader is announced before the store answers, so that the writer sends to it early.
     parts_.readers.reader_for(group, writer.data);
@@ -126,7 +115,7 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
     SourceWriter& writer = group.writers.at(asked.mapped());
     writer.last_unregister = std::max(writer.last_unregister, resumed.writer.last_unregister);
     if (std::exchange(writer.has_restarted, false))
-        parts_.publishers.on_restarted(writer.source, resumed.last_arrival);
+        sources_.on_restarted(writer.source, resumed.last_arrival);
     if (writer.ingest_reader != entity::unknown) return nullptr;
     // Any backpressure before this answer concerned samples that are received again.
     parts_.gate.set_exhausted_limit(writer.data.guid, {});
@@ -135,12 +124,12 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
     // If its last sample lost to another writer's, the check can only guess, and would take the
     // same writer for a restarted one.
     const bool is_same =
-        !resumed.is_exact && parts_.publishers.of(writer.source).endpoint == writer.data.guid;
+        !resumed.is_exact && sources_.of(writer.source).endpoint == writer.data.guid;
     const bool is_checked = writer.is_resumed && writer.source != writer.data.guid && !is_same;
     if (is_checked) checks_.insert_or_assign(writer.data.guid, IncarnationCheck(resumed));
     match(
         group, writer, is_relayed || is_checked ? SequenceNumber{} : resumed.writer.last_safe, now);
-    if (is_listed_after_crash(writer.data, participant_.spdp(), parts_.publishers))
+    if (sources_.is_listed_after_crash(writer.data, participant_.spdp()))
         participant_.probe_writer(writer.data.guid, now.mono);
     return &writer.data;
 }
@@ -232,7 +221,7 @@ void WriterTable::on_answered(const Guid& writer) {
     const ServedGroup* group = context_.groups.of_writer(writer);
     if (group == nullptr) return;
     const SourceWriter& source = group->writers.at(writer);
-    if (group->authors.contains(source.source) && !parts_.publishers.of(source.source).is_live())
+    if (sources_.is_silent(*group, source))
         parts_.publishers.on_alive(*group, source, describe(source));
     parts_.publishers.on_answered(*group, source.source);
 }
@@ -246,14 +235,13 @@ void WriterTable::on_described(const Guid& writer) {
         const SourceWriter& source = at->second;
         const bool is_concerned =
             at->first == writer || parent_writer(participant_.sedp(), source.data) == writer;
-        if (is_concerned && (!group->authors.contains(source.source) ||
-                             parts_.publishers.of(source.source).is_live()))
+        if (is_concerned && !sources_.is_silent(*group, source))
             parts_.publishers.on_alive(*group, source, describe(source));
     }
 }
 
 std::optional<EndedWriter> WriterTable::on_port_closed(const Guid& writer) {
-    const ServedGroup* group = context_.groups.of_writer(writer);
+    ServedGroup* const group = context_.groups.of_writer(writer);
     const discovery::RemoteParticipant* owner = participant_.spdp().find(writer.prefix);
     if (group == nullptr || owner == nullptr) return std::nullopt;
     const Guid& source = group->writers.at(writer).source;
@@ -261,7 +249,7 @@ std::optional<EndedWriter> WriterTable::on_port_closed(const Guid& writer) {
     const auto is_of_source = [&](const auto& entry) { return entry.second.source == source; };
     if (std::ranges::count_if(group->writers, is_of_source) == 1) {
         parts_.publishers.on_end(*group, source, Publisher::End::crash, owner->heard);
-        closed_.try_emplace(source, ending_of(source));
+        sources_.on_port_closed(source);
     }
     EndedWriter ended{group, writer, source, owner->heard};
     if (const auto status = participant_.writer_status(writer))
@@ -279,7 +267,6 @@ void WriterTable::detach(ServedGroup& group,
     parts_.gate.remove_writer(guid);
     checks_.erase(guid);
     std::erase_if(resuming_, [&](const auto& entry) { return entry.second == guid; });
-    context_.groups.forget_writer(guid);
 }
 
 std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
@@ -308,7 +295,7 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
         ended.disposes_after = last;
     if (WriterView(participant_).is_unheard(source) ||
         (!source.has_written && status && status->announced_last > status->received))
-        parts_.publishers.on_unrecorded_writer(group->meta.key.topic, source.location);
+        parts_.publishers.cover_ends().on_unrecorded_writer(group->meta.key.topic, source.location);
     // A writer that returns is resumed behind its last stored sample, so no gap may precede that.
     const bool may_return = end != Publisher::End::exit || source.source != writer;
     participant_.unmatch_writer(writer, may_return);
@@ -317,13 +304,11 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     owners_.remove_writer(*group, source, ended.has_exited, now);
     std::set<Guid> sources = source.relayed.origins();
     sources.insert(ended.source);
-    group->writers.erase(writer);
-    if (group->writers.empty()) group->unpublished_since = now.mono;
+    sources_.remove_writer(*group, writer, now.mono);
     parts_.recorder.submit();
     if (!group->has_writer_of(ended.source))
         parts_.publishers.on_end(*group, ended.source, end, last_heard);
-    if (ended.disposes_after)
-        parts_.publishers.on_autodisposed(ended.source, *ended.disposes_after);
+    if (ended.disposes_after) sources_.on_autodisposed(ended.source, *ended.disposes_after);
     for (const Guid& one : sources)
         retire(*group, one, now, one == ended.source ? &ended : nullptr);
     return ended;
@@ -335,7 +320,7 @@ void WriterTable::release(ServedGroup& group, const Guid& writer, Now now) {
     SourceWriter& source = group.writers.at(writer);
     detach(group, source, "the writer moves to another group", now);
     owners_.remove_writer(group, source, true, now);
-    group.writers.erase(writer);
+    sources_.release_writer(group, writer);
     parts_.recorder.submit();
 }
 
@@ -379,9 +364,8 @@ void WriterTable::withdraw(ServedGroup& group, Now now) {
     for (auto& [guid, source] : group.writers) {
         detach(group, source, "its topic is not served any more", now);
         participant_.unmatch_writer(guid, true);
-        closed_.erase(source.source);
     }
-    group.writers.clear();
+    sources_.release_writers(group);
     parts_.recorder.submit();
     parts_.recorder.forget(group);
     if (group.state != ServedGroup::State::open) return;
@@ -429,24 +413,17 @@ void WriterTable::restart(ServedGroup& group, SourceWriter& source, Now now) {
     attach(group, source, now);
 }
 
-WriterTable::Ending WriterTable::ending_of(const Guid& source) const {
-    const Publisher& publisher = parts_.publishers.of(source);
-    return {publisher.node.empty() ? publisher.program : publisher.node, name_of_end(publisher)};
-}
-
 void WriterTable::retire(const ServedGroup& group,
                          const Guid& source,
                          Now now,
                          const EndedWriter* ended) {
     if (group.has_writer_of(source)) return;
-    const auto closed = closed_.extract(source);
+    SourceTable::Ending ending = sources_.take_ending(source);
     if (group.state != ServedGroup::State::open || group.is_relayed(source)) return;
-    Ending ending = ending_of(source);
-    if (ending.how.empty() && closed) ending = closed.mapped();
-    store::WriterGone gone{group.handle, source, now.wall, {}, std::move(ending.node), ending.how};
+    store::WriterGone gone{group.handle, source, now.wall, {}, std::move(ending.name), ending.how};
     if (ended != nullptr) {
         gone.disposes_after = ended->disposes_after;
-        gone.is_final = ended->writer == source && (ended->has_exited || closed);
+        gone.is_final = ended->writer == source && (ended->has_exited || ending.has_closed_port);
     }
     context_.commands.emplace_back(std::move(gone));
 }
@@ -456,50 +433,44 @@ void WriterTable::discard(ServedGroup& group, Now now) {
     context_.commands.emplace_back(store::PurgeSamples{0, group.handle, {}, {}});
     while (!group.authors.empty()) {
         const Guid source = *group.authors.begin();
-        parts_.publishers.give_up(group, source);
+        parts_.publishers.cover_ends().give_up(group, source);
         retire(group, source, now);
     }
 }
 
+void WriterTable::retire_returning(ServedGroup& group, const Guid& source, Now now) {
+    if (!sources_.stop_awaiting(group, source)) return;
+    parts_.publishers.on_end(group, source, Publisher::End::unknown, MonoTime::min());
+    retire(group, source, now);
+}
+
 void WriterTable::retire_absent(ServedGroup& group, Now now) {
-    for (const Guid& source : std::exchange(group.returning, {})) {
-        parts_.publishers.on_end(group, source, Publisher::End::unknown, MonoTime::min());
-        retire(group, source, now);
-    }
+    const SourceSet absent = group.returning;
+    for (const Guid& source : absent)
+        retire_returning(group, source, now);
 }
 
 // Until then its value would outrank that of a crashed successor, as a live publisher's does.
 void WriterTable::retire_covered(const GuidPrefix& absent, Now now) {
-    for (const Guid& source : parts_.publishers.sources_of(absent)) {
-        const std::string topic = parts_.publishers.life_of(source).topic;
+    for (const Guid& source : sources_.sources_of(absent)) {
+        const std::string topic = sources_.life_of(source).topic;
         for (ServedGroup* group : context_.groups.of_topic(topic)) {
-            if (!group->policy.is_cover() || group->returning.erase(source) == 0) continue;
-            parts_.publishers.on_end(*group, source, Publisher::End::unknown, MonoTime::min());
-            retire(*group, source, now);
+            if (group->policy.is_cover()) retire_returning(*group, source, now);
         }
     }
 }
 
 void WriterTable::on_forgotten(const store::WriterForgotten& forgotten) {
-    const Guid& source = forgotten.source_writer;
-    if (ServedGroup* const group = context_.groups.find(forgotten.group)) {
-        if (group->has_writer_of(source) || group->is_relayed(source)) return;
-        group->authors.erase(source);
-        // A writer that changed its partitions has samples in two groups.
-        for (const ServedGroup* other : context_.groups.of_topic(group->meta.key.topic)) {
-            if (other->authors.contains(source)) return;
-        }
-    }
-    parts_.publishers.forget(source);
-    parts_.relayed.forget(source);
-    owners_.forget(source);
+    if (!sources_.on_forgotten(forgotten)) return;
+    parts_.relayed.forget(forgotten.source_writer);
+    owners_.forget(forgotten.source_writer);
 }
 
 void WriterTable::forget_unknown() {
     std::set<Guid> known;
     for (const auto& [key, group] : context_.groups.all())
         known.insert(group->authors.begin(), group->authors.end());
-    parts_.publishers.forget_all_but(known);
+    sources_.forget_all_but(known);
     parts_.relayed.forget_all_but(known);
     owners_.forget_all_but(known);
 }

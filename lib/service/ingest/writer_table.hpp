@@ -1,5 +1,6 @@
-// The life of recorded writers: match, resume, restart, end, retire. Only the store knows which
-// numbers of a writer it has, so a writer is matched when the store has answered. No I/O.
+// Matches, resumes, restarts and retires the recorded writers, and reports what happens to them to
+// SourceTable. Only the store knows which sequence numbers of a writer it has, so a writer is
+// matched when the store has answered. No I/O.
 #pragma once
 
 #include "service/ingest/ack_gate.hpp"
@@ -9,7 +10,7 @@
 #include "service/ingest/recorder.hpp"
 #include "service/ingest/standby_writers.hpp"
 #include "service/ingest/writer_moves.hpp"
-#include "service/ros/publisher_table.hpp"
+#include "service/ros/publishers.hpp"
 #include "service/ros/ros_graph.hpp"
 
 #include <cstdint>
@@ -24,7 +25,7 @@ class WriterTable {
   public:
     struct Parts {
         RosGraph& graph;
-        PublisherTable& publishers;
+        Publishers& publishers;
         RelayedSources& relayed;
         ReaderTable& readers;
         Recorder& recorder;
@@ -37,6 +38,7 @@ class WriterTable {
         : context_(context),
           participant_(participant),
           parts_(parts),
+          sources_(parts.publishers.sources()),
           owners_(context, participant, parts.recorder) {}
 
     SourceWriter& add(ServedGroup& group, const discovery::EndpointData& writer, Now now);
@@ -55,10 +57,6 @@ class WriterTable {
     void on_described(const Guid& writer);
     // The writer's port is closed. Its lease runs on. Nothing: the writer is not recorded.
     std::optional<EndedWriter> on_port_closed(const Guid& writer);
-    // Whether the source is known to be dead, although its lease still runs.
-    [[nodiscard]] bool has_crashed(const Guid& source) const {
-        return closed_.contains(source) && !parts_.publishers.of(source).is_live();
-    }
     std::optional<EndedWriter> remove(const Guid& writer,
                                       Publisher::End end,
                                       MonoTime last_heard,
@@ -93,16 +91,12 @@ class WriterTable {
   private:
     void match(ServedGroup& group, SourceWriter& writer, SequenceNumber last_safe, Now now);
     void detach(ServedGroup& group, SourceWriter& writer, std::string_view reason, Now now);
+    // Does nothing unless the source is returning to the group.
+    void retire_returning(ServedGroup& group, const Guid& source, Now now);
     [[nodiscard]] Publisher describe(const SourceWriter& writer) const;
     [[nodiscard]] store::WriterQos qos_of(const ServedGroup& group,
                                           const SourceWriter& writer,
                                           const Contract& contract) const;
-    // For the event WriterRetired.
-    struct Ending {
-        std::string node;
-        std::string_view how;
-    };
-    [[nodiscard]] Ending ending_of(const Guid& source) const;
     [[nodiscard]] bool has_dropped_its_last(const SourceWriter& source) const;
     // Whether the sample is to be recorded, and not one that the store knows already. Adds the
     // writer to `restarted` if it turns out to use its numbers again.
@@ -120,12 +114,11 @@ class WriterTable {
     Context& context_;
     participant::Participant& participant_;
     Parts parts_;
+    SourceTable& sources_;
     OwnerWatch owners_;
     std::unordered_map<std::uint64_t, Guid> resuming_;  // by ticket
     std::map<Guid, GroupHandle> daemon_writers_;
     std::map<Guid, IncarnationCheck> checks_;  // by writer
-    // Sources whose port is closed. A successor may purge the publisher before its lease expires.
-    std::map<Guid, Ending> closed_;
 };
 
 }  // namespace durability::service

@@ -73,7 +73,7 @@ struct SourceStanding {
     bool is_withheld{false};  // likewise
     WriterClock clock{WriterClock::unknown};
     bool is_observed{false};                 // see rules/observed_groups.hpp
-    bool has_successor{false};               // see PublisherTable::has_successor()
+    bool has_successor{false};               // see ros/succession.hpp
     bool is_heard{false};                    // it was there at the same time as the reader
     std::optional<MonoTime> ended_unseen{};  // since then it may have written during an outage
     bool was_beside_reader{false};           // in that outage, both were behind the same link

@@ -2,6 +2,7 @@
 #include "discovery/peer_facts.hpp"
 #include "model/map_topics.hpp"
 #include "service/replay/delivery.hpp"
+#include "service/rules/topic_kind.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -6,6 +6,7 @@
 #include "discovery/peer_facts.hpp"
 #include "service/replay/history_search.hpp"
 #include "service/ros/buffer_channels.hpp"
+#include "service/ros/succession.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
 
@@ -372,7 +373,7 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
     const auto* owner = from_.writers.participants().find(source.prefix);
     const MonoTime heard = owner != nullptr && result.is_live ? owner->heard : MonoTime::min();
     result.has_successor = publisher.is_live() && (owner != nullptr || !result.is_live) &&
-                           from_.publishers.has_successor(group, source, heard);
+                           has_successor(from_.publishers, group, source, heard);
     result.is_foreign = is_foreign(group, publisher, reader) ||
                         (reader.is_daemon() && !is_passed_to_daemons(source, publisher)) ||
                         (!sends_key_hashes(source) && matches_only_fastdds(group, reader.data));

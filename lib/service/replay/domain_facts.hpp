@@ -3,6 +3,7 @@
 #pragma once
 
 #include "participant/participant.hpp"
+#include "service/core/source_table.hpp"
 #include "service/core/writer_news.hpp"
 #include "service/core/writer_view.hpp"
 #include "service/cover/cover_judge.hpp"
@@ -21,7 +22,7 @@ class DomainFacts final : public DeliveryFacts {
     struct Sources {
         const participant::Participant& replay;
         WriterView writers;
-        const PublisherTable& publishers;
+        const SourceTable& publishers;
         const CoverJudge& cover;
         const PeerServices& peers;
         const Reachability& reachability;

@@ -32,7 +32,7 @@ class PayloadFetcher {
     void on_read(store::SamplesRead& read, MonoTime now);
     // The answers to the reader's requests are dropped, even if the reader is matched again.
     void cancel(EntityId writer, const Guid& reader);
-    // On a tf_static topic, PublisherTable must have the sample's frames already.
+    // On a tf_static topic, FrameTable must have the sample's frames already.
     void on_live(const LiveSample& live, MonoTime now);
     [[nodiscard]] MonoTime next_deadline() const {
         return participant_.may_want_payloads() || !ready_.empty() ? rate_.ready_at()

@@ -19,7 +19,7 @@ std::optional<Outage> outage_of(const Reachability::Answer& answer, const LateRe
 Replay::Replay(Context& context,
                participant::Participant& participant,
                participant::Participant& ingest,
-               PublisherTable& publishers,
+               Publishers& publishers,
                LaunchTable& launches,
                const CoverJudge& cover,
                PeerServices& peers,
@@ -31,7 +31,8 @@ Replay::Replay(Context& context,
       cover_(cover),
       peers_(peers),
       host_polls_(ingest),
-      facts_(context, {participant, WriterView(ingest), publishers, cover, peers, reachability_}),
+      facts_(context,
+             {participant, WriterView(ingest), publishers.sources(), cover, peers, reachability_}),
       progress_(context),
       writers_(context, participant, progress_),
       deliveries_(context, progress_, facts_),
@@ -60,7 +61,7 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
     } else if (const auto* hold = std::get_if<action::StartHold>(&action)) {
         for (const Guid& source :
              facts_.held_sources(delivery.group(), delivery.readers().at(hold->reader)))
-            publishers_.start_hold(source, now.mono);
+            publishers_.holds().start(source, now.mono);
         on_publishers_changed(delivery.group().meta.key.topic, now);
     } else if (const auto* launch = std::get_if<action::ProbeLaunch>(&action)) {
         launches_.ask(launch->participant, now.mono);

@@ -5,6 +5,7 @@
 #include "service/peers/host_polls.hpp"
 #include "service/replay/payload_fetcher.hpp"
 #include "service/replay/replay_writers.hpp"
+#include "service/ros/publishers.hpp"
 
 #include <cstdint>
 #include <string>
@@ -19,7 +20,7 @@ class Replay {
     Replay(Context& context,
            participant::Participant& participant,
            participant::Participant& ingest,
-           PublisherTable& publishers,
+           Publishers& publishers,
            LaunchTable& launches,
            const CoverJudge& cover,
            PeerServices& peers,
@@ -104,7 +105,7 @@ class Replay {
 
     Context& context_;
     participant::Participant& participant_;
-    PublisherTable& publishers_;
+    Publishers& publishers_;
     LaunchTable& launches_;
     const CoverJudge& cover_;
     PeerServices& peers_;

@@ -344,7 +344,7 @@ TopicExplanation explain_topic(const DomainSnapshot& domain, const std::string& 
     remark_hidden(domain, result);
     std::ranges::move(rule_remarks(domain, result), std::back_inserter(result.remarks));
     for (const ServedGroup* group : domain.groups.of_topic(topic)) {
-        std::string remark = parts_remark(*group, domain.publishers);
+        std::string remark = parts_remark(*group, domain.sources);
         if (!remark.empty() && std::ranges::count(result.remarks, remark) == 0)
             result.remarks.push_back(std::move(remark));
     }

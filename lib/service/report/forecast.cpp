@@ -68,7 +68,7 @@ class ImaginaryReader {
   private:
     // Crash cover is for the publisher's own launch, which may run in a container.
     void move_beside(const Guid& source) {
-        const Location& writer = domain_.publishers.of(source).location;
+        const Location& writer = domain_.sources.of(source).location;
         const bool joins = !is_confined_ && group_.policy.is_cover() && writer.is_on_this_machine();
         reader_.location = joins ? writer
                                  : Location{.is_confined = is_confined_,

@@ -2,8 +2,8 @@
 // the one of the node's earlier run, and must not be taken for a state of its own. No I/O.
 #pragma once
 
+#include "service/core/source_table.hpp"
 #include "service/report/report.hpp"
-#include "service/ros/publisher_table.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -18,7 +18,7 @@ namespace durability::service {
     MonoTime until = MonoTime::min();
     for (const ServedGroup* group : view.groups.of_topic(topic)) {
         for (const Guid& source : group->authors) {
-            const PublisherLife& life = view.publishers.life_of(source);
+            const PublisherLife& life = view.sources.life_of(source);
             if (!life.publisher.is_live()) {
                 has_ended_node = has_ended_node || !life.publisher.node.empty();
             } else if (life.publisher.node.empty() && life.first_write) {

@@ -2,6 +2,8 @@
 
 #include "base/quoting.hpp"
 #include "model/ros_names.hpp"
+#include "service/ros/succession_rules.hpp"
+#include "service/rules/topic_kind.hpp"
 
 #include <fmt/format.h>
 
@@ -21,13 +23,13 @@ bool competes_with_other_node(const PublisherLife& life,
 
 }  // namespace
 
-std::string parts_remark(const ServedGroup& group, const PublisherTable& publishers) {
+std::string parts_remark(const ServedGroup& group, const SourceTable& sources) {
     if (!restart_replaces(group)) return {};
     if (has_parts(group))
         return "each node has its own part of the topic, which only that node replaces";
-    const std::vector<const PublisherLife*> all = publishers.lives_on(group.meta.key);
+    const std::vector<const PublisherLife*> all = sources.lives_on(group.meta.key);
     const auto competes = [&](const Guid& source) {
-        return competes_with_other_node(publishers.life_of(source), all);
+        return competes_with_other_node(sources.life_of(source), all);
     };
     if (!keeps_one_value(group) || std::ranges::none_of(group.authors, competes)) return {};
     if (is_kept_map(group))

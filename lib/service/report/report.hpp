@@ -23,7 +23,7 @@ class Ingest;
 class LaunchTable;
 class PeerServices;
 class DiscoveryServers;
-class PublisherTable;
+class SourceTable;
 class Replay;
 class RosGraph;
 class SecuredPeers;
@@ -41,7 +41,7 @@ struct DomainView {
     const participant::Participant& replay_side;
     const AccessGate& gate;
     const RosGraph& graph;
-    const PublisherTable& publishers;
+    const SourceTable& sources;
     const PeerServices& services;
     const SecuredPeers& secured;
     const DiscoveryServers& servers;

@@ -151,7 +151,7 @@ void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus
             "place of a kept value that it outdates";
     if (topic.publishers > 0 || topic.retained_samples == 0 || !group.returning.empty()) return;
     const auto has_disposed = [&](const Guid& source) {
-        return domain.publishers.of(source).autodisposed_at.value != 0;
+        return domain.sources.of(source).autodisposed_at.value != 0;
     };
     if (is_observed(group)) return put_state(topic, TopicState::gone, topic.reason);
     if (!topic.crash_cover && std::ranges::any_of(group.authors, has_disposed)) {
@@ -202,7 +202,7 @@ TopicStatus status_of(const DomainSnapshot& domain,
     topic.is_sent_to_fleet = topic.storage == StorageKind::disk &&
                              domain.ingest.recorder().copies().is_sent_to_fleet(topic.topic);
     for (const auto& [guid, writer] : group.writers)
-        topic.publishers += domain.ingest.writers().has_crashed(writer.source) ? 0U : 1U;
+        topic.publishers += domain.sources.has_crashed(writer.source) ? 0U : 1U;
     if (group.writers.empty() && group.unpublished_since)
         topic.unpublished = domain.now.mono - *group.unpublished_since;
     judge_state(domain, group, topic);
@@ -257,7 +257,7 @@ WriterStatus status_of(const DomainSnapshot& domain,
                        const ServedGroup* group,
                        const Forecast& forecast) {
     WriterStatus writer = store::writer_status(stored, known);
-    const Publisher& publisher = domain.publishers.of(known.source_writer);
+    const Publisher& publisher = domain.sources.of(known.source_writer);
     writer.owner.node = publisher.node;
     writer.owner.program = publisher.program;
     note_end(domain, publisher, writer.owner);
@@ -398,9 +398,9 @@ std::vector<GroupReport> groups_of(const DomainSnapshot& domain, const std::stri
 
 EndpointOwner owner_of(const DomainSnapshot& domain, Side side, const Guid& endpoint) {
     EndpointOwner owner;
-    owner.node = domain.publishers.of(endpoint).node;
+    owner.node = domain.sources.of(endpoint).node;
     if (owner.node.empty()) owner.node = domain.graph.node_of(endpoint);
-    note_end(domain, domain.publishers.of(endpoint), owner);
+    note_end(domain, domain.sources.of(endpoint), owner);
     const auto& own = side == Side::ingest ? domain.ingest_side : domain.replay_side;
     const discovery::RemoteParticipant* remote = own.spdp().find(endpoint.prefix);
     if (remote == nullptr) return owner;
@@ -424,7 +424,7 @@ std::vector<WriterStatus> ended_writers(const DomainSnapshot& domain, const Serv
             writers.push_back(std::move(writer));
     }
     std::ranges::stable_sort(writers, std::greater{}, [&](const WriterStatus& writer) {
-        return domain.publishers.of(writer.guid).ended_at;
+        return domain.sources.of(writer.guid).ended_at;
     });
     writers.resize(std::min(writers.size(), most));
     return writers;
@@ -445,7 +445,7 @@ std::map<Guid, SequenceNumber> latched(const DomainView& domain, const std::stri
     std::map<Guid, SequenceNumber> result;
     for (const ServedGroup* group : domain.groups.of_topic(topic)) {
         for (const auto& [guid, source] : group->writers) {
-            if (domain.ingest.writers().has_crashed(source.source)) continue;
+            if (domain.sources.has_crashed(source.source)) continue;
             const auto live = domain.ingest_side.writer_status(guid);
             if (live && live->heartbeat_seen)
                 result.emplace(source.source, first_held(source, *live));

@@ -2,7 +2,7 @@
 // Pure.
 #pragma once
 
-#include "service/ros/succession.hpp"
+#include "service/ros/succession_rules.hpp"
 
 namespace durability::service {
 

@@ -1,175 +1,203 @@
 #include "service/ros/succession.hpp"
 
-#include "discovery/location.hpp"
+#include "model/map_topics.hpp"
+#include "service/ros/map_succession.hpp"
+#include "service/ros/succession_rules.hpp"
+#include "service/rules/observed_groups.hpp"
+#include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
-#include <string_view>
+#include <utility>
 
 namespace durability::service {
-namespace {
 
-// `ros2 topic pub` names its node after its process (/_ros2cli_4711); all calls count as one node.
-std::string_view without_process(std::string_view node) {
-    constexpr std::string_view tool = "/_ros2cli_";
-    const auto at = node.rfind(tool);
-    return at == std::string_view::npos ? node : node.substr(0, at + tool.size());
-}
-
-// A successor's samples must reach the readers that the predecessor's reached.
-bool serves_same_readers(const Publisher& earlier, const Publisher& later) {
-    return !earlier.location.is_confined || later.location.is_local;
-}
-
-// A container or a DHCP client may have another address at each run. Of one value the later is the
-// newer in any case, so it replaces the earlier wherever the same readers get both.
-bool may_have_moved(const Publisher& earlier, const Publisher& later) {
-    const discovery::Location& before = earlier.location;
-    const discovery::Location& now = later.location;
-    return !before.is_local && !now.is_local && discovery::have_same_networks(before, now) &&
-           before.scope == now.scope && before.is_unicast_peer == now.is_unicast_peer;
-}
-
-// The readers in a container may not reach the host's publishers, or those on another bridge.
-bool are_across_bridge(const Publisher& earlier, const Publisher& later) {
-    return earlier.origin == Publisher::Origin::discovered &&
-           (earlier.location.is_in_container || later.location.is_in_container) &&
-           !may_have_moved(earlier, later);
-}
-
-bool has_same_name(const Publisher& earlier, const Publisher& later) {
-    if (!earlier.node.empty()) return without_process(earlier.node) == without_process(later.node);
-    return earlier.origin == Publisher::Origin::discovered && !earlier.program.empty() &&
-           earlier.program == later.program;
-}
-
-}  // namespace
-
-bool is_successor(const PublisherLife& earlier, const PublisherLife& later, bool has_one_value) {
-    const Publisher& old = earlier.publisher;
-    if (&earlier == &later || !later.first_write || later.first_write <= earlier.first_write ||
-        later.publisher.origin != Publisher::Origin::discovered ||
-        !serves_same_readers(old, later.publisher))
-        return false;
-    if (old.origin == Publisher::Origin::lost) return false;
-    // Many processes run one program, each with its own frames or instances.
-    if (old.node.empty() && !has_one_value) return false;
-    if (old.node.empty() && (old.program.empty() || old.origin != Publisher::Origin::discovered))
-        return true;
-    const bool is_return = has_same_identity(old, later.publisher) ||
-                           (has_one_value && has_same_name(old, later.publisher) &&
-                            may_have_moved(old, later.publisher));
-    return is_return && later.appeared >= earlier.ended;
-}
-
-bool replaces_part(const PublisherLife& earlier, const PublisherLife& later) {
-    const Publisher& old = earlier.publisher;
-    if (&earlier == &later || old.node.empty()) return false;
-    if (is_successor(earlier, later, true)) return true;
-    // If both wrote before the daemon started, the run that is still there is the current one.
-    const bool is_current =
-        later.first_write > earlier.first_write ||
-        (!earlier.first_write && later.is_discovered && later.publisher.is_live());
-    return is_current && later.publisher.origin == Publisher::Origin::discovered &&
-           serves_same_readers(old, later.publisher) && has_same_identity(old, later.publisher);
-}
-
-bool is_part_replaced(const PublisherLife& earlier, std::span<const PublisherLife* const> others) {
-    return !earlier.publisher.is_live() &&
-           std::ranges::any_of(
-               others, [&](const PublisherLife* other) { return replaces_part(earlier, *other); });
-}
-
-bool follows(const PublisherLife& earlier, const PublisherLife& later) {
-    return &earlier != &later && !earlier.publisher.is_live() && later.first_write &&
-           later.first_write > earlier.first_write && later.appeared >= earlier.ended &&
-           later.publisher.origin != Publisher::Origin::put;
-}
-
-bool outdates(const PublisherLife& earlier, const PublisherLife& later, bool has_one_value) {
-    if (is_successor(earlier, later, has_one_value)) return true;
-    const auto is_repeated = [&](const auto& frame) {
-        return later.publisher.frames.contains(frame.first);
-    };
-    return follows(earlier, later) &&
-           (has_one_value || std::ranges::any_of(earlier.publisher.frames, is_repeated));
-}
-
-bool has_same_identity(const Publisher& earlier, const Publisher& later) {
-    const bool is_same_host = earlier.location.is_local == later.location.is_local &&
-                              discovery::have_same_host(earlier.location, later.location);
-    const bool is_put = earlier.origin == Publisher::Origin::put;
-    if (!is_same_host && !is_put && earlier.origin != Publisher::Origin::old_store) return false;
-    return has_same_name(earlier, later);
-}
-
-bool is_succeeded(const PublisherLife& earlier,
-                  std::span<const PublisherLife* const> others,
-                  bool has_one_value) {
-    const Publisher& old = earlier.publisher;
-    if (old.is_live()) return false;
-    const auto is_published_again = [&](const auto& frame) {
-        return std::ranges::any_of(others, [&](const PublisherLife* other) {
-            const auto same = other->publisher.order_of(frame.first);
-            // A confined publisher's frame does not reach the readers on other hosts.
-            return same && same->is_newer_than(*old.order_of(frame.first)) &&
-                   serves_same_readers(old, other->publisher) &&
-                   !are_across_bridge(old, other->publisher) &&
-                   (old.location.is_confined || !other->publisher.location.is_confined);
-        });
-    };
-    if (!old.frames.empty() && std::ranges::all_of(old.frames, is_published_again)) return true;
-    return std::ranges::any_of(others, [&](const PublisherLife* other) {
-        return is_successor(earlier, *other, has_one_value);
+bool has_successor(const SourceTable& sources,
+                   const ServedGroup& group,
+                   const Guid& source,
+                   MonoTime last_heard) {
+    if (!restart_replaces(group)) return false;
+    const bool is_part =
+        has_parts(group) || (has_frames(group) && sources.of(source).frames.empty());
+    if (!is_part && !has_one_series(group)) return false;
+    PublisherLife life = sources.life_of(source);
+    life.ended = last_heard;
+    return std::ranges::any_of(sources.lives_on(group.meta.key), [&](const PublisherLife* other) {
+        if (is_part)
+            return other != &sources.life_of(source) && other->appeared >= last_heard &&
+                   replaces_part(life, *other);
+        return other->appeared > last_heard && is_successor(life, *other, true);
     });
 }
 
-bool is_same_node(const Publisher& earlier, const Publisher& later, bool has_one_value) {
-    if (earlier.node.empty() && !has_one_value) return false;
-    return has_same_identity(earlier, later) ||
-           (earlier.location.is_in_container && may_have_moved(earlier, later) &&
-            has_same_name(earlier, later));
+void Succession::look_for_successor(const std::string& topic, const Guid& source) {
+    sources_.changes().sources.insert(source);
+    sources_.changes().topics.insert(topic);
 }
 
-bool reaches_readers_of(const Publisher& one, const Publisher& other) {
-    const discovery::Location& here = one.location;
-    const discovery::Location& there = other.location;
-    if (one.origin != Publisher::Origin::discovered) return false;
-    if (here.is_in_container && there.is_in_container) return may_have_moved(other, one);
-    return discovery::is_same_place(here, there) ||
-           (here.is_local && there.is_local && !here.is_confined && here.scope == there.scope);
+void Succession::on_answered(const ServedGroup& group, const Guid& source) {
+    if (is_kept_map(group) &&
+        must_prove_life(sources_.life_of(source), sources_.lives_on(group.meta.key)))
+        sources_.on_answered(group, source);
 }
 
-bool wrote_after(const PublisherLife& one, const PublisherLife& other) {
-    if (&one == &other || !one.last_write) return false;
-    // `other` wrote in an earlier run of the daemon.
-    if (!other.last_write) return !other.publisher.is_live() && one.appeared > other.ended;
-    return one.publisher.with_clock(*one.last_write)
-        .is_newer_than(other.publisher.with_clock(*other.last_write));
+void Succession::settle(ServedGroup& group) {
+    if (group.policy.is_cover() && keeps_one_value(group) && is_map(group.meta.key))
+        settle_covered_map(group);
+    if (!restart_replaces(group)) return;
+    if (is_kept_map(group)) settle_kept_map(group);
+    settle_nodes(group);
 }
 
-bool awaits_flush(const PublisherLife& life, Duration flush) {
-    const auto is_recent = [&](const auto& frame) {
-        const auto recorded = life.publisher.order_of(frame.first);
-        const Timestamp written = frame.second.written;
-        return recorded && recorded->written.valid() && written.valid() &&
-               std::chrono::abs(to_wall_time(written) - to_wall_time(recorded->written)) < flush;
-    };
-    return life.publisher.is_live() && std::ranges::all_of(life.unrecorded_frames, is_recent);
-}
-
-std::map<std::string, WriteOrder> take_contested_frames(
-    PublisherLife& life, std::span<const PublisherLife* const> others) {
-    std::map<std::string, WriteOrder> contested;
-    for (const auto& frame : life.unrecorded_frames) {
-        const auto is_outdated = [&](const PublisherLife* other) {
-            const auto theirs = other->publisher.order_of(frame.first);
-            return other != &life && theirs && frame.second.is_newer_than(*theirs);
+// Purges the maps whose cover has ended and that have a newer one. Otherwise a node with a new name
+// in each run would fill the memory, and the map's versions would be deleted for space.
+void Succession::settle_covered_map(ServedGroup& group) {
+    std::vector<Guid> outdated;
+    for (const Guid& source : group.authors) {
+        const auto is_newer = [&](const Guid& other) {
+            return follows(sources_.life_of(source), sources_.life_of(other)) &&
+                   reaches_readers_of(sources_.of(other), sources_.of(source));
         };
-        if (std::ranges::any_of(others, is_outdated)) contested.insert(frame);
+        if (sources_.of(source).cover_end != Publisher::CoverEnd::none &&
+            std::ranges::any_of(group.authors, is_newer))
+            outdated.push_back(source);
     }
-    std::erase_if(life.unrecorded_frames,
-                  [&](const auto& frame) { return contested.contains(frame.first); });
-    return contested;
+    if (outdated.empty()) return;
+    std::set<Guid> others;
+    for (const ServedGroup* const other : context_.groups.of_topic(group.meta.key.topic))
+        others.insert(other->authors.begin(), other->authors.end());
+    replace_maps(group, std::move(outdated), std::move(others));
+}
+
+void Succession::settle_kept_map(ServedGroup& group) {
+    const std::set<Guid> others = map_sources(group);
+    std::vector<const PublisherLife*> rivals;
+    for (const Guid& source : others) {
+        if (sources_.contains(source)) rivals.push_back(&sources_.life_of(source));
+    }
+    std::vector<Guid> replaced;
+    for (const Guid& source : group.authors) {
+        if (!sources_.contains(source) || group.is_relayed(source)) continue;
+        const PublisherLife& life = sources_.life_of(source);
+        if (must_prove_life(life, rivals)) sources_.changes().probes.push_back(source);
+        if (is_map_replaced(life, rivals) || is_succeeded(life, rivals, true))
+            replaced.push_back(source);
+    }
+    replace_maps(group, std::move(replaced), others);
+}
+
+void Succession::settle_nodes(ServedGroup& group) {
+    const GroupKey& key = group.meta.key;
+    const std::vector<const PublisherLife*> lives = sources_.lives_on(key);
+    const bool has_one_value = has_one_series(group);
+    // Two publishers that have not changed were compared before.
+    std::set<const PublisherLife*> changed;
+    for (const Guid& source : sources_.changes().sources)
+        changed.insert(&sources_.life_of(source));
+    std::vector<const PublisherLife*> news = lives;
+    std::erase_if(news, [&](const PublisherLife* life) { return !changed.contains(life); });
+    std::vector<Guid> succeeded;
+    std::vector<Guid> outdated;  // also by another node, whose samples are kept beside theirs
+    for (const Guid& source : group.authors) {
+        if (!sources_.contains(source)) continue;
+        const PublisherLife& life = sources_.life_of(source);
+        const auto& others =
+            changed.contains(&life) || !life.publisher.frames.empty() ? lives : news;
+        const auto may_succeed = [&](const PublisherLife* other) {
+            return other->appeared > life.appeared &&
+                   (is_kept_map(group) || has_same_identity(life.publisher, other->publisher));
+        };
+        if (life.publisher.is_live() && std::ranges::any_of(news, may_succeed))
+            sources_.changes().probes.push_back(source);
+        if (group.is_relayed(source)) continue;
+        const bool is_replaced = has_parts(group) ? is_part_replaced(life, lives)
+                                                  : is_succeeded(life, others, has_one_value);
+        if (is_replaced) succeeded.push_back(source);
+        const auto is_newer = [&](const PublisherLife* other) { return follows(life, *other); };
+        if (is_replaced || (has_one_value && std::ranges::any_of(others, is_newer)))
+            outdated.push_back(source);
+    }
+    std::erase_if(outdated,
+                  [this](const Guid& source) { return sources_.of(source).is_displaced; });
+    save_versions(group, outdated);
+    for (const Guid& source : succeeded)
+        purge_succeeded(group, source);
+    if (!succeeded.empty()) frames_.record(group);
+}
+
+void Succession::replace_maps(ServedGroup& group,
+                              std::vector<Guid> replaced,
+                              std::set<Guid> others) {
+    std::ranges::stable_sort(
+        replaced, {}, [this](const Guid& one) { return sources_.life_of(one).first_write; });
+    // One after the other, so that each version has one map.
+    for (const Guid& source : replaced) {
+        others.erase(source);
+        if (!sources_.of(source).is_displaced)
+            context_.commands.emplace_back(store::SaveVersion{group.handle, source, others, true});
+        purge_succeeded(group, source);
+    }
+}
+
+std::set<Guid> Succession::map_sources(const ServedGroup& group) const {
+    std::set<Guid> sources;
+    const GroupKey& key = group.meta.key;
+    for (const ServedGroup* other : context_.groups.of_topic(key.topic)) {
+        if (other->meta.key.type == key.type && other->meta.key.partitions == key.partitions &&
+            other->meta.storage == group.meta.storage && is_kept_map(*other) &&
+            !is_observed(*other))
+            sources.insert(other->authors.begin(), other->authors.end());
+    }
+    return sources;
+}
+
+void Succession::save_versions(const ServedGroup& group, const std::vector<Guid>& outdated) {
+    if (outdated.empty() || (group.meta.storage != StorageKind::disk && !is_map(group.meta.key)))
+        return;
+    const bool has_one_value = has_one_series(group);
+    std::set<Guid> successors;
+    for (const ServedGroup* const other : context_.groups.of_topic(group.meta.key.topic)) {
+        for (const Guid& author : other->authors) {
+            const auto is_outdated = [&](const Guid& source) {
+                return has_parts(group)
+                           ? replaces_part(sources_.life_of(source), sources_.life_of(author))
+                           : outdates(
+                                 sources_.life_of(source), sources_.life_of(author), has_one_value);
+            };
+            if (std::ranges::any_of(outdated, is_outdated)) successors.insert(author);
+        }
+    }
+    // Oldest first, because a publisher may have succeeded one and been succeeded by another.
+    std::vector<Guid> sources = outdated;
+    std::ranges::stable_sort(
+        sources, {}, [this](const Guid& one) { return sources_.life_of(one).first_write; });
+    for (const Guid& source : sources) {
+        successors.erase(source);
+        context_.commands.emplace_back(
+            store::SaveVersion{group.handle, source, successors, has_one_value});
+    }
+}
+
+void Succession::purge_succeeded(ServedGroup& group, const Guid& source) {
+    const bool stays = stays_for_confined(group, sources_.life_of(source));
+    if (stays && sources_.of(source).is_displaced) return;
+    frames_.pass_on(group, source);
+    if (stays) {
+        sources_.amend(source, [](Publisher& publisher) { publisher.is_displaced = true; });
+    } else {
+        sources_.purge_replaced(group, source);
+    }
+}
+
+bool Succession::stays_for_confined(const ServedGroup& group, const PublisherLife& life) const {
+    const bool is_put =
+        life.publisher.origin == Publisher::Origin::put || life.publisher.is_imported;
+    if (!is_put || !imports_.is_delivered(group.meta.key.topic)) return false;
+    std::vector<const PublisherLife*> local = sources_.lives_on(group.meta.key);
+    std::erase_if(local,
+                  [](const PublisherLife* other) { return !other->publisher.location.is_local; });
+    if (is_kept_map(group) && is_map_replaced(life, local)) return false;
+    return !(has_parts(group) ? is_part_replaced(life, local)
+                              : is_succeeded(life, local, has_one_series(group)));
 }
 
 }  // namespace durability::service

@@ -1,80 +1,56 @@
-// Which publisher takes the place of another under contract scope `node`: rule H6 of
-// lib/semantics.md. Pure.
+// Carries out rule H6 of lib/semantics.md: finds the ended sources that have a successor
+// (succession_rules.hpp, map_succession.hpp), has their state saved as a version, and purges them.
+// Samples that confined readers still need become Publisher::is_displaced instead. No I/O.
 #pragma once
 
-#include "model/publisher.hpp"
+#include "service/core/source_table.hpp"
+#include "service/ros/frame_table.hpp"
+#include "service/ros/imports.hpp"
 
-#include <optional>
-#include <span>
+#include <set>
+#include <string>
+#include <vector>
 
 namespace durability::service {
 
-// A publisher, and its times in this run of the daemon. min(): before this run.
-struct PublisherLife {
-    Publisher publisher;
-    MonoTime appeared{MonoTime::min()};
-    MonoTime ended{MonoTime::min()};  // when an ended publisher was last heard
-    std::optional<MonoTime> first_write{};
-    bool was_live_before_start{false};  // when the last run of the daemon in this boot ended
-    bool is_discovered{false};          // in this run
-    // Frames that it has repeated, or taken over from a purged predecessor. Under crash cover
-    // they enter its record only when they outdate another publisher's.
-    std::map<std::string, WriteOrder> unrecorded_frames{};
-    std::string topic{};
-    std::optional<WriteOrder> last_write{};  // of its last sample in this run
-    // When a writer of the same node last appeared on the topic.
-    MonoTime namesake_appeared{MonoTime::min()};
-    std::uint64_t imported_through{0};  // the last arrival that Publisher::is_imported covers
-    // The order in which the daemon learned of ends and of answers to probes. 0: not in this run.
-    std::uint64_t end_order{0};
-    std::uint64_t answer_order{0};  // only on a kept map
+// Whether the source's node has started again and published since `last_heard`, although the
+// source's lease may last. min(): the source was not heard in this run.
+[[nodiscard]] bool has_successor(const SourceTable& sources,
+                                 const ServedGroup& group,
+                                 const Guid& source,
+                                 MonoTime last_heard);
+
+class Succession {
+  public:
+    Succession(Context& context, SourceTable& sources, FrameTable& frames, const Imports& imports)
+        : context_(context), sources_(sources), frames_(frames), imports_(imports) {}
+
+    // The next settle() compares the source with all publishers of the topic.
+    void look_for_successor(const std::string& topic, const Guid& source);
+    // The source has answered a probe, and so has outlived the sources that ended before.
+    void on_answered(const ServedGroup& group, const Guid& source);
+    // The successors' samples must have been submitted to the store.
+    void settle(ServedGroup& group);
+
+  private:
+    void settle_covered_map(ServedGroup& group);
+    void settle_kept_map(ServedGroup& group);
+    void settle_nodes(ServedGroup& group);
+    // Makes a version of each replaced map, and purges it. `others` has all sources of the map.
+    void replace_maps(ServedGroup& group, std::vector<Guid> replaced, std::set<Guid> others);
+    // The sources whose maps can take the place of those in `group`.
+    [[nodiscard]] std::set<Guid> map_sources(const ServedGroup& group) const;
+    // Has the store keep the state that these publishers left.
+    void save_versions(const ServedGroup& group, const std::vector<Guid>& outdated);
+    void purge_succeeded(ServedGroup& group, const Guid& source);
+    // Whether confined readers would be left without a state that the fleet has delivered.
+    [[nodiscard]] bool stays_for_confined(const ServedGroup& group,
+                                          const PublisherLife& life) const;
+
+    Context& context_;
+    SourceTable& sources_;
+    FrameTable& frames_;
+    const Imports& imports_;
 };
-
-// Whether both are the same node, or else the same program, on the same host.
-[[nodiscard]] bool has_same_identity(const Publisher& earlier, const Publisher& later);
-
-// Whether the samples of `earlier` give way to those of `others`. `has_one_value`: the topic is
-// KEEP_LAST and has neither keys nor frames, so any new sample outdates the old ones.
-[[nodiscard]] bool is_succeeded(const PublisherLife& earlier,
-                                std::span<const PublisherLife* const> others,
-                                bool has_one_value);
-
-// Whether `later` has replaced `earlier` as the same node, if `earlier` has ended.
-[[nodiscard]] bool is_successor(const PublisherLife& earlier,
-                                const PublisherLife& later,
-                                bool has_one_value);
-
-// On a topic with parts: whether `later` has a newer part of the same node, if `earlier` has ended.
-// The two runs may have overlapped, because nothing else would ever outdate the older part.
-[[nodiscard]] bool replaces_part(const PublisherLife& earlier, const PublisherLife& later);
-// Whether `earlier` has ended, and one of `others` replaces its part.
-[[nodiscard]] bool is_part_replaced(const PublisherLife& earlier,
-                                    std::span<const PublisherLife* const> others);
-
-// Whether `later` began after `earlier` had ended, and has written.
-[[nodiscard]] bool follows(const PublisherLife& earlier, const PublisherLife& later);
-
-// Whether the samples of `later` outdate some of those of `earlier`, which has ended.
-[[nodiscard]] bool outdates(const PublisherLife& earlier,
-                            const PublisherLife& later,
-                            bool has_one_value);
-
-// Whether `later` is the node of `earlier`, which may have started again in another container.
-[[nodiscard]] bool is_same_node(const Publisher& earlier,
-                                const Publisher& later,
-                                bool has_one_value);
-
-// Whether every reader that could get the samples of `other` could get those of `one`.
-[[nodiscard]] bool reaches_readers_of(const Publisher& one, const Publisher& other);
-
-// Whether the last sample of `one` is known to be newer than all of `other`.
-[[nodiscard]] bool wrote_after(const PublisherLife& one, const PublisherLife& other);
-
-// Whether the unrecorded frames only repeat those that were recorded less than `flush` before.
-[[nodiscard]] bool awaits_flush(const PublisherLife& life, Duration flush);
-
-// Removes and returns the unrecorded frames of `life` that outdate a frame of one of `others`.
-[[nodiscard]] std::map<std::string, WriteOrder> take_contested_frames(
-    PublisherLife& life, std::span<const PublisherLife* const> others);
 
 }  // namespace durability::service

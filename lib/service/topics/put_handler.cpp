@@ -8,7 +8,8 @@
 #include "model/put_writer.hpp"
 #include "service/core/endpoint_names.hpp"
 #include "service/replay/replay.hpp"
-#include "service/ros/publisher_table.hpp"
+#include "service/ros/publishers.hpp"
+#include "service/ros/succession_rules.hpp"
 #include "service/rules/contract_resolver.hpp"
 #include "service/topics/put_plan.hpp"
 #include "service/topics/topic_manager.hpp"
@@ -64,39 +65,22 @@ Result<store::BeginPut> PutHandler::plan(const TopicDescription& content,
                                          std::uint64_t id) const {
     auto put = plan_put(context_, content, options, id);
     // The server keeps the site's earlier states, and a robot must not stay on an outdated one.
-    if (put && is_fleet_origin(options.origin) && publishers_.is_delivered(content.topic))
+    if (put && is_fleet_origin(options.origin) && publishers_.imports().is_delivered(content.topic))
         put->needs_version = false;
     // A restore reaches the readers that the state had. An operator and the site vouch for theirs.
-    if (!put || (is_fleet_origin(options.origin) && !publishers_.is_delivered(content.topic)))
+    if (!put ||
+        (is_fleet_origin(options.origin) && !publishers_.imports().is_delivered(content.topic)))
         return put;
     for (ContentWriter& writer : put->description.writers)
         writer.is_remote = false;
     return put;
 }
 
-// A writer that has yet to return after a restart of the daemon counts as live, but not after a
-// reboot. Nor does one whose port is closed, although its lease lasts.
-std::set<Guid> PutHandler::live_sources(const std::string& topic) const {
-    std::set<Guid> live;
-    for (const ServedGroup* group : context_.groups.of_topic(topic)) {
-        for (const Guid& source : group->returning) {
-            if (publishers_.of(source).is_live()) live.insert(source);
-        }
-        for (const auto& [guid, writer] : group->writers) {
-            if (group->authors.contains(writer.source) && !publishers_.of(writer.source).is_live())
-                continue;
-            live.insert(writer.source);
-            live.insert(writer.relayed.origins().begin(), writer.relayed.origins().end());
-        }
-    }
-    return live;
-}
-
 store::CommitPut PutHandler::commit_command(PendingPut& put, MonoTime now) {
-    store::CommitPut command{.id = put.id, .live = live_sources(put.description.topic)};
+    store::CommitPut command{.id = put.id, .live = sources_.live_sources(put.description.topic)};
     put.commit_began = now;
     put.samples_taken = context_.groups.samples_taken(put.description.topic);
-    const std::uint64_t before = publishers_.reserve_frame_order(put.inspected);
+    const std::uint64_t before = sources_.reserve_write_order(put.inspected);
     for (std::size_t i = 0; i < put.publishers.size(); ++i) {
         for (auto& [frame, order] : put.publishers[i].frames)
             order.received += before;
@@ -106,12 +90,12 @@ store::CommitPut PutHandler::commit_command(PendingPut& put, MonoTime now) {
              encode(put.publishers[i])});
     }
     command.has_live_frames = std::ranges::any_of(
-        command.live, [&](const Guid& source) { return put.shares_frame(publishers_.of(source)); });
+        command.live, [&](const Guid& source) { return put.shares_frame(sources_.of(source)); });
     command.has_parts = put.has_frames();
     if (has_node_parts(put, context_.config)) {
         command.has_parts = true;
         for (const Guid& source : command.live)
-            command.outdated.merge(parts_replaced_by(publishers_.of(source), put));
+            command.outdated.merge(parts_replaced_by(sources_.of(source), put));
     }
     command.records.push_back(undelivered_record(put));
     return command;
@@ -123,15 +107,15 @@ PutOutcome PutHandler::on_answer(const PendingPut& put, const store::PutResult& 
     if (phase_ != Phase::ended) on_equal(put, result);
     if (phase_ != Phase::ended && (result.has_changed || !result.equal_writers.empty())) {
         for (const ServedGroup* const group : context_.groups.of_topic(put.description.topic)) {
-            if (is_map(group->meta.key)) publishers_.end_holds(*group);
+            if (is_map(group->meta.key)) publishers_.holds().end(*group);
         }
     }
-    for (const Guid& source : live_sources(put.description.topic)) {
-        const std::string& node = publishers_.of(source).node;
+    for (const Guid& source : sources_.live_sources(put.description.topic)) {
+        const std::string& node = sources_.of(source).node;
         // Of the broadcasters on tf_static, an exact put concerns only those with its frames.
-        if (put.is_exact && put.has_frames() && !put.shares_frame(publishers_.of(source))) continue;
+        if (put.is_exact && put.has_frames() && !put.shares_frame(sources_.of(source))) continue;
         if (has_node_parts(put, context_.config) &&
-            parts_replaced_by(publishers_.of(source), put).empty())
+            parts_replaced_by(sources_.of(source), put).empty())
             continue;
         outcome.publishers.push_back(node.empty() ? to_string(source) : node);
     }
@@ -152,9 +136,9 @@ void PutHandler::on_stored(const PendingPut& put, const store::PutResult& result
     const bool is_overtaken = context_.groups.samples_taken(topic) != put.samples_taken;
     for (std::size_t i = 0; i < put.publishers.size(); ++i) {
         const Guid& source = put.description.writers[i].guid;
-        publishers_.on_put(source, put.publishers[i], put.commit_began);
-        if (is_overtaken) publishers_.look_for_successor(topic, source);
-        if (!stored.contains(source)) publishers_.forget(source);
+        sources_.on_put(source, put.publishers[i], put.commit_began);
+        if (is_overtaken) publishers_.succession().look_for_successor(topic, source);
+        if (!stored.contains(source)) sources_.forget(source);
     }
     if (phase_ != Phase::offline) restore(undelivered_record(put));
     context_.events.report_always(
@@ -175,23 +159,23 @@ void PutHandler::on_equal(const PendingPut& put, const store::PutResult& result)
         std::ranges::any_of(put.description.writers, &ContentWriter::is_remote))
         return;
     for (const Guid& source : result.equal_writers) {
-        if (!publishers_.on_imported(source, result.revision.newest)) continue;
+        if (!sources_.on_imported(source, result.revision.newest)) continue;
         for (const ServedGroup* const group : context_.groups.of_topic(topic)) {
             if (group->authors.contains(source)) replay_.on_put(*group, {&source, 1}, false);
         }
     }
     // The comparison has left out what the put replaces. A copy may have arrived since.
-    const std::set<Guid> live = live_sources(topic);
+    const std::set<Guid> live = sources_.live_sources(topic);
     for (const ServedGroup* const group : context_.groups.of_topic(topic)) {
         for (const Guid& source : group->authors) {
-            const bool is_displaced = publishers_.of(source).is_displaced;
+            const bool is_displaced = sources_.of(source).is_displaced;
             const bool is_replaced = !live.contains(source) &&
                                      !result.equal_writers.contains(source) &&
-                                     publishers_.life_of(source).first_write <= put.commit_began;
+                                     sources_.life_of(source).first_write <= put.commit_began;
             if (is_replaced && !is_displaced)
                 context_.commands.emplace_back(
                     store::SaveVersion{group->handle, source, result.equal_writers, false});
-            if (is_replaced || is_displaced) publishers_.purge(*group, source);
+            if (is_replaced || is_displaced) sources_.purge(*group, source);
         }
     }
 }
@@ -205,14 +189,14 @@ void PutHandler::serve_group(const store::OpenedGroup& stored, Now now) {
     std::vector<Guid> sources;
     for (const store::KnownWriter& writer : stored.writers) {
         if (is_put_writer(writer.source_writer) &&
-            group->authors.insert(writer.source_writer).second)
+            sources_.add_author(*group, writer.source_writer))
             sources.push_back(writer.source_writer);
     }
     if (!stored.meta.type_objects.empty()) {
         types_.describe(*group, stored.meta.qos.type_information, stored.meta.type_objects);
         topics_.announce_settled(now);
     }
-    publishers_.check_frames(group->meta.key);
+    publishers_.frames().classify(group->meta.key);
     replay_.on_put(*group, sources, true);
 }
 

@@ -9,14 +9,16 @@
 namespace durability::service {
 
 class GroupTypes;
-class PublisherTable;
+class Publishers;
 class Replay;
+class SourceTable;
 class TopicManager;
 
 struct PutHandlerParts {
     Context& context_;
     const Phase& phase_;
-    PublisherTable& publishers_;
+    SourceTable& sources_;
+    Publishers& publishers_;
     GroupTypes& types_;
     Replay& replay_;
     TopicManager& topics_;
@@ -40,7 +42,6 @@ class PutHandler : private PutHandlerParts {
     void restore(const store::Record& record);
 
   private:
-    [[nodiscard]] std::set<Guid> live_sources(const std::string& topic) const;
     void on_stored(const PendingPut& put, const store::PutResult& result, Now now);
     void on_equal(const PendingPut& put, const store::PutResult& result);
     void serve_group(const store::OpenedGroup& stored, Now now);

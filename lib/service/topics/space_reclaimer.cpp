@@ -44,7 +44,7 @@ bool SpaceReclaimer::purge_for(const ServedGroup& group, std::string_view limit)
             (!counts_any_storage && other->meta.storage != group.meta.storage))
             continue;
         for (const Guid& source : other->authors) {
-            const Publisher& publisher = publishers_.of(source);
+            const Publisher& publisher = sources_.of(source);
             if (!publisher.is_live() && !cover_.why_withheld(*other, source).empty())
                 withheld.emplace_back(publisher.ended_at, source, other.get());
         }
@@ -54,7 +54,7 @@ bool SpaceReclaimer::purge_for(const ServedGroup& group, std::string_view limit)
     withheld.resize(std::min(withheld.size(), batch_));
     for (const auto& [ended, source, owner] : withheld) {
         context_.commands.emplace_back(store::PurgeSamples{0, owner->handle, source, {}});
-        publishers_.give_up(*owner, source);
+        cover_ends_.give_up(*owner, source);
     }
     purges_ = withheld.size();
     batch_ = 2 * withheld.size();

@@ -4,6 +4,7 @@
 
 #include "service/cover/cover_judge.hpp"
 #include "service/ingest/ack_gate.hpp"
+#include "service/ros/cover_ends.hpp"
 
 #include <cstddef>
 #include <map>
@@ -13,10 +14,15 @@ namespace durability::service {
 class SpaceReclaimer {
   public:
     SpaceReclaimer(Context& context,
-                   PublisherTable& publishers,
+                   const SourceTable& sources,
+                   CoverEnds& cover_ends,
                    const CoverJudge& cover,
                    const AckGate& gate)
-        : context_(context), publishers_(publishers), cover_(cover), gate_(gate) {}
+        : context_(context),
+          sources_(sources),
+          cover_ends_(cover_ends),
+          cover_(cover),
+          gate_(gate) {}
 
     void on_room(const store::WriterRoom& room);
     // The store has answered a purge of the service.
@@ -29,7 +35,8 @@ class SpaceReclaimer {
     bool purge_for(const ServedGroup& group, std::string_view limit);
 
     Context& context_;
-    PublisherTable& publishers_;
+    const SourceTable& sources_;
+    CoverEnds& cover_ends_;
     const CoverJudge& cover_;
     const AckGate& gate_;
     std::map<Guid, bool> paused_;  // writers, and whether that has been reported

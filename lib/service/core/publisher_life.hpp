@@ -1,0 +1,28 @@
+// A row of SourceTable: the stored description of a source, and what this run of the daemon has
+// seen of it. Plain values.
+#pragma once
+
+#include "model/publisher.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace durability::service {
+
+struct PublisherLife {
+    Publisher publisher;
+    MonoTime appeared{MonoTime::min()};     // min(): before this run
+    MonoTime ended{MonoTime::min()};        // when it was last heard; min(): no end in this run
+    std::optional<MonoTime> first_write{};  // in this run
+    bool was_live_before_start{false};      // when the last run of the daemon in this boot ended
+    bool is_discovered{false};              // in this run
+    std::string topic{};
+    std::optional<WriteOrder> last_write{};  // in this run; only on tf_static or under crash cover
+    std::uint64_t imported_through{0};       // the last arrival that Publisher::is_imported covers
+    // The order in which the daemon learned of ends and of answers to probes. 0: not in this run.
+    std::uint64_t end_order{0};
+    std::uint64_t answer_order{0};  // only on a kept map
+};
+
+}  // namespace durability::service

@@ -1,0 +1,445 @@
+#include "service/core/source_table.hpp"
+
+#include "base/invariant.hpp"
+#include "service/core/publisher_records.hpp"
+
+#include <algorithm>
+
+namespace durability::service {
+namespace {
+
+constexpr std::size_t most_synchronized_sources = 1'024;
+
+}  // namespace
+
+// --- rows
+
+PublisherLife& SourceTable::row(const Guid& source) {
+    const auto [entry, is_new] = lives_.try_emplace(source);
+    // A source that returns during its purge begins anew.
+    if (is_new && replaced_.contains(source)) on_forgotten_(source);
+    return entry->second;
+}
+
+void SourceTable::update(const Guid& source, const Change& change) {
+    const bool is_new = !contains(source);
+    Publisher& publisher = row(source).publisher;
+    const Publisher before = publisher;
+    change(publisher);
+    if (!is_new && publisher == before) return;
+    changes_.sources.insert(source);
+    save_publisher(context_, source, before, publisher);
+}
+
+std::optional<PublisherLife> SourceTable::take_row(const Guid& source) {
+    auto life = lives_.extract(source);
+    if (life.empty()) return std::nullopt;
+    changes_.topics.insert(life.mapped().topic);
+    if (const Publisher& gone = life.mapped().publisher;
+        gone.seen_clock == WriterClock::synchronized && gone.end != Publisher::End::exit &&
+        !gone.location.is_local) {
+        if (synchronized_.size() == most_synchronized_sources) synchronized_.pop_front();
+        synchronized_.push_back(source);
+    }
+    return std::move(life.mapped());
+}
+
+void SourceTable::erase_records(const Guid& source, const Publisher& removed) {
+    const bool has_returned = contains(source);
+    erase_publisher(context_, source, removed, has_returned ? &of(source) : nullptr);
+    if (!has_returned) on_forgotten_(source);
+}
+
+// --- the start
+
+void SourceTable::restore(const store::Record& record) {
+    if (record.kind != store::RecordKind::identity) return;
+    restore_extension(record, lives_);
+    has_lost_records_ = has_lost_records_ || record.key == Buffer{store::records_lost_key};
+    if (const auto source = source_of_key(SourceRecord::publisher, record.key)) {
+        const auto stored = decode_publisher(record.value);
+        if (!stored) return;
+        lives_[*source].publisher = with_extensions(*stored, of(*source));
+        restore(*source, *stored, is_first_of_boot_);
+    } else if (const auto author = source_of_key(SourceRecord::author, record.key)) {
+        const auto stored = decode_author(record.value);
+        if (!stored) return;
+        restore(*author, *stored, is_first_of_boot_);
+        context_.erase(record.kind, record.key);
+    } else if (const auto repaired = source_of_key(SourceRecord::repaired, record.key)) {
+        // This record sorts behind the publisher's present one, and its age is unknown.
+        const auto stored = decode_publisher(record.value);
+        if (stored && (of(*repaired).origin == Publisher::Origin::old_store ||
+                       of(*repaired).origin == Publisher::Origin::lost))
+            restore(*repaired, *stored, true);
+        context_.erase(record.kind, record.key);
+    }
+}
+
+void SourceTable::restore(const Guid& source, Publisher stored, bool is_of_earlier_boot) {
+    stored = with_extensions(std::move(stored), of(source));
+    update(source, [&](Publisher& publisher) {
+        publisher = stored;
+        if (!is_of_earlier_boot) return;
+        publisher.is_of_earlier_boot = true;
+        publisher.ended_at = MonoTime::min();
+        publisher.held_since = MonoTime::max();
+        if (publisher.is_live()) publisher.end = Publisher::End::unknown;
+    });
+    lives_.at(source).was_live_before_start = of(source).is_live();
+    for (const auto& [frame, order] : stored.frames)
+        last_received_ = std::max(last_received_, order.received);
+}
+
+void SourceTable::on_group_opened(ServedGroup& group, const store::OpenedGroup& stored) {
+    for (const store::KnownWriter& writer : stored.writers) {
+        group.authors.insert(writer.source_writer);
+        if (!writer.retired && !group.has_writer_of(writer.source_writer))
+            group.returning.insert(writer.source_writer);
+    }
+    for (const Guid& source : group.authors) {
+        const bool is_new = !contains(source);
+        const bool may_live = group.returning.contains(source) || group.has_writer_of(source);
+        update(source, [&](Publisher& publisher) {
+            if (is_new) publisher.is_of_earlier_boot = is_first_of_boot_;
+            if (has_lost_records_ && publisher.origin == Publisher::Origin::old_store)
+                publisher.origin = Publisher::Origin::lost;
+            if (publisher.is_live() && !may_live) publisher.end = Publisher::End::unknown;
+        });
+        lives_.at(source).topic = group.meta.key.topic;
+    }
+    changes_.topics.insert(group.meta.key.topic);
+}
+
+// --- live, returning, silent and ended
+
+SourceWriter& SourceTable::add_writer(ServedGroup& group,
+                                      const discovery::EndpointData& writer,
+                                      const Location& location,
+                                      MonoTime now) {
+    SourceWriter& added = group.writers[writer.guid];
+    added.data = writer;
+    added.source = writer.persistence_guid.value_or(writer.guid);
+    added.location = location;
+    // A writer on another host that answers late may have been out of the readers' reach too.
+    const bool has_stayed = stop_awaiting(group, added.source) &&
+                            (location.is_local || now <= after(group.opened, Timing::unreachable));
+    added.appeared = has_stayed ? MonoTime::min() : now;
+    context_.groups.index_writer(writer.guid, group);
+    return added;
+}
+
+void SourceTable::remove_writer(ServedGroup& group, const Guid& writer, MonoTime now) {
+    release_writer(group, writer);
+    if (group.writers.empty()) group.unpublished_since = now;
+}
+
+void SourceTable::release_writer(ServedGroup& group, const Guid& writer) {
+    invariant(group.writers.contains(writer), "a writer leaves the group that records it");
+    context_.groups.forget_writer(writer);
+    group.writers.erase(writer);
+}
+
+void SourceTable::release_writers(ServedGroup& group) {
+    for (const auto& [guid, writer] : std::exchange(group.writers, {})) {
+        context_.groups.forget_writer(guid);
+        closed_.erase(writer.source);
+    }
+}
+
+bool SourceTable::stop_awaiting(ServedGroup& group, const Guid& source) {
+    return group.returning.erase(source);
+}
+
+void SourceTable::on_alive(const ServedGroup& group,
+                           const SourceWriter& writer,
+                           const Publisher& seen) {
+    changes_.topics.insert(group.meta.key.topic);
+    const auto life = lives_.find(writer.source);
+    if (life == lives_.end()) return;
+    life->second.topic = group.meta.key.topic;
+    life->second.is_discovered = true;
+    update(writer.source, [&](Publisher& publisher) {
+        if (!publisher.is_live()) publisher.cover_end = Publisher::CoverEnd::none;
+        publisher.ended_at = MonoTime::min();
+        publisher.origin = Publisher::Origin::discovered;
+        publisher.is_displaced = false;
+        publisher.end = Publisher::End::none;
+        publisher.location = seen.location;
+        publisher.program = seen.program;
+        publisher.vendor = seen.vendor;
+        if (!seen.node.empty()) publisher.node = seen.node;
+        publisher.is_of_earlier_boot = false;
+        publisher.held_since = MonoTime::max();
+    });
+}
+
+void SourceTable::on_answered(const ServedGroup& group, const Guid& source) {
+    if (!invariant(of(source).is_live(), "a source that answers is live")) return;
+    lives_.at(source).answer_order = ++last_order_;
+    changes_.topics.insert(group.meta.key.topic);
+}
+
+bool SourceTable::on_end(ServedGroup& group,
+                         const Guid& source,
+                         Publisher::End end,
+                         MonoTime last_heard) {
+    invariant(end != Publisher::End::none, "an end has a kind");
+    // A goodbye can be read after the closed port was noticed.
+    if (!contains(source) || (!of(source).is_live() && end != Publisher::End::exit)) return false;
+    changes_.topics.insert(group.meta.key.topic);
+    PublisherLife& life = lives_.at(source);
+    life.ended = last_heard;
+    life.end_order = ++last_order_;
+    group.restarts.note_run(ending_of(source).name, life.appeared, last_heard);
+    const bool may_have_exited = end == Publisher::End::crash && last_heard < deaf_until_ &&
+                                 of(source).location.is_on_this_machine();
+    update(source, [&](Publisher& publisher) {
+        publisher.end = may_have_exited ? Publisher::End::unknown : end;
+        publisher.ended_at = last_heard;
+    });
+    return true;
+}
+
+void SourceTable::on_port_closed(const Guid& source) {
+    invariant(!of(source).is_live(), "a source with a closed port has ended");
+    closed_.try_emplace(source, ending_of(source));
+}
+
+SourceTable::Ending SourceTable::ending_of(const Guid& source) const {
+    const Publisher& publisher = of(source);
+    return {publisher.node.empty() ? publisher.program : publisher.node, name_of_end(publisher)};
+}
+
+SourceTable::Ending SourceTable::take_ending(const Guid& source) {
+    Ending ending = ending_of(source);
+    if (const auto closed = closed_.extract(source)) {
+        if (ending.how.empty()) ending = closed.mapped();
+        ending.has_closed_port = true;
+    }
+    return ending;
+}
+
+// --- authors
+
+void SourceTable::on_first_write(ServedGroup& group,
+                                 const SourceWriter& writer,
+                                 const Publisher& seen,
+                                 MonoTime now) {
+    group.authors.insert(writer.source);
+    if (!contains(writer.source)) row(writer.source).appeared = writer.appeared;
+    lives_.at(writer.source).first_write = now;
+    changes_.sources.insert(writer.source);
+    on_alive(group, writer, seen);
+    if (std::erase(synchronized_, writer.source) != 0)
+        on_clock(writer.source, WriterClock::synchronized);
+    if (writer.source != writer.data.guid)
+        update(writer.source, [&](Publisher& publisher) { publisher.endpoint = writer.data.guid; });
+}
+
+void SourceTable::on_copy(
+    ServedGroup& group, const Guid& source, const Location& sender, bool is_daemon, MonoTime now) {
+    group.authors.insert(source);
+    purging_.erase(source);
+    if (!is_daemon && of(source).origin == Publisher::Origin::copied)
+        update(source, [](Publisher& publisher) { publisher.program = a_router; });
+    if (contains(source)) return;
+    update(source, [&](Publisher& publisher) {
+        publisher.origin = Publisher::Origin::copied;
+        publisher.location = sender;
+        publisher.program = is_daemon ? another_daemon : a_router;
+    });
+    lives_.at(source).first_write = now;
+    lives_.at(source).end_order = ++last_order_;
+}
+
+void SourceTable::on_put(const Guid& source, const Publisher& publisher, MonoTime written) {
+    lives_[source] = {.publisher = publisher, .first_write = written, .end_order = ++last_order_};
+}
+
+void SourceTable::on_clone(ServedGroup& group, const Guid& clone, const Publisher& publisher) {
+    invariant(!publisher.is_live(), "a clone has no writer");
+    update(clone, [&](Publisher& added) { added = publisher; });
+    group.authors.insert(clone);
+}
+
+void SourceTable::on_move(ServedGroup& from, ServedGroup& to, const Guid& source) {
+    invariant(from.authors.contains(source), "only an author has samples to move");
+    if (stop_awaiting(from, source) && !to.has_writer_of(source)) to.returning.insert(source);
+    to.authors.insert(source);
+}
+
+bool SourceTable::add_author(ServedGroup& group, const Guid& source) {
+    return group.authors.insert(source);
+}
+
+void SourceTable::remove_author(ServedGroup& group, const Guid& source) {
+    group.authors.erase(source);
+}
+
+void SourceTable::purge(const ServedGroup& group, const Guid& source) {
+    if (purging_.insert(source).second)
+        context_.commands.emplace_back(store::PurgeSamples{0, group.handle, source, {}});
+}
+
+void SourceTable::purge_replaced(ServedGroup& group, const Guid& source) {
+    invariant(!of(source).is_live(), "a live source has no successor");
+    context_.commands.emplace_back(store::PurgeSamples{0, group.handle, source, {}});
+    group.authors.erase(source);
+    if (auto life = take_row(source)) replaced_.insert_or_assign(source, *std::move(life));
+}
+
+void SourceTable::on_purged(const store::SamplesPurged& answer) {
+    if (!answer.source_writer) return;
+    const Guid& source = *answer.source_writer;
+    ServedGroup* const group = context_.groups.find(answer.group);
+    if (purging_.erase(source) != 0 && answer.samples && !of(source).is_live()) {
+        if (group != nullptr) group->authors.erase(source);
+        forget(source);
+    }
+    auto life = replaced_.extract(source);
+    if (life.empty()) return;
+    if (answer.samples || contains(source)) return erase_records(source, life.mapped().publisher);
+    lives_.insert(std::move(life));
+    if (group != nullptr) group->authors.insert(source);
+}
+
+bool SourceTable::on_forgotten(const store::WriterForgotten& forgotten) {
+    const Guid& source = forgotten.source_writer;
+    if (ServedGroup* const group = context_.groups.find(forgotten.group)) {
+        if (group->has_writer_of(source) || group->is_relayed(source)) return false;
+        group->authors.erase(source);
+        // A writer that changed its partitions has samples in two groups.
+        for (const ServedGroup* other : context_.groups.of_topic(group->meta.key.topic)) {
+            if (other->authors.contains(source)) return false;
+        }
+    }
+    forget(source);
+    return true;
+}
+
+void SourceTable::forget(const Guid& source) {
+    if (const auto life = take_row(source)) erase_records(source, life->publisher);
+}
+
+void SourceTable::forget_all_but(const std::set<Guid>& sources) {
+    for (auto at = lives_.begin(); at != lives_.end();) {
+        const Guid source = at++->first;
+        if (!sources.contains(source)) forget(source);
+    }
+}
+
+// --- other facts of a row
+
+void SourceTable::amend(const Guid& source, const Change& change) {
+    const Publisher::End end = of(source).end;
+    update(source, change);
+    invariant(of(source).end == end, "only the table of sources ends or revives a source");
+}
+
+void SourceTable::inherit_frame(const Guid& source, const std::string& frame) {
+    lives_.at(source).publisher.inherited_frames.insert(frame);
+}
+
+bool SourceTable::on_imported(const Guid& source, Arrival through) {
+    const Publisher& known = of(source);
+    const bool is_remote = known.origin == Publisher::Origin::copied || !known.location.is_local;
+    if (!is_remote || known.is_imported) return false;
+    lives_.at(source).publisher.is_imported = true;
+    lives_.at(source).imported_through = through;
+    save_import(context_, source, through);
+    return true;
+}
+
+void SourceTable::on_clock(const Guid& source, WriterClock clock) {
+    if (contains(source) && of(source).seen_clock != WriterClock::synchronized)
+        update(source, [&](Publisher& publisher) { publisher.seen_clock = clock; });
+}
+
+void SourceTable::on_autodisposed(const Guid& source, SequenceNumber last) {
+    if (contains(source))
+        update(source, [&](Publisher& publisher) { publisher.autodisposed_at = last; });
+}
+
+void SourceTable::on_restarted(const Guid& source, Arrival last) {
+    if (contains(source))
+        update(source, [&](Publisher& publisher) { publisher.restarted_after = last; });
+}
+
+WriteOrder SourceTable::on_write(const Guid& source, Timestamp written) {
+    const WriteOrder order{of(source).is_live() ? ++last_received_ : 0, written};
+    if (const auto life = lives_.find(source); life != lives_.end())
+        life->second.last_write = order;
+    return order;
+}
+
+std::uint64_t SourceTable::reserve_write_order(std::uint64_t count) {
+    return std::exchange(last_received_, last_received_ + count);
+}
+
+// --- queries
+
+const PublisherLife& SourceTable::life_of(const Guid& source) const {
+    static const PublisherLife unknown;
+    const auto life = lives_.find(source);
+    return life == lives_.end() ? unknown : life->second;
+}
+
+std::vector<const PublisherLife*> SourceTable::lives_on(const GroupKey& key) const {
+    std::vector<const PublisherLife*> lives;
+    for (const ServedGroup* group : context_.groups.of_topic(key.topic)) {
+        const GroupKey& other = group->meta.key;
+        if (other.type != key.type || other.partitions != key.partitions) continue;
+        for (const Guid& source : group->authors) {
+            if (const auto life = lives_.find(source); life != lives_.end())
+                lives.push_back(&life->second);
+        }
+    }
+    return lives;
+}
+
+std::vector<Guid> SourceTable::sources_of(const GuidPrefix& participant) const {
+    std::vector<Guid> sources;
+    for (auto at = lives_.lower_bound({participant, {}});
+         at != lives_.end() && at->first.prefix == participant;
+         ++at)
+        sources.push_back(at->first);
+    return sources;
+}
+
+bool SourceTable::has_samples_of(const GuidPrefix& participant) const {
+    return !sources_of(participant).empty();
+}
+
+std::set<Guid> SourceTable::live_sources(const std::string& topic) const {
+    std::set<Guid> live;
+    for (const ServedGroup* group : context_.groups.of_topic(topic)) {
+        for (const Guid& source : group->returning) {
+            if (of(source).is_live()) live.insert(source);
+        }
+        for (const auto& [guid, writer] : group->writers) {
+            if (is_silent(*group, writer)) continue;
+            live.insert(writer.source);
+            live.insert(writer.relayed.origins().begin(), writer.relayed.origins().end());
+        }
+    }
+    return live;
+}
+
+bool SourceTable::is_silent(const ServedGroup& group, const SourceWriter& writer) const {
+    return group.authors.contains(writer.source) && !of(writer.source).is_live();
+}
+
+bool SourceTable::has_crashed(const Guid& source) const {
+    return closed_.contains(source) && !of(source).is_live();
+}
+
+bool SourceTable::is_listed_after_crash(const discovery::EndpointData& writer,
+                                        const discovery::Spdp& spdp) const {
+    const discovery::RemoteParticipant* const owner = spdp.find(writer.guid.prefix);
+    const Publisher& known = of(writer.persistence_guid.value_or(writer.guid));
+    return owner != nullptr && owner->is_client() && known.end == Publisher::End::crash &&
+           (!writer.persistence_guid || known.endpoint == writer.guid);
+}
+
+}  // namespace durability::service
