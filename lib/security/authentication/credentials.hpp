@@ -1,5 +1,6 @@
 // The daemon's enclave of an SROS 2 keystore, checked, for one domain; and the judgement of what
-// peers present. Immutable. Reads neither files nor the clock.
+// peers present. Immutable. Reads neither files nor the clock. runtime/keystore.hpp reads the
+// files.
 #pragma once
 
 #include "security/access_control/governance.hpp"

@@ -1,5 +1,6 @@
 // The links of one participant, by peer, and their key records. A lost peer keeps its link, because
-// it may still know this participant, and would then never authenticate it again.
+// it may still know this participant, and would then never authenticate it again. A Link has an
+// authenticated peer's grant, keys, KeyChannel and replay windows.
 #pragma once
 
 #include "security/authentication/notice.hpp"

@@ -1,4 +1,5 @@
-// Notices that the publishers of a group end and start in quick succession, as under `respawn`.
+// Notices that the publishers of a group end and start in quick succession, as under `respawn`. The
+// wear warning names the period of these restarts.
 #pragma once
 
 #include "base/time.hpp"

@@ -1,4 +1,5 @@
-// Which samples the daemon takes from other daemons, and which of these copies it drops again.
+// Which samples the daemon takes from other daemons, and which of these copies it drops again. Owns
+// the list of the topics that the fleet link sends and receives.
 #pragma once
 
 #include "model/transfer.hpp"

@@ -1,4 +1,5 @@
-// Turns received samples into the batch for the store; a coherent set goes in whole. No I/O.
+// Turns received samples into the batch for the store; a coherent set goes in whole. Owns that
+// batch and the incomplete sets. No I/O.
 #pragma once
 
 #include "participant/participant.hpp"

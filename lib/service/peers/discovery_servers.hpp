@@ -1,5 +1,5 @@
 // The servers of network.discovery_servers: a link to each, whose news goes to both participants.
-// No I/O.
+// Knows which clients and endpoints the servers vouch for. No I/O.
 #pragma once
 
 #include "discovery/server_link.hpp"

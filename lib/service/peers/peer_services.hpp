@@ -1,5 +1,6 @@
 // The other daemons of the domain: who they are, what they serve, to whom this one yields, and whom
-// a late reader belongs to (precedence.hpp). No I/O; belongs to the loop.
+// a late reader belongs to (precedence.hpp). Owns the yields and takeovers. No I/O; belongs to the
+// loop.
 #pragma once
 
 #include "base/time.hpp"

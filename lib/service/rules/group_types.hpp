@@ -1,6 +1,7 @@
 // Which type each served group has: stored with it, or asked for at a writer by the TypeLookup
 // service; what then follows for keys, and for what the replay participant may announce and has to
-// answer (semantics.md, sections 2 and 4). No I/O; belongs to the loop.
+// answer (semantics.md, sections 2 and 4). Owns the pending requests for type descriptions. No I/O;
+// belongs to the loop.
 #pragma once
 
 #include "base/deadlines.hpp"

@@ -1,5 +1,6 @@
 // Makes room for a live writer in a full store by purging samples that crash cover withholds for
-// good, oldest first. Reports the backpressure if that does not help. No I/O.
+// good, oldest first. Reports the backpressure if that does not help. Owns the list of the paused
+// writers for which it purges. No I/O.
 #pragma once
 
 #include "service/cover/cover_judge.hpp"

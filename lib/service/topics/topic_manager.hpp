@@ -1,5 +1,7 @@
 // Decides which groups are served. Opens stored and configured groups, applies reloaded rules, and
-// removes groups and endpoints that are no longer needed. No I/O; belongs to the loop.
+// removes groups and endpoints that are no longer needed. Owns the stored groups that are not
+// served, the types given through the library, and the deadlines for absent writers. No I/O;
+// belongs to the loop.
 #pragma once
 
 #include "model/reload.hpp"

@@ -1,7 +1,8 @@
 // Reclaims the space of dead frames. A segment without live frames is removed; one with few is
-// rewritten to a temporary file, a megabyte at a time, and swapped in. The checkpoint is
-// written before a frame leaves the disk, and sync jobs do all that waits for the disk. A crash
-// leaves the old or the new file whole; the next start removes the temporary file.
+// rewritten to a temporary file, a megabyte at a time, and swapped in. The checkpoint is written
+// before a frame leaves the disk, and sync jobs do all that waits for the disk. A crash leaves the
+// old or the new file whole; the next start removes the temporary file. Owns the running rewrite,
+// and keeps the bound on dead frames.
 #pragma once
 
 #include "store/write/segment_writer.hpp"

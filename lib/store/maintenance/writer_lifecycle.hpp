@@ -1,5 +1,5 @@
 // What follows when a writer comes, changes its QoS, ends, returns or expires. Also stores the
-// input that was deferred until then.
+// input that was deferred until then. Applies autodispose.
 #pragma once
 
 #include "store/write/appender.hpp"

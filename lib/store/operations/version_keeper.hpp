@@ -1,4 +1,5 @@
-// Decides how long saved versions stay, and carries out the operator's requests about them.
+// Decides how long saved versions stay, and carries out the operator's requests about them. That
+// covers rotation, expiry, listing, pinning and purging.
 #pragma once
 
 #include "store/maintenance/version_mover.hpp"

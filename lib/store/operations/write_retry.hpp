@@ -1,4 +1,5 @@
-// Writes the pending frames of degraded groups to new segments.
+// Writes the pending frames of degraded groups to new segments. Decides what is written again after
+// an I/O error.
 #pragma once
 
 #include "store/operations/group_files.hpp"

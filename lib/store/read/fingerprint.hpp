@@ -1,4 +1,5 @@
-// The digests of a snapshot's values (model/state_values.hpp), computed in slices.
+// The digests of a snapshot's values (model/state_values.hpp), computed in slices. The digests tell
+// whether two states are equal.
 #pragma once
 
 #include "model/state_values.hpp"

@@ -1,5 +1,5 @@
 // Lists and reads retained samples, and changes no index. Neighbouring frames are read with one
-// call.
+// call. Caches the last large sample.
 #pragma once
 
 #include "store/tables/arrival_counter.hpp"

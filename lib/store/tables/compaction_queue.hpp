@@ -1,4 +1,5 @@
-// The segments that are worth compacting, in the order in which they became so.
+// The segments that are worth compacting, in the order in which they became so. Decides which one
+// is rewritten next.
 #pragma once
 
 #include "store/tables/segment_set.hpp"

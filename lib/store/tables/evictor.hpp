@@ -1,4 +1,5 @@
-// Removes samples from histories, and subtracts them from the totals of writers and segments.
+// Removes samples from histories, and subtracts them from the totals of writers and segments. Owns
+// the evicted samples until then, and the replaced frames that the disk still needs.
 #pragma once
 
 #include "store/index/retention.hpp"

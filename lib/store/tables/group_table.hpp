@@ -1,5 +1,6 @@
-// The groups of a store, by handle and by key, with their writers. A handle is not reused while
-// the store is open, so a stale handle never names another group.
+// The groups of a store, by handle and by key, with their writers. A handle is not reused while the
+// store is open, so a stale handle never names another group. Also owns each group's place on disk
+// or in memory, and which groups have deferred file operations.
 #pragma once
 
 #include "store/api/reporter.hpp"

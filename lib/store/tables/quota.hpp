@@ -1,7 +1,8 @@
-// Applies the limits over all topics of a domain. Frames of retained samples count against
-// them; a sample that replaces others may go a little beyond. A sample that does not fit is
-// neither stored nor acknowledged, so its writer sends it again. Memory topics share a small
-// file system with other programs, and take only a part of it whatever the limit says.
+// Applies the limits over all topics of a domain. Frames of retained samples count against them; a
+// sample that replaces others may go a little beyond. A sample that does not fit is neither stored
+// nor acknowledged, so its writer sends it again. Memory topics share a small file system with
+// other programs, and take only a part of it whatever the limit says. Owns the estimate of free
+// space, and the writers that are paused for backpressure.
 #pragma once
 
 #include "store/tables/segment_table.hpp"

@@ -1,5 +1,5 @@
-// The segment files of a store: which exist, which are open, and how many of their bytes are
-// live.
+// The segment files of a store: which exist, which are open, and how many of their bytes are live.
+// Also owns which segments take appends.
 #pragma once
 
 #include "base/invariant.hpp"

@@ -3,7 +3,8 @@
 // Time is divided into epochs, each within one run and without a step. An epoch relates the wall
 // clock to the time since the boot, which never steps. The records keep the epochs, and an arrival
 // number says which epoch a date belongs to. Only the time for which the machine was off has to be
-// taken from the wall clock.
+// taken from the wall clock. A date has a certain age and an apparent one, which differ if that
+// time is unverified.
 #pragma once
 
 #include "store/tables/arrival_counter.hpp"

@@ -1,6 +1,7 @@
 // Spares the disk for groups with a flush interval. Their samples are appended to segments in the
 // memory folder, where they survive the process. A flush appends those that are still retained to
 // the segments on disk. Until then the disk keeps the frames that they replace (Evictor::hold()).
+// The buffer decides when each group is flushed.
 #pragma once
 
 #include "store/tables/evictor.hpp"
