@@ -60,21 +60,6 @@ bool is_passed_to_daemons(const Guid& source, const Publisher& publisher) {
            (publisher.origin == Publisher::Origin::put && !is_fleet_origin(publisher.program));
 }
 
-Buffer source_key(SourceRecord kind, const Guid& source) {
-    Buffer key;
-    ByteWriter out(key);
-    out.u8(static_cast<std::uint8_t>(kind));
-    out.bytes(to_octets(source));
-    return key;
-}
-
-std::optional<Guid> source_of_key(SourceRecord kind, ByteView key) {
-    ByteReader in(key);
-    if (in.u8() != static_cast<std::uint8_t>(kind)) return std::nullopt;
-    const Guid source = guid_from_octets(in.octets<16>());
-    return in.ok() && in.remaining() == 0 ? std::optional(source) : std::nullopt;
-}
-
 Buffer encode(const Publisher& publisher) {
     Buffer value;
     ByteWriter out(value);

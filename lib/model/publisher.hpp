@@ -97,11 +97,10 @@ struct Publisher {
     CoverEnd cover_end{CoverEnd::none};
     MonoTime ended_at{MonoTime::min()};        // for display, within one boot; min(): not known
     std::set<std::string> inherited_frames{};  // of a predecessor, and never published by this one
-    // A put on this host had the same samples, so they count as its own. See
-    // SourceRecord::imported.
+    // A put on this host had the same samples, so they count as its own.
     bool is_imported{false};
     // A publisher on another host has replaced these samples, which the fleet had delivered. They
-    // stay for confined readers until its next delivery. See SourceRecord::displaced.
+    // stay for confined readers until its next delivery.
     bool is_displaced{false};
 
     [[nodiscard]] bool is_live() const { return end == End::none; }
@@ -132,28 +131,10 @@ inline constexpr std::string_view a_router = "a router";
 // host, because each further way would bring the same state under another GUID.
 [[nodiscard]] bool is_passed_to_daemons(const Guid& source, const Publisher& publisher);
 
-// The kinds of record about a source writer.
-enum class SourceRecord : std::uint8_t {
-    relayed = 'r',    // a router or another daemon sends its samples
-    author = 'n',     // its ROS 2 node, in store format 2
-    lapse = 'O',      // when it last lost its liveliness: see OwnerWatch
-    publisher = 'P',  // see Publisher
-    repaired = 'Q',   // the same, as `repair` has found it in a quarantined file
-    scope = 'S',      // the publisher's Scope, unless it is the default
-    ipv6 = '6',       // encode_ipv6() of the publisher's Location, unless that is empty
-    launch = 'G',     // the GUID is a participant's: see LaunchMember
-    imported = 'I',   // present while Publisher::is_imported
-    displaced = 'D',  // present while Publisher::is_displaced
-    moving = 'M',     // present while its samples move out of a confined group: see WriterMoves
-};
-[[nodiscard]] Buffer source_key(SourceRecord kind, const Guid& source);
-// Nothing for a key of another kind.
-[[nodiscard]] std::optional<Guid> source_of_key(SourceRecord kind, ByteView key);
-
 [[nodiscard]] Buffer encode(const Publisher& publisher);
 // These return nothing for bytes of another kind.
 [[nodiscard]] std::optional<Publisher> decode_publisher(ByteView value);
-// Reads a SourceRecord::author of store format 2.
+// Reads a publisher's record of store format 2.
 [[nodiscard]] std::optional<Publisher> decode_author(ByteView value);
 
 }  // namespace durability

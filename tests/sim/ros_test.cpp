@@ -132,7 +132,7 @@ TEST_CASE("whose message it was is forgotten with the message") {
         const store::Inventory stored = world.daemon().inventory();
         return std::ranges::count_if(stored.records, [](const store::Record& record) {
             return record.kind == store::RecordKind::identity &&
-                   source_of_key(SourceRecord::publisher, record.key).has_value();
+                   source_of_key(store::RecordType::publisher, record.key).has_value();
         });
     };
     const Node lidar = start_node(world, vendor::eclipse, "lidar", 1);

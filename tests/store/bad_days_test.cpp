@@ -282,7 +282,11 @@ TEST_CASE_METHOD(Robot, "a store starts on a full disk after a power cut with re
 TEST_CASE_METHOD(Robot, "a flipped bit in any record is damage, and costs no other publisher") {
     REQUIRE(world.open());
     for (const std::uint8_t node : Buffer{1, 2, 3})
-        world.tell(SaveRecord{1, RecordKind::identity, {'P', node}, {node, node, node}, true});
+        world.tell(SaveRecord{1,
+                              RecordKind::identity,
+                              source_key(RecordType::publisher, writer_guid(node)),
+                              {node, node, node},
+                              true});
     world.drop();
     const std::string path = "disk/records.log";
     const Buffer whole = files.content(path).value();

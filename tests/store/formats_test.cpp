@@ -178,7 +178,7 @@ TEST_CASE("a store of format 6 opens with its launches, and with the ends of the
     std::map<std::string, service::LaunchMember> members;
     for (const Record& record : world.store->records(RecordKind::identity)) {
         sources.restore(record);
-        if (!source_of_key(SourceRecord::launch, record.key)) continue;
+        if (!source_of_key(RecordType::launch, record.key)) continue;
         const auto member = service::decode_launch_member(record.value).value();
         members[member.node] = member;
     }

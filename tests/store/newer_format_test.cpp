@@ -239,7 +239,7 @@ TEST_CASE("newer records withhold no sample, and return behind those since") {
                                   .frames = {{"lidar", {order}}}};
         robot.world.tell(SaveRecord{0,
                                     RecordKind::identity,
-                                    source_key(SourceRecord::publisher, writer_guid(writer)),
+                                    source_key(RecordType::publisher, writer_guid(writer)),
                                     encode(publisher)});
     };
     save(1, 100);

@@ -624,7 +624,7 @@ TEST_CASE("records that are whole come back, but for what the daemon has made an
     StoreWorld world(files);
     REQUIRE(world.open());
     CHECK(world.store->records(RecordKind::identity) ==
-          std::vector<Record>{{RecordKind::identity, {records_lost_key}, {1}}});
+          std::vector<Record>{{RecordKind::identity, {letter_of(RecordType::records_lost)}, {1}}});
     CHECK(world.store->records(RecordKind::peer).empty());
     const auto readers = world.store->records(RecordKind::readers);
     REQUIRE(readers.size() == 3);

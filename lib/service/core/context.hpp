@@ -1,6 +1,7 @@
 // What the parts of a domain's service share: configuration, the way to the store, events, ids.
 #pragma once
 
+#include "base/invariant.hpp"
 #include "durability/config.hpp"
 #include "service/core/entity_ids.hpp"
 #include "service/core/event_log.hpp"
@@ -78,14 +79,15 @@ struct Context {
         commands.emplace_back(store::EraseRecord{kind, std::move(key)});
     }
     void save(store::RecordKind kind, Buffer key, Buffer value) {
+        invariant(record_type(kind, key).has_value(), "every record has a row in the schema");
         commands.emplace_back(store::SaveRecord{0, kind, std::move(key), std::move(value), false});
     }
     // The same for a record about a source.
-    void erase(SourceRecord type, const Guid& source) {
-        erase(store::RecordKind::identity, source_key(type, source));
+    void erase(store::RecordType type, const Guid& source) {
+        erase(spec_of(type).kind, source_key(type, source));
     }
-    void save(SourceRecord type, const Guid& source, Buffer value) {
-        save(store::RecordKind::identity, source_key(type, source), std::move(value));
+    void save(store::RecordType type, const Guid& source, Buffer value) {
+        save(spec_of(type).kind, source_key(type, source), std::move(value));
     }
 };
 

@@ -12,8 +12,6 @@ constexpr std::uint32_t number_of(EntityId id) {
     return id.value >> 8U;
 }
 constexpr std::uint32_t max_number = 0x00ffffffU;
-constexpr std::uint8_t key_next_id = 'N';
-constexpr std::uint8_t key_retracted = 'D';
 
 }  // namespace
 
@@ -30,9 +28,9 @@ void EntityIds::restore(const store::Record& record) {
     const auto side = static_cast<Side>(key[1]);
     const auto id = decode_entity(record.value);
     if (!id) return;
-    if (key[0] == 'e' && key.size() > 2) {
+    if (has_type(record, store::RecordType::entity)) {
         restore(side, std::string(key.begin() + 2, key.end()), *id);
-    } else if (key[0] == key_next_id && key.size() == 2) {
+    } else if (has_type(record, store::RecordType::next_entity)) {
         tables_[side].next = std::max(number_of(*id), first_number);
     } else if (key == retracted_key(side, *id)) {
         tables_[side].retracted.insert(*id);
@@ -73,7 +71,7 @@ std::vector<EntityId> EntityIds::take_retracted(Side side) {
 }
 
 Buffer EntityIds::retracted_key(Side side, EntityId id) {
-    Buffer key{key_retracted, static_cast<std::uint8_t>(side)};
+    Buffer key{letter_of(store::RecordType::retracted_entity), static_cast<std::uint8_t>(side)};
     ByteWriter(key).u32(id.value);
     return key;
 }
@@ -81,7 +79,7 @@ Buffer EntityIds::retracted_key(Side side, EntityId id) {
 store::SaveRecord EntityIds::next_id_record(Side side, std::uint64_t ticket) const {
     return {ticket,
             store::RecordKind::identity,
-            {key_next_id, static_cast<std::uint8_t>(side)},
+            {letter_of(store::RecordType::next_entity), static_cast<std::uint8_t>(side)},
             encode(EntityId{tables_[side].next << 8U}),
             false};
 }

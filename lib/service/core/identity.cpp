@@ -12,21 +12,11 @@
 namespace durability::service {
 namespace {
 
-// First octets of keys: what the record is about within its kind.
-constexpr std::uint8_t key_participant = 'p';
-constexpr std::uint8_t key_counter = 'c';
-constexpr std::uint8_t key_entity = 'e';
-constexpr std::uint8_t key_covered = 'v';
-constexpr std::uint8_t key_acknowledged = 'w';  // sorts behind key_covered
-constexpr std::uint8_t key_numbers = 'm';
 // Of a reader in a record of covered_key().
 constexpr std::uint8_t flag_begun = 1;
 constexpr std::uint8_t flag_prefix = 2;  // its own follows: it is of another participant
 constexpr std::uint8_t flag_unordered = 4;
 constexpr std::uint8_t flag_unconfirmed = 8;
-constexpr std::uint8_t key_addresses = 'a';
-constexpr std::uint8_t key_ipv6_addresses = 'b';
-constexpr std::uint8_t key_machine = 'h';
 // No machine has more; a record that claims so is not ours.
 constexpr std::size_t max_addresses = 4'096;
 
@@ -140,36 +130,36 @@ std::string_view name(Side side) {
 }
 
 Buffer identity_key(Side side) {
-    return {key_participant, static_cast<std::uint8_t>(side)};
+    return {letter_of(store::RecordType::participant), static_cast<std::uint8_t>(side)};
 }
 Buffer addresses_key() {
-    return {key_addresses};
+    return {letter_of(store::RecordType::addresses)};
 }
 Buffer ipv6_addresses_key() {
-    return {key_ipv6_addresses};
+    return {letter_of(store::RecordType::ipv6_addresses)};
 }
 Buffer machine_key() {
-    return {key_machine};
+    return {letter_of(store::RecordType::machine)};
 }
 Buffer counter_key(Side side) {
-    return {key_counter, static_cast<std::uint8_t>(side)};
+    return {letter_of(store::RecordType::counters), static_cast<std::uint8_t>(side)};
 }
 
 Buffer entity_key(Side side, std::string_view description) {
-    Buffer key{key_entity, static_cast<std::uint8_t>(side)};
+    Buffer key{letter_of(store::RecordType::entity), static_cast<std::uint8_t>(side)};
     std::ranges::copy(description, std::back_inserter(key));
     return key;
 }
 
 Buffer numbers_key(EntityId replay_writer, const GuidPrefix& process) {
-    return process_key(key_numbers, replay_writer, process);
+    return process_key(letter_of(store::RecordType::numbers), replay_writer, process);
 }
 Buffer covered_key(EntityId replay_writer, const GuidPrefix& process) {
-    return process_key(key_covered, replay_writer, process);
+    return process_key(letter_of(store::RecordType::progress), replay_writer, process);
 }
 
 Buffer acknowledged_key(EntityId replay_writer, const GuidPrefix& process) {
-    return process_key(key_acknowledged, replay_writer, process);
+    return process_key(letter_of(store::RecordType::acknowledged), replay_writer, process);
 }
 
 Buffer peer_key(const GuidPrefix& prefix) {
@@ -291,7 +281,8 @@ Buffer encode(const GuidPrefix& process, const std::map<Guid, Covered>& readers)
 
 std::optional<ProcessCovered> decode_covered(ByteView key, ByteView bytes) {
     ProcessCovered result;
-    if (!read_process_key(key, key_covered, result.replay_writer, result.process))
+    if (!read_process_key(
+            key, letter_of(store::RecordType::progress), result.replay_writer, result.process))
         return std::nullopt;
     ByteReader in(bytes);
     while (in.ok() && in.remaining() > 0) {
@@ -334,7 +325,8 @@ Buffer encode_acknowledged(const std::map<Guid, Covered>& readers) {
 
 std::optional<ProcessCovered> decode_acknowledged(ByteView key, ByteView bytes) {
     ProcessCovered result;
-    if (!read_process_key(key, key_acknowledged, result.replay_writer, result.process))
+    if (!read_process_key(
+            key, letter_of(store::RecordType::acknowledged), result.replay_writer, result.process))
         return std::nullopt;
     ByteReader in(bytes);
     Covered* reader = nullptr;
@@ -422,7 +414,8 @@ Buffer encode(const rtps::ReplayNumbers& numbers) {
 
 std::optional<ProcessNumbers> decode_numbers(ByteView key, ByteView bytes) {
     ProcessNumbers result;
-    if (!read_process_key(key, key_numbers, result.replay_writer, result.process))
+    if (!read_process_key(
+            key, letter_of(store::RecordType::numbers), result.replay_writer, result.process))
         return std::nullopt;
 
     ByteReader in(bytes);

@@ -12,6 +12,7 @@
 #include "model/sequence_number.hpp"
 #include "rtps/replay_numbers.hpp"
 #include "service/core/covered.hpp"
+#include "store/api/record_schema.hpp"
 
 #include <array>
 #include <cstddef>
@@ -90,8 +91,8 @@ struct ProcessCovered {
 [[nodiscard]] Buffer numbers_key(EntityId replay_writer, const GuidPrefix& process);
 // What this daemon has told others of a participant (precedence.hpp).
 enum class Standpoint : std::uint8_t {
-    yields_to = 'y',
-    takes = 't'
+    yields_to = letter_of(store::RecordType::yield),
+    takes = letter_of(store::RecordType::takeover)
 };
 [[nodiscard]] Buffer standpoint_key(Standpoint standpoint, const GuidPrefix& participant);
 [[nodiscard]] std::optional<std::pair<Standpoint, GuidPrefix>> standpoint_of_key(ByteView key);

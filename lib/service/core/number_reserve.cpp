@@ -18,7 +18,7 @@ constexpr std::int32_t count_reserve = 100'000;
 NumberReserve::NumberReserve(Context& context, std::span<const store::Record> records)
     : context_(context) {
     for (const store::Record& record : records) {
-        if (record.kind != store::RecordKind::counter || record.key.size() != 2) continue;
+        if (!has_type(record, store::RecordType::counters)) continue;
         const auto reserved = decode_reserved(record.value);
         if (reserved && record.key[1] < side_count)
             reserved_[static_cast<Side>(record.key[1])] = *reserved;

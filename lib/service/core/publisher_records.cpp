@@ -13,26 +13,27 @@ void save_publisher(Context& context,
                     const Publisher& publisher) {
     // The scope goes first, so that a crash leaves no publisher with a wider scope than it had.
     if (publisher.location.scope != before.location.scope)
-        context.save(SourceRecord::scope, source, encode(publisher.location.scope));
+        context.save(store::RecordType::scope, source, encode(publisher.location.scope));
     if (Buffer ipv6 = encode_ipv6(publisher.location); ipv6 != encode_ipv6(before.location)) {
         if (ipv6.empty()) {
-            context.erase(SourceRecord::ipv6, source);
+            context.erase(store::RecordType::ipv6, source);
         } else {
-            context.save(SourceRecord::ipv6, source, std::move(ipv6));
+            context.save(store::RecordType::ipv6, source, std::move(ipv6));
         }
     }
     if (publisher.is_displaced && !before.is_displaced)
-        context.save(SourceRecord::displaced, source, {1});
+        context.save(store::RecordType::displaced, source, {1});
     if (!publisher.is_displaced && before.is_displaced)
-        context.erase(SourceRecord::displaced, source);
-    context.save(SourceRecord::publisher, source, encode(publisher));
-    if (!publisher.is_imported && before.is_imported) context.erase(SourceRecord::imported, source);
+        context.erase(store::RecordType::displaced, source);
+    context.save(store::RecordType::publisher, source, encode(publisher));
+    if (!publisher.is_imported && before.is_imported)
+        context.erase(store::RecordType::imported, source);
 }
 
 void save_import(Context& context, const Guid& source, Arrival through) {
     Buffer value;
     ByteWriter(value).u64(through);
-    context.save(SourceRecord::imported, source, std::move(value));
+    context.save(store::RecordType::imported, source, std::move(value));
 }
 
 void erase_publisher(Context& context,
@@ -41,28 +42,30 @@ void erase_publisher(Context& context,
                      const Publisher* present) {
     const Publisher none;
     const Publisher& kept = present == nullptr ? none : *present;
-    if (present == nullptr) context.erase(SourceRecord::publisher, source);
-    if (removed.is_imported && !kept.is_imported) context.erase(SourceRecord::imported, source);
-    if (removed.is_displaced && !kept.is_displaced) context.erase(SourceRecord::displaced, source);
+    if (present == nullptr) context.erase(store::RecordType::publisher, source);
+    if (removed.is_imported && !kept.is_imported)
+        context.erase(store::RecordType::imported, source);
+    if (removed.is_displaced && !kept.is_displaced)
+        context.erase(store::RecordType::displaced, source);
     if (removed.location.scope != Scope{} && kept.location.scope == Scope{})
-        context.erase(SourceRecord::scope, source);
+        context.erase(store::RecordType::scope, source);
     if (!encode_ipv6(removed.location).empty() && encode_ipv6(kept.location).empty())
-        context.erase(SourceRecord::ipv6, source);
+        context.erase(store::RecordType::ipv6, source);
 }
 
 void restore_extension(const store::Record& record, std::map<Guid, PublisherLife>& lives) {
-    if (const auto source = source_of_key(SourceRecord::scope, record.key)) {
+    if (const auto source = source_of_key(store::RecordType::scope, record.key)) {
         // A scope that cannot be read overlaps no other.
         lives[*source].publisher.location.scope =
             decode_scope(record.value).value_or(Scope{.has_udp = false});
     }
-    if (const auto source = source_of_key(SourceRecord::ipv6, record.key))
+    if (const auto source = source_of_key(store::RecordType::ipv6, record.key))
         apply_ipv6(lives[*source].publisher.location, record.value);
-    if (const auto source = source_of_key(SourceRecord::imported, record.key)) {
+    if (const auto source = source_of_key(store::RecordType::imported, record.key)) {
         lives[*source].publisher.is_imported = true;
         lives[*source].imported_through = ByteReader(record.value).u64();
     }
-    if (const auto source = source_of_key(SourceRecord::displaced, record.key))
+    if (const auto source = source_of_key(store::RecordType::displaced, record.key))
         lives[*source].publisher.is_displaced = true;
 }
 

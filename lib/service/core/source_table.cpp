@@ -55,18 +55,18 @@ void SourceTable::erase_records(const Guid& source, const Publisher& removed) {
 void SourceTable::restore(const store::Record& record) {
     if (record.kind != store::RecordKind::identity) return;
     restore_extension(record, lives_);
-    has_lost_records_ = has_lost_records_ || record.key == Buffer{store::records_lost_key};
-    if (const auto source = source_of_key(SourceRecord::publisher, record.key)) {
+    has_lost_records_ = has_lost_records_ || has_type(record, store::RecordType::records_lost);
+    if (const auto source = source_of_key(store::RecordType::publisher, record.key)) {
         const auto stored = decode_publisher(record.value);
         if (!stored) return;
         lives_[*source].publisher = with_extensions(*stored, of(*source));
         restore(*source, *stored, is_first_of_boot_);
-    } else if (const auto author = source_of_key(SourceRecord::author, record.key)) {
+    } else if (const auto author = source_of_key(store::RecordType::author, record.key)) {
         const auto stored = decode_author(record.value);
         if (!stored) return;
         restore(*author, *stored, is_first_of_boot_);
         context_.erase(record.kind, record.key);
-    } else if (const auto repaired = source_of_key(SourceRecord::repaired, record.key)) {
+    } else if (const auto repaired = source_of_key(store::RecordType::repaired, record.key)) {
         // This record sorts behind the publisher's present one, and its age is unknown.
         const auto stored = decode_publisher(record.value);
         if (stored && (of(*repaired).origin == Publisher::Origin::old_store ||

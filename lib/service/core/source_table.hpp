@@ -194,7 +194,7 @@ class SourceTable {
     Context& context_;
     bool is_first_of_boot_;
     OnForgotten on_forgotten_;
-    bool has_lost_records_{false};  // see store::records_lost_key
+    bool has_lost_records_{false};  // see store::RecordType::records_lost
     std::map<Guid, PublisherLife> lives_;
     // Sources whose port is closed. A successor may purge the row before the lease expires.
     std::map<Guid, Ending> closed_;

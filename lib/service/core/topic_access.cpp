@@ -11,12 +11,10 @@
 namespace durability::service {
 namespace {
 
-constexpr std::uint8_t adoption_mark = 'A';
-
 Buffer adoption_key(const GroupKey& key) {
     Buffer encoded;
     encode_group_key(key, encoded);
-    Buffer record_key{adoption_mark};
+    Buffer record_key{letter_of(store::RecordType::adoption)};
     ByteWriter(record_key).bytes(sha256(encoded));
     return record_key;
 }
@@ -40,9 +38,7 @@ std::string_view protection_conflict(const Protection& recorded, const Protectio
 }
 
 void TopicAccess::restore(const store::Record& record) {
-    if (record.kind != store::RecordKind::identity || record.key.empty() ||
-        record.key.front() != adoption_mark)
-        return;
+    if (!has_type(record, store::RecordType::adoption)) return;
     if (const auto meta = decode_group_meta(record.value))
         adopted_[record.key] = meta->key.protection;
 }

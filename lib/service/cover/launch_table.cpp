@@ -20,7 +20,7 @@ constexpr Duration probe_repeat = 4 * Timing::probe_answer;
 constexpr std::size_t most_gone_members = 64;
 
 Buffer member_key(const GuidPrefix& participant) {
-    return source_key(SourceRecord::launch, {participant, entity::participant});
+    return source_key(store::RecordType::launch, {participant, entity::participant});
 }
 
 // The participants of a Fast DDS process differ in their last four octets.
@@ -58,7 +58,7 @@ std::optional<WallTime> first_announcement(const discovery::Sedp& sedp, const Gu
 
 void LaunchTable::restore(const store::Record& record) {
     if (record.kind != store::RecordKind::identity) return;
-    const auto participant = source_of_key(SourceRecord::launch, record.key);
+    const auto participant = source_of_key(store::RecordType::launch, record.key);
     const auto stored = participant ? decode_launch_member(record.value) : std::nullopt;
     if (!stored) return;
     Member& member = members_[participant->prefix] = Member{*stored};

@@ -14,8 +14,6 @@
 namespace durability::service {
 namespace {
 
-constexpr std::uint8_t fleet_topics_key = 'F';
-
 Buffer encode_fleet_topics(const FleetTopics& topics) {
     Buffer value;
     ByteWriter out(value);
@@ -36,8 +34,7 @@ DaemonCopies::DaemonCopies(Context& context, SourceTable& sources, Imports& impo
 }
 
 void DaemonCopies::restore(const store::Record& record) {
-    if (record.kind != store::RecordKind::identity || record.key != Buffer{fleet_topics_key})
-        return;
+    if (!has_type(record, store::RecordType::fleet_topics)) return;
     ByteReader in(record.value);
     for (auto* patterns : {&fleet_.send, &fleet_.receive}) {
         for (std::uint32_t left = in.u32(); left > 0 && in.ok(); --left)
@@ -48,7 +45,9 @@ void DaemonCopies::restore(const store::Record& record) {
 void DaemonCopies::set_fleet_topics(const FleetTopics& topics) {
     if (topics != fleet_) {
         fleet_ = topics;
-        context_.save(store::RecordKind::identity, {fleet_topics_key}, encode_fleet_topics(topics));
+        context_.save(store::RecordKind::identity,
+                      {letter_of(store::RecordType::fleet_topics)},
+                      encode_fleet_topics(topics));
     }
     for (const auto& entry : context_.groups.all()) {
         const std::string& topic = entry.first.topic;

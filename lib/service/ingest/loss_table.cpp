@@ -12,7 +12,6 @@
 namespace durability::service {
 namespace {
 
-constexpr std::uint8_t loss_mark = 'L';
 // Beyond so many losses, those of removed groups are forgotten.
 constexpr std::size_t most_orphaned_losses = 200;
 // Of one group. Further losses are merged.
@@ -23,7 +22,7 @@ constexpr std::size_t most_lost_instances = 50'000;
 Buffer loss_key(const GroupKey& key) {
     Buffer encoded;
     encode_group_key(key, encoded);
-    Buffer record{loss_mark};
+    Buffer record{letter_of(store::RecordType::loss)};
     ByteWriter(record).bytes(md5(encoded));
     return record;
 }
@@ -52,9 +51,7 @@ void merge_losses(Loss& loss, Loss earlier) {
 }  // namespace
 
 void LossTable::restore(const store::Record& record) {
-    if (record.kind != store::RecordKind::identity || record.key.empty() ||
-        record.key.front() != loss_mark)
-        return;
+    if (!has_type(record, store::RecordType::loss)) return;
     if (const auto decoded = decode_losses(record.value))
         groups_.emplace(decoded->key, Entry{*decoded, true});
 }

@@ -35,7 +35,7 @@ const SourceWriter* next_run_of(const ServedGroup& group, const SourceWriter& wr
 }  // namespace
 
 void OwnerWatch::restore(const store::Record& record) {
-    const auto source = source_of_key(SourceRecord::lapse, record.key);
+    const auto source = source_of_key(store::RecordType::lapse, record.key);
     if (record.kind != store::RecordKind::identity || !source) return;
     ByteReader in(record.value);
     const WallTime noticed{Duration{in.i64()}};
@@ -43,8 +43,7 @@ void OwnerWatch::restore(const store::Record& record) {
 }
 
 void OwnerWatch::forget(const Guid& source) {
-    if (lapsed_.erase(source) != 0)
-        context_.erase(store::RecordKind::identity, source_key(SourceRecord::lapse, source));
+    if (lapsed_.erase(source) != 0) context_.erase(store::RecordType::lapse, source);
 }
 
 void OwnerWatch::forget_all_but(const std::set<Guid>& kept) {
@@ -149,9 +148,7 @@ void OwnerWatch::lapse(const ServedGroup& group,
     lapsed_[writer.source] = ended.noticed;
     Buffer value;
     ByteWriter(value).i64(ended.noticed.time_since_epoch().count());
-    context_.save(store::RecordKind::identity,
-                  source_key(SourceRecord::lapse, writer.source),
-                  std::move(value));
+    context_.save(store::RecordType::lapse, writer.source, std::move(value));
 }
 
 void OwnerWatch::update(ServedGroup& group, Contest& contest, Now now) {

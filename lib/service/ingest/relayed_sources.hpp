@@ -15,18 +15,16 @@ class RelayedSources {
 
     // Ignores records of other kinds.
     void restore(const store::Record& record) {
-        const auto source = source_of_key(SourceRecord::relayed, record.key);
+        const auto source = source_of_key(store::RecordType::relayed, record.key);
         if (record.kind != store::RecordKind::identity || !source) return;
         if (sources_.size() < max_sources) sources_.insert(*source);
     }
     void add(const Guid& source) {
         if (sources_.size() < max_sources && sources_.insert(source).second)
-            context_.save(
-                store::RecordKind::identity, source_key(SourceRecord::relayed, source), {1});
+            context_.save(store::RecordType::relayed, source, {1});
     }
     void forget(const Guid& source) {
-        if (sources_.erase(source) != 0)
-            context_.erase(store::RecordKind::identity, source_key(SourceRecord::relayed, source));
+        if (sources_.erase(source) != 0) context_.erase(store::RecordType::relayed, source);
     }
     void forget_all_but(const std::set<Guid>& kept) {
         for (auto at = sources_.begin(); at != sources_.end();) {

@@ -21,14 +21,13 @@ bool is_unconfined_twin(GroupKey confined, const GroupKey& other) {
 
 void WriterMoves::restore(const store::Record& record) {
     if (record.kind != store::RecordKind::identity) return;
-    if (const auto source = source_of_key(SourceRecord::moving, record.key))
+    if (const auto source = source_of_key(store::RecordType::moving, record.key))
         moving_.insert(*source);
 }
 
 void WriterMoves::begin(const std::string& topic, const Guid& source) {
     review(topic);
-    if (moving_.insert(source).second)
-        context_.save(store::RecordKind::identity, source_key(SourceRecord::moving, source), {1});
+    if (moving_.insert(source).second) context_.save(store::RecordType::moving, source, {1});
 }
 
 std::optional<GroupHandle> WriterMoves::bring_along(ServedGroup& group,
@@ -146,8 +145,7 @@ void WriterMoves::erase(const Guid& source) {
     const auto copy = copies_.find(source);
     if (copy != copies_.end() && !copy->second.last) return;  // the store is still to answer
     copies_.erase(source);
-    if (moving_.erase(source) != 0)
-        context_.erase(store::RecordKind::identity, source_key(SourceRecord::moving, source));
+    if (moving_.erase(source) != 0) context_.erase(store::RecordType::moving, source);
 }
 
 }  // namespace durability::service

@@ -10,7 +10,7 @@
 namespace durability::service {
 namespace {
 
-constexpr std::uint8_t format1_key = 'f';
+constexpr std::uint8_t format1_key = letter_of(store::RecordType::format1_progress);
 
 struct Format1Reader {
     Guid guid;

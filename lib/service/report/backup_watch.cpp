@@ -12,7 +12,6 @@
 namespace durability::service {
 namespace {
 
-constexpr std::uint8_t backup_record_key = 'B';
 // A link is silent while it waits for its server, which can take several timeouts.
 constexpr Duration longest_link_silence = 6 * backup_report_period;
 
@@ -21,8 +20,7 @@ constexpr Duration longest_link_silence = 6 * backup_report_period;
 void BackupWatch::start(const std::vector<store::Record>& records, MonoTime now) {
     heard_ = now;
     for (const store::Record& record : records) {
-        if (record.kind != store::RecordKind::identity || record.key != Buffer{backup_record_key})
-            continue;
+        if (!has_type(record, store::RecordType::backup)) continue;
         ByteReader in(record.value);
         has_link_ = true;
         last_sent_ = WallTime{Duration{in.i64()}};
@@ -50,7 +48,8 @@ void BackupWatch::save() {
     out.u32(static_cast<std::uint32_t>(report_.sent.size()));
     for (const std::string& mark : report_.sent)
         write_sized_text(out, mark);
-    context_.save(store::RecordKind::identity, {backup_record_key}, std::move(value));
+    context_.save(
+        store::RecordKind::identity, {letter_of(store::RecordType::backup)}, std::move(value));
 }
 
 void BackupWatch::dismiss(const std::string& topic, MonoTime now) {
@@ -58,7 +57,7 @@ void BackupWatch::dismiss(const std::string& topic, MonoTime now) {
     has_link_ = false;
     report_ = {};
     last_sent_ = {};
-    context_.erase(store::RecordKind::identity, {backup_record_key});
+    context_.erase(store::RecordKind::identity, {letter_of(store::RecordType::backup)});
 }
 
 bool BackupWatch::is_silent(MonoTime now) const {

@@ -19,12 +19,11 @@
 namespace durability::service {
 namespace {
 
-constexpr std::uint8_t undelivered_mark = 'U';
-
 // Says which samples the readers of a put's groups lack, until their progress records do
 // (store/LOG-FORMAT.md, section 10).
 store::Record undelivered_record(const PendingPut& put) {
-    store::Record record{store::RecordKind::readers, {undelivered_mark}, {}};
+    store::Record record{
+        store::RecordKind::readers, {letter_of(store::RecordType::undelivered)}, {}};
     ByteWriter(record.key).u64(put.id);
     Covered bounded;
     bounded.miss_only(put.arrivals);
@@ -86,7 +85,7 @@ store::CommitPut PutHandler::commit_command(PendingPut& put, MonoTime now) {
             order.received += before;
         command.records.push_back(
             {store::RecordKind::identity,
-             source_key(SourceRecord::publisher, put.description.writers[i].guid),
+             source_key(store::RecordType::publisher, put.description.writers[i].guid),
              encode(put.publishers[i])});
     }
     command.has_live_frames = std::ranges::any_of(
@@ -201,9 +200,7 @@ void PutHandler::serve_group(const store::OpenedGroup& stored, Now now) {
 }
 
 void PutHandler::restore(const store::Record& record) {
-    if (record.kind != store::RecordKind::readers || record.key.empty() ||
-        record.key.front() != undelivered_mark)
-        return;
+    if (!has_type(record, store::RecordType::undelivered)) return;
     ByteReader in(record.value);
     std::vector<ArrivalRange> arrivals;
     for (std::uint32_t left = in.u32(); left > 0 && in.ok(); --left)

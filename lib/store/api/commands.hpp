@@ -14,6 +14,7 @@
 #include "model/topic_history.hpp"
 #include "model/transfer.hpp"
 #include "store/api/key_finder.hpp"
+#include "store/api/record_schema.hpp"
 #include "store/api/store_status.hpp"
 
 #include <chrono>
@@ -127,27 +128,8 @@ class AppendBatch {
     std::size_t bytes_{0};
 };
 
-// Small persistent key and value pairs that are not samples. The number is stored: never reuse one.
-enum class RecordKind : std::uint8_t {
-    identity = 1,  // GUID prefixes, ports, entity ids of the two participants
-    peer = 2,      // addresses of remembered peers
-    readers = 3,   // what late readers have had
-    counter = 4,   // numbers that must continue above the old ones
-    store = 15,    // the store's own; not to be used by others
-};
-// The key of a record of kind `identity` that the store sets when it has lost records. From then
-// on, a stored writer without a record need not be one of an older format.
-inline constexpr std::uint8_t records_lost_key = 'X';
-
 // A larger value is refused.
 inline constexpr std::size_t max_record_value = 1'000'000;
-
-struct Record {
-    RecordKind kind{RecordKind::identity};
-    Buffer key;
-    Buffer value;
-    friend bool operator==(const Record&, const Record&) = default;
-};
 
 // Creates or re-opens a group. Nothing of it is on disk before its first sample. An error says why
 // it cannot be had; a later OpenGroup tries again. Which contract is then in force: the one given,

@@ -3,7 +3,6 @@
 namespace durability::store {
 namespace {
 
-constexpr std::uint8_t unpinned_key = 'u';
 constexpr std::size_t most_unpinned = 2 * most_pins;
 static_assert(most_unpinned * pin_id_digits <= max_record_value);
 
@@ -15,7 +14,8 @@ std::string pin_id_of(const StoredVersion& version) {
 
 std::vector<std::string> UnpinLog::unpinned() const {
     std::vector<std::string> ids;
-    const auto record = records_.table().find({RecordKind::store, Buffer{unpinned_key}});
+    const auto record =
+        records_.table().find({RecordKind::store, Buffer{letter_of(RecordType::unpinned)}});
     if (record == records_.table().end()) return ids;
     const std::string all(record->second.begin(), record->second.end());
     for (std::size_t at = 0; at + pin_id_digits <= all.size(); at += pin_id_digits)
@@ -35,8 +35,9 @@ void UnpinLog::note_change(const StoredVersion& version, Out& out) {
     Buffer value;
     for (const std::string& one : ids)
         value.insert(value.end(), one.begin(), one.end());
-    committer_.save_record({0, RecordKind::store, Buffer{unpinned_key}, std::move(value), true},
-                           out);
+    committer_.save_record(
+        {0, RecordKind::store, Buffer{letter_of(RecordType::unpinned)}, std::move(value), true},
+        out);
 }
 
 FeedPins UnpinLog::feed() const {

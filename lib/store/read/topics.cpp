@@ -14,7 +14,7 @@ namespace durability::store {
 namespace {
 
 RecordFile::Key store_id_key() {
-    return {RecordKind::store, Buffer{'i'}};
+    return {RecordKind::store, Buffer{letter_of(RecordType::store_id)}};
 }
 
 // Of the samples of writers that are not `excluded`.
@@ -60,8 +60,8 @@ bool add_to_state(const SegmentTable& segments,
     return true;
 }
 
-bool has_source_record(const RecordFile::Table& records, SourceRecord kind, const Guid& writer) {
-    return records.contains({RecordKind::identity, source_key(kind, writer)});
+bool has_source_record(const RecordFile::Table& records, RecordType type, const Guid& writer) {
+    return records.contains({RecordKind::identity, source_key(type, writer)});
 }
 
 // The writers with retained samples that are not Authors::own.
@@ -73,8 +73,8 @@ std::set<Guid> not_own_writers(const std::vector<Group*>& groups,
             if (writer.retained == 0) continue;
             const auto publisher = find_publisher(records, writer.guid);
             const bool is_copy = publisher && is_daemon_copy(writer.guid, *publisher) &&
-                                 !has_source_record(records, SourceRecord::imported, writer.guid);
-            if (is_copy || has_source_record(records, SourceRecord::displaced, writer.guid))
+                                 !has_source_record(records, RecordType::imported, writer.guid);
+            if (is_copy || has_source_record(records, RecordType::displaced, writer.guid))
                 found.insert(writer.guid);
         }
     }
@@ -107,7 +107,7 @@ void identify_writer(const RecordFile::Table& records, ContentWriter& writer) {
     if (!publisher) return;
     writer.node = publisher->node;
     writer.is_remote = !publisher->location.is_local &&
-                       !has_source_record(records, SourceRecord::imported, writer.guid);
+                       !has_source_record(records, RecordType::imported, writer.guid);
     if (publisher->vendor != vendor::unknown) writer.vendor = publisher->vendor;
 }
 
@@ -190,7 +190,7 @@ std::set<Guid> displaced_writers(const StoreContext& store,
                                  const std::string& topic) {
     std::set<Guid> writers = not_own_writers(groups_of_topic(store.groups_, topic), records);
     std::erase_if(writers, [&](const Guid& writer) {
-        return !has_source_record(records, SourceRecord::displaced, writer);
+        return !has_source_record(records, RecordType::displaced, writer);
     });
     return writers;
 }
@@ -295,12 +295,12 @@ Result<std::shared_ptr<ContentStream>> open_content(const StoreContext& store,
 }
 
 std::optional<Publisher> find_publisher(const RecordFile::Table& records, const Guid& writer) {
-    const auto record_of = [&](SourceRecord kind) {
-        return records.find({RecordKind::identity, source_key(kind, writer)});
+    const auto record_of = [&](RecordType type) {
+        return records.find({RecordKind::identity, source_key(type, writer)});
     };
-    if (const auto found = record_of(SourceRecord::publisher); found != records.end())
+    if (const auto found = record_of(RecordType::publisher); found != records.end())
         return decode_publisher(found->second);
-    const auto format_2 = record_of(SourceRecord::author);
+    const auto format_2 = record_of(RecordType::author);
     return format_2 == records.end() ? std::nullopt : decode_author(format_2->second);
 }
 

@@ -14,7 +14,7 @@ namespace {
 std::map<Guid, Publisher> publishers_in(const RecordFile::Table& records) {
     std::map<Guid, Publisher> publishers;
     for (const auto& [key, value] : records) {
-        const auto writer = source_of_key(SourceRecord::publisher, key.second);
+        const auto writer = source_of_key(RecordType::publisher, key.second);
         if (key.first != RecordKind::identity || !writer) continue;
         if (auto publisher = decode_publisher(value)) publishers[*writer] = *std::move(publisher);
     }
@@ -23,10 +23,10 @@ std::map<Guid, Publisher> publishers_in(const RecordFile::Table& records) {
 
 // The table has the record in any case, and a failure shows in the next sync.
 void save_publisher(RecordFile& records,
-                    SourceRecord kind,
+                    RecordType type,
                     const Guid& writer,
                     const Publisher& one) {
-    std::ignore = records.set(RecordKind::identity, source_key(kind, writer), encode(one));
+    std::ignore = records.set(RecordKind::identity, source_key(type, writer), encode(one));
 }
 
 Publisher without_cover(Publisher publisher) {
@@ -42,22 +42,20 @@ void merge_publishers(const RecordFile::Table& older, RecordFile& fallback) {
     for (const auto& [writer, publisher] : publishers_in(older)) {
         for (const auto& [frame, order] : publisher.frames)
             last_frame = std::max(last_frame, order.received);
-        save_publisher(fallback, SourceRecord::repaired, writer, without_cover(publisher));
+        save_publisher(fallback, RecordType::repaired, writer, without_cover(publisher));
     }
     for (auto& [writer, publisher] : publishers_in(fallback.table())) {
         for (auto& [frame, order] : publisher.frames)
             order.received += order.received == 0 ? 0 : last_frame;
-        save_publisher(fallback, SourceRecord::publisher, writer, publisher);
+        save_publisher(fallback, RecordType::publisher, writer, publisher);
     }
 }
 
 // The daemon's identity, peers, readers and launches are those of the fallback.
 bool outlasts_fallback(const RecordFile::Key& key) {
-    if (key.first != RecordKind::identity || key.second.empty())
-        return key.first == RecordKind::store;
-    constexpr std::uint8_t adoption = 'A';
-    return key.second.front() == adoption ||
-           (stands_alone(key) && !source_of_key(SourceRecord::publisher, key.second));
+    const auto type = record_type(key.first, key.second);
+    return key.first == RecordKind::store || type == RecordType::adoption ||
+           (survives_salvage(key.first, key.second) && type != RecordType::publisher);
 }
 
 Result<RecordFile::Table> intact_records(FileSystem& files, const std::string& path) {
@@ -72,8 +70,8 @@ Result<RecordFile::Table> intact_records(FileSystem& files, const std::string& p
 
 void begin_fallback_records(FileSystem& files, const std::string& path, RecordFile& fallback) {
     for (const auto& [key, value] : intact_records(files, path).value_or(RecordFile::Table{})) {
-        if (key.first == RecordKind::store &&
-            (key.second == Buffer{'i'} || key.second == Buffer{'a'}))
+        const auto type = record_type(key.first, key.second);
+        if (type == RecordType::store_id || type == RecordType::arrival_ceiling)
             std::ignore = fallback.set(key.first, key.second, value);
     }
 }
@@ -92,10 +90,10 @@ Status merge_older_records(FileSystem& files, const std::string& path, RecordFil
 
 void end_crash_cover(RecordFile& records, const Guid& writer) {
     const auto record =
-        records.table().find({RecordKind::identity, source_key(SourceRecord::publisher, writer)});
+        records.table().find({RecordKind::identity, source_key(RecordType::publisher, writer)});
     if (record == records.table().end()) return;
     if (const auto publisher = decode_publisher(record->second))
-        save_publisher(records, SourceRecord::publisher, writer, without_cover(*publisher));
+        save_publisher(records, RecordType::publisher, writer, without_cover(*publisher));
 }
 
 }  // namespace durability::store

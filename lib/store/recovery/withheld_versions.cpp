@@ -14,12 +14,10 @@
 namespace durability::store {
 namespace {
 
-constexpr std::uint8_t withheld_purge_key = 'w';
-
 Buffer purge_key(const std::string& topic,
                  const std::optional<Guid>& writer,
                  const std::optional<KeyHash>& instance) {
-    Buffer key{withheld_purge_key};
+    Buffer key{letter_of(RecordType::withheld_purge)};
     ByteWriter out(key);
     out.bytes(hash_of_topic(topic));
     const std::string selection =

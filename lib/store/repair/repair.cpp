@@ -195,14 +195,14 @@ Status Repairer::repair_record_file(const std::string& name, const RecordFile::T
     for (const auto& [found, value] : table) {
         // The daemon made itself another identity when it lost the old one; and the store's own
         // numbers are above the old ones already.
-        const bool is_daemons = found.first == RecordKind::store ||
-                                (found.first == RecordKind::identity && !stands_alone(found));
+        const bool is_daemons =
+            found.first == RecordKind::store ||
+            (found.first == RecordKind::identity && !survives_salvage(found.first, found.second));
         const auto now = present.find(found);
         RecordFile::Key key = found;
         // The service decides between a publisher's record and one that it has made since.
-        const bool is_publisher =
-            !is_daemons && key.first == RecordKind::identity && key.second.front() == 'P';
-        if (is_publisher) key.second.front() = 'Q';
+        const bool is_publisher = record_type(key.first, key.second) == RecordType::publisher;
+        if (is_publisher) key.second.front() = letter_of(RecordType::repaired);
         if (is_daemons || (now != present.end() && (!is_publisher || now->second == value)))
             continue;
         ++file.added;

@@ -23,7 +23,8 @@ void ArrivalCounter::reserve(std::size_t count) {
     ByteWriter(value).u64(ceiling_);
     // A disk that refuses this refuses the samples too, and they are what is reported. Until it
     // works again the numbers are only as durable as the frames that hold them.
-    std::ignore = records_.set(RecordKind::store, Buffer{'a'}, std::move(value));
+    std::ignore = records_.set(
+        RecordKind::store, Buffer{letter_of(RecordType::arrival_ceiling)}, std::move(value));
 }
 
 // A store uses less than a block in a second, so the date also exceeds an earlier such leap.
@@ -34,7 +35,8 @@ void ArrivalCounter::skip_lost(WallTime now) {
 }
 
 void ArrivalCounter::restore_ceiling() {
-    const auto ceiling = records_.table().find({RecordKind::store, Buffer{'a'}});
+    const auto ceiling =
+        records_.table().find({RecordKind::store, Buffer{letter_of(RecordType::arrival_ceiling)}});
     if (ceiling != records_.table().end() && ceiling->second.size() == 8) {
         ceiling_ = ByteReader(ceiling->second).u64();
         next_ = std::max(next_, ceiling_);

@@ -16,10 +16,9 @@ constexpr Duration step_threshold = std::chrono::seconds{2};
 // A power cut makes samples younger by at most this.
 constexpr Duration saving_period = std::chrono::minutes{10};
 constexpr std::size_t most_epochs = 1'000;
-constexpr std::uint8_t epoch_mark = 'c';
 
 Buffer epoch_key(Arrival first) {
-    Buffer key{epoch_mark};
+    Buffer key{letter_of(RecordType::clock_epoch)};
     ByteWriter(key).u64(first);
     return key;
 }
@@ -35,9 +34,7 @@ Duration time_between(WallTime from, WallTime to) {
 
 void StoreClock::begin_run(bool has_lost_epochs) {
     for (const auto& [key, value] : records_.table()) {
-        if (key.first != RecordKind::store || key.second.size() != 9 ||
-            key.second.front() != epoch_mark)
-            continue;
+        if (record_type(key.first, key.second) != RecordType::clock_epoch) continue;
         ByteReader in(value);
         const Epoch epoch{static_cast<Epoch::Kind>(in.u8()),
                           in.u8() != 0,

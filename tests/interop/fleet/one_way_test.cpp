@@ -195,7 +195,7 @@ void unname_senders(const World& world) {
     REQUIRE(records.open(files, world.state_directory() / "0"));
     for (const auto& [key, value] : store::RecordFile::Table(records.table())) {
         auto publisher = decode_publisher(value);
-        if (!source_of_key(SourceRecord::publisher, key.second) || !publisher ||
+        if (!source_of_key(store::RecordType::publisher, key.second) || !publisher ||
             publisher->origin != Publisher::Origin::copied)
             continue;
         publisher->program.clear();
