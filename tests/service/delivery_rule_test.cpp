@@ -1,9 +1,10 @@
 // The rules for late readers, a row for each: when a history is decided on, and the verdict on each
 // stored sample.
-#include "service/replay/delivery_rule.hpp"
+#include "service/replay/round/delivery_rule.hpp"
 
 #include "model/rtps_time.hpp"
 #include "service/replay/waiting.hpp"
+#include "service/round_fixture.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -13,112 +14,12 @@
 
 namespace delivery_rule_test {
 
-using namespace durability;
-using namespace durability::service;
+using namespace round_fixture;
 using namespace std::chrono_literals;
-using Kind = OrderingRule::Kind;
 
 namespace {
 
 constexpr MonoTime now = MonoTime{100s};
-
-Guid writer(std::uint8_t which) {
-    Guid guid;
-    guid.prefix.octets[11] = which;
-    guid.entity = EntityId{0x103};
-    return guid;
-}
-SequenceRange numbers(std::int64_t first, std::int64_t last) {
-    return {SequenceNumber{first}, SequenceNumber{last}};
-}
-
-// A stored sample: the `arrival`th of all, number `number` of writer `by`, written at second 100.
-struct Stored : store::ListedSample {
-    Stored(Arrival nth, std::uint8_t by, std::int64_t number) {
-        arrival = nth;
-        id = {writer(by), SequenceNumber{number}};
-        source_timestamp = Timestamp{100, 0};
-        instance = store::unkeyed_instance;
-    }
-    Stored at(std::int32_t second) && {
-        source_timestamp = Timestamp{second, 0};
-        return *this;
-    }
-    Stored of_instance(std::uint64_t which) && {
-        instance = which;
-        return *this;
-    }
-    Stored timeless() && {
-        source_timestamp = invalid_timestamp;
-        return *this;
-    }
-    Stored expired() && {
-        is_expired = true;
-        return *this;
-    }
-    Stored disposes() && {
-        lifecycle = Lifecycle::dispose;
-        return *this;
-    }
-    // Its writer has unregistered the instance since.
-    Stored left() && {
-        is_left = true;
-        return *this;
-    }
-    Stored unregisters_what_another_holds() && {
-        lifecycle = Lifecycle::unregister;
-        is_held = true;
-        return *this;
-    }
-};
-
-// A reader, and what is known of living writers.
-struct Reader : Claim {
-    explicit Reader(std::vector<ArrivalRange> ranges) { missing = std::move(ranges); }
-    Reader writer_sends(std::uint8_t which, std::int64_t first, std::int64_t last) && {
-        living[writer(which)].history = numbers(first, last);
-        return *this;
-    }
-    Reader that_it_does_not_understand() && {
-        for (auto& [guid, share] : living)
-            share.operations_understood = false;
-        return *this;
-    }
-    Reader with(std::uint8_t which, SourceStanding source) && {
-        sources[writer(which)] = source;
-        return *this;
-    }
-    // Under KEEP_LAST; a living writer's backlog gave it a value of that second.
-    Reader had_newer(std::int32_t second, std::uint64_t instance = store::unkeyed_instance) && {
-        rule.kind = Kind::newest_only;
-        last_word.note(instance,
-                       service::value_of(LiveSample{
-                           nullptr, {writer(9), {}}, instance, Timestamp{second, 0}, 0}));
-        return *this;
-    }
-    Reader beside_unrecorded_writer() && {
-        has_unrecorded_writer = true;
-        return *this;
-    }
-    // The writer ended before the two need have met, at that arrival.
-    Reader missed_end_of(std::uint8_t which, Arrival since) && {
-        doubts.lacks[writer(which)] = {since};
-        return *this;
-    }
-    Reader that_acknowledged(Arrival arrival) && {
-        append(acknowledged, arrival);
-        return *this;
-    }
-    // The daemon could not get the writer's sample with that number.
-    Reader without(std::uint8_t which, std::int64_t number) && {
-        missed.push_back({{writer(which), SequenceNumber{number}}, {7}});
-        return *this;
-    }
-};
-// It came when ten samples had arrived.
-Reader new_reader() {
-    return Reader({{1, 10}});
-}
 
 }  // namespace
 
@@ -147,7 +48,7 @@ TEST_CASE("a history is decided on when nothing is left to wait for") {
          soon},
         {"others of its process may come", {.company_until = soon}, Wait::company, soon},
         {"a writer may come back", {.returning_until = soon}, Wait::returning_writers, soon},
-        {"a writer was asked what it sends", {.answers_until = soon}, Wait::living_writers, soon},
+        {"a writer was asked what it sends", {.answers_until = soon}, Wait::live_writers, soon},
         {"the store has not said where its history ends",
          {.history_ends = false},
          Wait::store,
@@ -181,16 +82,28 @@ TEST_CASE("each stored sample is owed to a late reader, or there is one reason w
 
         // What the reader had, or was there for.
         {"it came right after the reader", {11, 1, 5}, new_reader(), Verdict::covered},
-        {"nothing was stored when the reader came", {1, 1, 1}, Reader({}), Verdict::covered},
-        {"the last it has had", {5, 1, 5}, Reader({{6, 10}}), Verdict::covered},
-        {"the first it has not had", {6, 1, 5}, Reader({{6, 10}}), Verdict::owed},
-        {"missing in between", {4, 1, 5}, Reader({{2, 2}, {4, 4}, {6, 10}}), Verdict::owed},
-        {"had in between", {3, 1, 5}, Reader({{2, 2}, {4, 4}, {6, 10}}), Verdict::covered},
+        {"nothing was stored when the reader came",
+         {1, 1, 1},
+         Reader(ArrivalSet{}),
+         Verdict::covered},
+        {"the last it has had", {5, 1, 5}, Reader(ArrivalSet{{6, 10}}), Verdict::covered},
+        {"the first it has not had", {6, 1, 5}, Reader(ArrivalSet{{6, 10}}), Verdict::owed},
+        {"missing in between",
+         {4, 1, 5},
+         Reader(ArrivalSet{{2, 2}, {4, 4}, {6, 10}}),
+         Verdict::owed},
+        {"had in between",
+         {3, 1, 5},
+         Reader(ArrivalSet{{2, 2}, {4, 4}, {6, 10}}),
+         Verdict::covered},
         {"had, and its writer lives",
          {4, 1, 5},
-         Reader({{6, 10}}).writer_sends(1, 1, 9),
+         Reader(ArrivalSet{{6, 10}}).writer_sends(1, 1, 9),
          Verdict::covered},
-        {"had, and expired", Stored(4, 1, 5).expired(), Reader({{6, 10}}), Verdict::covered},
+        {"had, and expired",
+         Stored(4, 1, 5).expired(),
+         Reader(ArrivalSet{{6, 10}}),
+         Verdict::covered},
         {"live, from a writer that ended too early",
          {12, 1, 5},
          new_reader().missed_end_of(1, 11),
@@ -232,13 +145,10 @@ TEST_CASE("each stored sample is owed to a late reader, or there is one reason w
          new_reader().with(1, {.is_withheld = true}),
          Verdict::withheld},
 
-        // What its living writer sends.
-        {"the writer has it",
-         {5, 1, 5},
-         new_reader().writer_sends(1, 1, 9),
-         Verdict::living_writer},
-        {"the first it has", {5, 1, 5}, new_reader().writer_sends(1, 5, 9), Verdict::living_writer},
-        {"the last it has", {5, 1, 5}, new_reader().writer_sends(1, 1, 5), Verdict::living_writer},
+        // What its live writer sends.
+        {"the writer has it", {5, 1, 5}, new_reader().writer_sends(1, 1, 9), Verdict::live_writer},
+        {"the first it has", {5, 1, 5}, new_reader().writer_sends(1, 5, 9), Verdict::live_writer},
+        {"the last it has", {5, 1, 5}, new_reader().writer_sends(1, 1, 5), Verdict::live_writer},
         {"one more than it has", {5, 1, 6}, new_reader().writer_sends(1, 1, 5), Verdict::owed},
         {"it has dropped it", {5, 1, 5}, new_reader().writer_sends(1, 6, 9), Verdict::owed},
         {"it sends late readers nothing",
@@ -252,7 +162,7 @@ TEST_CASE("each stored sample is owed to a late reader, or there is one reason w
         {"the reader understands its dispose",
          Stored(5, 1, 5).disposes(),
          new_reader().writer_sends(1, 1, 9),
-         Verdict::living_writer},
+         Verdict::live_writer},
         {"the reader does not understand its dispose",
          Stored(5, 1, 5).disposes(),
          new_reader().writer_sends(1, 1, 9).that_it_does_not_understand(),
@@ -260,7 +170,7 @@ TEST_CASE("each stored sample is owed to a late reader, or there is one reason w
         {"but its values",
          {5, 1, 5},
          new_reader().writer_sends(1, 1, 9).that_it_does_not_understand(),
-         Verdict::living_writer},
+         Verdict::live_writer},
 
         // An instance that another writer holds.
         {"another writer holds what this one unregisters",
@@ -269,7 +179,7 @@ TEST_CASE("each stored sample is owed to a late reader, or there is one reason w
          Verdict::held},
 
         // No older value after a newer one (fact sheet 5.4).
-        {"a living writer gave it a newer one",
+        {"a live writer gave it a newer one",
          {5, 1, 5},
          new_reader().had_newer(200),
          Verdict::superseded},
@@ -303,7 +213,7 @@ TEST_CASE("each stored sample is owed to a late reader, or there is one reason w
     std::array<int, verdict_count> seen{};
     for (const Row& row : rows) {
         CAPTURE(row.what);
-        CHECK(name(judge(row.sample, row.reader)) == name(row.verdict));
+        CHECK(name(judge(row.sample, row.reader.round())) == name(row.verdict));
         ++seen[static_cast<std::size_t>(row.verdict)];
     }
     for (const int count : seen)
@@ -311,26 +221,23 @@ TEST_CASE("each stored sample is owed to a late reader, or there is one reason w
 }
 
 TEST_CASE("what is owed comes in order of arrival, and is decided on page by page") {
-    Reader reader = new_reader().writer_sends(1, 2, 3);
+    Round reader = new_reader().writer_sends(1, 2, 3).round();
     Decision decision;
-    decide(std::vector<store::ListedSample>{Stored(1, 1, 1), Stored(2, 1, 2)}, reader, decision);
-    decide(
-        std::vector<store::ListedSample>{
-            Stored(3, 1, 3), Stored(4, 1, 4), Stored(5, 2, 1), Stored(11, 2, 2)},
-        reader,
-        decision);
-    CHECK(decision.owed == std::vector<ArrivalRange>{{1, 1}, {4, 5}});
-    CHECK(decision.promised.at(writer(1)) == std::vector<ArrivalRange>{{2, 3}});
+    decide(Samples{Stored(1, 1, 1), Stored(2, 1, 2)}, reader, decision);
+    decide(Samples{Stored(3, 1, 3), Stored(4, 1, 4), Stored(5, 2, 1), Stored(11, 2, 2)},
+           reader,
+           decision);
+    CHECK(decision.owed == ArrivalSet{{1, 1}, {4, 5}});
+    CHECK(decision.promised.at(source(1)) == ArrivalSet{{2, 3}});
     CHECK(decision.counts[static_cast<std::size_t>(Verdict::owed)] == 3);
-    CHECK(decision.counts[static_cast<std::size_t>(Verdict::living_writer)] == 2);
+    CHECK(decision.counts[static_cast<std::size_t>(Verdict::live_writer)] == 2);
     CHECK(decision.counts[static_cast<std::size_t>(Verdict::covered)] == 1);
 }
 
-TEST_CASE("what a living writer has sent is promised no more") {
+TEST_CASE("what a live writer has sent is promised no more") {
     Reader reader = new_reader().writer_sends(1, 1, 9);
-    reader.living.begin()->second.is_sent = true;
-    Decision decision;
-    decide(std::vector<store::ListedSample>{Stored(1, 1, 1)}, reader, decision);
+    reader.shares.begin()->second.is_sent = true;
+    const Decision decision = reader.search({Stored(1, 1, 1)});
     CHECK(decision.owed.empty());
     CHECK(decision.promised.empty());
 }
@@ -338,68 +245,32 @@ TEST_CASE("what a living writer has sent is promised no more") {
 TEST_CASE("a history is looked through first where later samples count") {
     Reader reader = new_reader().with(1, {});
     reader.rule.kind = Kind::newest_only;
-    CHECK_FALSE(reader.depends_on_later());
-    reader.has_other_input = true;
-    CHECK(reader.depends_on_later());
+    CHECK_FALSE(reader.needs_survey());
+    reader.reader.has_other_input = true;
+    CHECK(reader.needs_survey());
     reader.rule.kind = Kind::log_to_newest;
-    CHECK_FALSE(reader.depends_on_later());
+    CHECK_FALSE(reader.needs_survey());
 }
 
 TEST_CASE("a live writer's newest sample outdates its older ones, but not in a log") {
     const Kind kind = GENERATE(Kind::newest_only, Kind::log_to_newest);
     Reader reader = new_reader().with(1, {.is_live = true}).writer_sends(1, 3, 3);
     reader.rule.kind = kind;
-    const std::vector<store::ListedSample> stored{
-        Stored(1, 1, 1), Stored(2, 1, 2), Stored(3, 1, 3)};
-    Decision decision;
-    note_newer(stored, reader);
-    decide(stored, reader, decision);
+    const Samples stored{Stored(1, 1, 1), Stored(2, 1, 2), Stored(3, 1, 3)};
+    const Decision decision = reader.search(stored);
     CHECK(decision.count(Verdict::owed) == (kind == Kind::newest_only ? 0 : 2));
-}
-
-TEST_CASE("the newest value is sent again if an older one may have followed it") {
-    struct Row {
-        const char* what;
-        Kind kind;
-        std::int64_t fence;
-        Stored newest;
-        bool is_sent;
-    };
-    const std::vector<Row> rows{
-        {"written before the acknowledgement", Kind::newest_only, 2, {12, 2, 2}, true},
-        {"written after it", Kind::newest_only, 1, {12, 2, 2}, false},
-        {"a KEEP_LAST reader of a log", Kind::log_to_newest, 2, {12, 2, 2}, true},
-        {"a KEEP_ALL reader has every value", Kind::log, 2, {12, 2, 2}, false},
-        {"but its instance must end disposed", Kind::log, 2, Stored(12, 2, 2).disposes(), true},
-    };
-    for (const Row& row : rows) {
-        CAPTURE(row.what);
-        Reader reader = Reader({}).with(1, {}).with(2, {.is_live = true, .is_heard = true});
-        reader.rule.kind = row.kind;
-        const std::vector<store::ListedSample> stored{
-            Stored(5, 1, 5), Stored(11, 2, 1), row.newest};
-        reader.doubts.order.sent = {{store::unkeyed_instance, stored.front()}};
-        reader.living[writer(2)].fence = SequenceNumber{row.fence};
-        Decision decision;
-        note_newer(stored, reader);
-        decide(stored, reader, decision);
-        CHECK(decision.owed ==
-              (row.is_sent ? std::vector<ArrivalRange>{{12, 12}} : std::vector<ArrivalRange>{}));
-        CHECK(decision.resent == decision.owed.size());
-    }
 }
 
 TEST_CASE("a log has no hole where a keyed writer has dropped samples inside its range") {
     Reader reader = new_reader().with(1, {.is_live = true}).writer_sends(1, 1, 4);
-    reader.held.emplace(writer(1), HeldSamples({}, {SequenceNumber{1}, SequenceNumber{4}}));
-    const std::vector<store::ListedSample> stored{Stored(1, 1, 1).of_instance(7),
-                                                  Stored(2, 1, 2).of_instance(8),
-                                                  Stored(3, 1, 3).of_instance(8),
-                                                  Stored(4, 1, 4).of_instance(8)};
-    Decision decision;
-    note_newer(stored, reader);
-    decide(stored, reader, decision);
-    CHECK(decision.owed == std::vector<ArrivalRange>{{2, 3}});
+    reader.sparse_writers.emplace(source(1),
+                                  HeldSamples({}, {SequenceNumber{1}, SequenceNumber{4}}));
+    const Samples stored{Stored(1, 1, 1).of_instance(7),
+                         Stored(2, 1, 2).of_instance(8),
+                         Stored(3, 1, 3).of_instance(8),
+                         Stored(4, 1, 4).of_instance(8)};
+    const Decision decision = reader.search(stored);
+    CHECK(decision.owed == ArrivalSet{{2, 3}});
 }
 
 TEST_CASE("a writer's depth follows from one HEARTBEAT, and unstored numbers count against it") {
@@ -416,15 +287,15 @@ TEST_CASE("a writer's depth follows from one HEARTBEAT, and unstored numbers cou
     CHECK_FALSE(held.holds(range(1, 6), 8, SequenceNumber{4}));
 }
 
-TEST_CASE("a newer value has the last word") {
+TEST_CASE("a newer value supersedes an older one") {
     struct Row {
         const char* what;
         Stored other;  // beside the sample of the ended writer 1, arrival 5, second 100
-        SourceStanding writer;
+        WriterState writer;
         bool is_crash_cover;
         Verdict verdict;
     };
-    const SourceStanding live{.is_live = true, .heard_after = 0};
+    const WriterState live{.is_live = true, .heard_after = 0};
     const Row rows[] = {
         {"a live writer's newer value", Stored(6, 2, 1).at(200), live, false, Verdict::superseded},
         {"with a clock that is behind", Stored(6, 2, 1).at(1), live, false, Verdict::superseded},
@@ -453,76 +324,68 @@ TEST_CASE("a newer value has the last word") {
         CAPTURE(row.what);
         Reader reader = new_reader().with(1, {}).with(2, row.writer);
         reader.rule = {.kind = Kind::newest_only, .live_overrides = row.is_crash_cover};
-        reader.policy.defers_to_live_writers = row.is_crash_cover;
-        const std::vector<store::ListedSample> other{row.other};
+        const Samples other{row.other};
         Decision decision;
-        note_newer(other, reader);
-        decide(other, reader, decision);
-        CHECK(name(judge(Stored(5, 1, 5), reader)) == name(row.verdict));
+        Round round = reader.round();
+        round.survey(other);
+        decide(other, round, decision);
+        CHECK(name(judge(Stored(5, 1, 5), round)) == name(row.verdict));
     }
 }
 
-TEST_CASE("what a living router sends in the name of a writer is the router's share") {
+TEST_CASE("what a live router sends in the name of a writer is the router's share") {
     Reader reader = new_reader();
-    reader.living[writer(1)].relayed = {{numbers(3, 4), writer(9)}, {numbers(6, 6), writer(8)}};
-    std::vector<store::ListedSample> retained;
+    reader.shares[source(1)].relayed = {{numbers(3, 4), source(9)}, {numbers(6, 6), source(8)}};
+    Samples retained;
     for (std::uint8_t i = 1; i <= 6; ++i)
         retained.push_back(Stored(i, 1, i).at(100 + i));
-    Decision decision;
-    decide(retained, reader, decision);
-    CHECK(decision.owed == std::vector<ArrivalRange>{{1, 2}, {5, 5}});
-    const std::map<Guid, std::vector<ArrivalRange>> promised{{writer(9), {{3, 4}}},
-                                                             {writer(8), {{6, 6}}}};
+    const Decision decision = reader.search(retained);
+    CHECK(decision.owed == ArrivalSet{{1, 2}, {5, 5}});
+    const std::map<Guid, ArrivalSet> promised{{source(9), {{3, 4}}}, {source(8), {{6, 6}}}};
     CHECK(decision.promised == promised);
 
     // A newer value from the router makes older ones late.
     reader.rule.kind = Kind::newest_only;
-    note_newer(retained, reader);
-    Decision ordered;
-    decide(retained, reader, ordered);
-    CHECK(ordered.owed.empty());
+    CHECK(reader.search(retained).owed.empty());
 }
 
 TEST_CASE("a writer that lives itself and is relayed as well is asked first") {
     Reader reader = new_reader().writer_sends(1, 2, 3);
-    reader.living.begin()->second.relayed = {{numbers(1, 9), writer(9)}};
-    Decision decision;
-    decide(std::vector<store::ListedSample>{Stored(1, 1, 1), Stored(2, 1, 2)}, reader, decision);
+    reader.shares.begin()->second.relayed = {{numbers(1, 9), source(9)}};
+    const Decision decision = reader.search({Stored(1, 1, 1), Stored(2, 1, 2)});
     CHECK(decision.owed.empty());
-    CHECK(decision.promised.at(writer(9)) == std::vector<ArrivalRange>{{1, 1}});
-    CHECK(decision.promised.at(writer(1)) == std::vector<ArrivalRange>{{2, 2}});
+    CHECK(decision.promised.at(source(9)) == ArrivalSet{{1, 1}});
+    CHECK(decision.promised.at(source(1)) == ArrivalSet{{2, 2}});
 }
 
-TEST_CASE("a claim that accepts runs decides on them as on their samples") {
+TEST_CASE("a round that accepts runs decides on them as on their samples") {
     std::mt19937 random(1);
     const auto one_in = [&](unsigned count) { return random() % count == 0; };
     int accepted = 0;
     for (int round = 0; round < 2'000; ++round) {
-        Reader reader({{one_in(8) ? 3U : 1U, one_in(8) ? 7U : 10U}});
-        if (one_in(8)) reader.missing = {{1, 2}, {4, 10}};
-        reader.sources[writer(1)] = {.is_foreign = one_in(8), .is_withheld = one_in(4)};
-        reader.sources[writer(2)] = {.is_observed = one_in(8), .has_successor = one_in(4)};
-        if (one_in(4)) reader.living[writer(1)].history = numbers(3, one_in(2) ? 2 : 4);
-        if (one_in(8)) reader.doubts.lacks[writer(2)] = {7};
-        if (one_in(8)) reader.released[writer(2)] = 7;
-        if (one_in(8)) reader.acknowledged = {{2, 3}};
+        Reader reader(ArrivalSet{{one_in(8) ? 3U : 1U, one_in(8) ? 7U : 10U}});
+        if (one_in(8)) reader.reader.missing = {{1, 2}, {4, 10}};
+        reader.writers[source(1)] = {.is_foreign = one_in(8), .is_withheld = one_in(4)};
+        reader.writers[source(2)] = {.is_observed = one_in(8), .has_successor = one_in(4)};
+        if (one_in(4)) reader.shares[source(1)].history = numbers(3, one_in(2) ? 2 : 4);
+        if (one_in(8)) reader.reader.doubts.lacks[source(2)] = {7};
+        if (one_in(8)) reader.reader.released[source(2)] = 7;
+        if (one_in(8)) reader.reader.acknowledged = {{2, 3}};
         if (one_in(8)) reader = std::move(reader).had_newer(100);
-        if (one_in(4)) reader.last_word.note(7, reader.value_of(Stored(0, 1, 0).at(50)));
-        reader.has_unrecorded_writer = one_in(8);
+        if (one_in(4)) reader.known.note(7, reader.round().value_of(Stored(0, 1, 0).at(50)));
+        reader.gaps.has_unrecorded_writer = one_in(8);
         if (!reader.judges_runs_alike({1, 10})) continue;
         ++accepted;
 
-        std::vector<store::ListedSample> samples;
+        Samples samples;
         for (int n = 1; n <= 10; ++n) {
             const auto nth = static_cast<Arrival>(n);
             samples.push_back(Stored(nth, n <= 5 ? 1 : 2, n).at(94 + n).of_instance(nth));
         }
-        std::vector<store::ListedSample> runs{samples[0], samples[5]};
+        Samples runs{samples[0], samples[5]};
         runs[0].run = runs[1].run = 5;
-        Decision singly;
-        Decision in_runs;
-        decide(samples, reader, singly);
-        decide(runs, reader, in_runs);
+        const Decision singly = reader.search(samples);
+        const Decision in_runs = reader.search(runs);
         REQUIRE(in_runs.owed == singly.owed);
         REQUIRE(in_runs.spans == singly.spans);
         REQUIRE(in_runs.counts == singly.counts);

@@ -1,61 +1,15 @@
 // A Delivery without a participant or a store.
 #include "service/replay/delivery.hpp"
 
+#include "service/fake_facts.hpp"
 #include "support/service_context.hpp"
 
 #include <catch2/catch.hpp>
 
 namespace delivery_test {
 
-using namespace durability;
-using namespace durability::service;
+using namespace fake_facts;
 using namespace std::chrono_literals;
-
-constexpr Guid source_id{{}, EntityId{0x103}};
-constexpr Guid reader_id{{}, EntityId{0x104}};
-
-// A domain whose only writer has ended.
-struct Facts : DeliveryFacts {
-    SourceStanding source;
-    MonoTime hold{MonoTime::min()};
-
-    rtps::ReplayWriter idle{EntityId{}, 1};
-
-    std::optional<Pair::Traits> traits(const SourceWriter&, const LateReader&) const override {
-        return {};
-    }
-    Window window(const SourceWriter&, const LateReader&) const override { return {}; }
-    std::map<std::string, Guid> newer_frames(const ServedGroup&,
-                                             const Guid&,
-                                             const std::set<std::string>&,
-                                             const LateReader&) const override {
-        return {};
-    }
-    std::set<std::string> frames_of(const Guid&) const override { return {}; }
-    bool has_unseen_writer(const LateReader&, bool) const override { return false; }
-    WriterEvidence evidence(const Guid&, const LateReader&, MonoTime) const override { return {}; }
-    SourceStanding standing(const ServedGroup&, const Guid&, const LateReader&) const override {
-        return source;
-    }
-    std::vector<const ServedGroup*> rivals(const ServedGroup& group,
-                                           const LateReader&) const override {
-        return {&group};
-    }
-    MonoTime hold_until(const ServedGroup&, const LateReader&) const override { return hold; }
-    std::vector<Guid> awaited_launches(const ServedGroup&,
-                                       const LateReader&,
-                                       MonoTime) const override {
-        return {};
-    }
-    MonoTime returning_until(const ServedGroup&) const override { return MonoTime::min(); }
-    MonoTime last_newcomer(const LateReader&) const override { return MonoTime::min(); }
-    bool expects_writers(const LateReader&, MonoTime) const override { return false; }
-    Precedence precedence(const ServedGroup&, const LateReader&, MonoTime) const override {
-        return {};
-    }
-    std::string describe_daemon(const GuidPrefix&) const override { return {}; }
-    const rtps::ReplayWriter& replay_writer(const ServedGroup&) const override { return idle; }
-};
 
 struct Bench : test::ServiceContext {
     Facts facts;

@@ -118,13 +118,13 @@ TEST_CASE("what a reader has had and what it misses go together") {
     // A new reader misses everything.
     reader.come(10);
     CHECK(reader.is_there());
-    CHECK(reader.missing == std::vector<ArrivalRange>{{1, 10}});
+    CHECK(reader.missing == ArrivalSet{{1, 10}});
     reader.miss_only({{4, 5}});
     // What comes while it is there it has live.
     reader.go(20);
-    CHECK(reader.missing == std::vector<ArrivalRange>{{4, 5}});
+    CHECK(reader.missing == ArrivalSet{{4, 5}});
     reader.come(30);
-    CHECK(reader.missing == std::vector<ArrivalRange>{{4, 5}, {21, 30}});
+    CHECK(reader.missing == ArrivalSet{{4, 5}, {21, 30}});
     reader.miss_only({});
     CHECK(reader.is_everything());
     // Nothing came while it was away.
@@ -136,7 +136,7 @@ TEST_CASE("what a reader has had and what it misses go together") {
     reader.add_unconfirmed({{Guid{}, 35}});
     reader.go(40);
     reader.come(50);
-    CHECK(reader.missing == std::vector<ArrivalRange>{{36, 50}});
+    CHECK(reader.missing == ArrivalSet{{36, 50}});
     CHECK(reader.unconfirmed.empty());
 }
 
@@ -145,7 +145,7 @@ TEST_CASE("what was sent counts as acknowledged once it is not missing, also aft
     reader.come(20);
     reader.send({{3, 8}, {12, 20}});
     reader.miss_only({{15, 20}});
-    CHECK(reader.acknowledged == std::vector<ArrivalRange>{{3, 8}, {12, 14}});
+    CHECK(reader.acknowledged == ArrivalSet{{3, 8}, {12, 14}});
     const Buffer key = acknowledged_key(EntityId{0x102}, {});
     const Buffer value = encode_acknowledged({{Guid{}, reader}});
     CHECK(decode_acknowledged(key, value).value().readers.at({}).acknowledged ==
@@ -161,31 +161,16 @@ TEST_CASE("what was sent counts as acknowledged once it is not missing, also aft
     CHECK_FALSE(decode_covered(key, value));
 }
 
-TEST_CASE("ranges of arrivals are subtracted as sets") {
-    constexpr unsigned arrivals = 6;
-    const auto ranges_of = [](unsigned bits) {
-        std::vector<ArrivalRange> ranges;
-        for (unsigned bit = 0; bit < arrivals; ++bit) {
-            if ((bits >> bit & 1U) != 0) append(ranges, bit + 1);
-        }
-        return ranges;
-    };
-    for (unsigned one = 0; one < 1U << arrivals; ++one) {
-        for (unsigned other = 0; other < 1U << arrivals; ++other)
-            REQUIRE(without(ranges_of(one), ranges_of(other)) == ranges_of(one & ~other));
-    }
-}
-
 TEST_CASE("of many holes the last ones are taken for one") {
     std::vector<ArrivalRange> holes;
     for (Arrival arrival = 2; arrival <= 400; arrival += 2)
         append(holes, arrival);
     Covered reader;
     reader.come(1'000);
-    reader.miss_only(holes);
-    REQUIRE(reader.missing.size() == Covered::most_missing);
-    CHECK(reader.missing.front() == ArrivalRange{2, 2});
-    CHECK(reader.missing.back() == ArrivalRange{128, 400});
+    reader.miss_only(ArrivalSet(holes));
+    REQUIRE(reader.missing.ranges().size() == Covered::most_missing);
+    CHECK(reader.missing.ranges().front() == ArrivalRange{2, 2});
+    CHECK(reader.missing.ranges().back() == ArrivalRange{128, 400});
 }
 
 TEST_CASE("what had arrived is known for every time, more exactly for the last minutes") {

@@ -13,23 +13,24 @@ std::optional<Arrival> Covered::unconfirmed_after(const Guid& source) const {
     return first;
 }
 
-// After a restart, only a range from the first arrival is taken for a history that it lacks.
+// After a restart, only a range from the first arrival is taken for a history that the reader
+// lacks.
 Arrival Covered::in_doubt_after() const {
     if (lacked_through) return *lacked_through;
-    return missing.empty() || missing.back().first == 1 ? until : missing.back().first - 1;
+    const Arrival last_range = missing.empty() ? 1 : missing.ranges().back().first;
+    return last_range == 1 ? until : last_range - 1;
 }
 
 void Covered::come(Arrival last) {
     lacked_through.reset();
     if (is_there()) return;
-    if (last > until) missing.push_back({until + 1, last});
-    miss_only(std::exchange(missing, {}));
+    miss_also({until + 1, last});
     until = store::max_arrival;
 }
 
 void Covered::begin() {
     is_begun = true;
-    in_flight.clear();
+    in_flight = {};
 }
 
 void Covered::go(Arrival last) {
@@ -38,63 +39,40 @@ void Covered::go(Arrival last) {
     for (const auto& [source, after] : std::exchange(unconfirmed, {})) {
         if (after < last) add_missing({after + 1, last});
     }
-    miss_only(std::exchange(missing, {}));
-    until = missing.empty() ? last : std::max(last, missing.back().last);
+    miss_only(missing);
+    until = std::max(last, missing.last());
     // A round may have begun after the reader was last heard.
-    if (last < until) missing.push_back({last + 1, until});
-    miss_only(std::exchange(missing, {}));
+    miss_also({last + 1, until});
 }
 
-void Covered::miss_only(std::vector<ArrivalRange> ranges) {
-    missing = merge(std::move(ranges));
-    if (missing.size() > most_missing) {
-        missing[most_missing - 1].last = missing.back().last;
-        missing.resize(most_missing);
-    }
-    std::ranges::copy(without(in_flight, missing), std::back_inserter(acknowledged));
-    acknowledged = merge(std::move(acknowledged));
-    if (acknowledged.size() > most_acknowledged)
-        acknowledged.erase(acknowledged.begin(), acknowledged.end() - most_acknowledged);
+void Covered::miss_only(ArrivalSet arrivals) {
+    missing = std::move(arrivals);
+    missing.fill_last_holes(most_missing);
+    acknowledged.add(in_flight.without(missing));
+    acknowledged.drop_first_ranges(most_acknowledged);
+}
+
+void Covered::miss_also(ArrivalRange range) {
+    missing.add(range);
+    miss_only(missing);
 }
 
 void Covered::add_missing(ArrivalRange range) {
     if (!is_there() || range.first > range.last) return;
-    if (!lacked_through) lacked_through = missing.empty() ? 0 : missing.back().last;
-    missing.push_back(range);
-    miss_only(std::exchange(missing, {}));
+    if (!lacked_through) lacked_through = missing.last();
+    miss_also(range);
 }
 
-void Covered::send(const std::vector<ArrivalRange>& ranges) {
-    acknowledged = without(acknowledged, ranges);
-    std::ranges::copy(ranges, std::back_inserter(in_flight));
-    in_flight = merge(std::move(in_flight));
+void Covered::add_undelivered(const ArrivalSet& arrivals) {
+    for (const ArrivalRange& range : arrivals.ranges())
+        missing.add(ArrivalRange{range.first, std::min(range.last, until)});
+    miss_only(missing);
+    acknowledged = acknowledged.without(arrivals);
 }
 
-bool is_in(const std::vector<ArrivalRange>& ranges, Arrival arrival) {
-    const auto range = std::ranges::lower_bound(ranges, arrival, {}, &ArrivalRange::last);
-    return range != ranges.end() && range->first <= arrival;
-}
-
-ArrivalRange span_of(ArrivalRange one, ArrivalRange other) {
-    return {std::min(one.first, other.first), std::max(one.last, other.last)};
-}
-
-std::vector<ArrivalRange> without(const std::vector<ArrivalRange>& ranges,
-                                  const std::vector<ArrivalRange>& removed) {
-    std::vector<ArrivalRange> rest;
-    for (ArrivalRange range : ranges) {
-        auto cut = std::ranges::lower_bound(removed, range.first, {}, &ArrivalRange::last);
-        for (; cut != removed.end() && cut->last < range.last; ++cut) {
-            if (range.first < cut->first) rest.push_back({range.first, cut->first - 1});
-            range.first = cut->last + 1;
-        }
-        if (cut == removed.end()) {
-            rest.push_back(range);
-        } else if (range.first < cut->first) {
-            rest.push_back({range.first, std::min(range.last, cut->first - 1)});
-        }
-    }
-    return rest;
+void Covered::send(const ArrivalSet& arrivals) {
+    acknowledged = acknowledged.without(arrivals);
+    in_flight.add(arrivals);
 }
 
 void note_unconfirmed(Covered::Unconfirmed& sources, const Guid& source, Arrival after) {

@@ -1,23 +1,22 @@
-// What a late reader need not be given: what it has had, and what it was there for when a living
-// writer sent it. One set of arrivals (semantics.md, section 7). Plain values.
+// One reader's progress with one replay writer (semantics.md, section 7): the arrivals that it has
+// had from the daemon or was present for, and the doubts that a restart must keep. Plain values.
 #pragma once
 
-#include "model/sample.hpp"
+#include "service/core/arrival_set.hpp"
 #include "store/api/commands.hpp"
 
 #include <map>
 #include <optional>
-#include <vector>
 
 namespace durability::service {
 
 struct Covered {
-    // Everything that arrived up to here, but for `missing`. max_arrival: the reader is there, and
-    // what comes is live for it. A reader that was never there has 0.
+    // The reader has the arrivals up to this one, except `missing`. max_arrival: the reader is
+    // present, and gets new samples from their writers. 0: the reader was never present.
     Arrival until{0};
-    std::vector<ArrivalRange> missing;  // ascending; at most most_missing of them
+    ArrivalSet missing;  // at most `most_missing` ranges
     static constexpr std::size_t most_missing = 64;
-    // This daemon has decided on it, and goes on with it whoever else is there.
+    // This daemon has begun to serve the reader, and continues whichever other daemon appears.
     bool is_begun{false};
     // Set while a sample that the daemon sent may have followed a newer one at the reader. Only
     // samples that arrived after this one can be the newer.
@@ -28,13 +27,13 @@ struct Covered {
     using Unconfirmed = std::map<Guid, Arrival>;
     Unconfirmed unconfirmed{};
     static constexpr std::size_t most_unconfirmed = 16;
-    // What the reader has from the daemon and has acknowledged, which it never lacks. Ascending. A
+    // What the reader has from the daemon and has acknowledged, which it never lacks. A
     // range may span the arrivals of other groups. Beyond most_acknowledged the oldest are
     // forgotten.
-    std::vector<ArrivalRange> acknowledged{};
+    ArrivalSet acknowledged{};
     static constexpr std::size_t most_acknowledged = 16'384;
     // What the daemon is sending. It is acknowledged once it leaves `missing`. Not stored.
-    std::vector<ArrivalRange> in_flight{};
+    ArrivalSet in_flight{};
     // The writers whose end makes the reader dispose their instances. The reader may have their
     // samples after that arrival from the writers themselves.
     std::map<Guid, Arrival> autodisposing{};
@@ -51,15 +50,17 @@ struct Covered {
     void come(Arrival last);
     // This daemon decides on the reader's history, whichever other daemon appears.
     void begin();
-    // When it was last heard, that had arrived.
+    // The reader's lease has expired. `last` was the last arrival when the reader was last heard.
     void go(Arrival last);
-    // With more ranges than most_missing the last one holds more than is missing: what lies there
-    // is decided on anew.
-    void miss_only(std::vector<ArrivalRange> ranges);
+    // Sets `missing`. Beyond `most_missing` ranges the last one also holds arrivals that the reader
+    // has, which are then judged again.
+    void miss_only(ArrivalSet arrivals);
+    // No writer has sent these samples, so the reader misses them although it was present.
+    void add_undelivered(const ArrivalSet& arrivals);
     // For a doubt, just before go(). Does nothing for an empty range, or if the reader has left.
     void add_missing(ArrivalRange range);
-    // The ranges, which are ascending, are sent now. Their samples must be in `missing`.
-    void send(const std::vector<ArrivalRange>& ranges);
+    // The daemon sends these arrivals now. Their samples must be in `missing`.
+    void send(const ArrivalSet& arrivals);
     // More than most_unconfirmed sources become one entry for all.
     void add_unconfirmed(const Unconfirmed& more);
     // Adds to `unconfirmed` and `unordered_after`, or with `replaces` sets them. Returns whether
@@ -67,14 +68,10 @@ struct Covered {
     bool note_doubts(const Unconfirmed& sources, Arrival unordered, bool replaces);
 
     friend bool operator==(const Covered&, const Covered&) = default;
-};
 
-// `ranges` is ascending.
-[[nodiscard]] bool is_in(const std::vector<ArrivalRange>& ranges, Arrival arrival);
-[[nodiscard]] ArrivalRange span_of(ArrivalRange one, ArrivalRange other);
-// Both are ascending.
-[[nodiscard]] std::vector<ArrivalRange> without(const std::vector<ArrivalRange>& ranges,
-                                                const std::vector<ArrivalRange>& removed);
+  private:
+    void miss_also(ArrivalRange range);
+};
 
 // Keeps the earliest arrival of each source.
 void note_unconfirmed(Covered::Unconfirmed& sources, const Guid& source, Arrival after);

@@ -36,10 +36,10 @@ bool read_process_key(ByteView key, std::uint8_t kind, EntityId& writer, GuidPre
     return in.ok() && in.remaining() == 0;
 }
 
-void write_arrivals(ByteWriter& out, const std::vector<ArrivalRange>& ranges) {
-    out.varint(ranges.size());
+void write_arrivals(ByteWriter& out, const ArrivalSet& arrivals) {
+    out.varint(arrivals.ranges().size());
     Arrival end = 0;
-    for (const ArrivalRange& range : ranges) {
+    for (const ArrivalRange& range : arrivals.ranges()) {
         out.varint(range.first - end);
         out.varint(range.last - range.first);
         end = range.last;
@@ -47,19 +47,16 @@ void write_arrivals(ByteWriter& out, const std::vector<ArrivalRange>& ranges) {
 }
 
 // False: there are more than `most` ranges, or they do not ascend up to `last`.
-bool read_arrivals(ByteReader& in,
-                   std::size_t most,
-                   Arrival last,
-                   std::vector<ArrivalRange>& ranges) {
+bool read_arrivals(ByteReader& in, std::size_t most, Arrival last, ArrivalSet& arrivals) {
     const std::uint64_t count = in.varint();
-    ranges.clear();
+    arrivals = {};
     Arrival end = 0;
     for (std::uint64_t i = 0; i < count && in.ok(); ++i) {
         const std::uint64_t hole = in.varint();
         const std::uint64_t more = in.varint();
         if (count > most || hole == 0 || hole > last - end || more > last - end - hole)
             return false;
-        ranges.push_back({end + hole, end + hole + more});
+        arrivals.add(ArrivalRange{end + hole, end + hole + more});
         end += hole + more;
     }
     return true;
@@ -332,15 +329,15 @@ std::optional<ProcessCovered> decode_acknowledged(ByteView key, ByteView bytes) 
     Covered* reader = nullptr;
     while (in.ok() && in.remaining() > 0) {
         const Guid guid = guid_from_octets(in.octets<16>());
-        std::vector<ArrivalRange> ranges;
-        if (!read_arrivals(in, Covered::most_acknowledged, store::max_arrival - 1, ranges))
+        ArrivalSet arrivals;
+        if (!read_arrivals(in, Covered::most_acknowledged, store::max_arrival - 1, arrivals))
             return std::nullopt;
         if (guid.entity.is_writer()) {
-            if (reader == nullptr || ranges.size() != 1) return std::nullopt;
-            reader->autodisposing[guid] = ranges.front().first - 1;
+            if (reader == nullptr || arrivals.ranges().size() != 1) return std::nullopt;
+            reader->autodisposing[guid] = arrivals.first() - 1;
         } else {
             reader = &result.readers[guid];
-            reader->acknowledged = std::move(ranges);
+            reader->acknowledged = std::move(arrivals);
         }
     }
     return finished(in, std::move(result));

@@ -14,10 +14,6 @@ struct ServePolicy {
         crash
     };
     Outlives outlives{Outlives::any_end};
-    // A reader that may lack a sample gets it again. False: the daemon stays silent when in doubt.
-    bool resends_in_doubt{true};
-    // A live writer serves its readers itself, and its value wins however old it is.
-    bool defers_to_live_writers{false};
     // Other daemons get the samples, and may serve this host's readers.
     bool is_shared_with_daemons{true};
     // The replay writer is announced only while it has something to serve.

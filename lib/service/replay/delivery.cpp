@@ -43,7 +43,10 @@ void Delivery::enter(LateReader& reader, State state, std::string_view reason) {
                                              reason));
     }
     reader.state = state;
-    if (state == State::done) reader.claim = {};
+    if (state != State::done) return;
+    reader.request = {};
+    reader.round = {};
+    reader.settling.end_round();
 }
 
 std::vector<DeliveryAction> Delivery::take_actions() {
@@ -98,7 +101,7 @@ void Delivery::add_reader(LateReader added, Now now) {
     const Guid guid = added.data.guid;
     LateReader& reader = readers_.emplace(guid, std::move(added)).first->second;
     reader.appeared = now.mono;
-    reader.rule = ordering_rule(group_, reader);
+    reader.rule = decider_for(group_, reader).ordering(group_, reader);
     if (reader.has_other_type && reader.data.qos.durability != DurabilityKind::volatile_)
         return refuse(reader, other_type, cure_of_other_type, now);
     if (!reader.wants_history()) {
@@ -131,10 +134,9 @@ void Delivery::add_reader(LateReader added, Now now) {
                                now.mono > group_.opened &&
                                group_.meta.key.durability > DurabilityKind::transient_local;
     if (reader.entry == LateReader::Entry::returned ||
-        ((is_found_late || !group_.policy.resends_in_doubt) &&
-         !reader.location.is_on_this_machine()))
+        ((is_found_late || group_.policy.is_cover()) && !reader.location.is_on_this_machine()))
         reader.link_settles = after(now.mono, Timing::periodic_repair);
-    if (!group_.policy.resends_in_doubt && reader.entry != LateReader::Entry::returned)
+    if (group_.policy.is_cover() && reader.entry != LateReader::Entry::returned)
         reader.host_poll = LateReader::HostPoll::possible;
     begin_waiting(reader, now.mono);
     if (is_present(reader)) return;
@@ -148,14 +150,13 @@ void Delivery::recognize(LateReader& reader, MonoTime now) {
     if (known != nullptr) {
         reader.entry = known->is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
         reader.has_replay = true;
-        if (!known->is_there()) reader.claim.left_at = known->in_doubt_after();
+        if (!known->is_there()) reader.request.left_at = known->in_doubt_after();
         // A reader that stayed matched sends no new ACKNACK to show that its type fits. A replay to
         // an unmatched Cyclone DDS reader would affect its siblings, so it must have made progress.
-        if (!reader.shares_position() || known->is_begun || known->missing.empty() ||
-            known->missing.front().first > 1)
+        if (!reader.shares_position() || known->is_begun || !known->missing.contains(1))
             reader.types_may_differ = false;
         // A reader that the daemon finds late may have been out of the writers' reach as well.
-        if (known->is_there() && !reader.is_daemon() && group_.policy.resends_in_doubt &&
+        if (known->is_there() && decider_for(group_, reader).has_windows() &&
             now > after(group_.opened, Timing::unreachable)) {
             reader.present_since = group_.opened;
             const Arrival opened = progress_.arrival_at(group_.opened);
@@ -192,14 +193,11 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
     reader.data.qos.durability = immutable;
     // A participant counts as confined until the daemon has heard it by multicast.
     if (reader.has_decided && reader.location.is_confined && !announced.location.is_confined) {
-        Reordering& order = reader.settling.doubts().order;
         for (const Guid& source : group_.authors) {
-            order.competing.insert(source);
-            if (!facts_.standing(group_, source, reader).is_foreign ||
-                facts_.standing(group_, source, announced).is_foreign)
-                continue;
-            resend(reader.data.guid, source);
-            if (reader.has_replay) order.overtaken.insert(source);
+            const bool is_new_in_reach = facts_.writer_state(group_, source, reader).is_foreign &&
+                                         !facts_.writer_state(group_, source, announced).is_foreign;
+            if (is_new_in_reach) resend(reader.data.guid, source);
+            reader.settling.on_unconfined(source, is_new_in_reach && reader.has_replay);
         }
     }
     reader.location = announced.location;
@@ -243,10 +241,9 @@ void Delivery::on_host_answered(const Guid& reader, MonoTime now) {
 
 void Delivery::note_progress(const LateReader& reader) {
     if (reader.state != State::monitoring && reader.state != State::sending) return;
-    std::vector<ArrivalRange> left = reader.tail();
+    ArrivalSet left = reader.tail();
     if (reader.state == State::sending)
-        std::ranges::copy(facts_.replay_writer(group_).unacknowledged(reader.data.guid),
-                          std::back_inserter(left));
+        left.add(ArrivalSet(facts_.replay_writer(group_).unacknowledged(reader.data.guid)));
     progress_.of(key_, reader.data.guid).miss_only(std::move(left));
 }
 
@@ -260,7 +257,7 @@ void Delivery::save_progress() {
 void Delivery::on_stop(MonoTime now) {
     const Arrival reached = progress_.arrival_at(now - 2 * Timing::unreachable);
     for (const auto& [guid, reader] : readers_) {
-        if (group_.policy.resends_in_doubt && is_present(reader) && !reader.is_daemon() &&
+        if (decider_for(group_, reader).has_windows() && is_present(reader) &&
             !reader.location.is_on_this_machine() && reached < progress_.arrival_at(now))
             progress_.of(key_, guid).add_unconfirmed({{guid, reached}});
     }
@@ -273,7 +270,7 @@ void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
     note_progress(late);
     // Writers had no time to repair the last samples. The record has the open windows.
     const Arrival last = progress_.arrival_at(last_heard);
-    if (group_.policy.resends_in_doubt)
+    if (!group_.policy.is_cover())
         progress_.of(key_, reader)
             .add_missing({progress_.arrival_at(last_heard - Timing::unreachable) + 1, last});
     for (const auto& [source, lack] : late.settling.doubts().lacks)
@@ -285,9 +282,9 @@ void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
 
 void Delivery::begin_waiting(LateReader& reader, MonoTime now) {
     reader.waiting_since = now;
-    reader.claim.rule = reader.rule = ordering_rule(group_, reader);
+    reader.rule = decider_for(group_, reader).ordering(group_, reader);
     reader.launch_asked = MonoTime::min();
-    for (const ServedGroup* group : facts_.rivals(group_, reader)) {
+    for (const ServedGroup* group : facts_.competing_groups(group_, reader)) {
         for (const auto& [guid, writer] : group->writers)
             reader.settling.ask(scope(reader, now), writer);
     }
@@ -312,22 +309,18 @@ void Delivery::on_writer_ended(const EndedWriter& ended, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
         if (!reader.wants_history()) continue;
         reader.settling.on_end(scope(reader, now), ended);
-        // Its last value may still be sent in the open tail.
-        if (const auto known = reader.claim.sources.find(ended.source);
-            ended.group == &group_ && known != reader.claim.sources.end()) {
-            known->second.autodisposed_at =
-                facts_.standing(group_, ended.source, reader).autodisposed_at;
-            known->second.has_ended = true;
-            if (known->second.may_dispose()) reader.may_get_dispose = true;
-        }
+        if (ended.group != &group_ || reader.state == State::done) continue;
+        // The writer's last value may still be sent in the open tail.
+        reader.round.on_writer_ended(
+            ended.source, facts_.writer_state(group_, ended.source, reader).autodisposed_at);
+        if (reader.round.writer(ended.source).may_dispose()) reader.may_get_dispose = true;
     }
 }
 
 void Delivery::on_live(const Guid& reader, const LiveSample& live, std::size_t superseded) {
     LateReader& late = readers_.at(reader);
     // A waiting reader's search finds the sample in the store.
-    if (late.claim.rule.drops_older() && late.state != State::waiting)
-        late.claim.last_word.note(live.instance, value_of(live));
+    if (late.state != State::waiting) late.round.on_live_sample(live);
     late.note_superseded(superseded);
 }
 
@@ -337,7 +330,7 @@ void Delivery::on_put(std::span<const Guid> sources, bool is_new) {
         for (const Guid& source : sources) {
             if (is_new || reader.location.is_confined) resend(guid, source);
             // A search that is under way would find only some of the samples. The next finds all.
-            if (is_new && reader.state == State::deciding) reader.claim.postponed.insert(source);
+            if (is_new && reader.state == State::deciding) reader.round.postpone(source);
         }
     }
 }

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "service/core/writer_news.hpp"
-#include "service/replay/history_search.hpp"
+#include "service/replay/round/history_search.hpp"
 
 #include <map>
 #include <optional>
@@ -79,7 +79,7 @@ class Delivery {
     void serve_nothing(LateReader& reader, std::string reason);
     void note_progress(const LateReader& reader);
     void refuse(LateReader& reader, std::string_view reason, std::string_view cure, Now now);
-    [[nodiscard]] Settling::Scope scope(const LateReader& reader, MonoTime now) const {
+    [[nodiscard]] ReaderScope scope(const LateReader& reader, MonoTime now) const {
         return {reader, group_, facts_, progress_, context_.timing(), now};
     }
     // Whether the reader's progress says where its history ends.
@@ -98,7 +98,6 @@ class Delivery {
     void reopen(LateReader& reader, MonoTime now);
     [[nodiscard]] bool is_left_to_other(LateReader& reader, MonoTime now);
     [[nodiscard]] Circumstances circumstances(const LateReader& reader, MonoTime now) const;
-    [[nodiscard]] MonoTime launch_until(const LateReader& reader) const;
     [[nodiscard]] Waiting wait_and_probe(LateReader& reader,
                                          const Circumstances& known,
                                          MonoTime now);

@@ -3,9 +3,9 @@
 
 #include "rtps/replay_writer.hpp"
 #include "service/peers/precedence.hpp"
-#include "service/replay/delivery_rule.hpp"
 #include "service/replay/pair.hpp"
 #include "service/replay/reader_progress.hpp"
+#include "service/replay/round/round_input.hpp"
 
 #include <optional>
 #include <string>
@@ -14,6 +14,7 @@
 
 namespace durability::service {
 
+class Decider;
 struct LateReader;
 
 // Questions without side effects. DomainFacts answers them; tests have answers of their own.
@@ -33,15 +34,15 @@ class DeliveryFacts {
     [[nodiscard]] virtual WriterEvidence evidence(const Guid& writer,
                                                   const LateReader& reader,
                                                   MonoTime since) const = 0;
-    [[nodiscard]] virtual SourceStanding standing(const ServedGroup& group,
-                                                  const Guid& source,
-                                                  const LateReader& reader) const = 0;
+    [[nodiscard]] virtual WriterState writer_state(const ServedGroup& group,
+                                                   const Guid& source,
+                                                   const LateReader& reader) const = 0;
     // Whether a writer that matches the reader may have values that the daemon does not record.
     // `counts_unheard`: also a recorded writer that has not said yet whether it has samples.
     [[nodiscard]] virtual bool has_unseen_writer(const LateReader& reader,
                                                  bool counts_unheard) const = 0;
     // The groups whose values compete with those of `group` at the reader, `group` included.
-    [[nodiscard]] virtual std::vector<const ServedGroup*> rivals(
+    [[nodiscard]] virtual std::vector<const ServedGroup*> competing_groups(
         const ServedGroup& group, const LateReader& reader) const = 0;
     // Of the source's `frames` on a tf_static topic, those that must not reach the reader, each
     // with a source of a newer value.
@@ -71,6 +72,24 @@ class DeliveryFacts {
     [[nodiscard]] virtual std::string describe_daemon(const GuidPrefix& daemon) const = 0;
     [[nodiscard]] virtual const rtps::ReplayWriter& replay_writer(
         const ServedGroup& open) const = 0;
+};
+
+// One reader of a delivery and its surroundings, for the duration of one call.
+struct ReaderScope {
+    const LateReader& reader;
+    const ServedGroup& group;
+    const DeliveryFacts& facts;
+    const ReaderProgress& progress;
+    Timing timing;
+    MonoTime now;
+
+    [[nodiscard]] const Decider& decider() const;
+    [[nodiscard]] std::vector<const ServedGroup*> competing_groups() const {
+        return facts.competing_groups(group, reader);
+    }
+    [[nodiscard]] WriterEvidence evidence(const Guid& writer, const Pair& pair) const {
+        return facts.evidence(writer, reader, pair.window().since);
+    }
 };
 
 namespace action {
@@ -109,7 +128,7 @@ struct Resume {
 struct ExpectSingleReader {};
 struct Close {
     Guid reader;
-    std::vector<ArrivalRange> send;
+    ArrivalSet send;
 };
 
 }  // namespace action

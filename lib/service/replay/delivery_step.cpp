@@ -1,8 +1,8 @@
 // The way of a reader from waiting to done.
 #include "discovery/peer_facts.hpp"
-#include "model/map_topics.hpp"
+#include "service/replay/circumstances.hpp"
 #include "service/replay/delivery.hpp"
-#include "service/rules/topic_kind.hpp"
+#include "service/replay/round/input_builder.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -27,7 +27,7 @@ bool blocks_siblings(const LateReader* monitoring) {
 bool would_reach_sibling(const std::map<Guid, LateReader>& readers) {
     const bool has_resend = std::ranges::any_of(readers, [](const auto& entry) {
         return entry.second.state == LateReader::State::decided &&
-               entry.second.claim.is_resend_only;
+               entry.second.request.is_resend_only;
     });
     return std::ranges::any_of(readers, [&](const auto& entry) {
         const LateReader& reader = entry.second;
@@ -44,21 +44,6 @@ std::string summary_of(const Decision& decision) {
     }
     if (parts.empty()) return "nothing is stored for the reader";
     return fmt::format("{}", fmt::join(parts, "; "));
-}
-
-// A launch starts publishers beside the reader. The wait is bounded, so the reader cannot starve.
-MonoTime newcomers_until(const DeliveryFacts& facts, const LateReader& reader, MonoTime now) {
-    const MonoTime settled = std::max(reader.waiting_since, reader.link_settles);
-    const MonoTime found =
-        std::min(facts.last_newcomer(reader), after(settled, Timing::newcomer_writers));
-    const MonoTime until = after(found, Timing::newcomer_writers);
-    if (now < until || !facts.expects_writers(reader, now - Timing::unreachable)) return until;
-    return std::min(after(now, Timing::probe_answer), after(settled, Timing::unreachable));
-}
-
-// Whether the reader must end with the newest value. Another daemon orders the samples itself.
-bool wants_newest(const ServedGroup& group, const LateReader& reader) {
-    return (newest_value_wins(group) || reader.rule.drops_older()) && !reader.is_daemon();
 }
 
 Event order_unverified(const LateReader& reader, std::string writer, std::string effect) {
@@ -103,13 +88,13 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
     const Doubts& doubts = reader.settling.doubts();
     const auto is_relayed = [](const auto& share) { return !share.second.relayed.empty(); };
     const bool gives_way = (readers_.size() == 1 || !reader.shares_position()) &&
-                           std::ranges::none_of(reader.claim.living, is_relayed) &&
+                           std::ranges::none_of(reader.round.input().shares, is_relayed) &&
                            !(doubts.lacks.empty() && doubts.order.sent.empty());
     std::erase_if(decision.promised, [&](const auto& entry) {
         const Pair* const sender = reader.settling.sender_of(entry.first);
         if (sender == nullptr) {
-            std::ranges::copy(entry.second, std::back_inserter(reader.orphaned));
-            reader.claim.sources[entry.first].is_live = false;
+            reader.orphaned.add(entry.second);
+            reader.round.on_writer_silent(entry.first);
         }
         return sender == nullptr || sender->has_served() || gives_way;
     });
@@ -120,14 +105,11 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
         after(reader.waiting_since, Timing::periodic_repair + Timing::unreachable);
     if (!decision.deferred.empty() && reader.orphaned.empty() && now < earliest) return earliest;
 
-    for (const ArrivalRange& range : reader.orphaned) {
-        count_resent(group_, reader, range.last - range.first + 1);
-        reader.resend_reason = resend_after_short_life;
-    }
+    count_resent(group_, reader, reader.orphaned.count());
+    if (!reader.orphaned.empty()) reader.resend_reason = resend_after_short_life;
     decision.promised.clear();
-    std::vector<ArrivalRange> send = reader.tail();
-    decision.deferred.clear();
-    reader.orphaned.clear();
+    ArrivalSet send = reader.tail();
+    decision.deferred = reader.orphaned = {};
     if (reader.state == State::sending) {
         progress_.of(key_, reader.data.guid).send(send);
         actions_.emplace_back(action::Close{reader.data.guid, std::move(send)});
@@ -144,27 +126,28 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
 void Delivery::reopen(LateReader& reader, MonoTime now) {
     const Guid& guid = reader.data.guid;
     const bool is_released = std::ranges::any_of(reader.withheld, [&](const auto& entry) {
-        return !facts_.standing(group_, entry.first, reader).is_withheld;
+        return !facts_.writer_state(group_, entry.first, reader).is_withheld;
     });
-    Doubts& doubts = reader.settling.doubts();
+    const Doubts& doubts = reader.settling.doubts();
     // Another daemon serves the reader, or none can.
     if (!reader.reason.empty() && !is_released &&
         (doubts.lacks.empty() || doubts.reason == resend_after_drop))
-        doubts = {};
+        reader.settling.on_not_served();
     const auto is_sending = [&](const ServedGroup* group) {
         return group->state == ServedGroup::State::open &&
                facts_.replay_writer(*group).first_unacknowledged(guid);
     };
     // The order can be checked only when the reader has acknowledged the samples of all groups.
     const bool checks_order =
-        !doubts.order.empty() && std::ranges::none_of(facts_.rivals(group_, reader), is_sending);
+        !doubts.order.empty() &&
+        std::ranges::none_of(facts_.competing_groups(group_, reader), is_sending);
     if (!is_released && doubts.lacks.empty() && !checks_order) return;
     progress_.of(key_, guid).come(0);
     const std::string_view reason = doubts.lacks.empty() ? resend_after_reordering : doubts.reason;
     enter(reader, State::waiting, is_released ? "withheld samples are served now" : reason);
     begin_waiting(reader, now);
-    reader.claim.is_resend_only = !is_released;
-    if (checks_order) reader.claim.doubts.order = reader.settling.begin_round(now);
+    reader.request.is_resend_only = !is_released;
+    if (checks_order) reader.settling.begin_order_check(now);
 }
 
 // True: the reader is another daemon's for good. While that daemon may still fail, the reader
@@ -193,74 +176,16 @@ bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
     progress_.of(key_, reader.data.guid).miss_only({});
     progress_.save(key_);
     reader.left_until = MonoTime::min();
-    reader.settling.doubts() = {};
+    reader.settling.on_not_served();
     serve_nothing(reader, std::exchange(reader.reason, {}));
     return true;
 }
 
 Circumstances Delivery::circumstances(const LateReader& reader, MonoTime now) const {
-    // What no live writer sends may be outdated by a sample that the daemon has not seen yet.
-    const auto is_ours = [&](const Guid& source) {
-        const SourceStanding standing = facts_.standing(group_, source, reader);
-        return !standing.is_withheld && !(standing.is_live && may_keep_history(group_, source));
-    };
-    const bool is_state = wants_newest(group_, reader);
-    const bool may_be_outdated = is_state && std::ranges::any_of(group_.authors, is_ours);
-    Circumstances result;
-    // The keys of another group's samples show which of this group's they outdate.
-    result.type_is_asked_for =
-        std::ranges::any_of(facts_.rivals(group_, reader), [this](const ServedGroup* group) {
-            return group->types.is_awaited() && (group == &group_ || group->meta.key.keyed);
-        });
-    // A hidden replay writer sends nothing, so the reader need not know it.
-    result.knows_us = group_.is_hidden || (reader.knows_us && !reader.types_may_differ);
-    result.types_may_differ = reader.types_may_differ;
-    // A client of a discovery server acknowledges no announcement. A reliable reader speaks once it
-    // has matched, but not again after a restart of the daemon.
-    if (!reader.location.scope.servers.empty())
-        result.announcement_until = after(reader.appeared, Timing::server_relay);
+    Circumstances result =
+        circumstances_of(scope(reader, now), context_.groups.samples_taken(reader.data.topic));
     result.history_ends = is_present(reader);
-    result.other_service_until = reader.left_until;
-    const Reordering& order = reader.claim.doubts.order;
-    result.answers_until =
-        reader.settling.answers_until(scope(reader, now), may_be_outdated || !order.empty());
-    MonoTime& writers_until = result.returning_until = facts_.returning_until(group_);
-    // No repeat can correct what overwrites the value of a writer that keeps no history.
-    const bool is_latched = group_.meta.key.durability == DurabilityKind::transient_local;
-    const Duration search = is_latched ? Timing::endpoint_discovery : Timing::unreachable;
-    if (reader.precedes_daemon && reader.rule.kind != OrderingRule::Kind::log)
-        writers_until = std::max(writers_until, after(reader.present_since, search));
-    // A writer that is only behind the reader's link must not be taken for ended.
-    if (!reader.settling.autodisposing().empty())
-        writers_until = std::max(writers_until, reader.link_settles);
-    const bool is_resend = reader.claim.is_resend_only;
-    const bool has_lacks = !reader.settling.doubts().lacks.empty();
-    if (is_resend && !has_lacks &&
-        order.is_ruled_out(context_.groups.samples_taken(reader.data.topic)))
-        return result;
-    if (may_be_outdated || (is_state && is_resend)) {
-        writers_until = std::max({writers_until,
-                                  order.sent.empty() ? reader.link_settles : MonoTime::min(),
-                                  newcomers_until(facts_, reader, now)});
-    }
-    if (is_resend && !(has_lacks && group_.policy.is_cover())) return result;
-    result.publisher_until = facts_.hold_until(group_, reader);
-    // Many nodes use only the first map that they get.
-    if (may_be_outdated && is_map(group_.meta.key) && keeps_one_value(group_) &&
-        reader.settling.has_empty_writer(scope(reader, now)))
-        result.first_map_until = after(reader.waiting_since, Timing::first_map);
-    result.launch_until = launch_until(reader);
-    result.company_until = reader.siblings_until;
     return result;
-}
-
-// max(): the launches are still to be probed.
-MonoTime Delivery::launch_until(const LateReader& reader) const {
-    const bool is_asked = reader.launch_asked != MonoTime::min();
-    if (facts_.awaited_launches(group_, reader, is_asked ? reader.launch_asked : MonoTime::max())
-            .empty())
-        return MonoTime::min();
-    return is_asked ? after(reader.launch_asked, Timing::unreachable) : MonoTime::max();
 }
 
 // Launches are probed after all other waits, so that their answer is fresh when samples are sent.
@@ -270,7 +195,7 @@ Waiting Delivery::wait_and_probe(LateReader& reader, const Circumstances& known,
         for (const Guid& source : facts_.awaited_launches(group_, reader, MonoTime::max()))
             actions_.emplace_back(action::ProbeLaunch{source.prefix});
         reader.launch_asked = now;
-        return {Wait::launch, launch_until(reader)};
+        return {Wait::launch, launch_until(scope(reader, now))};
     }
     if (waiting.reason != Wait::launch && waiting.reason != Wait::nothing)
         reader.launch_asked = MonoTime::min();
@@ -325,19 +250,22 @@ MonoTime Delivery::start_ready(Now now) {
 void Delivery::start_deciding(LateReader& reader, MonoTime now) {
     Covered& progress = progress_.of(key_, reader.data.guid);
     progress.begin();
-    Claim& claim = reader.claim;
-    claim.rule = reader.rule = ordering_rule(group_, reader);
-    claim.policy = group_.policy;
-    claim.missing = progress.missing;
-    if (!reader.was_served_before()) claim.backlog = progress_.backlog();
-    claim.acknowledged = progress.acknowledged;
-    claim.samples_taken = context_.groups.samples_taken(group_.meta.key.topic);
-    if (!claim.is_resend_only) claim.released.merge(std::exchange(reader.withheld, {}));
-    search_->add(reader, scope(reader, now));
-    if (!claim.doubts.lacks.empty()) reader.resend_reason = claim.doubts.reason;
+    reader.rule = decider_for(group_, reader).ordering(group_, reader);
+    if (!reader.request.is_resend_only)
+        reader.request.released.merge(std::exchange(reader.withheld, {}));
+    const std::uint64_t samples_taken = context_.groups.samples_taken(group_.meta.key.topic);
+    const ReaderScope around = scope(reader, now);
+    reader.settling.begin_search(around, samples_taken);
+    reader.round = Round(build_round_input(around, progress, samples_taken), reader.round.newest());
+    search_->add(around);
+
+    const RoundInput& input = reader.round.input();
+    for (const auto& [source, writer] : input.writers)
+        reader.may_get_dispose = reader.may_get_dispose || writer.may_dispose();
+    if (!input.reader.doubts.lacks.empty()) reader.resend_reason = input.reader.doubts.reason;
     const Decision earlier = std::exchange(reader.decision, {});
-    if (claim.is_resend_only) reader.decision.counts = earlier.counts;
-    enter(reader, State::deciding, fmt::format("{} live writers", claim.living.size()));
+    if (input.is_resend_only) reader.decision.counts = earlier.counts;
+    enter(reader, State::deciding, fmt::format("{} live writers", input.shares.size()));
 }
 
 void Delivery::continue_search(Now now) {
@@ -358,8 +286,8 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
     reader.has_decided = true;
     reader.withheld.merge(decision.withheld);
     const bool is_large = decision.promised_octets > small_history;
-    for (const auto& [source, ranges] : decision.promised)
-        reader.settling.rely_on(scope(reader, now.mono), source, ranges.front().first, is_large);
+    for (const auto& [source, arrivals] : decision.promised)
+        reader.settling.rely_on(scope(reader, now.mono), source, arrivals.first(), is_large);
     if (decision.unverified && reader.rule.kind != OrderingRule::Kind::log) {
         const Event event =
             order_unverified(reader,
@@ -375,14 +303,14 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
         // This event has its own rate limit, so that it suppresses no event that names a writer.
         context_.report(event, reader.data.topic + " unknown", now);
     }
-    reader.claim.held.clear();
-    const std::vector<ArrivalRange>& missing = reader.claim.missing;
+    reader.round.end_search();
+    const ArrivalSet& missing = reader.round.input().reader.missing;
     count_resent(group_, reader, decision.resent);
     if (!decision.repeats.empty()) reader.resend_reason = resend_after_reordering;
     if (!reader.rule.drops_older() && !missing.empty())
-        decision.unordered_after = std::min(decision.unordered_after, missing.back().last);
+        decision.unordered_after = std::min(decision.unordered_after, missing.last());
     State next =
-        decision.owed.empty() && reader.claim.is_resend_only ? State::done : State::decided;
+        decision.owed.empty() && reader.request.is_resend_only ? State::done : State::decided;
     // A HEARTBEAT would end the reader's history, so none is sent while it may be empty.
     if (decision.owed.empty() && reader.is_open()) next = State::monitoring;
     enter(reader, next, summary_of(decision));
@@ -394,12 +322,12 @@ void Delivery::give_numbers() {
     for (LateReader* reader : readers_in(State::decided)) {
         rtps::ReplayShare& share = prepare.shares.emplace_back();
         share.reader = reader->data.guid;
-        share.owed = reader->decision.owed;
-        share.open = reader->tail();
+        ArrivalSet missing = reader->tail();
+        share.owed = reader->decision.owed.ranges();
+        share.open = missing.ranges();
         share.ends_sets = reader->data.qos.presentation.coherent_access &&
                           !discovery::peer_facts(reader->data.vendor).ignores_coherent_sets;
-        std::vector<ArrivalRange> missing = share.owed;
-        missing.insert(missing.end(), share.open.begin(), share.open.end());
+        missing.add(reader->decision.owed);
         reader->has_replay = reader->has_replay || !missing.empty();
         if (!missing.empty() && reader->needs_repeats())
             progress_.of(key_, share.reader)

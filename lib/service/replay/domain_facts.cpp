@@ -4,7 +4,7 @@
 #include "discovery/matching.hpp"
 #include "discovery/meeting.hpp"
 #include "discovery/peer_facts.hpp"
-#include "service/replay/history_search.hpp"
+#include "service/replay/writer_history.hpp"
 #include "service/ros/buffer_channels.hpp"
 #include "service/ros/succession.hpp"
 #include "service/rules/crash_cover.hpp"
@@ -271,8 +271,7 @@ MonoTime DomainFacts::returning_until(const ServedGroup& group) const {
     MonoTime until = MonoTime::min();
     // A publisher with a newer value may have started while the daemon was down.
     if (newest_value_wins(group) && group.origin == ServedGroup::Origin::store)
-        until =
-            after(started_, group.policy.resends_in_doubt ? Timing::endpoint_discovery : timeout);
+        until = after(started_, group.policy.is_cover() ? timeout : Timing::endpoint_discovery);
     for (const Guid& source : group.returning) {
         const Guid writer = group.awaited_as(source, from_.publishers.of(source).endpoint);
         const auto* owner = from_.writers.participants().find(writer.prefix);
@@ -338,14 +337,14 @@ bool DomainFacts::may_have_met_unseen(const PublisherLife& life, const LateReade
            after(reader.created, Timing::unreachable) <= reader.appeared;
 }
 
-SourceStanding DomainFacts::standing(const ServedGroup& group,
-                                     const Guid& source,
-                                     const LateReader& reader) const {
+WriterState DomainFacts::writer_state(const ServedGroup& group,
+                                      const Guid& source,
+                                      const LateReader& reader) const {
     const PublisherLife& life = from_.publishers.life_of(source);
     const Publisher& publisher = life.publisher;
-    SourceStanding result{group.handle, group.last_written};
+    WriterState result{group.handle, group.last_written};
     result.is_live =
-        publisher.is_live() && (group.has_writer_of(source) || group.policy.defers_to_live_writers);
+        publisher.is_live() && (group.has_writer_of(source) || group.policy.is_cover());
     result.has_ended = !result.is_live;
     result.is_copy = publisher.origin == Publisher::Origin::copied;
     result.clock = publisher.clock();
@@ -360,8 +359,7 @@ SourceStanding DomainFacts::standing(const ServedGroup& group,
     result.is_heard = publisher.origin == Publisher::Origin::discovered &&
                       (publisher.is_live() || reader.entry == LateReader::Entry::returned ||
                        life.ended > reader.present_since);
-    const bool may_be_unseen =
-        !result.is_live && !reader.is_daemon() && group.policy.resends_in_doubt;
+    const bool may_be_unseen = !result.is_live && decider_for(group, reader).has_windows();
     if (may_be_unseen && may_have_met_unseen(life, reader)) result.ended_unseen = life.ended;
     result.was_beside_reader = result.ended_unseen && !reader.location.is_local &&
                                discovery::have_same_host(publisher.location, reader.location);
@@ -405,8 +403,8 @@ std::vector<Guid> DomainFacts::awaited_launches(const ServedGroup& group,
     return sources;
 }
 
-std::vector<const ServedGroup*> DomainFacts::rivals(const ServedGroup& group,
-                                                    const LateReader& reader) const {
+std::vector<const ServedGroup*> DomainFacts::competing_groups(const ServedGroup& group,
+                                                              const LateReader& reader) const {
     std::vector<const ServedGroup*> found;
     for (const ServedGroup* other : context_.groups.of_topic(group.meta.key.topic)) {
         const GroupKey& key = other->meta.key;
@@ -432,7 +430,7 @@ std::map<std::string, Guid> DomainFacts::newer_frames(const ServedGroup& group,
                                        !life.publisher.inherited_frames.contains(frame)};
     };
     std::map<std::string, Guid> newer;
-    for (const ServedGroup* rival : rivals(group, reader)) {
+    for (const ServedGroup* rival : competing_groups(group, reader)) {
         for (const Guid& author : rival->authors) {
             const Publisher& other = from_.publishers.of(author);
             if (author == source || is_foreign(*rival, other, reader)) continue;
@@ -465,7 +463,7 @@ std::vector<Guid> DomainFacts::held_sources(const ServedGroup& group,
     if (hold_of(group.rule) == Duration{}) return held;
     for (const Guid& source : group.authors) {
         if (!from_.publishers.of(source).is_of_earlier_boot && !group.policy.is_cover()) continue;
-        const SourceStanding known = standing(group, source, reader);
+        const WriterState known = writer_state(group, source, reader);
         if (!known.is_foreign && !known.is_withheld) held.push_back(source);
     }
     return held;

@@ -62,11 +62,11 @@ class DomainFacts final : public DeliveryFacts {
     [[nodiscard]] WriterEvidence evidence(const Guid& writer,
                                           const LateReader& reader,
                                           MonoTime since) const override;
-    [[nodiscard]] SourceStanding standing(const ServedGroup& group,
-                                          const Guid& source,
-                                          const LateReader& reader) const override;
-    [[nodiscard]] std::vector<const ServedGroup*> rivals(const ServedGroup& group,
-                                                         const LateReader& reader) const override;
+    [[nodiscard]] WriterState writer_state(const ServedGroup& group,
+                                           const Guid& source,
+                                           const LateReader& reader) const override;
+    [[nodiscard]] std::vector<const ServedGroup*> competing_groups(
+        const ServedGroup& group, const LateReader& reader) const override;
     [[nodiscard]] MonoTime hold_until(const ServedGroup& group,
                                       const LateReader& reader) const override;
     [[nodiscard]] std::vector<Guid> awaited_launches(const ServedGroup& group,

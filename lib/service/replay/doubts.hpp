@@ -3,7 +3,8 @@
 // Pure.
 #pragma once
 
-#include "service/replay/last_word.hpp"
+#include "base/invariant.hpp"
+#include "service/replay/round/ordering.hpp"
 #include "store/api/commands.hpp"
 
 #include <map>
@@ -62,6 +63,8 @@ struct Doubts {
 
     [[nodiscard]] bool empty() const { return lacks.empty() && order.empty(); }
     void add(const Guid& source, const Lack& lack, std::string_view why) {
+        invariant(lack.after != store::max_arrival && !why.empty(),
+                  "a doubt has samples and a reason");
         Lack& known = lacks.try_emplace(source, lack).first->second;
         known = {std::min(known.after, lack.after),
                  std::max(known.through, lack.through),
@@ -83,6 +86,8 @@ inline constexpr std::string_view resend_after_drop_in_outage =
     "the reader was unreachable, and the writer keeps only its last samples";
 inline constexpr std::string_view resend_after_restart =
     "the daemon restarted before live writers were certain to have reached the reader";
+inline constexpr std::string_view resend_after_copy =
+    "another daemon has sent samples that this one missed";
 inline constexpr std::string_view resend_after_reordering =
     "an older value may have reached the reader after the newest one";
 

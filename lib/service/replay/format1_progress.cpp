@@ -36,7 +36,7 @@ std::optional<Format1Reader> decode_format1_reader(ByteView value) {
     }
     if (!in.ok() || in.remaining() != 0 || matched == store::max_arrival) return std::nullopt;
     reader.covered.until = matched;
-    reader.covered.miss_only(std::move(missing));
+    reader.covered.miss_only(ArrivalSet(std::move(missing)));
     return reader;
 }
 

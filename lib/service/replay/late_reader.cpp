@@ -21,12 +21,12 @@ bool LateReader::needs_repeats() const {
            (rule.kind != OrderingRule::Kind::log || data.guid.entity.is_keyed() || may_get_dispose);
 }
 
-std::vector<ArrivalRange> LateReader::tail() const {
-    std::vector<ArrivalRange> open = orphaned;
-    open.insert(open.end(), decision.deferred.begin(), decision.deferred.end());
-    for (const auto& [source, ranges] : decision.promised)
-        open.insert(open.end(), ranges.begin(), ranges.end());
-    return merge(std::move(open));
+ArrivalSet LateReader::tail() const {
+    ArrivalSet open = orphaned;
+    open.add(decision.deferred);
+    for (const auto& [source, arrivals] : decision.promised)
+        open.add(arrivals);
+    return open;
 }
 
 void LateReader::note_superseded(std::size_t count) {

@@ -4,6 +4,7 @@
 #include "base/time.hpp"
 #include "discovery/endpoint_data.hpp"
 #include "discovery/location.hpp"
+#include "service/replay/round/decision.hpp"
 #include "service/replay/settling.hpp"
 #include "service/replay/waiting.hpp"
 
@@ -39,6 +40,13 @@ struct LateReader {
         possible,
         started
     };
+    // Why the current round runs, besides missing samples and doubts. See RoundInput.
+    struct Request {
+        bool is_resend_only{false};
+        Arrival left_at{store::max_arrival};
+        std::map<Guid, Arrival> released{};
+    };
+
     discovery::EndpointData data;
     discovery::Location location;
     std::optional<std::uint64_t> daemon_run;  // set for the ingest reader of another daemon
@@ -69,12 +77,13 @@ struct LateReader {
     MonoTime launch_asked{MonoTime::min()};
 
     Settling settling;
-    Claim claim;
+    Request request;
+    Round round;  // empty until the search begins, and once the reader is done
     Decision decision;
-    std::vector<ArrivalRange> orphaned;  // of decision.promised, what ended writers left
-    std::map<Guid, Arrival> withheld;    // see Decision::withheld; over all decisions
+    ArrivalSet orphaned;               // of decision.promised, what ended writers left
+    std::map<Guid, Arrival> withheld;  // see Decision::withheld; over all decisions
     bool has_decided{false};
-    bool may_get_dispose{false};  // see Claim::is_write_dispose()
+    bool may_get_dispose{false};  // see Round::is_write_dispose()
     bool has_replay{false};       // the daemon may have sent it samples
     std::uint64_t resent{0};      // samples
     std::string_view resend_reason;
@@ -97,7 +106,7 @@ struct LateReader {
         return !decision.promised.empty() || !decision.deferred.empty() || !orphaned.empty();
     }
     // The part of the history that may still have to be sent.
-    [[nodiscard]] std::vector<ArrivalRange> tail() const;
+    [[nodiscard]] ArrivalSet tail() const;
     // So many owed samples were outdated before they were sent.
     void note_superseded(std::size_t count);
 };

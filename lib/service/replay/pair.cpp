@@ -74,7 +74,7 @@ void Pair::add_competitor(bool has_written, Reordering& order) const {
 
 void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
     has_ended_ = true;
-    const bool needs_window = ended.group != nullptr && ended.group->policy.resends_in_doubt;
+    const bool needs_window = ended.group != nullptr && !ended.group->policy.is_cover();
     if (answer_ == Answer::pending || (needs_window && !has_window_)) answer_ = Answer::none;
     const bool has_written = ended.group != nullptr && ended.group->authors.contains(ended.source);
     if (is_active()) add_competitor(has_written, doubts.order);

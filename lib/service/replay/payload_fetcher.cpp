@@ -1,8 +1,8 @@
 #include "service/replay/payload_fetcher.hpp"
 
 #include "discovery/peer_facts.hpp"
-#include "service/replay/history_search.hpp"
 #include "service/replay/replay_sample.hpp"
+#include "service/replay/writer_history.hpp"
 #include "service/rules/static_transforms.hpp"
 #include "service/rules/topic_kind.hpp"
 
@@ -15,19 +15,19 @@ namespace {
 // A GAP for one reader of a Cyclone DDS process takes the sample from its siblings too. So a
 // sample is dropped only if no sibling needs it.
 bool may_drop(const Delivery& delivery, const LateReader& reader) {
-    return reader.claim.rule.drops_older() &&
+    return reader.state != LateReader::State::done && reader.rule.drops_older() &&
            std::ranges::none_of(delivery.readers(), [](const auto& entry) {
                const LateReader& sibling = entry.second;
                return sibling.shares_position() && sibling.state != LateReader::State::done &&
-                      !sibling.claim.rule.drops_older();
+                      !sibling.rule.drops_older();
            });
 }
 
 // A live writer's operation, and what that writer was to send, follow the rest of the replay.
-bool comes_last(const store::ListedSample& sample, const Claim& claim) {
-    const auto share = claim.living.find(sample.id.writer);
-    return share != claim.living.end() && (sample.lifecycle != Lifecycle::data ||
-                                           share->second.history.contains(sample.id.number));
+bool comes_last(const store::ListedSample& sample, const Round& round) {
+    const WriterShare* const share = round.input().share(sample.id.writer);
+    return share != nullptr &&
+           (sample.lifecycle != Lifecycle::data || share->history.contains(sample.id.number));
 }
 
 store::ListedSample listed_of(const store::ReadSample& sample, std::uint64_t instance) {
@@ -50,10 +50,10 @@ bool may_be_repeat(const store::ReadSample& sample,
                    const LateReader& reader,
                    const ServedGroup& group) {
     const Guid& source = sample.meta.id.writer;
-    const SourceStanding& standing = reader.claim.standing(source);
-    return sample.arrival > standing.heard_after ||
-           (standing.is_heard && may_keep_history(group, source)) ||
-           reader.decision.is_repeat(sample.arrival);
+    const WriterState& writer = reader.round.writer(source);
+    return sample.arrival > writer.heard_after ||
+           (writer.is_heard && may_keep_history(group, source)) ||
+           reader.decision.repeats.contains(sample.arrival);
 }
 
 }  // namespace
@@ -147,7 +147,7 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     }
     for (store::ReadSample& sample : read.samples) {
         if (reader.may_get_dispose && sample.meta.lifecycle == Lifecycle::data &&
-            reader.claim.is_write_dispose(
+            reader.round.is_write_dispose(
                 listed_of(sample, store::instance_number(group.meta.key.keyed, sample.meta.key))))
             sample.meta.lifecycle = Lifecycle::dispose;
         const SampleForm form{sample.meta.key && facts_.sends_key_hashes(sample.meta.id.writer),
@@ -166,23 +166,22 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
 bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& replay) const {
     const auto& [delivery, reader, told] = to;
     const ServedGroup& group = delivery.group();
-    const Claim& claim = reader.claim;
+    const Round& round = reader.round;
     const Guid& source = sample.meta.id.writer;
-    if (claim.policy.is_cover() && !reader.decision.is_repeat(sample.arrival) &&
-        facts_.standing(group, source, reader).is_withheld)
+    // The cover may have ended since the search.
+    if (round.input().is_cover && !reader.decision.repeats.contains(sample.arrival) &&
+        facts_.writer_state(group, source, reader).is_withheld)
         return false;
     // A member of a coherent set has instance 0, which nothing outdates: a set is sent whole.
     const store::ListedSample listed = listed_of(sample, replay.instance);
-    const bool is_outdated = claim.is_outdated(listed, comes_last(listed, claim));
+    const bool is_outdated = round.is_outdated(listed, comes_last(listed, round));
     const bool drops = may_drop(delivery, reader);
     if (is_outdated && drops) return false;
     if (goes_by_frames(group) && !screen_frames(to, sample, replay)) return false;
-    replay.instance = drops ? claim.rule.series_of(listed.instance, source) : 0;
+    replay.instance = drops ? reader.rule.series_of(listed.instance, source) : 0;
     if (listed.instance == 0 || listed.lifecycle == Lifecycle::unregister) return true;
-    for (Settling* settling : told) {
-        settling->on_sent(reader, listed);
-        if (is_outdated) settling->doubts().order.samples_taken.reset();
-    }
+    for (Settling* settling : told)
+        settling->on_sent(reader, listed, is_outdated);
     return true;
 }
 
@@ -194,8 +193,8 @@ bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgo
     const std::map<std::string, Guid> newer = facts_.newer_frames(group, source, frames, reader);
     std::set<std::string> outdated;
     // Under crash cover a repeat repairs only what the daemon itself may have overwritten.
-    const bool is_repair = !group.policy.resends_in_doubt &&
-                           reader.decision.is_repeat(sample.arrival) &&
+    const bool is_repair = group.policy.is_cover() &&
+                           reader.decision.repeats.contains(sample.arrival) &&
                            !reader.settling.frames().empty();
     for (const std::string& frame : frames) {
         if (newer.contains(frame) || (is_repair && !reader.settling.frames().contains(frame))) {
@@ -217,11 +216,11 @@ void PayloadFetcher::on_live(const LiveSample& live, MonoTime now) {
     for (Delivery* delivery : deliveries_.active_of(live.group->meta.key.topic)) {
         const ServedGroup& group = delivery->group();
         for (const auto& [guid, reader] : delivery->readers()) {
-            const OrderingRule& rule = reader.claim.rule;
+            const OrderingRule& rule = reader.rule;
             const bool is_concerned =
                 reader.state != LateReader::State::done && rule.drops_older() &&
                 (live.group == &group || deliveries_.find(live.group->replay.guid.entity, guid)) &&
-                !facts_.standing(*live.group, live.id.writer, reader).is_foreign;
+                !facts_.writer_state(*live.group, live.id.writer, reader).is_foreign;
             if (!is_concerned) continue;
             if (reader.state == LateReader::State::waiting) deliveries_.wake(*delivery);
             if (goes_by_frames(group)) recall_frames(*delivery, guid, live, now);

@@ -83,17 +83,10 @@ const Covered* ReaderProgress::find(const DeliveryKey& key, const Guid& reader) 
 }
 
 void ReaderProgress::add_missing_for_all(EntityId writer, std::span<const ArrivalRange> ranges) {
+    const ArrivalSet arrivals(std::vector(ranges.begin(), ranges.end()));
     for (auto& [key, process] : of_writer(processes_, writer)) {
-        for (auto& [reader, covered] : process.readers) {
-            std::vector<ArrivalRange> missing = covered.missing;
-            for (const ArrivalRange& range : ranges) {
-                if (range.first <= covered.until)
-                    missing.push_back({range.first, std::min(range.last, covered.until)});
-            }
-            covered.miss_only(std::move(missing));
-            covered.acknowledged =
-                without(covered.acknowledged, merge({ranges.begin(), ranges.end()}));
-        }
+        for (auto& [reader, covered] : process.readers)
+            covered.add_undelivered(arrivals);
         if (!process.readers.empty()) save(key);
     }
 }

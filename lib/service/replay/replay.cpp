@@ -4,17 +4,6 @@
 #include <utility>
 
 namespace durability::service {
-namespace {
-
-// Another daemon drops duplicates, so its shortest silence is reason for a resend.
-std::optional<Outage> outage_of(const Reachability::Answer& answer, const LateReader& reader) {
-    if (!answer.silent_since) return std::nullopt;
-    if (reader.is_daemon()) return Outage{*answer.silent_since};
-    if (answer.silence == Reachability::Silence::none) return std::nullopt;
-    return Outage{*answer.silent_since, answer.silence};
-}
-
-}  // namespace
 
 Replay::Replay(Context& context,
                participant::Participant& participant,
@@ -87,7 +76,7 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
         participant_.replay(key.writer)->go_on(resume->reader);
         if (delivery.readers().at(resume->reader).shares_position()) save_numbers();
     } else if (const auto* close = std::get_if<action::Close>(&action)) {
-        participant_.replay(key.writer)->close(close->reader, close->send, now.mono);
+        participant_.replay(key.writer)->close(close->reader, close->send.ranges(), now.mono);
     } else if (std::holds_alternative<action::ExpectSingleReader>(action)) {
         participant_.replay(key.writer)->expect_single_reader(key.process);
     }
@@ -145,10 +134,8 @@ void Replay::offer_copies() {
         for (Delivery* delivery : deliveries_.of_group(*group)) {
             for (const auto& [guid, reader] : delivery->readers()) {
                 if (facts_.may_lack(reader, copied))
-                    delivery->settling(guid).doubts().add(
-                        copied.source,
-                        {progress_.arrival_at(copied.since)},
-                        "another daemon has sent samples that this one missed");
+                    delivery->settling(guid).on_copied(copied.source,
+                                                       progress_.arrival_at(copied.since));
             }
             deliveries_.wake(*delivery);
         }
@@ -220,7 +207,8 @@ void Replay::tick_probes(Now now) {
     for (const Reachability::Answer& answer : step.answers) {
         for (const auto& [reader, key] : deliveries_.of_participant(answer.participant)) {
             Delivery& delivery = *deliveries_.find(key);
-            const auto outage = outage_of(answer, delivery.readers().at(reader));
+            const auto outage =
+                decider_for(delivery.group(), delivery.readers().at(reader)).outage(answer);
             if (delivery.on_reader_answered(reader, outage, now.mono)) deliveries_.wake(delivery);
         }
     }

@@ -103,8 +103,8 @@ void ReplayWriters::retract(const std::string& name, EntityId id, MonoTime now) 
     if (const auto leaving = leaving_.extract(id); leaving && writer != nullptr) {
         for (const Unfinished& one : leaving.mapped().readers) {
             if (progress_.find(one.delivery, one.reader) == nullptr) continue;
-            std::vector<ArrivalRange> missing = writer->unacknowledged(one.reader);
-            missing.insert(missing.end(), one.open.begin(), one.open.end());
+            ArrivalSet missing(writer->unacknowledged(one.reader));
+            missing.add(one.open);
             progress_.of(one.delivery, one.reader).miss_only(std::move(missing));
             progress_.save(one.delivery);
         }

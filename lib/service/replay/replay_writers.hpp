@@ -26,7 +26,7 @@ class ReplayWriters {
     struct Unfinished {
         DeliveryKey delivery;
         Guid reader;
-        std::vector<ArrivalRange> open;
+        ArrivalSet open;
     };
     // The writer's group is withdrawn. retract() waits a moment for the acknowledgements of these
     // readers, which would otherwise get their samples twice when the topic is served again.

@@ -20,7 +20,7 @@ std::array<Waiting, 11> reasons_to_wait(const Circumstances& reader) {
              {Wait::publisher, reader.publisher_until},
              {Wait::company, reader.company_until},
              {Wait::returning_writers, reader.returning_until},
-             {Wait::living_writers, reader.answers_until},
+             {Wait::live_writers, reader.answers_until},
              {Wait::first_map, reader.first_map_until},
              {Wait::store, reader.history_ends ? over : open},
              {Wait::launch, reader.launch_until}}};

@@ -9,19 +9,19 @@
 
 namespace durability::service {
 
-// What a late reader waits for. The first one that holds is named.
+// What a reader waits for. The status names the first reason that holds.
 enum class Wait : std::uint8_t {
     nothing,
-    type,               // the description of the topic's type is being asked for
-    agreement,          // its process finds out whether the types fit, and has not spoken yet
-    announcement,       // its process has not acknowledged our announcement
-    other_service,      // another daemon has precedence, or one may be there
-    publisher,          // the rule's `hold`: a publisher may come with something newer
-    company,            // other readers of its process, for a moment
-    returning_writers,  // writers that lived when the daemon went may still come back
-    living_writers,     // one was asked what it sends by itself, and has not answered
-    store,              // the store looks for what is kept, or saves what was decided
-    promised,           // living writers send it everything, unless they are lost soon
+    type,               // the daemon is requesting the description of the topic's type
+    agreement,          // the reader's process is checking whether the types match
+    announcement,       // the reader's process has not acknowledged the replay writer
+    other_service,      // another daemon has precedence, or may still be discovered
+    publisher,          // the rule's `hold`: a publisher may start with a newer value
+    company,            // the reader's process may create more readers
+    returning_writers,  // live writers may still be discovered
+    live_writers,       // a live writer has not answered the round's probe
+    store,              // the store lists the history, or saves the sequence numbers
+    promised,           // live writers send everything, unless one ends first
     launch,             // crash cover: whether a process of the publisher's launch is left
     first_map,          // a live publisher of a map has no value yet
 };
@@ -30,9 +30,9 @@ enum class Wait : std::uint8_t {
 
 struct Circumstances {
     bool type_is_asked_for{false};
-    bool knows_us{true};           // its process has acknowledged our announcement, or spoken to us
-    bool types_may_differ{false};  // its process says by speaking to us that they fit
-    bool history_ends{true};       // the store has said what had arrived when it came
+    bool knows_us{true};           // the reader's process has discovered the replay writer
+    bool types_may_differ{false};  // until the reader's first ACKNACK shows that they match
+    bool history_ends{true};       // the store has named the last arrival before the match
     // Until when there is reason to wait; MonoTime::min(): none.
     MonoTime other_service_until{MonoTime::min()};
     MonoTime publisher_until{MonoTime::min()};
@@ -49,7 +49,7 @@ struct Waiting {
     MonoTime until{MonoTime::min()};  // MonoTime::max(): until something is heard
 };
 [[nodiscard]] Waiting must_wait(const Circumstances& reader, MonoTime now);
-// When it need not wait any more, as far as that is known.
+// When the reader need not wait any more, as far as that is known.
 [[nodiscard]] MonoTime ready_at(const Circumstances& reader);
 
 }  // namespace durability::service

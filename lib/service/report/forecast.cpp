@@ -3,7 +3,6 @@
 #include "base/invariant.hpp"
 #include "discovery/matching.hpp"
 #include "service/replay/domain_facts.hpp"
-#include "service/replay/history_search.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -42,15 +41,19 @@ class ImaginaryReader {
         qos.history.kind = HistoryKind::keep_all;
         qos.type_information.clear();
         reader_.appeared = reader_.created = reader_.present_since = domain.now.mono;
-        claim_.rule = reader_.rule = ordering_rule(group, reader_);
-        claim_.policy = group.policy;
-        claim_.missing = {{0, store::max_arrival}};
+        reader_.rule = decider_for(group, reader_).ordering(group, reader_);
     }
 
     // Call once.
     Forecast read(const store::GroupStatus& stored) {
-        add_rivals();
-        add_group(group_, stored);
+        RoundInput input{.rule = reader_.rule,
+                         .reader = {.missing = {{0, store::max_arrival}}},
+                         .is_cover = group_.policy.is_cover()};
+        const Samples competing = add_competing_groups(input);
+        const Samples own = add_group(group_, stored, input);
+        round_ = Round(std::move(input));
+        round_.survey(competing, false);
+        round_.survey(own);
         Forecast result;
         std::vector<store::ListedSample> values;
         for (const store::WriterStatus& writer : stored.writers) {
@@ -66,6 +69,8 @@ class ImaginaryReader {
     }
 
   private:
+    using Samples = std::vector<store::ListedSample>;
+
     // Crash cover is for the publisher's own launch, which may run in a container.
     void move_beside(const Guid& source) {
         const Location& writer = domain_.sources.of(source).location;
@@ -86,28 +91,33 @@ class ImaginaryReader {
                 .instance = sample.instance};
     }
 
-    void add_rivals() {
+    // Both functions add writers to the input, and return their newest samples.
+    Samples add_competing_groups(RoundInput& input) {
+        Samples samples;
         const auto& groups = domain_.groups.of_topic(group_.meta.key.topic);
-        if (groups.size() > most_compared_groups) return;
+        if (groups.size() > most_compared_groups) return samples;
         for (const ServedGroup* other : groups) {
             if (other == &group_ ||
                 discovery::match(other->replay, reader_.data) != discovery::MismatchReason::none)
                 continue;
             if (const auto* stored = find_stored(domain_.store, other->meta.key))
-                add_group(*other, *stored);
+                std::ranges::copy(add_group(*other, *stored, input), std::back_inserter(samples));
         }
+        return samples;
     }
 
-    void add_group(const ServedGroup& group, const store::GroupStatus& stored) {
-        std::vector<store::ListedSample> samples;
+    Samples add_group(const ServedGroup& group,
+                      const store::GroupStatus& stored,
+                      RoundInput& input) {
+        Samples samples;
         for (const store::WriterStatus& writer : stored.writers) {
             if (writer.retained == 0) continue;
             const Guid& source = writer.source_writer;
             move_beside(source);
-            const SourceStanding& standing = claim_.sources[source] =
-                domain_.facts.standing(group, source, reader_);
-            if (standing.is_live && group.has_writer_of(source))
-                claim_.living[source].history = {SequenceNumber{1}, max_sequence_number};
+            const WriterState& state = input.writers[source] =
+                domain_.facts.writer_state(group, source, reader_);
+            if (state.is_live && group.has_writer_of(source))
+                input.shares[source].history = {SequenceNumber{1}, max_sequence_number};
             for (const auto& sample : writer.newest.compared)
                 samples.push_back(listed(source, sample));
             if (!writer.newest.compared.empty()) continue;
@@ -115,7 +125,7 @@ class ImaginaryReader {
                 if (sample) samples.push_back(listed(source, *sample));
             }
         }
-        note_newer(samples, claim_, &group == &group_);
+        return samples;
     }
 
     void add_values(const store::WriterStatus& writer,
@@ -127,7 +137,7 @@ class ImaginaryReader {
         if (!writer.newest.value || !writer.newest.compared.empty()) return;
         values.push_back(listed(source, *writer.newest.value));
         // The writer may have other instances, so this one's successor does not outdate them all.
-        if (group_.meta.key.keyed && writer.retained > 1 && !claim_.standing(source).is_observed)
+        if (group_.meta.key.keyed && writer.retained > 1 && !round_.writer(source).is_observed)
             values.back().instance = 0;
     }
 
@@ -136,12 +146,14 @@ class ImaginaryReader {
         const Guid& source = sample.id.writer;
         if (std::exchange(last_source_, source) != source) {
             move_beside(source);
-            claim_.has_unrecorded_writer = !claim_.living.contains(source) &&
-                                           newest_value_wins(group_) &&
-                                           domain_.facts.has_unseen_writer(reader_, false);
+            has_unrecorded_writer_ = round_.input().share(source) == nullptr &&
+                                     newest_value_wins(group_) &&
+                                     domain_.facts.has_unseen_writer(reader_, false);
         }
-        const Verdict verdict = judge(sample, claim_);
-        decide({&sample, 1}, claim_, reader_.decision);
+        const Verdict verdict = judge(sample, round_);
+        if (verdict != Verdict::owed) return outcome_of(verdict, source);
+        if (has_unrecorded_writer_) return outcome_of(Verdict::unrecorded, source);
+        round_.note_chosen(sample);
         return outcome_of(verdict, source);
     }
 
@@ -157,7 +169,7 @@ class ImaginaryReader {
             case Verdict::owed:
                 return outcome_with(has_only_outdated_frames(source) ? Availability::outdated
                                                                      : Availability::served);
-            case Verdict::living_writer:
+            case Verdict::live_writer:
             case Verdict::deferred:
                 return outcome_with(Availability::served);
             case Verdict::expired:
@@ -187,8 +199,9 @@ class ImaginaryReader {
     const ServedGroup& group_;
     bool is_confined_;
     LateReader reader_;
-    Claim claim_;
-    std::optional<Guid> last_source_;  // of take()
+    Round round_;
+    std::optional<Guid> last_source_;    // of take()
+    bool has_unrecorded_writer_{false};  // where the reader is beside `last_source_`
 };
 
 }  // namespace

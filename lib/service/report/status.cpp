@@ -24,7 +24,7 @@ namespace {
 
 std::string_view state_of(const LateReader& reader) {
     if (reader.state == LateReader::State::sending) return "replaying";
-    if (reader.state != LateReader::State::done && !reader.claim.is_resend_only) return "waiting";
+    if (reader.state != LateReader::State::done && !reader.request.is_resend_only) return "waiting";
     return reader.reason.empty() ? "complete" : "unserved";
 }
 
@@ -44,7 +44,7 @@ std::string_view why_unconfirmed(const Replay& replay,
     for (const Verdict skip : {Verdict::unrecorded, Verdict::missed}) {
         if (decision.count(skip) > 0) return name(skip);
     }
-    if (decision.count(Verdict::living_writer) > 0)
+    if (decision.count(Verdict::live_writer) > 0)
         return "a live writer sends a part of the history itself, which the daemon cannot see";
     if (reader.settling.has_assumed())
         return "a short-lived writer may not have discovered the reader";

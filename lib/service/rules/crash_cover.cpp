@@ -6,8 +6,6 @@ namespace durability::service {
 namespace {
 
 constexpr ServePolicy crash_cover{.outlives = ServePolicy::Outlives::crash,
-                                  .resends_in_doubt = false,
-                                  .defers_to_live_writers = true,
                                   .is_shared_with_daemons = false,
                                   .hides_when_idle = true,
                                   .skips_streams = true};

@@ -9,7 +9,7 @@ namespace durability::service {
 
 bool is_history(const ServedGroup& group) {
     const Contract& contract = group.meta.contract;
-    if (group.policy.defers_to_live_writers || is_observed(group)) return false;
+    if (group.policy.is_cover() || is_observed(group)) return false;
     if (contract.history == ContractHistory::keep_all) return true;
     return is_requested_history(group.rule, group.meta.key.durability, contract) &&
            !has_frames(group);
@@ -17,8 +17,7 @@ bool is_history(const ServedGroup& group) {
 
 bool has_parts(const ServedGroup& group) {
     if (group.rule != nullptr && group.rule->each_node) return !has_frames(group);
-    return group.meta.contract.scope == ContractScope::writer &&
-           !group.policy.defers_to_live_writers;
+    return group.meta.contract.scope == ContractScope::writer && !group.policy.is_cover();
 }
 
 bool has_frames(const ServedGroup& group) {

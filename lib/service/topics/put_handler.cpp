@@ -25,11 +25,11 @@ store::Record undelivered_record(const PendingPut& put) {
     store::Record record{
         store::RecordKind::readers, {letter_of(store::RecordType::undelivered)}, {}};
     ByteWriter(record.key).u64(put.id);
-    Covered bounded;
-    bounded.miss_only(put.arrivals);
+    ArrivalSet bounded(put.arrivals);
+    bounded.fill_last_holes(Covered::most_missing);
     ByteWriter out(record.value);
-    out.u32(static_cast<std::uint32_t>(bounded.missing.size()));
-    for (const ArrivalRange& range : bounded.missing) {
+    out.u32(static_cast<std::uint32_t>(bounded.ranges().size()));
+    for (const ArrivalRange& range : bounded.ranges()) {
         out.u64(range.first);
         out.u64(range.last);
     }

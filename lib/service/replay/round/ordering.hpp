@@ -1,6 +1,6 @@
-// The newest value has the last word: rule H2 of lib/semantics.md. OrderingRule says which
-// of two values is the newer, for whole samples and for the frames of tf_static. LastWord collects
-// the values that one reader may have. Pure.
+// The order of values, for rule H2 of semantics.md. OrderingRule says which of two values is the
+// newer, for whole samples and for the frames of tf_static. NewestValues collects the values that
+// one reader may have. Pure.
 #pragma once
 
 #include "model/publisher.hpp"
@@ -18,7 +18,7 @@ namespace durability::service {
 struct OrderedValue {
     SampleId id{};
     WriteOrder order{};
-    bool is_live{false};  // its writer
+    bool is_live{false};  // the value's writer
     bool is_dispose{false};
     bool is_observed{false};  // see rules/observed_groups.hpp
     // The value's arrival, when the same replay writer sends it in arrival order. Else 0.
@@ -52,7 +52,7 @@ struct OrderingRule {
     [[nodiscard]] std::uint64_t series_of(std::uint64_t instance, const Guid& writer) const;
 };
 
-class LastWord {
+class NewestValues {
   public:
     // Keeps the newest value of each instance and writer. Instance 0, which is unknown, is ignored.
     void note(std::uint64_t instance, const OrderedValue& value);

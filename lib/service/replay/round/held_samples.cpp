@@ -1,4 +1,4 @@
-#include "service/replay/held_samples.hpp"
+#include "service/replay/round/held_samples.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "service/replay/last_word.hpp"
+#include "service/replay/round/ordering.hpp"
 
 namespace durability::service {
 
@@ -32,7 +32,7 @@ std::uint64_t OrderingRule::series_of(std::uint64_t instance, const Guid& writer
     return (instance ^ std::hash<Guid>{}(writer)) | 1ULL << 63U;
 }
 
-void LastWord::note(std::uint64_t instance, const OrderedValue& value) {
+void NewestValues::note(std::uint64_t instance, const OrderedValue& value) {
     if (instance == 0) return;
     OrderedValue& known =
         values_.try_emplace({instance, value.id.writer, value.replayed_as != 0}, value)
@@ -40,21 +40,21 @@ void LastWord::note(std::uint64_t instance, const OrderedValue& value) {
     if (value.id.number >= known.id.number) known = value;
 }
 
-void LastWord::note_unstored(const SampleId& id) {
+void NewestValues::note_unstored(const SampleId& id) {
     note(store::unkeyed_instance, {.id = id, .is_live = true, .is_unstored = true});
 }
 
-bool LastWord::outdates(const OrderingRule& rule,
-                        std::uint64_t instance,
-                        const OrderedValue& sample,
-                        Arrival arrival) const {
+bool NewestValues::outdates(const OrderingRule& rule,
+                            std::uint64_t instance,
+                            const OrderedValue& sample,
+                            Arrival arrival) const {
     return !values_.empty() && has(instance, [&](const OrderedValue& value) {
         return value.replayed_as < arrival && rule.outdates(value, sample);
     });
 }
 
-bool LastWord::has(std::uint64_t instance,
-                   const std::function<bool(const OrderedValue&)>& test) const {
+bool NewestValues::has(std::uint64_t instance,
+                       const std::function<bool(const OrderedValue&)>& test) const {
     for (auto at = values_.lower_bound({instance, Guid{}, false});
          at != values_.end() && std::get<0>(at->first) == instance;
          ++at) {

@@ -1,0 +1,118 @@
+#include "service/replay/circumstances.hpp"
+
+#include "model/map_topics.hpp"
+#include "service/replay/late_reader.hpp"
+#include "service/replay/writer_history.hpp"
+#include "service/rules/topic_kind.hpp"
+
+#include <algorithm>
+
+namespace durability::service {
+namespace {
+
+// What the reader's own process has to do before it can take samples.
+Circumstances reader_readiness(const ReaderScope& scope) {
+    const LateReader& reader = scope.reader;
+    Circumstances result;
+    // The keys of another group's samples show which of this group's they outdate.
+    result.type_is_asked_for =
+        std::ranges::any_of(scope.competing_groups(), [&](const ServedGroup* group) {
+            return group->types.is_awaited() && (group == &scope.group || group->meta.key.keyed);
+        });
+    // A hidden replay writer sends nothing, so the reader need not know it.
+    result.knows_us = scope.group.is_hidden || (reader.knows_us && !reader.types_may_differ);
+    result.types_may_differ = reader.types_may_differ;
+    // A client of a discovery server acknowledges no announcement. A reliable reader sends an
+    // ACKNACK once it has matched, but not again after a restart of the daemon.
+    if (!reader.location.scope.servers.empty())
+        result.announcement_until = after(reader.appeared, Timing::server_relay);
+    result.other_service_until = reader.left_until;
+    return result;
+}
+
+// Whether the daemon would send a value, which a sample that it has not seen yet may outdate.
+bool may_send_outdated(const ReaderScope& scope) {
+    const ServedGroup& group = scope.group;
+    return wants_newest(group, scope.reader) &&
+           std::ranges::any_of(group.authors, [&](const Guid& source) {
+               const WriterState state = scope.facts.writer_state(group, source, scope.reader);
+               return !state.is_withheld && !(state.is_live && may_keep_history(group, source));
+           });
+}
+
+// Until when writers that were live before a restart or an outage may be discovered again.
+MonoTime known_writers_until(const ReaderScope& scope) {
+    const LateReader& reader = scope.reader;
+    MonoTime until = scope.facts.returning_until(scope.group);
+    // No repeat can correct what overwrites the value of a writer that keeps no history.
+    const bool is_latched = scope.group.meta.key.durability == DurabilityKind::transient_local;
+    const Duration search = is_latched ? Timing::endpoint_discovery : Timing::unreachable;
+    if (reader.precedes_daemon && reader.rule.kind != OrderingRule::Kind::log)
+        until = std::max(until, after(reader.present_since, search));
+    // An autodisposing writer that is only behind the reader's link must not be taken for ended.
+    if (!reader.settling.autodisposing().empty()) until = std::max(until, reader.link_settles);
+    return until;
+}
+
+// A launch starts publishers beside the reader. The wait is bounded, so the reader cannot starve.
+MonoTime new_writers_until(const ReaderScope& scope) {
+    const LateReader& reader = scope.reader;
+    const MonoTime now = scope.now;
+    const MonoTime settled = std::max(reader.waiting_since, reader.link_settles);
+    const MonoTime found =
+        std::min(scope.facts.last_newcomer(reader), after(settled, Timing::newcomer_writers));
+    const MonoTime until = after(found, Timing::newcomer_writers);
+    if (now < until || !scope.facts.expects_writers(reader, now - Timing::unreachable))
+        return until;
+    return std::min(after(now, Timing::probe_answer), after(settled, Timing::unreachable));
+}
+
+}  // namespace
+
+Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_taken) {
+    const LateReader& reader = scope.reader;
+    const ServedGroup& group = scope.group;
+    const Reordering& order = reader.settling.round_doubts().order;
+    const bool may_be_outdated = may_send_outdated(scope);
+    const bool is_resend = reader.request.is_resend_only;
+    const bool has_lacks = !reader.settling.doubts().lacks.empty();
+
+    // Every round waits for the reader, and for the writers that the daemon knows.
+    Circumstances result = reader_readiness(scope);
+    result.answers_until = reader.settling.answers_until(scope, may_be_outdated || !order.empty());
+    result.returning_until = known_writers_until(scope);
+    if (is_resend && !has_lacks && order.is_ruled_out(samples_taken)) return result;
+
+    // A round that may send a value also waits for undiscovered writers. The correction of an older
+    // value that the daemon has sent is too urgent to wait for the reader's link.
+    if (may_be_outdated || (is_resend && wants_newest(group, reader))) {
+        const MonoTime link = order.sent.empty() ? reader.link_settles : MonoTime::min();
+        result.returning_until = std::max({result.returning_until, link, new_writers_until(scope)});
+    }
+    if (is_resend && !(has_lacks && group.policy.is_cover())) return result;
+
+    // The reader's first samples, and all of crash cover, also wait for the topic's rule.
+    result.publisher_until = scope.facts.hold_until(group, reader);
+    // Many nodes use only the first map that they get.
+    if (may_be_outdated && is_map(group.meta.key) && keeps_one_value(group) &&
+        reader.settling.has_empty_writer(scope))
+        result.first_map_until = after(reader.waiting_since, Timing::first_map);
+    result.launch_until = launch_until(scope);
+    result.company_until = reader.siblings_until;
+    return result;
+}
+
+MonoTime launch_until(const ReaderScope& scope) {
+    const MonoTime asked = scope.reader.launch_asked;
+    const bool is_asked = asked != MonoTime::min();
+    const MonoTime since = is_asked ? asked : MonoTime::max();
+    if (scope.facts.awaited_launches(scope.group, scope.reader, since).empty())
+        return MonoTime::min();
+    return is_asked ? after(asked, Timing::unreachable) : MonoTime::max();
+}
+
+bool wants_newest(const ServedGroup& group, const LateReader& reader) {
+    return (newest_value_wins(group) || reader.rule.drops_older()) && !reader.is_daemon();
+}
+
+}  // namespace durability::service

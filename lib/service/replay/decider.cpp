@@ -1,0 +1,163 @@
+#include "service/replay/decider.hpp"
+
+#include "discovery/peer_facts.hpp"
+#include "service/replay/late_reader.hpp"
+#include "service/rules/topic_kind.hpp"
+
+#include <algorithm>
+
+namespace durability::service {
+namespace {
+
+OrderingRule ordering_by_qos(const ServedGroup& group, const discovery::EndpointData& reader) {
+    using Kind = OrderingRule::Kind;
+    const bool is_keep_last = group.meta.contract.history == ContractHistory::keep_last;
+    OrderingRule rule;
+    rule.is_per_writer = has_frames(group) || has_parts(group);
+    rule.by_source_timestamp =
+        reader.qos.destination_order == DestinationOrderKind::by_source_timestamp;
+    // A reader that announces no history counts as KEEP_LAST, of an unknown depth.
+    const History& history = reader.qos.history;
+    if (is_keep_last || history.kind == HistoryKind::keep_last) rule.kind = Kind::log_to_newest;
+    const bool keeps_latest_arrival = history == History{HistoryKind::keep_last, 1} &&
+                                      !rule.by_source_timestamp &&
+                                      discovery::peer_facts(reader.vendor).announces_depth;
+    if (!is_history(group) || (keeps_latest_arrival && (is_keep_last || !rule.is_per_writer)))
+        rule.kind = Kind::newest_only;
+    return rule;
+}
+
+// The history by the writer's HEARTBEAT, and what the writer has written since.
+bool expect_announced(const LateReader& reader,
+                      const Decider::LiveWriter& writer,
+                      WriterShare& share) {
+    const Pair& pair = writer.pair;
+    if (!pair.traits.serves_history) return false;
+    share.history = {pair.held().first, std::max(pair.held().last, writer.evidence.received)};
+    share.is_sent = pair.has_served();
+    share.operations_understood =
+        discovery::understands_operations(reader.data.vendor, pair.traits.vendor);
+    return true;
+}
+
+// The samples that the daemon could not get, and that the reader may have from their writers.
+std::vector<OrderedValue> missed_values(const ReaderScope& scope) {
+    const LateReader& reader = scope.reader;
+    std::vector<OrderedValue> values;
+    if (reader.rule.kind == OrderingRule::Kind::log) return values;  // the reader keeps them all
+    for (const ServedGroup* group : scope.competing_groups()) {
+        for (const auto& [last, noticed, location] : group->missed.all()) {
+            if (!discovery::could_discover(location, reader.location) ||
+                (!reader.was_served_before() && reader.created > noticed.mono))
+                continue;
+            // A sample that arrives soon after may be another writer's backlog, so only its
+            // timestamp can make it the newer.
+            const MonoTime settled = after(noticed.mono, Timing::periodic_repair);
+            const Arrival rank =
+                scope.now < settled ? store::max_arrival : scope.progress.arrival_at(settled) + 1;
+            values.push_back({last, {rank, to_timestamp(noticed.wall), WriterClock::local}});
+        }
+    }
+    return values;
+}
+
+class DurabilityDecider final : public Decider {
+    OrderingRule ordering(const ServedGroup& group, const LateReader& reader) const override {
+        OrderingRule rule = ordering_by_qos(group, reader.data);
+        rule.live_overrides = rule.is_one_map = is_kept_map(group);
+        return rule;
+    }
+    bool has_windows() const override { return true; }
+    std::optional<Outage> outage(const Reachability::Answer& answer) const override {
+        if (answer.silence == Reachability::Silence::none) return std::nullopt;
+        return Outage{answer.silent_since.value(), answer.silence};
+    }
+    Duration repair_time() const override { return Timing::periodic_repair; }
+    bool expect_history(const ReaderScope& scope,
+                        const LiveWriter& writer,
+                        WriterShare& share) const override {
+        return expect_announced(scope.reader, writer, share);
+    }
+    StoreGaps gaps(const ReaderScope& scope) const override {
+        return {.missed = missed_values(scope),
+                .has_unrecorded_writer = newest_value_wins(scope.group) &&
+                                         scope.facts.has_unseen_writer(scope.reader, false)};
+    }
+};
+
+class CoverDecider final : public Decider {
+    OrderingRule ordering(const ServedGroup& group, const LateReader& reader) const override {
+        OrderingRule rule = ordering_by_qos(group, reader.data);
+        rule.live_overrides = true;
+        return rule;
+    }
+    bool has_windows() const override { return false; }
+    std::optional<Outage> outage(const Reachability::Answer& answer) const override {
+        if (answer.silence != Reachability::Silence::unreachable) return std::nullopt;
+        return Outage{answer.silent_since.value()};
+    }
+    // A writer that answers once after the outage is trusted to repair it.
+    Duration repair_time() const override { return {}; }
+    bool expect_history(const ReaderScope& scope,
+                        const LiveWriter& writer,
+                        WriterShare& share) const override {
+        share.history = {SequenceNumber{1}, max_sequence_number};
+        share.is_sent = true;
+        // A needless repeat could follow a newer value that crash cover does not record.
+        if (writer.own != nullptr && scope.reader.settling.is_after_replay(*writer.own))
+            share.fence = {};
+        return true;
+    }
+    // An unrecorded writer needs no entry, because it makes all sources WriterState::is_withheld.
+    StoreGaps gaps(const ReaderScope& scope) const override {
+        return {.missed = missed_values(scope)};
+    }
+};
+
+class CopyDecider final : public Decider {
+    OrderingRule ordering(const ServedGroup& group, const LateReader& reader) const override {
+        OrderingRule rule = ordering_by_qos(group, reader.data);
+        rule.is_for_daemon = true;
+        return rule;
+    }
+    // The other daemon discovers a writer as soon as this one does.
+    bool has_windows() const override { return false; }
+    // Duplicates do no harm, so a single lost probe counts.
+    std::optional<Outage> outage(const Reachability::Answer& answer) const override {
+        if (!answer.silent_since) return std::nullopt;
+        return Outage{*answer.silent_since};
+    }
+    Duration repair_time() const override { return Timing::periodic_repair; }
+    bool expect_history(const ReaderScope& scope,
+                        const LiveWriter& writer,
+                        WriterShare& share) const override {
+        return expect_announced(scope.reader, writer, share);
+    }
+    StoreGaps gaps(const ReaderScope& /*scope*/) const override { return {}; }
+};
+
+}  // namespace
+
+const Decider& decider_for(const ServedGroup& group, const LateReader& reader) {
+    static constexpr DurabilityDecider requested;
+    static constexpr CoverDecider cover;
+    static constexpr CopyDecider copy;
+    if (group.policy.is_cover()) return cover;
+    if (reader.is_daemon()) return copy;
+    return requested;
+}
+
+const Decider& ReaderScope::decider() const {
+    return decider_for(group, reader);
+}
+
+bool newest_value_wins(const ServedGroup& group) {
+    return group.policy.is_cover() ||
+           (group.meta.contract.history == ContractHistory::keep_last && !has_parts(group));
+}
+
+bool goes_by_frames(const ServedGroup& group) {
+    return has_frames(group) && newest_value_wins(group);
+}
+
+}  // namespace durability::service

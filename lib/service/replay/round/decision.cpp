@@ -1,0 +1,81 @@
+#include "service/replay/round/decision.hpp"
+
+#include "base/invariant.hpp"
+#include "service/replay/round/repeat_rule.hpp"
+
+#include <algorithm>
+
+namespace durability::service {
+namespace {
+
+ArrivalRange arrivals_of(const store::ListedSample& sample) {
+    return {sample.arrival, sample.last_arrival()};
+}
+
+void add_to_send(const store::ListedSample& sample, Decision& decision) {
+    ArrivalRange range = arrivals_of(sample);
+    decision.owed.add(range);
+    if (!decision.spans.empty() && decision.spans.last() == decision.last_judged)
+        range.first = decision.last_judged;
+    decision.spans.add(range);
+}
+
+void add_owed(const store::ListedSample& sample, const Round& round, Decision& decision) {
+    add_to_send(sample, decision);
+    decision.has_history = true;
+    // A writer that keeps no history may still send what it holds for other readers.
+    const WriterShare* const share = round.input().share(sample.id.writer);
+    if (!round.input().reader.misses(sample) ||
+        (share != nullptr && share->history.empty() && share->held.contains(sample.id.number)))
+        ++decision.resent;
+    if (round.writer(sample.id.writer).ended_unseen) decision.unverified = sample.id.writer;
+}
+
+void add_repeat(const store::ListedSample& sample, Decision& decision) {
+    add_to_send(sample, decision);
+    decision.repeats.add(arrivals_of(sample));
+    ++decision.resent;
+}
+
+void add_skipped(const store::ListedSample& sample,
+                 Verdict verdict,
+                 const Round& round,
+                 Decision& decision) {
+    const RoundInput& input = round.input();
+    if (decision.has_history && !input.rule.drops_older())
+        decision.unordered_after = std::min(decision.unordered_after, sample.arrival - 1);
+    if (verdict == Verdict::withheld && input.share(sample.id.writer) == nullptr)
+        decision.withheld.try_emplace(sample.id.writer, sample.arrival - 1);
+    if (verdict == Verdict::deferred) decision.deferred.add(arrivals_of(sample));
+    if (verdict != Verdict::live_writer) return;
+    const Guid& sender = *round.live_sender(sample);
+    if (const WriterShare* share = input.share(sender); share != nullptr && share->is_sent) return;
+    decision.promised[sender].add(arrivals_of(sample));
+    decision.promised_octets += sample.payload_size;
+}
+
+}  // namespace
+
+void decide(std::span<const store::ListedSample> page, Round& round, Decision& decision) {
+    const RoundInput& input = round.input();
+    for (const store::ListedSample& sample : page) {
+        invariant(sample.run == 1 || input.judges_runs_alike(arrivals_of(sample)),
+                  "all samples of a run get the same verdict");
+        if (round.is_postponed(sample.id.writer)) continue;
+        Verdict verdict = judge(sample, round);
+        if (verdict == Verdict::owed) {
+            add_owed(sample, round, decision);
+            round.note_chosen(sample);
+        } else if (verdict != Verdict::deferred && needs_repeat(sample, round)) {
+            verdict = Verdict::owed;
+            add_repeat(sample, decision);
+        } else {
+            add_skipped(sample, verdict, round, decision);
+        }
+        decision.last_judged = sample.last_arrival();
+        if (verdict == Verdict::owed || verdict == Verdict::missed || !input.is_resend_only)
+            decision.counts[static_cast<std::size_t>(verdict)] += sample.run;
+    }
+}
+
+}  // namespace durability::service

@@ -1,0 +1,87 @@
+#include "service/replay/round/delivery_rule.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace durability::service {
+
+Verdict judge(const store::ListedSample& sample, const Round& round) {
+    const RoundInput& input = round.input();
+    const WriterState& writer = round.writer(sample.id.writer);
+
+    // 1. Does the reader lack the sample?
+    const bool is_missing = input.reader.misses(sample);
+    if (!is_missing && !round.is_doubted(sample)) return Verdict::covered;
+    if (round.is_second_copy(sample)) return Verdict::covered;
+
+    // 2. Would the reader get the sample if its writer were live?
+    if (sample.is_expired) return Verdict::expired;
+    if (writer.is_foreign) return Verdict::foreign;
+
+    // 3. Does a live writer send it? The daemon encodes another vendor's operation again.
+    if (round.live_sender(sample) != nullptr)
+        return round.is_understood(sample) || may_overwrite_missed(sample, round)
+                   ? Verdict::live_writer
+                   : Verdict::deferred;
+
+    // 4. May the daemon serve in place of the writer?
+    if (writer.is_withheld) return Verdict::withheld;
+    if (sample.is_held) return Verdict::held;
+    if (is_only_observed(sample, round)) return Verdict::observed;
+
+    // 5. Could the sample overwrite a newer value (rule H2), stored or not?
+    if (round.is_outdated(sample) || (writer.has_successor && !writer.is_live))
+        return Verdict::superseded;
+    if (input.gaps.has_unrecorded_writer) return Verdict::unrecorded;
+    if (may_overwrite_missed(sample, round)) return Verdict::missed;
+    // An unseen end is no proof of a newer value, so it stops only what the reader may have anyway.
+    const bool may_have_it =
+        !is_missing || (writer.was_beside_reader && sample.arrival > input.reader.left_at);
+    return may_have_it && may_overwrite_unheard(sample, round) ? Verdict::missed : Verdict::owed;
+}
+
+bool is_only_observed(const store::ListedSample& sample, const Round& round) {
+    if (!round.writer(sample.id.writer).is_observed) return false;
+    const OrderedValue value = round.value_of(sample);
+    return sample.lifecycle == Lifecycle::unregister ||
+           !round.newest().has(sample.instance, [&](const OrderedValue& kept) {
+               return !kept.is_observed && round.input().rule.outdates(value, kept);
+           });
+}
+
+// A history may have values from before the gap, if its instance ends with one from after it.
+bool may_overwrite_missed(const store::ListedSample& sample, const Round& round) {
+    const OrderingRule& rule = round.input().rule;
+    return std::ranges::any_of(round.input().gaps.missed, [&](const OrderedValue& missed) {
+        const auto is_newer = [&](const OrderedValue& one) { return rule.outdates(one, missed); };
+        return rule.outdates(missed, round.value_of(sample)) &&
+               (rule.drops_older() || !round.newest().has(sample.instance, is_newer));
+    });
+}
+
+bool may_overwrite_unheard(const store::ListedSample& sample, const Round& round) {
+    const Arrival unheard_after = round.input().gaps.unheard_after;
+    return sample.arrival <= unheard_after &&
+           !round.newest().has(sample.instance, [&](const OrderedValue& value) {
+               return value.order.received > unheard_after;
+           });
+}
+
+std::string_view name(Verdict verdict) {
+    constexpr std::array<std::string_view, verdict_count> names{
+        "owed",
+        "had before",
+        "expired",
+        "sent by its live writer",
+        "superseded by a live writer",
+        "sent after its live writer has sent the rest",
+        "another writer owns its instance",
+        "the reader could not have discovered its writer",
+        "withheld by crash cover",
+        "a writer that is not recorded may have a newer value",
+        "its writer offers less durability than the rules keep",
+        "the reader may have a newer value that the daemon has missed"};
+    return names.at(static_cast<std::size_t>(verdict));
+}
+
+}  // namespace durability::service

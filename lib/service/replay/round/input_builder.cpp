@@ -1,0 +1,130 @@
+#include "service/replay/round/input_builder.hpp"
+
+#include "discovery/client_marks.hpp"
+#include "service/replay/decider.hpp"
+#include "service/replay/late_reader.hpp"
+#include "service/replay/writer_history.hpp"
+
+#include <algorithm>
+
+namespace durability::service {
+namespace {
+
+// Whether the reader may have a value of a writer that ended unseen, and a resend could replace it.
+bool is_harmed_by_resends(const ReaderScope& scope) {
+    const LateReader& reader = scope.reader;
+    return reader.was_served_before() && !reader.rule.is_per_writer &&
+           (newest_value_wins(scope.group) || reader.rule.drops_older()) &&
+           !discovery::ignores_older_values(reader.data);
+}
+
+// The writers of the group's stored samples.
+void add_writers(const ReaderScope& scope, const ServedGroup& group, RoundInput& input) {
+    const LateReader& reader = scope.reader;
+    for (const Guid& source : group.authors) {
+        if (&group != &scope.group && scope.group.authors.contains(source))
+            input.moved.insert(source);
+        WriterState state = scope.facts.writer_state(group, source, reader);
+        if (state.ended_unseen && is_harmed_by_resends(scope))
+            input.gaps.unheard_after =
+                std::max(input.gaps.unheard_after, scope.progress.arrival_at(*state.ended_unseen));
+        if (state.is_heard) {
+            const bool has_heard_all =
+                state.heard_after == 0 || reader.entry == LateReader::Entry::returned;
+            state.heard_after = has_heard_all ? 0 : scope.progress.arrival_at(reader.present_since);
+            input.reader.has_other_input = true;
+        }
+        input.writers[source] = state;
+    }
+}
+
+// What the group's contract and limits have kept out of the store.
+void add_limits(const ServedGroup& group, StoreGaps& gaps) {
+    gaps.evicts = gaps.evicts || group.meta.contract.history == ContractHistory::keep_last;
+    for (const auto& [source, oversized] : group.oversized) {
+        if (group.lacks_newest && group.has_writer_of(source))
+            gaps.unstored.push_back({source, oversized.last});
+    }
+}
+
+// What a live writer sends by itself, by its answer to the round's probe.
+void add_share(const ReaderScope& scope, const Guid& guid, const Pair& pair, RoundInput& input) {
+    const Guid& source = pair.traits.source;
+    const auto found = scope.group.writers.find(guid);
+    const SourceWriter* const own = found == scope.group.writers.end() ? nullptr : &found->second;
+    const WriterEvidence evidence = scope.evidence(guid, pair);
+    WriterShare& share = input.shares[source];
+    share.held = pair.held();
+    // The stored numbers of a persistence GUID that holds nothing may be those of an earlier run.
+    if (pair.answer() == Pair::Answer::given && !pair.has_ended() &&
+        (source == guid || !pair.held().empty()))
+        share.fence = pair.held().last;
+    if (pair.is_ahead(evidence) && (own == nullptr || !scope.group.is_outranked(*own)))
+        input.gaps.unstored.push_back({source, pair.held().last});
+    if (!scope.decider().expect_history(scope, {pair, evidence, own}, share) || own == nullptr)
+        return;
+
+    const EndpointQos& qos = own->data.qos;
+    share.outranks_daemon = qos.ownership == OwnershipKind::exclusive && qos.ownership_strength > 0;
+    for (const auto& [origin, numbers] : own->relayed.within(share.history))
+        input.shares[origin].relayed.push_back({numbers, source});
+    const std::optional<WriterDepth> depth = depth_of(own->data);
+    if (depth && scope.group.meta.key.keyed && !input.rule.drops_older())
+        input.sparse_writers.insert_or_assign(source, HeldSamples(*depth, pair.held()));
+}
+
+// What the probes and the settling windows have shown.
+void add_answers(const ReaderScope& scope, RoundInput& input) {
+    const Settling& settling = scope.reader.settling;
+    for (const auto& [guid, pair] : settling.pairs()) {
+        const Guid& source = pair.traits.source;
+        const bool is_silent = pair.answer() == Pair::Answer::none;
+        if (!is_silent) add_share(scope, guid, pair, input);
+        // Crash cover needs a crash. Requested durability also serves for a silent writer.
+        if (!input.is_cover && settling.sender_of(source) == nullptr)
+            input.writers[source].is_live = false;
+        // The writer may have sent what it held, although the daemon does not count on that.
+        if (!pair.held().empty() && (is_silent || !may_keep_history(scope.group, source)))
+            input.writers[source].heard_after = 0;
+    }
+    for (const auto& [source, lack] : input.reader.doubts.lacks) {
+        if (lack.may_have_holes && scope.group.meta.key.keyed)
+            input.sparse_writers.try_emplace(source, WriterDepth{}, SequenceRange{});
+    }
+    for (const auto& [source, after] : settling.autodisposing()) {
+        if (input.writers.contains(source)) input.writers.at(source).disposed_after = after;
+    }
+}
+
+}  // namespace
+
+RoundInput build_round_input(const ReaderScope& scope,
+                             const Covered& progress,
+                             std::uint64_t samples_taken) {
+    const LateReader& reader = scope.reader;
+    const std::vector<const ServedGroup*> groups = scope.competing_groups();
+    RoundInput input{
+        .rule = reader.rule,
+        .reader = {.missing = progress.missing,
+                   .acknowledged = progress.acknowledged,
+                   .released = reader.request.released,
+                   .doubts = reader.settling.round_doubts(),
+                   .left_at = reader.request.left_at,
+                   .has_other_input =
+                       reader.has_decided || reader.was_served_before() || groups.size() > 1},
+        .gaps = scope.decider().gaps(scope),
+        .backlog = reader.was_served_before() ? ArrivalRange{} : scope.progress.backlog(),
+        .samples_taken = samples_taken,
+        .is_cover = scope.group.policy.is_cover(),
+        .is_resend_only = reader.request.is_resend_only};
+    for (const ServedGroup* group : groups) {
+        if (group != &scope.group) add_writers(scope, *group, input);
+        add_limits(*group, input.gaps);
+    }
+    // The round's own group comes last, so that it describes a source that has moved.
+    add_writers(scope, scope.group, input);
+    add_answers(scope, input);
+    return input;
+}
+
+}  // namespace durability::service

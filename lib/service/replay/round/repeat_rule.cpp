@@ -1,0 +1,120 @@
+#include "service/replay/round/repeat_rule.hpp"
+
+#include "service/replay/round/delivery_rule.hpp"
+
+#include <algorithm>
+
+namespace durability::service {
+namespace {
+
+// The questions about one stored sample.
+class RepeatCheck {
+  public:
+    RepeatCheck(const store::ListedSample& sample, const Round& round)
+        : sample_(sample),
+          round_(round),
+          rule_(round.input().rule),
+          order_(round.input().reader.doubts.order),
+          value_(round.value_of(sample)) {}
+
+    // The three reasons are in descending order of evidence. The weaker the evidence, the smaller
+    // the risk that a repeat may take of overwriting a value that the store lacks.
+    [[nodiscard]] bool needs_repeat() const {
+        if (!is_newest_value() || !may_be_sent() || is_safe_from_older_values()) return false;
+        if (daemon_sent_older()) return true;
+        if (may_overwrite_missed(sample_, round_)) return false;
+        if (daemon_may_have_sent_older()) return true;
+        if (may_overwrite_unheard(sample_, round_) || has_disputed_order()) return false;
+        return std::ranges::any_of(order_.competing, [this](const Guid& source) {
+            return writer_may_have_sent_older(source);
+        });
+    }
+
+  private:
+    template <class Test>
+    [[nodiscard]] bool instance_has(const Test& test) const {
+        return round_.newest().has(sample_.instance, test);
+    }
+
+    [[nodiscard]] bool is_newest_value() const {
+        return round_.is_value(sample_) && !round_.input().gaps.has_unrecorded_writer &&
+               !round_.newest().outdates(rule_, sample_.instance, value_, store::max_arrival);
+    }
+
+    // A value that the daemon would not serve is restored only to a reader that may have had it.
+    [[nodiscard]] bool may_be_sent() const {
+        if (round_.is_second_copy(sample_)) return false;
+        const WriterState& writer = round_.writer(sample_.id.writer);
+        return writer.is_heard || !(writer.is_withheld || is_only_observed(sample_, round_));
+    }
+
+    // A live writer's value stays if it was written after the daemon's samples had arrived. While
+    // the writer has the instance registered, the reader's own QoS may also reject older values.
+    [[nodiscard]] bool is_safe_from_older_values() const {
+        const WriterShare* const share = round_.input().share(sample_.id.writer);
+        if (share == nullptr) return false;
+        return value_.id.number > share->fence ||
+               (share->outranks_daemon && round_.live_sender(sample_) != nullptr) ||
+               (rule_.by_source_timestamp && !sample_.is_left);
+    }
+
+    [[nodiscard]] bool daemon_sent_older() const {
+        const auto last = order_.sent.find(rule_.series_of(sample_.instance, sample_.id.writer));
+        return last != order_.sent.end() &&
+               rule_.needs_repeat(value_, round_.value_of(last->second));
+    }
+
+    // The daemon no longer knows which values it has sent. The reader of a log keeps them all, so
+    // only its dispose state can be wrong.
+    [[nodiscard]] bool daemon_may_have_sent_older() const {
+        if (sample_.arrival <= order_.unknown_after &&
+            !order_.overtaken.contains(sample_.id.writer))
+            return false;
+        return rule_.kind != OrderingRule::Kind::log || value_.is_dispose ||
+               order_.has_false_disposes ||
+               instance_has([](const OrderedValue& one) { return one.is_dispose; });
+    }
+
+    // Where timestamps and arrivals disagree, the order among writers is left to the reader.
+    [[nodiscard]] bool has_disputed_order() const {
+        return instance_has([this](const OrderedValue& other) {
+            return other.id.writer != value_.id.writer &&
+                   other.order.may_be_newer_than(value_.order);
+        });
+    }
+
+    // Whether the history that `source` has sent the reader may hold an older value of the
+    // instance: one that the store has, or one that it has evicted.
+    [[nodiscard]] bool writer_may_have_sent_older(const Guid& source) const {
+        if (source == value_.id.writer || rule_.is_per_writer) return false;
+        const auto is_older = [&](const OrderedValue& one) {
+            return one.id.writer == source && rule_.needs_repeat(value_, one);
+        };
+        if (instance_has(is_older)) return true;
+        if (rule_.kind == OrderingRule::Kind::log || !round_.may_be_evicted(source)) return false;
+        // An evicted value is still the newest if its replacement has expired. So it is certainly
+        // older only than a value of its own group, or than one written after all of that group.
+        const WriterState& writer = round_.writer(source);
+        const auto is_later = [&](const OrderedValue& one) {
+            return round_.writer(one.id.writer).group == writer.group ||
+                   to_wall_time(one.order.written) > writer.group_written;
+        };
+        return is_later(value_) || instance_has(is_later);
+    }
+
+    const store::ListedSample& sample_;
+    const Round& round_;
+    const OrderingRule& rule_;
+    const Reordering& order_;
+    OrderedValue value_;
+};
+
+}  // namespace
+
+bool needs_repeat(const store::ListedSample& sample, const Round& round) {
+    const bool has_instance = sample.instance != 0;
+    return has_instance && !round.input().reader.doubts.order.empty() &&
+           RepeatCheck(sample, round).needs_repeat();
+}
+
+}  // namespace durability::service

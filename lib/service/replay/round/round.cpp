@@ -1,0 +1,207 @@
+#include "service/replay/round/round.hpp"
+
+#include <algorithm>
+#include <limits>
+
+namespace durability::service {
+
+Round::Round(RoundInput input, NewestValues known)
+    : input_(std::move(input)), newest_(std::move(known)), held_(input_.sparse_writers) {
+    for (const SampleId& id : input_.gaps.unstored)
+        newest_.note_unstored(id);
+}
+
+// --- the search
+
+void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
+    const bool drops_older = input_.rule.drops_older();
+    // A history's reader gets older values too, so values are compared only for these reasons.
+    const bool compares = drops_older || !input_.reader.doubts.empty() ||
+                          !input_.gaps.missed.empty() || input_.has_contested_disposes();
+    for (const store::ListedSample& sample : page) {
+        count_stored(sample, is_own);
+        const Guid& source = sample.id.writer;
+        if (!compares || is_postponed(source)) continue;
+        if (writer(source).autodisposes_after.value != 0 && sample.lifecycle == Lifecycle::data)
+            autodisposed_values_[{source, sample.instance}] = sample.arrival;
+        if (is_value(sample) && (!drops_older || !is_own || may_precede_replay(sample)))
+            newest_.note(sample.instance, value_of(sample));
+    }
+}
+
+void Round::count_stored(const store::ListedSample& sample, bool is_own) {
+    const Guid& source = sample.id.writer;
+    const bool has_moved = input_.moved.contains(source);
+    if (has_moved && !is_own)
+        other_copies_[{source, sample.id.number, sample.source_timestamp}] = sample.arrival;
+    if (input_.reader.doubts.order.early_writers.contains(source))
+        early_with_samples_.insert(source);
+    if (precedes_restart(sample)) return;
+    if (const auto held = held_.find(source); is_own && held != held_.end())
+        held->second.note(sample.instance, sample.id.number);
+    const WriterShare* const share = input_.share(source);
+    if (share != nullptr && share->held.contains(sample.id.number) && !has_moved)
+        ++stored_of_held_[source];
+}
+
+// Whether the sample outdates older values wherever they are in the replay. Any other sample is
+// replayed in arrival order, where it corrects the older values before it.
+bool Round::may_precede_replay(const store::ListedSample& sample) const {
+    const WriterState& state = writer(sample.id.writer);
+    if (!input_.reader.misses(sample) || state.is_withheld) return true;
+    if (live_sender(sample) != nullptr) return is_understood(sample);
+    // A writer drops an unregistered instance only when all its readers have acknowledged that.
+    const WriterShare* const share = input_.share(sample.id.writer);
+    if (share != nullptr && share->history.contains(sample.id.number) &&
+        sample.lifecycle == Lifecycle::data)
+        return true;
+    return input_.rule.is_one_map || sample.arrival > state.heard_after;
+}
+
+void Round::note_overwritten(std::span<const Guid> sources) {
+    overwritten_.insert(sources.begin(), sources.end());
+}
+
+void Round::note_chosen(const store::ListedSample& sample) {
+    // A single writer's samples are stored in the order in which it wrote them.
+    if (!input_.rule.drops_older() || input_.writers.size() < 2 || !is_value(sample)) return;
+    OrderedValue value = value_of(sample);
+    value.replayed_as = sample.arrival;
+    newest_.note(sample.instance, value);
+}
+
+// --- events
+
+void Round::on_live_sample(const LiveSample& live) {
+    if (input_.rule.drops_older()) newest_.note(live.instance, service::value_of(live));
+}
+
+WriterState& Round::update(const Guid& source) {
+    return updated_writers_.try_emplace(source, input_.writer(source)).first->second;
+}
+
+void Round::on_writer_silent(const Guid& source) {
+    update(source).is_live = false;
+}
+
+void Round::on_writer_ended(const Guid& source, SequenceNumber autodisposed_at) {
+    if (!input_.writers.contains(source)) return;
+    WriterState& state = update(source);
+    state.has_ended = true;
+    state.autodisposed_at = autodisposed_at;
+}
+
+// --- who sends a sample
+
+const WriterState& Round::writer(const Guid& source) const {
+    const auto updated = updated_writers_.find(source);
+    return updated == updated_writers_.end() ? input_.writer(source) : updated->second;
+}
+
+// After a restart of its numbering, the writer has another sample under this sequence number.
+bool Round::precedes_restart(const store::ListedSample& sample) const {
+    return sample.arrival <= writer(sample.id.writer).restarted_after;
+}
+
+bool Round::is_held(const store::ListedSample& sample, SequenceRange announced) const {
+    const auto sparse = held_.find(sample.id.writer);
+    return sparse == held_.end()
+               ? announced.contains(sample.id.number)
+               : sparse->second.holds(announced, sample.instance, sample.id.number);
+}
+
+const Guid* Round::live_sender(const store::ListedSample& sample) const {
+    const auto found = input_.shares.find(sample.id.writer);
+    if (found == input_.shares.end() || precedes_restart(sample)) return nullptr;
+    const WriterShare& share = found->second;
+    // A writer may have dropped an instance that it has unregistered.
+    if (!sample.is_left && is_held(sample, share.history)) return &found->first;
+    const auto relayed = std::ranges::find_if(
+        share.relayed, [&](const auto& part) { return part.numbers.contains(sample.id.number); });
+    return relayed == share.relayed.end() ? nullptr : &relayed->by;
+}
+
+bool Round::is_understood(const store::ListedSample& sample) const {
+    return sample.lifecycle == Lifecycle::data ||
+           input_.shares.at(sample.id.writer).operations_understood;
+}
+
+bool Round::is_doubted(const store::ListedSample& sample) const {
+    const ReaderHistory& reader = input_.reader;
+    const auto found = reader.doubts.lacks.find(sample.id.writer);
+    if (found == reader.doubts.lacks.end() || reader.acknowledged.contains(sample.arrival))
+        return false;
+    const Lack& lack = found->second;
+    return sample.arrival > lack.after &&
+           (precedes_restart(sample) ||
+            (sample.id.number <= lack.through && !is_held(sample, lack.held)));
+}
+
+bool Round::is_second_copy(const store::ListedSample& sample) const {
+    const auto other =
+        other_copies_.find({sample.id.writer, sample.id.number, sample.source_timestamp});
+    return other != other_copies_.end() && other->second < sample.arrival;
+}
+
+// The store does not say what it has evicted, and forgets an ended writer with its last sample.
+bool Round::may_be_evicted(const Guid& source) const {
+    if (!input_.gaps.evicts) return false;
+    const bool is_overwritten = overwritten_.contains(source);
+    const WriterShare* const share = input_.share(source);
+    if (share == nullptr) return is_overwritten || !early_with_samples_.contains(source);
+    const std::int64_t stored = stored_of_held_.contains(source) ? stored_of_held_.at(source) : 0;
+    return is_overwritten && stored <= share->held.last.value - share->held.first.value;
+}
+
+// --- the order of values
+
+bool Round::is_value(const store::ListedSample& sample) const {
+    return !writer(sample.id.writer).is_foreign && !sample.is_expired &&
+           sample.lifecycle != Lifecycle::unregister;
+}
+
+// See WriteOrder::received. An autodispose ranks with the value that it disposes.
+Arrival Round::rank_of(const store::ListedSample& sample) const {
+    const WriterState& state = writer(sample.id.writer);
+    if (state.is_copy) return 0;
+    const auto value = autodisposed_values_.find({sample.id.writer, sample.instance});
+    const bool is_autodispose =
+        value != autodisposed_values_.end() && sample.id.number > state.autodisposes_after;
+    const Arrival arrival = is_autodispose ? value->second : sample.arrival;
+    return arrival >= input_.backlog.first ? std::max(arrival, input_.backlog.last) : arrival;
+}
+
+OrderedValue Round::value_of(const store::ListedSample& sample) const {
+    const WriterState& state = writer(sample.id.writer);
+    OrderedValue value{
+        .id = sample.id,
+        .order = {rank_of(sample), sample.source_timestamp, state.clock},
+        .is_live = state.is_live,
+        .is_dispose = sample.lifecycle != Lifecycle::data || is_write_dispose(sample),
+        .is_observed = state.is_observed};
+    if (!precedes_restart(sample)) return value;
+    // Values from before a restart rank below number 1, in the order of their arrival.
+    value.id.number.value =
+        std::numeric_limits<std::int64_t>::min() + static_cast<std::int64_t>(sample.arrival);
+    value.is_live = false;
+    return value;
+}
+
+bool Round::is_write_dispose(const store::ListedSample& sample) const {
+    const WriterState& state = writer(sample.id.writer);
+    if (sample.id.number == state.autodisposed_at) return true;
+    if (!state.has_ended || sample.arrival <= state.disposed_after) return false;
+    // Another writer keeps the instance alive if it is live, or if it has written later.
+    return !newest_.has(sample.instance, [&](const OrderedValue& other) {
+        return other.id.writer != sample.id.writer && !other.is_dispose &&
+               (other.is_live || other.order.received > rank_of(sample));
+    });
+}
+
+bool Round::is_outdated(const store::ListedSample& sample, bool comes_last) const {
+    const Arrival place = comes_last ? store::max_arrival : sample.arrival;
+    return input_.rule.drops_older() &&
+           newest_.outdates(input_.rule, sample.instance, value_of(sample), place);
+}
+
+}  // namespace durability::service

@@ -1,0 +1,93 @@
+// One round of a replay to one reader: its constant input, and what the round has learned since,
+// from its survey of the store and from live writers. The rules of delivery_rule.hpp and
+// repeat_rule.hpp ask only this class. Pure.
+#pragma once
+
+#include "service/replay/round/round_input.hpp"
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <span>
+#include <utility>
+
+namespace durability::service {
+
+class Round {
+  public:
+    Round() = default;
+    // `known`: the values that the reader may have, if the round searches a second time.
+    explicit Round(RoundInput input, NewestValues known = {});
+
+    // --- the search
+    // The first pass, if RoundInput::needs_survey(). `is_own`: false for a competing group.
+    void survey(std::span<const store::ListedSample> page, bool is_own = true);
+    // See store::SamplesListed::overwritten.
+    void note_overwritten(std::span<const Guid> sources);
+    // The second pass has chosen the sample, so no older value may follow it.
+    void note_chosen(const store::ListedSample& sample);
+    // Frees the memory that only the search needs.
+    void end_search() { held_.clear(); }
+
+    // --- events, until the reader has acknowledged the round
+    void on_live_sample(const LiveSample& live);
+    void on_writer_silent(const Guid& source);
+    void on_writer_ended(const Guid& source, SequenceNumber autodisposed_at);
+    // Leaves the source's samples to the next round.
+    void postpone(const Guid& source) { postponed_.insert(source); }
+
+    // --- questions
+    [[nodiscard]] const RoundInput& input() const { return input_; }
+    // The writer's state by the input and the events since.
+    [[nodiscard]] const WriterState& writer(const Guid& source) const;
+    [[nodiscard]] const NewestValues& newest() const { return newest_; }
+    [[nodiscard]] bool is_postponed(const Guid& source) const {
+        return postponed_.contains(source);
+    }
+    [[nodiscard]] OrderedValue value_of(const store::ListedSample& sample) const;
+    // Whether the sample can replace a value at this reader. An unregister replaces none.
+    [[nodiscard]] bool is_value(const store::ListedSample& sample) const;
+    // Whether a settling window has left in doubt that the reader got the sample.
+    [[nodiscard]] bool is_doubted(const store::ListedSample& sample) const;
+    // Whether the sample's source has moved between groups, and the other group serves the sample.
+    [[nodiscard]] bool is_second_copy(const store::ListedSample& sample) const;
+    // The live writer or router that sends the reader the sample. Null: none does.
+    [[nodiscard]] const Guid* live_sender(const store::ListedSample& sample) const;
+    // Whether the reader understands the sample as its live_sender(), which must exist, encodes it.
+    [[nodiscard]] bool is_understood(const store::ListedSample& sample) const;
+    // Whether the end of its writer has disposed the value's instance, which must stay disposed.
+    [[nodiscard]] bool is_write_dispose(const store::ListedSample& sample) const;
+    // Whether the reader takes only the newest value, and may have a newer one when the sample
+    // arrives. `comes_last`: the sample is sent after the rest of the round.
+    [[nodiscard]] bool is_outdated(const store::ListedSample& sample,
+                                   bool comes_last = false) const;
+    // Whether another writer's value may have evicted from the store one that the source sends.
+    [[nodiscard]] bool may_be_evicted(const Guid& source) const;
+
+  private:
+    void count_stored(const store::ListedSample& sample, bool is_own);
+    [[nodiscard]] WriterState& update(const Guid& source);
+    [[nodiscard]] bool precedes_restart(const store::ListedSample& sample) const;
+    [[nodiscard]] bool is_held(const store::ListedSample& sample, SequenceRange announced) const;
+    [[nodiscard]] bool may_precede_replay(const store::ListedSample& sample) const;
+    [[nodiscard]] Arrival rank_of(const store::ListedSample& sample) const;
+
+    RoundInput input_;
+
+    // From the survey.
+    NewestValues newest_;
+    std::map<Guid, HeldSamples> held_;             // of RoundInput::sparse_writers
+    std::map<Guid, std::int64_t> stored_of_held_;  // by source; see WriterShare::held
+    std::set<Guid> overwritten_;
+    std::set<Guid> early_with_samples_;  // of Reordering::early_writers, those still in the store
+    // Of RoundInput::moved, the arrival of each sample in the other group.
+    std::map<std::tuple<Guid, SequenceNumber, Timestamp>, Arrival> other_copies_;
+    // By source and instance, the arrival of the last value that an autodispose follows.
+    std::map<std::pair<Guid, std::uint64_t>, Arrival> autodisposed_values_;
+
+    // From events.
+    std::map<Guid, WriterState> updated_writers_;
+    std::set<Guid> postponed_;
+};
+
+}  // namespace durability::service

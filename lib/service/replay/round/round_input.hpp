@@ -1,0 +1,133 @@
+// The input of one round of a replay: what the reader has, what each writer sends by itself, and
+// what the store lacks. build_round_input() makes it when the round's search begins, and nothing
+// changes it afterwards. Plain values.
+#pragma once
+
+#include "service/core/arrival_set.hpp"
+#include "service/replay/doubts.hpp"
+#include "service/replay/round/held_samples.hpp"
+#include "service/replay/round/ordering.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <unordered_map>
+#include <vector>
+
+namespace durability::service {
+
+// What the reader has, as far as the daemon can know.
+struct ReaderHistory {
+    ArrivalSet missing{};       // arrived before the reader was matched, or while it was away
+    ArrivalSet acknowledged{};  // to the daemon, so the reader never lacks these
+    // By source: the samples after this arrival were withheld from the reader, and are served now.
+    std::map<Guid, Arrival> released{};
+    Doubts doubts{};  // which this round resolves
+    // A reader that returns after its lease may have the later arrivals from their writers.
+    Arrival left_at{store::max_arrival};
+    // The reader may have samples from their writers, another group or an earlier round.
+    bool has_other_input{false};
+
+    // Whether the reader was absent for the sample. A doubt does not count.
+    [[nodiscard]] bool misses(const store::ListedSample& sample) const;
+};
+
+// The writer of stored samples, as it concerns one reader.
+struct WriterState {
+    GroupHandle group{0};
+    WallTime group_written{};  // see ServedGroup::last_written
+    bool is_live{false};       // false also for a writer that does not answer probes
+    bool is_copy{false};       // the samples came from a router or another daemon
+    bool is_foreign{false};    // the reader could not have discovered the writer
+    bool is_withheld{false};   // crash cover does not serve the writer's samples
+    WriterClock clock{WriterClock::unknown};
+    bool is_observed{false};    // see rules/observed_groups.hpp
+    bool has_successor{false};  // the writer's node has restarted, and has published again
+    bool is_heard{false};       // writer and reader existed at the same time
+    // Set: the writer ended during an outage, and may have written unrecorded until this time.
+    std::optional<MonoTime> ended_unseen{};
+    bool was_beside_reader{false};  // in that outage, writer and reader were behind the same link
+    // The reader may have the samples that arrived after this one from the writer itself.
+    Arrival heard_after{store::max_arrival};
+    // The samples up to this arrival are from before the writer restarted its sequence numbers.
+    Arrival restarted_after{0};
+    // Without a key: the reader gets the value with this number as a write-dispose. 0: none.
+    SequenceNumber autodisposed_at{0};
+    // With a key: later numbers are the disposes that the store added at the writer's deletion.
+    SequenceNumber autodisposes_after{0};
+    // At the writer's end, the reader itself disposes the instances of the later arrivals.
+    Arrival disposed_after{store::max_arrival};
+    bool has_ended{false};  // false for a writer that is only silent
+
+    [[nodiscard]] bool is_disposed_by_reader() const {
+        return has_ended && disposed_after != store::max_arrival;
+    }
+    // Whether any value of the writer may have to be sent as a write-dispose.
+    [[nodiscard]] bool may_dispose() const {
+        return autodisposed_at.value != 0 || is_disposed_by_reader();
+    }
+};
+
+// What a live writer sends the reader by itself.
+struct WriterShare {
+    SequenceRange history{};  // empty if the writer sends this reader no history
+    // Later numbers reach the reader after all that the daemon has sent in earlier rounds.
+    SequenceNumber fence{max_sequence_number};
+    SequenceRange held{};         // by the writer's HEARTBEAT, whether or not the reader gets them
+    bool outranks_daemon{false};  // by EXCLUSIVE ownership, at a reader that has `history`
+    bool is_sent{false};          // the writer has had the time to send `history`
+    // The reader finds the right instance for the writer's disposes and unregisters.
+    bool operations_understood{true};
+    // Samples of this writer that a live router sends.
+    struct Relayed {
+        SequenceRange numbers;  // the original writer's
+        Guid by;
+    };
+    std::vector<Relayed> relayed{};
+
+    [[nodiscard]] bool empty() const { return history.empty() && held.empty() && relayed.empty(); }
+};
+
+// The values that the reader may have and the store lacks. A stored value must not overwrite them.
+struct StoreGaps {
+    // The last samples of live writers that are still on their way, or are too large.
+    std::vector<SampleId> unstored{};
+    // Samples that no writer holds any more. Their instances are unknown; see MissedSamples.
+    std::vector<OrderedValue> missed{};
+    // A writer that ended unseen may have replaced the values up to this arrival. 0: none.
+    Arrival unheard_after{0};
+    bool has_unrecorded_writer{false};  // which matches the reader
+    bool evicts{false};                 // a contract of the topic is KEEP_LAST
+};
+
+struct RoundInput {
+    OrderingRule rule{};
+    ReaderHistory reader{};
+    std::map<Guid, WriterState> writers{};  // by source, of all competing groups
+    // By source. The daemon serves in place of a writer without a share.
+    std::unordered_map<Guid, WriterShare> shares{};
+    // The keyed KEEP_LAST writers, whose range of sequence numbers may have holes.
+    std::map<Guid, HeldSamples> sparse_writers{};
+    std::set<Guid> moved{};  // the sources with samples both in this group and in another
+    StoreGaps gaps{};
+    ArrivalRange backlog{};          // these arrivals rank by timestamp; see ArrivalClock
+    std::uint64_t samples_taken{0};  // see Reordering
+    bool is_cover{false};            // so a source that is not in `writers` is withheld
+    // The round only resolves doubts, so the verdicts of the reader's earlier round still count.
+    bool is_resend_only{false};
+
+    [[nodiscard]] const WriterState& writer(const Guid& source) const;
+    // Null: no live writer sends samples of the source.
+    [[nodiscard]] const WriterShare* share(const Guid& source) const;
+    // The arrivals that the round may send. Empty if `first` exceeds `last`.
+    [[nodiscard]] ArrivalRange range() const;
+    // Whether another writer's value can keep alive an instance that a writer's end disposes.
+    [[nodiscard]] bool has_contested_disposes() const;
+    // Whether a verdict can depend on other samples, which Round::survey() must then see first.
+    [[nodiscard]] bool needs_survey() const;
+    // Whether all samples of a run (store::ListedSample::run) within `span` get the same verdict.
+    [[nodiscard]] bool judges_runs_alike(ArrivalRange span) const;
+};
+
+}  // namespace durability::service

@@ -1,0 +1,142 @@
+// A reader beside one live writer: its settling window, and the input that each decider makes of
+// it.
+#include "service/core/source_table.hpp"
+#include "service/fake_facts.hpp"
+#include "service/replay/circumstances.hpp"
+#include "service/replay/round/input_builder.hpp"
+#include "support/service_context.hpp"
+
+#include <catch2/catch.hpp>
+
+namespace settling_test {
+
+using namespace fake_facts;
+using namespace std::chrono_literals;
+
+// The writer has written five samples, and holds the last two.
+constexpr SequenceRange held{SequenceNumber{4}, SequenceNumber{5}};
+
+struct Bench : test::ServiceContext {
+    Facts facts;
+    ServedGroup group;
+    ReaderProgress progress{context};
+    LateReader reader;
+    Settling& settling = reader.settling;
+
+    Bench() {
+        SourceTable(context, false).add_author(group, source_id);
+        SourceWriter& writer = group.writers[source_id];
+        writer.data.guid = writer.source = source_id;
+        facts.source.is_live = true;
+        facts.discovery = {.since = now.mono, .if_responsive = 200ms, .timeout = 1s};
+        facts.known = {.held = held, .received = held.last, .is_responsive = true};
+    }
+    [[nodiscard]] ReaderScope scope() const {
+        return {reader, group, facts, progress, context.timing(), now.mono};
+    }
+    void match() {
+        reader.waiting_since = now.mono;
+        settling.start(scope(), {});
+        settling.ask(scope(), group.writers.at(source_id));
+    }
+    // The writer answers each probe.
+    void run(Duration time) {
+        for (const MonoTime end = now.mono + time; now.mono < end; now.mono += 10ms) {
+            settling.on_answer(source_id, held, now.mono);
+            settling.step(scope());
+        }
+    }
+    void end_writer() { settling.on_end(scope(), {&group, source_id, source_id, now.mono}); }
+    RoundInput search() {
+        settling.begin_search(scope(), 0);
+        return build_round_input(scope(), {}, 0);
+    }
+};
+
+TEST_CASE_METHOD(Bench, "a round waits for the live writer's answer, and leaves it what it holds") {
+    match();
+    CHECK(must_wait(circumstances_of(scope(), 0), now.mono).reason == Wait::announcement);
+    reader.knows_us = true;
+    CHECK(must_wait(circumstances_of(scope(), 0), now.mono).reason == Wait::live_writers);
+    run(10ms);
+    CHECK(must_wait(circumstances_of(scope(), 0), now.mono).reason == Wait::nothing);
+    CHECK(search().shares.at(source_id).history == held);
+    CHECK_FALSE(search().shares.at(source_id).is_sent);
+    run(300ms);
+    CHECK(settling.is_settled());
+    CHECK(search().shares.at(source_id).is_sent);
+}
+
+TEST_CASE_METHOD(Bench, "a writer's end leaves a doubt only within its window") {
+    const Duration lifetime = GENERATE(100ms, 300ms);
+    match();
+    run(lifetime);
+    end_writer();
+    CHECK(settling.doubts().lacks.contains(source_id) == (lifetime < 200ms));
+    CHECK(settling.unconfirmed(scope()).contains(source_id));
+}
+
+TEST_CASE_METHOD(Bench, "a doubt passes to a round, and ends with it") {
+    facts.discovery.may_drop = true;
+    match();
+    run(300ms);
+    REQUIRE(settling.doubts().lacks.at(source_id).held == held);
+    CHECK(search().reader.doubts.lacks.contains(source_id));
+    CHECK(settling.doubts().empty());
+    settling.end_round();
+    CHECK(search().reader.doubts.empty());
+}
+
+TEST_CASE_METHOD(Bench, "the daemon serves in place of a silent writer") {
+    match();
+    now.mono += context.timing().writer_answer;
+    settling.step(scope());
+    const RoundInput input = search();
+    CHECK(input.shares.empty());
+    CHECK_FALSE(input.writer(source_id).is_live);
+}
+
+TEST_CASE_METHOD(Bench, "a sample that the writer has announced is a gap of the store") {
+    facts.known.received = held.first;
+    match();
+    run(10ms);
+    CHECK(search().gaps.unstored == std::vector<SampleId>{{source_id, held.last}});
+}
+
+TEST_CASE_METHOD(Bench, "crash cover trusts a live writer without a window") {
+    group.policy.outlives = ServePolicy::Outlives::crash;
+    match();
+    CHECK(settling.is_settled());
+    const WriterShare share = search().shares.at(source_id);
+    CHECK(share.history.contains(SequenceNumber{1}));
+    CHECK(share.is_sent);
+    end_writer();
+    CHECK(settling.doubts().empty());
+}
+
+TEST_CASE_METHOD(Bench, "another daemon has no window, and an unrecorded writer cannot harm it") {
+    group.meta.contract.history = ContractHistory::keep_last;
+    facts.has_unrecorded_writer = true;
+    CHECK(search().gaps.has_unrecorded_writer);
+    reader.daemon_run = 1;
+    match();
+    CHECK(settling.is_settled());
+    CHECK_FALSE(search().gaps.has_unrecorded_writer);
+}
+
+TEST_CASE_METHOD(Bench, "each decider has its own threshold for an outage") {
+    using enum Reachability::Silence;
+    const auto counts = [this](Reachability::Silence silence) {
+        return scope().decider().outage({{}, now.mono, silence}).has_value();
+    };
+    CHECK_FALSE(counts(none));
+    CHECK(counts(short_outage));
+    reader.daemon_run = 1;
+    CHECK(counts(none));
+    reader.daemon_run.reset();
+    group.policy.outlives = ServePolicy::Outlives::crash;
+    CHECK_FALSE(counts(link_failure));
+    CHECK(counts(unreachable));
+}
+
+}  // namespace settling_test
