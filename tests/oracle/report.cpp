@@ -1,5 +1,7 @@
 #include "oracle/report.hpp"
 
+#include "oracle/scenario_text.hpp"
+
 #include <algorithm>
 #include <array>
 #include <iomanip>
@@ -22,68 +24,31 @@ std::string seconds(Time time) {
     return out.str();
 }
 
-std::string depth_text(int depth) {
-    return depth == keep_all ? "keep_all" : "depth " + std::to_string(depth);
-}
-
-void print_topic(std::ostream& out, const Scenario& scenario) {
-    const Topic& topic = scenario.topic;
-    out << "seed " << scenario.seed << ": " << topic.keys << " keys, " << depth_text(topic.depth)
-        << (topic.has_rule ? " by rule" : " announced")
-        << (topic.has_writer_scope ? ", scope writer" : "")
-        << (topic.is_exclusive ? ", exclusive" : "") << (topic.is_by_source ? ", by source" : "")
-        << (scenario.is_secured ? ", secured" : "") << ", "
-        << pick(scenario.network, "clean", "lossy", "reordering", "two hosts");
-    if (scenario.network == Network::two_hosts) out << ' ' << seconds(scenario.link_delay);
-    out << '\n';
-}
-
-void print_endpoint(std::ostream& out, const Endpoint& endpoint) {
-    out << pick(endpoint.vendor, " cyclone ", " fast_dds ")
-        << pick(endpoint.durability, "volatile", "transient_local", "transient", "persistent")
-        << ' ' << depth_text(endpoint.depth)
-        << pick(endpoint.partitions, "", " p1", " p2", " p1+p2", " p*")
-        << (endpoint.is_remote ? " remote" : "");
-    if (endpoint.version != 0) out << " version " << endpoint.version;
-}
-
-void print_writer(std::ostream& out, const Writer& writer, std::size_t index) {
-    print_endpoint(out, writer);
-    if (writer.strength != 0) out << " strength " << writer.strength;
-    if (writer.lifespan != never) out << " lifespan " << seconds(writer.lifespan);
-    if (writer.autodispose) out << " autodispose";
-    if (writer.program != index) out << " restart of w" << writer.program;
-    if (writer.database) out << " with database";
+// Stock peers take their steps later than planned.
+Time time_of(const Step& step, const Outcome& outcome) {
+    switch (step.action) {
+        case Action::operate:
+            return outcome.operations[step.subject].written;
+        case Action::start_writer:
+            return outcome.writers[step.subject].life.from;
+        case Action::delete_writer:
+        case Action::crash_writer:
+            return outcome.writers[step.subject].life.to;
+        case Action::start_reader:
+            return outcome.readers[step.subject].started;
+        default:
+            return step.at;
+    }
 }
 
 void print_step(std::ostream& out,
                 const Scenario& scenario,
                 const Outcome& outcome,
                 const Step& step) {
-    const std::size_t subject = step.subject;
-    if (step.action == Action::operate) {
-        const Operation& operation = scenario.operations[subject];
-        out << seconds(outcome.operations[subject].written) << "   #" << subject << " w"
-            << operation.writer << pick(operation.change, " writes ", " disposes ", " unregisters ")
-            << operation.key << ", received " << seconds(outcome.operations[subject].received);
-    } else if (step.action == Action::start_writer) {
-        out << seconds(outcome.writers[subject].life.from) << " w" << subject << " starts:";
-        print_writer(out, scenario.writers[subject], subject);
-    } else if (step.action == Action::start_reader) {
-        out << seconds(outcome.readers[subject].started) << " r" << subject << " starts:";
-        print_endpoint(out, scenario.readers[subject]);
-    } else if (step.action < Action::start_reader) {
-        out << seconds(outcome.writers[subject].life.to) << " w" << subject
-            << (step.action == Action::crash_writer ? " crashes" : " is deleted");
-    } else {
-        out << seconds(step.at) << ' '
-            << pick(static_cast<int>(step.action) - static_cast<int>(Action::stop_daemon),
-                    "daemon stops",
-                    "daemon is killed",
-                    "daemon starts",
-                    "link drops",
-                    "link is back");
-    }
+    out << seconds(time_of(step, outcome)) << ' ' << to_text(scenario, step);
+    if (step.action == Action::operate)
+        out << "  #" << step.subject << ", received "
+            << seconds(outcome.operations[step.subject].received);
     out << '\n';
 }
 
@@ -162,7 +127,7 @@ std::string faults(const Findings& findings) {
 
 std::string trace(const Scenario& scenario, const Outcome& outcome, const Findings& findings) {
     std::ostringstream out;
-    print_topic(out, scenario);
+    out << heading_of(scenario);
     for (const Step& step : scenario.steps)
         print_step(out, scenario, outcome, step);
     for (std::size_t reader = 0; reader < outcome.readers.size(); ++reader) {

@@ -46,6 +46,7 @@ struct Topic {
     bool is_exclusive{false};
     bool is_by_source{false};
     bool has_versions{false};  // a ROS 2 topic whose endpoints announce a type hash
+    bool operator==(const Topic&) const = default;
 };
 
 // Each endpoint has a process of its own.
@@ -56,6 +57,7 @@ struct Endpoint {
     Partitions partitions{Partitions::none};
     int version{0};
     bool is_remote{false};  // on the second host
+    bool operator==(const Endpoint&) const = default;
 };
 
 struct Writer : Endpoint {
@@ -75,6 +77,7 @@ struct Writer : Endpoint {
     [[nodiscard]] bool has_persistence_guid() const {
         return vendor == Vendor::fast_dds && durability >= Durability::transient;
     }
+    bool operator==(const Writer&) const = default;
 };
 using Reader = Endpoint;
 
@@ -89,6 +92,7 @@ struct Operation {
     std::size_t writer{0};
     Change change{Change::write};
     int key{0};
+    bool operator==(const Operation&) const = default;
 };
 
 enum class Action : std::uint8_t {
@@ -108,10 +112,11 @@ struct Step {
     Time at{};
     Action action{};
     std::size_t subject{0};
+    bool operator==(const Step&) const = default;
 };
 
 struct Scenario {
-    std::uint64_t seed{0};
+    std::uint64_t seed{0};  // also decides which packets the network loses or delays
     Topic topic;
     Network network{Network::clean};
     Time link_delay{500};
@@ -120,6 +125,8 @@ struct Scenario {
     std::vector<Reader> readers;
     std::vector<Operation> operations;
     std::vector<Step> steps;  // in the order of time; the daemon runs before the first
+    Time until{};  // the simulator waits at least until then, before it lets everything settle
+    bool operator==(const Scenario&) const = default;
 };
 
 }  // namespace oracle

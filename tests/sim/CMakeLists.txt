@@ -11,7 +11,7 @@ durabilityd_add_test_library(durability_sim_world
 durabilityd_optimize_model(durability_sim_peers durability_sim_world)
 
 file(GLOB scenarios CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)
-list(FILTER scenarios EXCLUDE REGEX "/(oracle|oracle_rate|random|random_topics|robot_days|two_robots)_test.cpp$")
+list(FILTER scenarios EXCLUDE REGEX "/(oracle|oracle_[a-z]+|random|random_topics|robot_days|two_robots)_test.cpp$")
 durabilityd_add_test(durability_sim_test PROGRAM sim_tests LABELS sim
     SOURCES ${scenarios}
     LIBS durability_sim_world)
@@ -19,5 +19,5 @@ durabilityd_add_test(durability_sim_test PROGRAM sim_tests LABELS sim
 # Generated schedules, days and scenarios. The model of ../oracle judges the scenarios.
 durabilityd_add_test(durability_oracle_test PROGRAM sim_tests LABELS sim BY_CASE
     SOURCES oracle_player.cpp oracle_test.cpp random_test.cpp random_topics_test.cpp robot_days_test.cpp two_robots_test.cpp
-        oracle_rate_test.cpp
-    LIBS durability_oracle durability_sim_world)
+        oracle_rate_test.cpp oracle_text_test.cpp
+    LIBS durability_oracle durability_sim_world durability_test_processes)

@@ -115,7 +115,7 @@ class ScenarioPlayer {
             outcome_.note(step, elapsed());
             perform(step);
         }
-        run_to(elapsed() + time_to_settle);
+        run_to(std::max(elapsed(), scenario_.until) + time_to_settle);
         world_.daemon().service().check_invariants();
         for (const Publisher& publisher : publishers_)
             note_acknowledgements(publisher);

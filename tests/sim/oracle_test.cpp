@@ -1,16 +1,22 @@
-// Generated scenarios over all QoS, judged by the reference model of tests/oracle. To see the trace
-// of one scenario, run this with DURABILITYD_SIM_SEED=N and the tag [scenarios].
+// Generated and written-out scenarios over all QoS, judged by the reference model of tests/oracle.
+// tests/README.md has the switches that trace, print and shrink a scenario.
 #include "oracle/ceilings.hpp"
 #include "oracle/generator.hpp"
 #include "oracle/report.hpp"
+#include "oracle/scenario_text.hpp"
+#include "oracle/shrinker.hpp"
 #include "sim/oracle_player.hpp"
 #include "sim/schedules.hpp"
+
+#include "support/file_content.hpp"
+#include "support/places.hpp"
 
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
+#include <filesystem>
+#include <set>
 
 namespace oracle_test {
 
@@ -23,6 +29,50 @@ namespace {
 
 std::string faults_of(const oracle::Scenario& scenario, const Enclaves& enclaves) {
     return oracle::faults(oracle::judge(scenario, play_scenario(scenario, enclaves)));
+}
+
+bool is_set(const char* variable) {
+    return std::getenv(variable) != nullptr;
+}
+
+// Prints the smallest scenario found that has a fault of the same kind.
+void print_shrunk(const oracle::Scenario& scenario,
+                  const oracle::Finding& fault,
+                  const Enclaves& enclaves) {
+    const auto is_same = [&](const oracle::Finding& other) {
+        return other.is_fault() && other.flaw == fault.flaw;
+    };
+    const oracle::Scenario shrunk = oracle::shrink(scenario, [&](const oracle::Scenario& smaller) {
+        return std::ranges::any_of(oracle::judge(smaller, play_scenario(smaller, enclaves)),
+                                   is_same);
+    });
+    fmt::print("# shrunk: {}\n{}\n", oracle::name(fault.flaw), oracle::to_text(shrunk));
+}
+
+// Plays and judges the scenario, and prints what the switches ask for.
+oracle::Findings examine(const oracle::Scenario& scenario, const Enclaves& enclaves) {
+    if (is_set("DURABILITYD_SIM_TEXT")) fmt::print("{}\n", oracle::to_text(scenario));
+    const oracle::Outcome outcome = play_scenario(scenario, enclaves);
+    oracle::Findings findings = oracle::judge(scenario, outcome);
+    if (is_set("DURABILITYD_SIM_SEED") || is_set("DURABILITYD_SIM_FILE"))
+        fmt::print("{}", oracle::trace(scenario, outcome, findings));
+    const auto gravest = std::ranges::min_element(findings, {}, [](const oracle::Finding& one) {
+        return std::pair{!one.is_fault(), one.flaw};
+    });
+    if (is_set("DURABILITYD_SIM_SHRINK") && gravest != findings.end() && gravest->is_fault())
+        print_shrunk(scenario, *gravest, enclaves);
+    return findings;
+}
+
+std::set<std::filesystem::path> chosen_files() {
+    const char* const chosen = std::getenv("DURABILITYD_SIM_FILE");
+    const std::filesystem::path path =
+        chosen != nullptr ? chosen : source_path("tests/oracle/scenarios");
+    if (std::filesystem::is_regular_file(path)) return {path};
+    std::set<std::filesystem::path> files;
+    for (const auto& entry : std::filesystem::directory_iterator(path))
+        files.insert(entry.path());
+    return files;
 }
 
 // Whether the tampering causes such a fault in a scenario that has none without it.
@@ -92,44 +142,21 @@ TEST_CASE("oracle: every reader and the store end as the model says",
     oracle::Tally tally;
     run_schedules(1'000, [&](std::uint64_t seed) {
         const oracle::Scenario scenario = oracle::generate(seed, oracle::Stage::simulator);
-        const oracle::Outcome outcome = play_scenario(scenario, enclaves);
-        const oracle::Findings findings = oracle::judge(scenario, outcome);
+        const oracle::Findings findings = examine(scenario, enclaves);
         tally.add(scenario, findings);
-        if (std::getenv("DURABILITYD_SIM_SEED") != nullptr)
-            fmt::print("{}", oracle::trace(scenario, outcome, findings));
         return oracle::faults(findings);
     });
     fmt::print("{}", tally.table());
     CHECK(oracle::above_ceilings(tally) == "");
 }
 
-TEST_CASE("oracle: rare situations beyond the usual seeds", "[oracle][rare]") {
-    const std::map<std::string_view, std::vector<std::uint64_t>> seeds{
-        {"the daemon restarts during discovery or an outage", {4020, 4140, 6033, 6276, 8125, 9393}},
-        {"the link fails just before the daemon stops", {2167}},
-        {"the daemon restarts before an order check", {4821, 6311, 9517}},
-        {"a writer returns with its database to a reader that stayed", {5427}},
-        {"a reader starts while the daemon is down", {2268, 3086, 5718, 7791}},
-        {"a remembered writer returns late", {2765, 3934}},
-        {"a writer ends behind the link of a reader that returns after a restart", {2513, 9652}},
-        {"an owner restarts with its persistence GUID within its lease", {7186, 7466}},
-        {"a log is resent after its autodisposing writer has crashed", {7465}},
-        {"a writer drops what it promised before the daemon decides", {4383, 4451, 7599, 8120}},
-        {"a keyed writer announces no depth", {3876, 4219}},
-        {"a sample expires before its writer's end is noticed", {8786, 8870, 8981}},
-        {"a weaker writer has a persistence GUID", {3966, 9482, 9894, 9962, 9987}},
-        {"a writer still holds an unregistered instance", {4077}},
-        {"an autodispose without a key follows another writer's value", {8041}},
-        {"an autodispose follows a newer value in another group", {3116}},
-        {"a persistence GUID returns without samples during an order check", {3634}},
-        {"a value has expired that evicted the newest one", {3845, 4406}},
-    };
+TEST_CASE("oracle: no written-out scenario has a fault", "[oracle][named]") {
     const Enclaves enclaves;
-    for (const auto& [situation, some] : seeds) {
-        for (const std::uint64_t seed : some) {
-            INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);
-            CHECK(faults_of(oracle::generate(seed, oracle::Stage::simulator), enclaves).empty());
-        }
+    const std::set<std::filesystem::path> files = chosen_files();
+    REQUIRE_FALSE(files.empty());
+    for (const std::filesystem::path& file : files) {
+        INFO("DURABILITYD_SIM_FILE=" << file.string());
+        CHECK(oracle::faults(examine(oracle::parse_scenario(content_of(file)), enclaves)) == "");
     }
 }
 
