@@ -221,22 +221,31 @@ std::set<std::size_t> Model::holders_of(std::size_t operation) const {
     return holders;
 }
 
+bool Model::have_crossed(std::size_t older, std::size_t newer) const {
+    return received(older) >= received(newer) && can_cross(*this, older, newer);
+}
+
+bool Model::may_seem_newer(std::size_t older, std::size_t newer) const {
+    return have_crossed(older, newer) && !timestamps_decide(*this, older, newer);
+}
+
+bool Model::may_seem_replaced(std::size_t operation) const {
+    for (std::size_t older = 0; older < operation && !scenario.topic.is_by_source; ++older) {
+        if (received(older) != never && may_seem_newer(older, operation)) return true;
+    }
+    return false;
+}
+
 bool Model::is_followed_by_older(std::size_t operation) const {
     for (std::size_t older = 0; older < operation && !scenario.topic.is_by_source; ++older) {
-        if (instance_of(older) == instance_of(operation) &&
-            scenario.operations[older].writer != scenario.operations[operation].writer &&
-            received(older) >= received(operation) && received(older) != never)
-            return true;
+        if (received(older) != never && have_crossed(older, operation)) return true;
     }
     return false;
 }
 
 bool Model::is_overtaken(std::size_t operation) const {
     for (std::size_t later = operation + 1; later < scenario.operations.size(); ++later) {
-        if (instance_of(later) == instance_of(operation) &&
-            scenario.operations[later].writer != scenario.operations[operation].writer &&
-            received(later) <= received(operation) && received(later) != never)
-            return true;
+        if (received(later) != never && have_crossed(operation, later)) return true;
     }
     return false;
 }

@@ -72,6 +72,13 @@ class Model {
     // Whether the reader may by then have seen the value's writer end, and has disposed that
     // writer's instances.
     [[nodiscard]] bool may_dispose_at_end(std::size_t reader, std::size_t value, Time time) const;
+    // Whether the scenario lets the older operation reach the daemon last. As with received(), an
+    // observed arrival in the right order takes that excuse away.
+    [[nodiscard]] bool have_crossed(std::size_t older, std::size_t newer) const;
+    // The same, and the scenario gives the daemon no evidence of the true order.
+    [[nodiscard]] bool may_seem_newer(std::size_t older, std::size_t newer) const;
+    // Whether any older operation may seem newer than this one.
+    [[nodiscard]] bool may_seem_replaced(std::size_t operation) const;
     // Whether the daemon received an operation of the instance first that was written later.
     [[nodiscard]] bool is_overtaken(std::size_t operation) const;
     // Whether the daemon received another writer's older operation of the instance later, as a

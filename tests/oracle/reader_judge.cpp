@@ -180,8 +180,9 @@ class ReaderJudge {
         if (!model_.is_value(newer.operation) && newer.sender == Sender::writer &&
             model_.writer_of(newer.operation).vendor != reader_.vendor)
             return Cause::foreign_dispose;
-        if (model_.received(older.operation) >= known && older.operation != newer.operation &&
-            &model_.writer_of(older.operation) != &model_.writer_of(newer.operation))
+        // A history is sent in the order of arrival, whatever the timestamps say.
+        if (takes_history() ? model_.have_crossed(older.operation, newer.operation)
+                            : model_.may_seem_newer(older.operation, newer.operation))
             return Cause::received_in_that_order;
         // In a history, an autodispose stands where the daemon saw the deletion of its writer.
         if (topic_.depth != 1 && older.is_autodispose &&
@@ -257,7 +258,7 @@ class ReaderJudge {
             if (announces_log()) cause = Cause::log_behind_live;
             if (noticed == never && (is_new_to_daemon(newer) || topic_.depth == keep_all))
                 cause = Cause::ended_unheard;
-        } else if (model_.is_followed_by_older(newer)) {
+        } else if (model_.may_seem_replaced(newer)) {
             cause = Cause::received_in_that_order;
         } else if (reader_.is_remote && model_.may_seem_confined(newer)) {
             cause = Cause::seemed_confined;
@@ -352,7 +353,7 @@ class ReaderJudge {
             record_.started < model_.written(newer) &&
             model_.writer_of(newer).vendor != reader_.vendor)
             return Cause::foreign_dispose;
-        if (model_.is_followed_by_older(newer)) return Cause::received_in_that_order;
+        if (model_.may_seem_replaced(newer)) return Cause::received_in_that_order;
         if (reader_.is_remote && model_.may_seem_confined(newer)) return Cause::seemed_confined;
         if (!has(newer)) return why_lacking(newer);
         const bool is_live = last && last->sender == Sender::writer && is_sent_directly(newer) &&

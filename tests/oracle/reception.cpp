@@ -30,6 +30,52 @@ bool is_listened_to(const Model& model, std::size_t operation) {
     return model.is_kept(operation);
 }
 
+// A sample that arrives within this time is ordered by its arrival, and verifies its writer's
+// clock.
+constexpr Time clock_tolerance = 100ms;
+
+// Whether an earlier sample of the operation's writer had to reach the daemon in time.
+bool has_verified_clock(const Model& model, std::size_t operation) {
+    for (std::size_t earlier = 0; earlier < operation; ++earlier) {
+        if (&model.writer_of(earlier) == &model.writer_of(operation) &&
+            reception_deadline(model, earlier) <= model.written(earlier) + clock_tolerance)
+            return true;
+    }
+    return false;
+}
+
+// Whether the daemon can see that both writers use one clock. On the other networks than
+// two_hosts, each simulated process has a host of its own.
+bool share_clock(const Model& model, std::size_t older, std::size_t newer) {
+    const bool is_remote = model.writer_of(older).is_remote;
+    if (model.scenario.network != Network::two_hosts ||
+        model.writer_of(newer).is_remote != is_remote)
+        return false;
+    // Once a remote writer has ended, its host may have rebooted with another time.
+    return !is_remote ||
+           model.record_of_writer(newer).life.to >=
+               std::min(notice_deadline(model, older), model.record_of_writer(older).life.to);
+}
+
+// Whether the newer operation waits for a start of the daemon, which then reaches both writers.
+bool arrive_together(const Model& model, std::size_t older, std::size_t newer) {
+    if (model.scenario.network == Network::lossy) return false;
+    const std::vector<Period>& downtimes = model.outcome.daemon_down;
+    return std::ranges::any_of(downtimes, [&](const Period& down) {
+        const Period start{down.to, down.to + 1s};
+        const auto disturbs = [&](const Period& other) {
+            return &other != &down && other.overlaps(start);
+        };
+        const auto waits = [&](std::size_t operation) {
+            return model.written(operation) + clock_tolerance < down.to &&
+                   model.record_of_writer(operation).life.to > start.to;
+        };
+        return down.from < model.written(newer) && waits(older) && waits(newer) &&
+               std::ranges::none_of(downtimes, disturbs) &&
+               std::ranges::none_of(model.outcome.link_down, disturbs);
+    });
+}
+
 }  // namespace
 
 Time notice_deadline(const Model& model, std::size_t operation) {
@@ -73,6 +119,20 @@ Time reception_deadline(const Model& model, std::size_t operation) {
     const bool is_held =
         noticed < held_until(model, operation) && (was_matched || !writer.forgets_acknowledged());
     return is_held ? noticed : never;
+}
+
+bool can_cross(const Model& model, std::size_t older, std::size_t newer) {
+    return older < newer && model.instance_of(older) == model.instance_of(newer) &&
+           &model.writer_of(older) != &model.writer_of(newer) &&
+           reception_deadline(model, older) >= model.written(newer);
+}
+
+bool timestamps_decide(const Model& model, std::size_t older, std::size_t newer) {
+    // The times at which stock peers write and are heard are not known closely enough.
+    if (!model.is_simulated()) return false;
+    if (model.written(newer) - model.written(older) <= clock_tolerance) return false;
+    return share_clock(model, older, newer) || has_verified_clock(model, older) ||
+           arrive_together(model, older, newer);
 }
 
 }  // namespace oracle

@@ -15,4 +15,10 @@ namespace oracle {
 // When the operation's writer may drop it: for its depth or for an unregister.
 [[nodiscard]] Time held_until(const Model& model, std::size_t operation);
 
+// Whether the older of two operations can reach the daemon after the newer one.
+[[nodiscard]] bool can_cross(const Model& model, std::size_t older, std::size_t newer);
+
+// Whether the daemon must order two such operations by their source timestamps.
+[[nodiscard]] bool timestamps_decide(const Model& model, std::size_t older, std::size_t newer);
+
 }  // namespace oracle

@@ -34,7 +34,7 @@ void judge_instance(const Model& model,
             const bool is_replaced =
                 !is_log && std::any_of(history.begin(), at.base(), [&](std::size_t older) {
                     return (stored.contains(older) || model.expires(older)) &&
-                           model.received(older) > model.received(operation);
+                           model.may_seem_newer(older, operation);
                 });
             const Cause cause = is_replaced ? Cause::received_in_that_order : Cause::none;
             // A dispose needs no storing where no value is left.
