@@ -12,6 +12,7 @@
 #include "model/group.hpp"
 #include "model/publisher.hpp"
 #include "service/core/coherent_sets.hpp"
+#include "service/core/first_samples.hpp"
 #include "service/core/missed_samples.hpp"
 #include "service/core/relayed_samples.hpp"
 #include "service/core/restart_loop.hpp"
@@ -55,6 +56,7 @@ struct SourceWriter {
     WriterSets sets;
     std::uint64_t lost_in_sets{0};  // samples of sets that were not whole
     SamplePace pace;
+    FirstSamples first_samples;
     // `samples` when it last lost its liveliness, and with that its instances. Set by OwnerWatch.
     std::optional<std::uint64_t> samples_at_lapse;
 };

@@ -196,6 +196,8 @@ Duration Recorder::clock_error(const ServedGroup& group,
     if (!written.valid() || sample.meta.id.writer != source.source) return infinite_duration;
     const Duration delay = sample.received - to_wall_time(written);
     const bool is_in_time = std::chrono::abs(delay) <= clock_tolerance;
+    source.first_samples.note(
+        sample.meta.id.number, to_wall_time(written), delay > clock_tolerance, now);
     WriterClock seen = WriterClock::synchronized;
     if (!is_in_time) seen = delay > Duration{} ? WriterClock::not_ahead : WriterClock::unknown;
     // One timestamp in the future shows a clock that is ahead.
@@ -214,6 +216,20 @@ Duration Recorder::clock_error(const ServedGroup& group,
           publishers_.sources().of(source.source).seen_clock == WriterClock::synchronized))
         return infinite_duration;
     return source.location.is_local ? Duration{} : clock_tolerance;
+}
+
+std::vector<SampleId> Recorder::rivals_of(const ServedGroup& group,
+                                          const SourceWriter& source,
+                                          const Guid& author) {
+    std::vector<SampleId> rivals;
+    if (author != source.source || !source.first_samples.is_catching_up()) return rivals;
+    for (const auto& [guid, other] : group.writers) {
+        const bool share_host = source.location.is_local == other.location.is_local &&
+                                discovery::have_same_host(source.location, other.location);
+        if (source.first_samples.yields_to(other.first_samples, share_host, group.opened))
+            rivals.push_back({other.source, other.first_samples.first_number()});
+    }
+    return rivals;
 }
 
 void Recorder::check_order(const ServedGroup& group,
@@ -236,7 +252,7 @@ void Recorder::check_order(const ServedGroup& group,
                    {{"topic", key.topic},
                     {"writer", to_string(source.data.guid)},
                     {"delay", std::to_string(delay) + "ms"},
-                    {"effect", "the sample counts as newer than those that arrived before it"},
+                    {"effect", "the sample may count as newer than those that arrived before it"},
                     {"cure", "publish the current value again, and synchronize the clocks"}}),
         key.topic,
         now);
@@ -255,9 +271,13 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
         group.last_value = {source.source,
                             earliest_time(source, sample.meta.source_timestamp, now)};
     const Duration error = clock_error(group, source, sample, now.mono);
+    std::vector<SampleId> rivals;
     if (sample.meta.source_timestamp.valid()) {
         const WallTime written = to_wall_time(sample.meta.source_timestamp);
-        if (error == infinite_duration) check_order(group, source, written, now);
+        if (error == infinite_duration) {
+            check_order(group, source, written, now);
+            rivals = rivals_of(group, source, sample.meta.id.writer);
+        }
         group.last_written = std::max(group.last_written, written);
     }
     if (group.lacks_newest && !group.is_outranked(source)) group.lacks_newest = false;
@@ -278,7 +298,8 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
     // An unregister replaces no value.
     const bool is_news = group.is_minded && sample.meta.lifecycle != Lifecycle::unregister;
     const bool is_contested = is_news && group.is_contested(source, sample.meta.id.writer);
-    if (is_news && !is_contested) note_live(group, sample, error != infinite_duration);
+    if (is_news && !is_contested)
+        note_live(group, sample, error != infinite_duration || !rivals.empty());
     batch_.add(group.handle,
                source.data.guid,
                sample.number,
@@ -287,6 +308,7 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
                std::move(sample.payload),
                source.data.qos.reliability == ReliabilityKind::best_effort);
     batch_.trust_timestamp(error);
+    batch_.rank_with(std::move(rivals));
     if (losses_.on_received(group, {source.source, sample.number})) batch_.report_storage();
     if (is_contested) batch_.report_win();
 }

@@ -87,6 +87,10 @@ class Recorder {
                                        SourceWriter& source,
                                        const SetMember& sample,
                                        MonoTime now);
+    // For the writer's last sample, which `author` wrote; see store::AppendBatch::Entry::rivals.
+    [[nodiscard]] static std::vector<SampleId> rivals_of(const ServedGroup& group,
+                                                         const SourceWriter& source,
+                                                         const Guid& author);
     // For a sample that is ordered by its arrival: reports if its timestamp disagrees.
     void check_order(const ServedGroup& group, SourceWriter& source, WallTime written, Now now);
     void hold(SourceWriter& source, ServedGroup& group, SetMember member);

@@ -15,6 +15,7 @@ AppendBatch& AppendBatch::operator=(AppendBatch&& other) noexcept {
     entries_ = std::exchange(other.entries_, {});
     chunks_ = std::exchange(other.chunks_, {});
     adopted_ = std::exchange(other.adopted_, {});
+    rivals_ = std::exchange(other.rivals_, {});
     chunk_free_ = std::exchange(other.chunk_free_, 0);
     chunk_next_ = std::exchange(other.chunk_next_, nullptr);
     bytes_ = std::exchange(other.bytes_, 0);
@@ -92,6 +93,12 @@ void AppendBatch::begin_again(GroupHandle group, const Guid& transport_writer) {
     bytes_ += sizeof(Entry);
 }
 
+void AppendBatch::rank_with(std::vector<SampleId> rivals) {
+    if (rivals.empty()) return;
+    bytes_ += rivals.size() * sizeof(SampleId);
+    entries_.back().rivals = rivals_.emplace_back(std::move(rivals));
+}
+
 void AppendBatch::join(std::size_t count) {
     if (count < 2 || count > entries_.size()) return;
     entries_[entries_.size() - count].joined = static_cast<std::uint32_t>(count);
@@ -101,6 +108,7 @@ void AppendBatch::extend(AppendBatch later) {
     entries_.insert(entries_.end(), later.entries_.begin(), later.entries_.end());
     std::ranges::move(later.chunks_, std::back_inserter(chunks_));
     std::ranges::move(later.adopted_, std::back_inserter(adopted_));
+    std::ranges::move(later.rivals_, std::back_inserter(rivals_));
     bytes_ += later.bytes_;
 }
 

@@ -67,6 +67,9 @@ class AppendBatch {
         // Of a sample that arrives late: how far its writer's clock may be from the daemon's. A
         // value that was written later still outdates it. infinite_duration: arrival order counts.
         Duration clock_error{infinite_duration};
+        // Of a backlog from an unverified clock: the other writers whose values outdate it by a
+        // later timestamp, each from the given number on.
+        std::span<const SampleId> rivals{};
 
         // When a reader that was there all the time got the sample, as far as that is known.
         [[nodiscard]] WallTime published() const {
@@ -100,6 +103,8 @@ class AppendBatch {
     void mark_as_moved() { entries_.back().is_moved = true; }
     // Sets Entry::clock_error of the sample added last.
     void trust_timestamp(Duration error) { entries_.back().clock_error = error; }
+    // Sets Entry::rivals of the sample added last.
+    void rank_with(std::vector<SampleId> rivals);
     // A number of that writer that needs no storing (a duplicate, a gap): only its mark moves, in
     // order. For a run of numbers give the last one.
     void mark(GroupHandle group, const Guid& transport_writer, SequenceNumber transport_number);
@@ -121,6 +126,7 @@ class AppendBatch {
     ByteView copy(ByteView bytes);
 
     std::vector<Entry> entries_;
+    std::vector<std::vector<SampleId>> rivals_;
     std::vector<std::unique_ptr<std::uint8_t[]>> chunks_;
     std::vector<Buffer> adopted_;
     std::size_t chunk_free_{0};

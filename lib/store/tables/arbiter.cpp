@@ -93,6 +93,11 @@ bool Arbiter::outdates(const SampleIndex::Entry& stored, const Candidate& sample
         if (!competes || &other == &writer) return false;
     }
     if (!sample.from_daemon && !is_by_source(group_)) {
+        const auto includes_stored = [&](const SampleId& first) {
+            return first.writer == other.guid && first.number <= stored.number;
+        };
+        if (std::ranges::any_of(sample.rivals, includes_stored))
+            return stored.source_timestamp > written;
         // A timestamp in the future is from a clock that is ahead, or was set back since.
         const WallTime later = to_wall_time(stored.source_timestamp);
         return later <= sample.received && later - to_wall_time(written) > sample.clock_error;
@@ -103,8 +108,8 @@ bool Arbiter::outdates(const SampleIndex::Entry& stored, const Candidate& sample
 
 // The newest value of the instance in some history, or a dispose after it, was written later.
 bool Arbiter::is_outdated(const Candidate& sample) const {
-    const bool may_be_late =
-        sample.clock_error != infinite_duration && keeps_last(sample) && !is_exclusive(group_);
+    const bool may_be_late = (sample.clock_error != infinite_duration || !sample.rivals.empty()) &&
+                             keeps_last(sample) && !is_exclusive(group_);
     if (!sample.from_daemon && !is_by_source(group_) && !may_be_late) return false;
     for (const auto& history : group_.histories) {
         const SampleIndex& index = history->index;

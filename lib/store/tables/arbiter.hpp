@@ -32,7 +32,7 @@ class Arbiter {
                                         const SourceWriter& writer,
                                         const AppendBatch::Entry& entry) {
         return is_exclusive(group) || is_by_source(group) || entry.must_be_newest ||
-               writer.known.has_open_holes() ||
+               writer.known.has_open_holes() || !entry.rivals.empty() ||
                (group.by_guid.size() > 1 && entry.clock_error != infinite_duration &&
                 group.meta.contract.history == ContractHistory::keep_last);
     }
@@ -43,6 +43,7 @@ class Arbiter {
         WallTime received{};
         bool from_daemon{false};
         Duration clock_error{infinite_duration};  // see AppendBatch::Entry
+        std::span<const SampleId> rivals{};       // likewise
     };
     [[nodiscard]] Ruling rule(const Candidate& sample) const;
     // Updates the claims of ownership for a sample that was ruled on, or read from a log.

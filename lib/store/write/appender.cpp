@@ -31,7 +31,8 @@ struct Appender::Incoming {
                 usable(index, meta.key),
                 entry->received,
                 entry->must_be_newest,
-                entry->clock_error};
+                entry->clock_error,
+                entry->rivals};
     }
     [[nodiscard]] Contract contract(const Group& group) const {
         return group.writers[writer].policies.contract(group.meta);
