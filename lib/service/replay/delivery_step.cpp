@@ -304,11 +304,10 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
         context_.report(event, reader.data.topic + " unknown", now);
     }
     reader.round.end_search();
-    const ArrivalSet& missing = reader.round.input().reader.missing;
     count_resent(group_, reader, decision.resent);
     if (!decision.repeats.empty()) reader.resend_reason = resend_after_reordering;
-    if (!reader.rule.drops_older() && !missing.empty())
-        decision.unordered_after = std::min(decision.unordered_after, missing.last());
+    decision.unordered_after =
+        std::min(decision.unordered_after, reader.round.input().newer_after());
     State next =
         decision.owed.empty() && reader.request.is_resend_only ? State::done : State::decided;
     // A HEARTBEAT would end the reader's history, so none is sent while it may be empty.

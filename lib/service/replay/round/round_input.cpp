@@ -34,6 +34,18 @@ ArrivalRange RoundInput::range() const {
     return span_of(span, {order.is_only_sent() ? order.first_sent : 0, store::max_arrival});
 }
 
+Arrival RoundInput::newer_after() const {
+    if (rule.drops_older()) return store::max_arrival;
+    Arrival after = reader.missing.empty() ? store::max_arrival : reader.missing.last();
+    if (writers.size() < 2) return after;
+    // Arrival numbers do not order the values of several writers.
+    for (const auto& [source, state] : writers) {
+        const bool sends_history = share(source) != nullptr && !share(source)->history.empty();
+        after = std::min(after, sends_history ? 0 : state.heard_after);
+    }
+    return after;
+}
+
 // A writer that sends the reader its whole history counts too, because it may end during the round.
 bool RoundInput::has_contested_disposes() const {
     return writers.size() > 1 && std::ranges::any_of(writers, [](const auto& entry) {

@@ -122,6 +122,8 @@ struct RoundInput {
     [[nodiscard]] const WriterShare* share(const Guid& source) const;
     // The arrivals that the round may send. Empty if `first` exceeds `last`.
     [[nodiscard]] ArrivalRange range() const;
+    // Before a history arrives, the reader may have newer values among the arrivals after this one.
+    [[nodiscard]] Arrival newer_after() const;
     // Whether another writer's value can keep alive an instance that a writer's end disposes.
     [[nodiscard]] bool has_contested_disposes() const;
     // Whether a verdict can depend on other samples, which Round::survey() must then see first.
