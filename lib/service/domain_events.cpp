@@ -100,6 +100,7 @@ void DomainService::complete(store::Completion completion, Now now) {
         ingest_->writers().on_forgotten(*forgotten);
     } else if (const auto* copied = std::get_if<store::WriterCopied>(&completion)) {
         ingest_->moves().on_copied(*copied, now);
+        replay_->on_writer_moved(copied->source_writer, now);
     } else if (auto* kept = std::get_if<store::GroupKept>(&completion)) {
         topics_->on_group_kept(*kept, now);
     } else if (auto* backlog = std::get_if<store::GroupBacklog>(&completion)) {
@@ -281,7 +282,13 @@ void DomainService::turn(Now now) {
     for (const discovery::EndpointData& stream : ingest_->take_streams(now.mono))
         topics_->on_stream(group_key(stream).topic, now);
     topics_->on_writers_admitted(ingest_->admit_waiting(now), now);
-    if (serving()) topics_->on_writers_admitted(ingest_->move_writers(now), now);
+    if (serving()) {
+        const std::vector<discovery::EndpointData> moved = ingest_->move_writers(now);
+        topics_->on_writers_admitted(moved, now);
+        // The source may have samples in its new group already, which had seemed confined too.
+        for (const discovery::EndpointData& writer : moved)
+            replay_->on_writer_moved(writer.persistence_guid.value_or(writer.guid), now);
+    }
     for (const auto& [group, writer] : ingest_->recorder().take_keyless())
         types_->on_keyless_sample(*group, writer, now);
     ingest_->flush(now);

@@ -74,6 +74,12 @@ TEST_CASE("each reason for a repeat has its exceptions") {
         {"the daemon has missed a later sample",
          "S",
          [](Scene& s) { s.input = std::move(s.input).without(2, 3); }},
+        {"the daemon has overwritten the missed sample itself",
+         "SU",
+         [](Scene& s) {
+             s.input = std::move(s.input).without(2, 3);
+             s.order().replayed = {store::unkeyed_instance};
+         }},
         {"a writer has ended unseen", "SU", [](Scene& s) { s.input.gaps.unheard_after = 12; }},
         {"timestamps and arrivals disagree",
          "SU",

@@ -317,6 +317,13 @@ void Delivery::on_writer_ended(const EndedWriter& ended, MonoTime now) {
     }
 }
 
+void Delivery::on_writer_moved(const Guid& source, MonoTime now) {
+    for (auto& [guid, reader] : readers_) {
+        if (reader.wants_history() && !reader.location.is_local)
+            reader.settling.on_moved(scope(reader, now), source);
+    }
+}
+
 void Delivery::on_live(const Guid& reader, const LiveSample& live, std::size_t superseded) {
     LateReader& late = readers_.at(reader);
     // A waiting reader's search finds the sample in the store.

@@ -47,6 +47,8 @@ class Delivery {
     void on_writer_answered(const SourceWriter& writer, SequenceRange held, MonoTime now);
     // The caller probes the readers, and on_reader_answered() follows.
     void on_writer_ended(const EndedWriter& ended, MonoTime now);
+    // The source had seemed confined to this host, and its samples are now for other hosts too.
+    void on_writer_moved(const Guid& source, MonoTime now);
     // `superseded` of the samples in the reader's window were dropped for the live one.
     void on_live(const Guid& reader, const LiveSample& live, std::size_t superseded);
     // No reader has the samples of these writers.

@@ -36,6 +36,8 @@ struct Reordering {
     std::set<Guid> early_writers{};
     // Sources of which any value may have been followed by an older one. So may any later arrival.
     std::set<Guid> overtaken{};
+    // With `overtaken`: the series in which the daemon has sent values shortly before.
+    std::set<std::uint64_t> replayed{};
     bool has_false_disposes{false};  // one of `overtaken` was taken for ended, and is back
     Arrival unknown_after{store::max_arrival};
     // The `unknown_after` that stands for `sent` and `overtaken` after a restart of the daemon.
@@ -86,6 +88,8 @@ inline constexpr std::string_view resend_after_drop_in_outage =
     "the reader was unreachable, and the writer keeps only its last samples";
 inline constexpr std::string_view resend_after_restart =
     "the daemon restarted before live writers were certain to have reached the reader";
+inline constexpr std::string_view resend_after_move =
+    "the writer had seemed confined to the daemon's host";
 inline constexpr std::string_view resend_after_copy =
     "another daemon has sent samples that this one missed";
 inline constexpr std::string_view resend_after_reordering =

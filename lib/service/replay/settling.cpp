@@ -176,7 +176,15 @@ void Settling::on_copied(const Guid& source, Arrival after) {
 
 void Settling::on_unconfined(const Guid& source, bool is_overtaken) {
     doubts_.order.competing.insert(source);
-    if (is_overtaken) doubts_.order.overtaken.insert(source);
+    if (!is_overtaken) return;
+    doubts_.order.overtaken.insert(source);
+    doubts_.order.summary = 0;
+}
+
+void Settling::on_moved(const ReaderScope& scope, const Guid& source) {
+    on_unconfined(source, served_ != MonoTime::min());
+    if (scope.decider().has_windows() && !scope.reader.was_served_before())
+        doubts_.add(source, {}, resend_after_move);
 }
 
 void Settling::on_sent(const LateReader& sender,
@@ -222,8 +230,13 @@ void Settling::ask(const ReaderScope& scope, const SourceWriter& writer) {
 
 void Settling::begin_order_check(MonoTime now) {
     invariant(round_doubts_.empty(), "the last round has resolved its doubts");
-    if (doubts_.order.follows_replay()) served_ = now;
-    round_doubts_.order = std::exchange(doubts_.order, {});
+    Reordering& order = round_doubts_.order = std::exchange(doubts_.order, {});
+    if (now > after(served_, Timing::rediscovery)) replayed_.clear();
+    if (order.follows_replay()) served_ = now;
+    if (!order.overtaken.empty()) order.replayed = replayed_;
+    for (const auto& [series, value] : order.sent) {
+        if (replayed_.size() < Reordering::most_sent) replayed_.insert(series);
+    }
 }
 
 MonoTime Settling::answers_until(const ReaderScope& scope, bool catches_up) const {

@@ -31,6 +31,8 @@ class Settling {
     // The reader had seemed confined to its host, so it may have the source's history after all.
     // `is_overtaken`: the daemon has sent values without regard to that source.
     void on_unconfined(const Guid& source, bool is_overtaken);
+    // Likewise for the source, whose samples have moved into a group that the reader matches.
+    void on_moved(const ReaderScope& scope, const Guid& source);
     // The daemon sends a value, in the round of `sender`: the same reader with any group.
     // `is_outdated`: only a sibling reader needs the value.
     void on_sent(const LateReader& sender, const store::ListedSample& value, bool is_outdated);
@@ -95,6 +97,7 @@ class Settling {
     // The writers that the last order check did not know, or of which it lacked samples.
     std::set<Guid> unchecked_;
     MonoTime served_{MonoTime::min()};  // when the reader last acknowledged values of the daemon
+    std::set<std::uint64_t> replayed_;  // see Reordering
     MonoTime silent_since_{MonoTime::max()};
     ShortOutages short_outages_;
     // The sources that have ended since the reader's last answer, and when each was last heard.

@@ -15,16 +15,19 @@ class RepeatCheck {
           round_(round),
           rule_(round.input().rule),
           order_(round.input().reader.doubts.order),
-          value_(round.value_of(sample)) {}
+          value_(round.value_of(sample)),
+          series_(rule_.series_of(sample.instance, sample.id.writer)) {}
 
     // The three reasons are in descending order of evidence. The weaker the evidence, the smaller
     // the risk that a repeat may take of overwriting a value that the store lacks.
     [[nodiscard]] bool needs_repeat() const {
         if (!is_newest_value() || !may_be_sent() || is_safe_from_older_values()) return false;
         if (daemon_sent_older()) return true;
-        if (may_overwrite_missed(sample_, round_)) return false;
-        if (daemon_may_have_sent_older()) return true;
-        if (may_overwrite_unheard(sample_, round_) || has_disputed_order()) return false;
+        const bool risks_missed = may_overwrite_missed(sample_, round_);
+        // After a value of the daemon's, the reader has no missed one left to lose.
+        if (daemon_may_have_sent_older()) return !risks_missed || order_.replayed.contains(series_);
+        if (risks_missed || may_overwrite_unheard(sample_, round_) || has_disputed_order())
+            return false;
         return std::ranges::any_of(order_.competing, [this](const Guid& source) {
             return writer_may_have_sent_older(source);
         });
@@ -59,7 +62,7 @@ class RepeatCheck {
     }
 
     [[nodiscard]] bool daemon_sent_older() const {
-        const auto last = order_.sent.find(rule_.series_of(sample_.instance, sample_.id.writer));
+        const auto last = order_.sent.find(series_);
         return last != order_.sent.end() &&
                rule_.needs_repeat(value_, round_.value_of(last->second));
     }
@@ -107,6 +110,7 @@ class RepeatCheck {
     const OrderingRule& rule_;
     const Reordering& order_;
     OrderedValue value_;
+    std::uint64_t series_;
 };
 
 }  // namespace
