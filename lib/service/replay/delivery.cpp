@@ -133,7 +133,7 @@ void Delivery::add_reader(LateReader added, Now now) {
                                after(reader.created, Timing::unreachable) < now.mono &&
                                now.mono > group_.opened &&
                                group_.meta.key.durability > DurabilityKind::transient_local;
-    if (reader.entry == LateReader::Entry::returned ||
+    if (reader.was_cut_off ||
         ((is_found_late || group_.policy.is_cover()) && !reader.location.is_on_this_machine()))
         reader.link_settles = after(now.mono, Timing::periodic_repair);
     if (group_.policy.is_cover() && reader.entry != LateReader::Entry::returned)
@@ -150,6 +150,7 @@ void Delivery::recognize(LateReader& reader, MonoTime now) {
     if (known != nullptr) {
         reader.entry = known->is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
         reader.has_replay = true;
+        reader.was_cut_off = !known->is_there();
         if (!known->is_there()) reader.request.left_at = known->in_doubt_after();
         // A reader that stayed matched sends no new ACKNACK to show that its type fits. A replay to
         // an unmatched Cyclone DDS reader would affect its siblings, so it must have made progress.
@@ -159,6 +160,8 @@ void Delivery::recognize(LateReader& reader, MonoTime now) {
         if (known->is_there() && decider_for(group_, reader).has_windows() &&
             now > after(group_.opened, Timing::unreachable)) {
             reader.present_since = group_.opened;
+            reader.was_cut_off = !reader.location.is_on_this_machine() &&
+                                 now > after(group_.opened, Timing::periodic_repair);
             const Arrival opened = progress_.arrival_at(group_.opened);
             const Arrival reached = known->unconfirmed_after(reader.data.guid).value_or(opened);
             reader.settling.on_absence(scope(reader, now), std::min(reached, opened));

@@ -171,8 +171,8 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
     const bool serves_history = traits(writer, reader).value().serves_history;
     const bool keeps_too_little = !reader.rule.drops_older() && depth_of(writer.data);
     Window window{.since = std::max(writer.appeared, reader.appeared)};
-    const bool is_back = reader.entry == Entry::returned &&
-                         window.since < after(reader.appeared, Timing::rediscovery);
+    const bool is_back =
+        reader.was_cut_off && window.since < after(reader.appeared, Timing::rediscovery);
     // A reader that started just before the restart may still be unknown to the writer.
     const bool is_young = after(reader.created, Timing::periodic_repair) > reader.appeared &&
                           discovery::relies_on_service(writer.data);
@@ -216,7 +216,7 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
 
 // While the daemon was down, or did not serve the topic.
 bool DomainFacts::have_stayed_matched(const SourceWriter& writer, const LateReader& reader) const {
-    if (reader.entry != LateReader::Entry::stayed) return false;
+    if (reader.entry != LateReader::Entry::stayed || reader.was_cut_off) return false;
     if (writer.appeared == MonoTime::min()) return true;
     const discovery::RemoteParticipant* owner =
         from_.writers.participants().find(writer.data.guid.prefix);

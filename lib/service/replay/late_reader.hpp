@@ -55,6 +55,7 @@ struct LateReader {
     MonoTime created{};           // at most Timing::rediscovery before `appeared`
     MonoTime present_since{};     // from when it may have received the samples of live writers
     bool precedes_daemon{false};  // it may have been there before the daemon started
+    bool was_cut_off{false};      // so its writers may have to discover it again
     bool has_other_type{false};   // its ROS 2 type hash differs from that of the samples
     bool ignores_vendor_policies{false};  // it accepts a requested one only from its own vendor
     OrderingRule rule;

@@ -132,9 +132,11 @@ bool Round::is_doubted(const store::ListedSample& sample) const {
     if (found == reader.doubts.lacks.end() || reader.acknowledged.contains(sample.arrival))
         return false;
     const Lack& lack = found->second;
-    return sample.arrival > lack.after &&
-           (precedes_restart(sample) ||
-            (sample.id.number <= lack.through && !is_held(sample, lack.held)));
+    if (sample.arrival <= lack.after) return false;
+    if (precedes_restart(sample)) return true;
+    // A writer drops an instance that it unregisters, also in the middle of its range.
+    return sample.id.number <= lack.through &&
+           ((lack.may_have_holes && sample.is_left) || !is_held(sample, lack.held));
 }
 
 bool Round::is_second_copy(const store::ListedSample& sample) const {
