@@ -103,6 +103,20 @@ TEST_CASE_METHOD(Bench, "a sample that the writer has announced is a gap of the 
     CHECK(search().gaps.unstored == std::vector<SampleId>{{source_id, held.last}});
 }
 
+TEST_CASE_METHOD(Bench,
+                 "a writer beside a remote reader is unheard after an outage until it answers") {
+    group.meta.contract.history = ContractHistory::keep_last;
+    reader.location.is_local = false;
+    progress.note_arrivals(7, now.mono);
+    match();
+    run(2s);
+    settling.on_reader_answered(scope(), Outage{now.mono - 1s});
+    const bool answers = GENERATE(false, true);
+    if (answers) run(10ms);
+    end_writer();
+    CHECK(search().gaps.unheard_after == (answers ? 0 : 7));
+}
+
 TEST_CASE_METHOD(Bench, "crash cover trusts a live writer without a window") {
     group.policy.outlives = ServePolicy::Outlives::crash;
     match();

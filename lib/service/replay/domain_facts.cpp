@@ -333,8 +333,19 @@ bool DomainFacts::may_have_met_unseen(const PublisherLife& life, const LateReade
         !discovery::have_same_host(publisher.location, reader.location) ||
         after(returned, Timing::rediscovery) < reader.appeared)
         return false;
-    return publisher.seen_clock != WriterClock::synchronized ||
-           after(reader.created, Timing::unreachable) <= reader.appeared;
+    // A reader that was created just now was not there during the outage.
+    return after(reader.created, Timing::unreachable) <= reader.appeared;
+}
+
+bool DomainFacts::was_cut_off_with(const PublisherLife& life, const LateReader& reader) const {
+    if (reader.location.is_local ||
+        !discovery::have_same_host(life.publisher.location, reader.location))
+        return false;
+    // A writer that had ended long before the outage has written nothing during it.
+    const bool has_no_end = life.ended == MonoTime::min() && life.was_live_before_start;
+    const MonoTime last_heard =
+        has_no_end ? started_ : std::max(life.ended, life.publisher.ended_at);
+    return after(last_heard, Timing::rediscovery) > from_.reachability.left(reader.location.host);
 }
 
 WriterState DomainFacts::writer_state(const ServedGroup& group,
@@ -361,8 +372,7 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
                        life.ended > reader.present_since);
     const bool may_be_unseen = !result.is_live && decider_for(group, reader).has_windows();
     if (may_be_unseen && may_have_met_unseen(life, reader)) result.ended_unseen = life.ended;
-    result.was_beside_reader = result.ended_unseen && !reader.location.is_local &&
-                               discovery::have_same_host(publisher.location, reader.location);
+    result.was_beside_reader = result.ended_unseen && was_cut_off_with(life, reader);
     if ((result.ended_unseen || (may_be_unseen && reader.precedes_daemon && result.is_heard)) &&
         !reader.was_served_before() && may_keep_history(group, source)) {
         result.is_heard = true;

@@ -94,6 +94,8 @@ class DomainFacts final : public DeliveryFacts {
     // daemon was down or cut off.
     [[nodiscard]] bool may_have_met_unseen(const PublisherLife& life,
                                            const LateReader& reader) const;
+    // Whether such a writer was on the reader's host when the link to that host failed.
+    [[nodiscard]] bool was_cut_off_with(const PublisherLife& life, const LateReader& reader) const;
     [[nodiscard]] bool have_stayed_matched(const SourceWriter& writer,
                                            const LateReader& reader) const;
 

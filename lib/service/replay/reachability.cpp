@@ -93,6 +93,11 @@ bool Reachability::was_cut_off(const std::string& host, MonoTime from, MonoTime 
            to < absence->second.second;
 }
 
+MonoTime Reachability::left(const std::string& host) const {
+    const auto absence = absences_.find(host);
+    return absence == absences_.end() ? MonoTime::min() : absence->second.first;
+}
+
 MonoTime Reachability::returned(const std::string& host) const {
     const auto absence = absences_.find(host);
     return absence == absences_.end() ? MonoTime::min() : absence->second.second;

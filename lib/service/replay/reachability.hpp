@@ -64,6 +64,8 @@ class Reachability {
 
     // Whether the host was silent from `from` to `to`, and long enough for its leases to expire.
     [[nodiscard]] bool was_cut_off(const std::string& host, MonoTime from, MonoTime to) const;
+    // When the host was last heard before its leases expired. min(): they never did.
+    [[nodiscard]] MonoTime left(const std::string& host) const;
     // When the host was last heard again after its leases had expired. min(): they never did.
     [[nodiscard]] MonoTime returned(const std::string& host) const;
 

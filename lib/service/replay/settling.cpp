@@ -8,6 +8,15 @@
 #include <functional>
 
 namespace durability::service {
+namespace {
+
+// Whether an outage of the reader's link hides from the daemon what the writer sends the reader.
+bool is_beside_remote_reader(const ReaderScope& scope, const Pair& pair) {
+    return scope.decider().has_windows() && !scope.reader.location.is_on_this_machine() &&
+           !pair.traits.crosses_link;
+}
+
+}  // namespace
 
 // Probes of both participants are the evidence that ends a window early, or extends it.
 void Settling::gather_evidence(const ReaderScope& scope, const Guid& writer, MonoTime end) {
@@ -122,7 +131,10 @@ void Settling::on_answer(const Guid& writer, SequenceRange held, MonoTime now) {
 }
 
 void Settling::on_end(const ReaderScope& scope, const EndedWriter& ended) {
-    if (pairs_.contains(ended.writer)) pairs_.at(ended.writer).on_end(ended, doubts_);
+    if (const auto pair = pairs_.find(ended.writer); pair != pairs_.end()) {
+        pair->second.on_end(ended, doubts_);
+        if (is_beside_remote_reader(scope, pair->second)) cut_off_.suspect(ended.writer);
+    }
     if (ended.disposes_after) autodisposing_.erase(ended.source);  // the store has the disposes
     if (ended.group != &scope.group) return;
     const bool crosses_link =
@@ -148,8 +160,12 @@ bool Settling::on_reader_answered(const ReaderScope& scope, std::optional<Outage
         if (since) doubts_.add(source, {scope.progress.arrival_at(*since)}, resend_after_outage);
     }
     const bool has_link_failed = outage && outage->silence == Reachability::Silence::link_failure;
-    if (!is_long && !has_link_failed) return !ended.empty() || !unchecked_.empty();
+    if (!is_long && !has_link_failed) {
+        cut_off_.on_no_outage();
+        return !ended.empty() || !unchecked_.empty();
+    }
     open_outage_windows(scope, *outage);
+    cut_off_.on_outage(scope.progress.arrival_at(scope.now));
     return true;
 }
 
@@ -164,8 +180,11 @@ void Settling::open_outage_windows(const ReaderScope& scope, const Outage& outag
             window.may_drop = scope.decider().has_windows() && !scope.reader.rule.drops_older() &&
                               depth_of(writer.data);
             Pair* const pair = pair_with(scope, writer);
-            if (pair != nullptr && (outage.is_long() || pair->traits.crosses_link))
-                pair->open(window);
+            if (pair == nullptr) continue;
+            if (outage.is_long() || pair->traits.crosses_link) pair->open(window);
+            if (!is_beside_remote_reader(scope, *pair)) continue;
+            cut_off_.suspect(guid);
+            ask(scope, writer);
         }
     }
 }
@@ -323,6 +342,7 @@ void Settling::rely_on(const ReaderScope& scope, const Guid& source, Arrival fir
 void Settling::step(const ReaderScope& scope) {
     for (auto& [writer, pair] : pairs_) {
         has_assumed_ = has_assumed_ || pair.is_assumed();
+        if (pair.answer() == Pair::Answer::given && !pair.has_ended()) cut_off_.on_answer(writer);
         if (!pair.is_active() && pair.answer() != Pair::Answer::pending) continue;
         const WriterEvidence known = scope.evidence(writer, pair);
         const bool probes = pair.step(known, scope.timing, scope.now, doubts_);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "service/core/covered.hpp"
+#include "service/replay/cut_off_writers.hpp"
 #include "service/replay/decider.hpp"
 #include "service/replay/pair.hpp"
 #include "service/replay/short_outages.hpp"
@@ -63,6 +64,7 @@ class Settling {
     [[nodiscard]] const Doubts& doubts() const { return doubts_; }
     [[nodiscard]] const Doubts& round_doubts() const { return round_doubts_; }
     [[nodiscard]] const std::map<Guid, Pair>& pairs() const { return pairs_; }
+    [[nodiscard]] Arrival unheard_after() const { return cut_off_.unheard_after(); }
     // Whether the writer appeared after the daemon's last values, and has shown no earlier sample.
     [[nodiscard]] bool is_after_replay(const SourceWriter& writer) const {
         return writer.appeared > served_ && !round_doubts_.order.overtaken.contains(writer.source);
@@ -100,6 +102,7 @@ class Settling {
     std::set<std::uint64_t> replayed_;  // see Reordering
     MonoTime silent_since_{MonoTime::max()};
     ShortOutages short_outages_;
+    CutOffWriters cut_off_;
     // The sources that have ended since the reader's last answer, and when each was last heard.
     // max(): short outages do not concern it.
     std::map<Guid, MonoTime> ended_;

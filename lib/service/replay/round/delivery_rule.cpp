@@ -34,10 +34,11 @@ Verdict judge(const store::ListedSample& sample, const Round& round) {
         return Verdict::superseded;
     if (input.gaps.has_unrecorded_writer) return Verdict::unrecorded;
     if (may_overwrite_missed(sample, round)) return Verdict::missed;
-    // An unseen end is no proof of a newer value, so it stops only what the reader may have anyway.
-    const bool may_have_it =
-        !is_missing || (writer.was_beside_reader && sample.arrival > input.reader.left_at);
-    return may_have_it && may_overwrite_unheard(sample, round) ? Verdict::missed : Verdict::owed;
+    // An unseen end is no proof of a newer value, so it does not stop the reader's first history.
+    const bool is_first_history =
+        is_missing && sample.arrival <= input.reader.left_at && !writer.was_beside_reader;
+    return !is_first_history && may_overwrite_unheard(sample, round) ? Verdict::missed
+                                                                     : Verdict::owed;
 }
 
 bool is_only_observed(const store::ListedSample& sample, const Round& round) {

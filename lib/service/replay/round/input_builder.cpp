@@ -10,12 +10,21 @@
 namespace durability::service {
 namespace {
 
-// Whether the reader may have a value of a writer that ended unseen, and a resend could replace it.
-bool is_harmed_by_resends(const ReaderScope& scope) {
+// Which values a writer may have replaced at the reader, in an outage that it has not outlived.
+void add_unheard(const ReaderScope& scope, RoundInput& input) {
     const LateReader& reader = scope.reader;
-    return reader.was_served_before() && !reader.rule.is_per_writer &&
-           (newest_value_wins(scope.group) || reader.rule.drops_older()) &&
-           !discovery::ignores_older_values(reader.data);
+    if (reader.rule.is_per_writer || discovery::ignores_older_values(reader.data) ||
+        !(newest_value_wins(scope.group) || reader.rule.drops_older()))
+        return;
+    Arrival& unheard_after = input.gaps.unheard_after = reader.settling.unheard_after();
+    if (!reader.was_served_before()) return;
+    for (const auto& [source, state] : input.writers) {
+        if (!state.ended_unseen) continue;
+        // A writer beside the reader may have written until the link returned.
+        const MonoTime until = state.was_beside_reader ? reader.appeared : *state.ended_unseen;
+        unheard_after = std::max(unheard_after, scope.progress.arrival_at(until));
+        if (state.was_beside_reader) input.reader.left_at = reader.request.left_at;
+    }
 }
 
 // The writers of the group's stored samples.
@@ -25,9 +34,6 @@ void add_writers(const ReaderScope& scope, const ServedGroup& group, RoundInput&
         if (&group != &scope.group && scope.group.authors.contains(source))
             input.moved.insert(source);
         WriterState state = scope.facts.writer_state(group, source, reader);
-        if (state.ended_unseen && is_harmed_by_resends(scope))
-            input.gaps.unheard_after =
-                std::max(input.gaps.unheard_after, scope.progress.arrival_at(*state.ended_unseen));
         if (state.is_heard) {
             const bool has_heard_all =
                 state.heard_after == 0 || reader.entry == LateReader::Entry::returned;
@@ -109,7 +115,6 @@ RoundInput build_round_input(const ReaderScope& scope,
                    .acknowledged = progress.acknowledged,
                    .released = reader.request.released,
                    .doubts = reader.settling.round_doubts(),
-                   .left_at = reader.request.left_at,
                    .has_other_input =
                        reader.has_decided || reader.was_served_before() || groups.size() > 1},
         .gaps = scope.decider().gaps(scope),
@@ -124,6 +129,7 @@ RoundInput build_round_input(const ReaderScope& scope,
     // The round's own group comes last, so that it describes a source that has moved.
     add_writers(scope, scope.group, input);
     add_answers(scope, input);
+    add_unheard(scope, input);
     return input;
 }
 

@@ -24,7 +24,7 @@ struct ReaderHistory {
     // By source: the samples after this arrival were withheld from the reader, and are served now.
     std::map<Guid, Arrival> released{};
     Doubts doubts{};  // which this round resolves
-    // A reader that returns after its lease may have the later arrivals from their writers.
+    // The later arrivals are from an outage in which a writer beside the reader has ended unseen.
     Arrival left_at{store::max_arrival};
     // The reader may have samples from their writers, another group or an earlier round.
     bool has_other_input{false};
