@@ -380,6 +380,9 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
     }
     const auto* owner = from_.writers.participants().find(source.prefix);
     const MonoTime heard = owner != nullptr && result.is_live ? owner->heard : MonoTime::min();
+    result.last_heard = std::max(heard, life.ended);
+    if (publisher.origin == Publisher::Origin::discovered && !publisher.location.host.empty())
+        result.host = std::hash<std::string>{}(publisher.location.host);
     result.has_successor = publisher.is_live() && (owner != nullptr || !result.is_live) &&
                            has_successor(from_.publishers, group, source, heard);
     result.is_foreign = is_foreign(group, publisher, reader) ||

@@ -34,6 +34,8 @@ void add_writers(const ReaderScope& scope, const ServedGroup& group, RoundInput&
         if (&group != &scope.group && scope.group.authors.contains(source))
             input.moved.insert(source);
         WriterState state = scope.facts.writer_state(group, source, reader);
+        if (state.last_heard != MonoTime::min())
+            state.live_through = scope.progress.arrival_at(state.last_heard);
         if (state.is_heard) {
             const bool has_heard_all =
                 state.heard_after == 0 || reader.entry == LateReader::Entry::returned;

@@ -2,6 +2,14 @@
 
 namespace durability::service {
 
+bool have_one_clock(const OrderedValue& one, const OrderedValue& other) {
+    const bool is_first = one.order.received < other.order.received;
+    const OrderedValue& first = is_first ? one : other;
+    const OrderedValue& second = is_first ? other : one;
+    return one.host_clock.host != 0 && one.host_clock.host == other.host_clock.host &&
+           second.order.received <= first.host_clock.valid_through;
+}
+
 OrderedValue value_of(const LiveSample& live) {
     return {.id = live.id, .order = {live.received, live.source_timestamp}, .is_live = true};
 }
@@ -13,8 +21,8 @@ bool OrderingRule::outdates(const OrderedValue& one, const OrderedValue& other) 
     const bool overrides = live_overrides && one.is_live != other.is_live;
     const Timestamp written = one.order.written;
     const Timestamp other_written = other.order.written;
-    if (by_source_timestamp && !overrides && written.valid() && other_written.valid() &&
-        written != other_written)
+    if ((by_source_timestamp || have_one_clock(one, other)) && !overrides && written.valid() &&
+        other_written.valid() && written != other_written)
         return other_written < written;
     if (one.is_live == other.is_live) return one.order.is_newer_than(other.order);
     // Where clocks and reception disagree, the live writer wins: the reader gets its value anyway.

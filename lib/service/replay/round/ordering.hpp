@@ -14,6 +14,13 @@
 
 namespace durability::service {
 
+// The clock of another host, as one writer there has used it.
+struct HostClock {
+    std::size_t host{0};  // a hash of the host's address; 0: not known
+    // The writer was live until this arrival, so its host has not rebooted with another time.
+    Arrival valid_through{0};
+};
+
 // A sample, or one frame of it, as far as its order matters.
 struct OrderedValue {
     SampleId id{};
@@ -25,9 +32,12 @@ struct OrderedValue {
     Arrival replayed_as{0};
     // Its live writer has announced it, and the store lacks it. It is newer than all stored ones.
     bool is_unstored{false};
+    HostClock host_clock{};
 };
 
 [[nodiscard]] OrderedValue value_of(const LiveSample& live);
+// Whether the timestamps of both values are from one remote host, within one of its boots.
+[[nodiscard]] bool have_one_clock(const OrderedValue& one, const OrderedValue& other);
 
 struct OrderingRule {
     enum class Kind : std::uint8_t {

@@ -81,7 +81,7 @@ class RepeatCheck {
     // Where timestamps and arrivals disagree, the order among writers is left to the reader.
     [[nodiscard]] bool has_disputed_order() const {
         return instance_has([this](const OrderedValue& other) {
-            return other.id.writer != value_.id.writer &&
+            return other.id.writer != value_.id.writer && !have_one_clock(other, value_) &&
                    other.order.may_be_newer_than(value_.order);
         });
     }

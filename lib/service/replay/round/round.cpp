@@ -180,12 +180,14 @@ OrderedValue Round::value_of(const store::ListedSample& sample) const {
         .order = {rank_of(sample), sample.source_timestamp, state.clock},
         .is_live = state.is_live,
         .is_dispose = sample.lifecycle != Lifecycle::data || is_write_dispose(sample),
-        .is_observed = state.is_observed};
+        .is_observed = state.is_observed,
+        .host_clock = {state.host, state.is_live ? store::max_arrival : state.live_through}};
     if (!precedes_restart(sample)) return value;
     // Values from before a restart rank below number 1, in the order of their arrival.
     value.id.number.value =
         std::numeric_limits<std::int64_t>::min() + static_cast<std::int64_t>(sample.arrival);
     value.is_live = false;
+    value.host_clock = {};
     return value;
 }
 

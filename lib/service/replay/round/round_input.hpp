@@ -58,7 +58,10 @@ struct WriterState {
     SequenceNumber autodisposes_after{0};
     // At the writer's end, the reader itself disposes the instances of the later arrivals.
     Arrival disposed_after{store::max_arrival};
-    bool has_ended{false};  // false for a writer that is only silent
+    bool has_ended{false};                 // false for a writer that is only silent
+    std::size_t host{0};                   // see HostClock
+    MonoTime last_heard{MonoTime::min()};  // min(): not in this run
+    Arrival live_through{0};               // the last arrival at that time
 
     [[nodiscard]] bool is_disposed_by_reader() const {
         return has_ended && disposed_after != store::max_arrival;
