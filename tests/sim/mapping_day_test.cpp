@@ -87,8 +87,7 @@ TEST_CASE_METHOD(Robot, "an old map waits for the first one of a live publisher"
     SECTION("it exits") {
         server.exit();
         world.run(500ms);
-        // A kept map is repeated, in case the server has sent something at its exit.
-        CHECK_THAT(heard_by(amcl), Catch::Matches("1( 1)?"));
+        CHECK(heard_by(amcl) == "1");
     }
 }
 

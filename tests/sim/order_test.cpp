@@ -237,6 +237,25 @@ TEST_CASE("the newest value comes last when a writer has waited only for the dae
     }
 }
 
+TEST_CASE("crashes that the reader's own round finds cause no repeat") {
+    const EndpointChoice latched{.durability = DurabilityKind::transient_local};
+    World world;
+    world.use_hosts(1);
+    world.start_daemon();
+    Application& listener = world.start_application(vendor::eprosima, Placement{});
+    std::vector<Application*> talkers;
+    for (int i = 0; i < 3; ++i) {
+        talkers.push_back(&world.start_application(vendor::eprosima, Placement{}));
+        world.write_history(*talkers.back(), 2, latched);
+    }
+    world.run(5s);
+    for (Application* talker : talkers)
+        world.end_application(*talker, Ending::killed);
+    const AppReader& reader = world.create_reader(listener, latched);
+    world.run(30s);
+    CHECK(reader.count() == 6);
+}
+
 TEST_CASE("where limits count for each writer, the samples of one replace none of another") {
     World world;
     world.config.default_contract.scope = ContractScope::writer;

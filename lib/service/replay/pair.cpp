@@ -68,6 +68,9 @@ void Pair::add_dropped(SequenceRange held, Doubts& doubts) {
 
 void Pair::add_competitor(bool has_written, Reordering& order) const {
     if (!window_.competes && !(window_.writes_early && has_written)) return;
+    // A writer that has answered without a history can only have written newer values since.
+    const bool has_answered = asked_ != MonoTime::min() && answer_ == Answer::given;
+    if (!has_written && has_answered && held_.last.value == 0) return;
     if (order.competing.insert(traits.source).second && !window_.competes)
         order.early_writers.insert(traits.source);
 }

@@ -16,6 +16,13 @@ bool is_beside_remote_reader(const ReaderScope& scope, const Pair& pair) {
            !pair.traits.crosses_link;
 }
 
+// A single writer competes with none. Without windows, the order is left to the writers.
+bool can_compete(const ReaderScope& scope, const Guid& source) {
+    const SourceSet& authors = scope.group.authors;
+    return authors.size() > authors.count(source) && scope.reader.needs_repeats() &&
+           scope.decider().has_windows();
+}
+
 }  // namespace
 
 // Probes of both participants are the evidence that ends a window early, or extends it.
@@ -293,6 +300,7 @@ void Settling::begin_search(const ReaderScope& scope, std::uint64_t samples_take
     for (const auto& [source, lack] : std::exchange(doubts_.lacks, {}))
         round_doubts_.add(source, lack, doubts_.reason);
     Reordering& order = round_doubts_.order;
+    take_ended_competitors(scope);
     if (goes_by_frames(scope.group)) add_newer_frames(scope, order);
     for (const auto& [writer, pair] : pairs_) {
         // This order check lacks the writer's last samples; see check_backlogs().
@@ -305,6 +313,22 @@ void Settling::begin_search(const ReaderScope& scope, std::uint64_t samples_take
             autodisposing_[source] = 0;
     }
     if (order.is_ruled_out(samples_taken)) order = {};
+}
+
+// All that a writer has sent before its end precedes this round. So the round's own newest value
+// needs no repeat.
+void Settling::take_ended_competitors(const ReaderScope& scope) {
+    for (const auto& [writer, pair] : pairs_) {
+        const Guid& source = pair.traits.source;
+        const auto is_live = [&](const auto& other) {
+            return other.second.traits.source == source && !other.second.has_ended();
+        };
+        if (!pair.has_ended() || std::ranges::any_of(pairs_, is_live) ||
+            !can_compete(scope, source))
+            continue;
+        round_doubts_.order.competing.insert(doubts_.order.competing.extract(source));
+        round_doubts_.order.early_writers.insert(doubts_.order.early_writers.extract(source));
+    }
 }
 
 void Settling::add_newer_frames(const ReaderScope& scope, Reordering& order) const {
@@ -367,11 +391,8 @@ void Settling::drop_obsolete(const ReaderScope& scope) {
         return !authors.contains(one.first) && !pairs_.contains(one.first);
     });
     std::erase_if(disposed_, [this](const Guid& one) { return !autodisposing_.contains(one); });
-    // A single writer competes with none. Without windows, the order is left to the writers.
-    std::erase_if(doubts_.order.competing, [&](const Guid& source) {
-        return authors.size() == authors.count(source) || !scope.reader.needs_repeats() ||
-               !scope.decider().has_windows();
-    });
+    std::erase_if(doubts_.order.competing,
+                  [&](const Guid& source) { return !can_compete(scope, source); });
     std::erase_if(doubts_.order.early_writers,
                   [this](const Guid& source) { return !doubts_.order.competing.contains(source); });
 }

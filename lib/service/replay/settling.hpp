@@ -85,6 +85,7 @@ class Settling {
     void open_discovery_window(const ReaderScope& scope, const SourceWriter& writer);
     void open_outage_windows(const ReaderScope& scope, const Outage& outage);
     void check_backlogs(const ReaderScope& scope);
+    void take_ended_competitors(const ReaderScope& scope);
     void drop_obsolete(const ReaderScope& scope);
     void add_newer_frames(const ReaderScope& scope, Reordering& order) const;
 
