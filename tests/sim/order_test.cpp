@@ -208,7 +208,11 @@ TEST_CASE("the newest value comes last when a writer has waited only for the dae
     Application& quick = world.start_application(vendor::eprosima, Placement{});
     const AppReader& reader = world.create_reader(listener, table);
     ModelWriter& newer = world.create_writer(quick, table);
-    world.run(10s);
+    world.run(5s);
+    // No other writer has this instance, so its value is never repeated.
+    const SampleId untouched{newer.guid(), SequenceNumber{1}};
+    world.change(quick, newer, {.key = 9});
+    world.run(5s);
 
     Application& slow = world.start_application(vendor::eprosima, Placement{});
     world.part(slow, listener);
@@ -225,7 +229,10 @@ TEST_CASE("the newest value comes last when a writer has waited only for the dae
     if (ending) world.end_application(slow, *ending);
     world.run(30s);
 
-    const auto is_newer = [&](const Delivered& sample) { return is_of(sample, newer.guid()); };
+    CHECK(std::ranges::count(reader.received, untouched, &Delivered::id) == 1);
+    const auto is_newer = [&](const Delivered& sample) {
+        return is_of(sample, newer.guid()) && sample.id != untouched;
+    };
     const auto is_replaced = [&](const Delivered& sample) {
         return sample.id == SampleId{older_guid, SequenceNumber{1}};
     };

@@ -61,6 +61,17 @@ std::vector<OrderedValue> missed_values(const ReaderScope& scope) {
     return values;
 }
 
+std::vector<Guid> evictable_sources(const ReaderScope& scope) {
+    std::vector<Guid> sources;
+    if (!newest_value_wins(scope.group) || scope.reader.rule.is_per_writer) return sources;
+    for (const auto& [writer, pair] : scope.reader.settling.pairs()) {
+        if (pair.traits.serves_history && !pair.held().empty() && !pair.has_ended() &&
+            !scope.group.writers.contains(writer))
+            sources.push_back(pair.traits.source);
+    }
+    return sources;
+}
+
 class DurabilityDecider final : public Decider {
     OrderingRule ordering(const ServedGroup& group, const LateReader& reader) const override {
         OrderingRule rule = ordering_by_qos(group, reader.data);
@@ -81,7 +92,8 @@ class DurabilityDecider final : public Decider {
     StoreGaps gaps(const ReaderScope& scope) const override {
         return {.missed = missed_values(scope),
                 .has_unrecorded_writer = newest_value_wins(scope.group) &&
-                                         scope.facts.has_unseen_writer(scope.reader, false)};
+                                         scope.facts.has_unseen_writer(scope.reader, false),
+                .evictable = evictable_sources(scope)};
     }
 };
 

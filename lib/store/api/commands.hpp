@@ -15,6 +15,7 @@
 #include "model/transfer.hpp"
 #include "store/api/key_finder.hpp"
 #include "store/api/record_schema.hpp"
+#include "store/api/replaced_instances.hpp"
 #include "store/api/store_status.hpp"
 
 #include <chrono>
@@ -575,7 +576,7 @@ struct SamplesListed {
     bool more{false};         // max_entries was reached: go on after the last sample
     Arrival last_arrival{0};  // the greatest arrival number given out so far, retained or not
     // The writers of this run whose samples another writer's may have replaced in the store.
-    std::vector<Guid> overwritten{};
+    std::map<Guid, ReplacedInstances> overwritten{};
 };
 struct ReadSample {
     Arrival arrival{0};

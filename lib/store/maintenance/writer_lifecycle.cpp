@@ -80,7 +80,8 @@ void WriterLifecycle::resume(const ResumeWriter& command, Arrival last_arrival, 
         if (group.writers[*index].retired) reinstate(group, *index, out);
         SourceWriter& writer = group.writers[*index];
         answer.writer = describe(segments_, writer);
-        if (command.ticket != 0 && may_be_overwritten(group, writer)) writer.is_overwritten = true;
+        if (command.ticket != 0 && may_be_overwritten(group, writer))
+            writer.replaced.add(instance_number(group.meta.key.keyed, std::nullopt));
         if (command.wants_newest) find_newest(segments_, group, *index, answer);
     }
     out.push_back(answer);

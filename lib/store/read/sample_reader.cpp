@@ -127,7 +127,8 @@ SamplesListed SampleReader::list(const ListSamples& command) {
     if (!groups_.contains(command.group)) return answer;
     Group& group = *groups_[command.group];
     for (const SourceWriter& writer : group.writers) {
-        if (writer.in_use && writer.is_overwritten) answer.overwritten.push_back(writer.guid);
+        if (writer.in_use && !writer.replaced.empty())
+            answer.overwritten.emplace(writer.guid, writer.replaced);
     }
     std::unordered_map<std::uint64_t, Holders> holders;  // of instances with operations
     for (const auto& history : group.histories) {

@@ -83,8 +83,8 @@ struct SourceWriter {
     SequenceNumber passed;           // the greatest that it sent and that needs no storing
     SequenceNumber synced;           // everything known up to it was on disk together
     WriterPolicies policies;
-    std::uint64_t rejected{0};   // samples, since the store was opened
-    bool is_overwritten{false};  // see SamplesListed::overwritten
+    std::uint64_t rejected{0};  // samples, since the store was opened
+    ReplacedInstances replaced;
     // When the state that it holds began: with its first sample, with that of a predecessor whose
     // values it repeats, or when its map last shrank. See VersionSummary::lifetime.
     WallTime state_since{};

@@ -253,7 +253,8 @@ void Appender::discard(Group& group, const Incoming& sample) {
     if (sample.entry->must_be_newest) return;
     Arbiter(group, segments_.slots()).record(sample.candidate(group), sample.ruling);
     group.writers[sample.writer].note_number(sample.indexed);
-    group.writers[sample.writer].is_overwritten = true;
+    group.writers[sample.writer].replaced.add(
+        instance_number(group.meta.key.keyed, sample.meta.key));
     // Else the sample would be asked for again after a restart, when the owner may be gone.
     due_marks_.emplace(group.handle, sample.writer);
 }
@@ -419,7 +420,11 @@ bool Appender::has_irregular_victim(const Group& group, const Incoming& sample) 
 void Appender::note_evictions(Group& group, const Incoming& sample, const Displaced& displaced) {
     for (const SampleIndex::Entry& entry : evictor_.pending()) {
         const WriterIndex author = segments_[entry.log].writer;
-        if (author != sample.writer) group.writers[author].is_overwritten = true;
+        if (author == sample.writer) continue;
+        ReplacedInstances& replaced = group.writers[author].replaced;
+        replaced.add(instance_number(group.meta.key.keyed, sample.meta.key));
+        // A limit evicts from other instances than the sample's own.
+        if (!displaced.limit.empty() || !displaced.ended.empty()) replaced.add_any();
     }
     if (!breaks_request(group.meta, displaced)) return;
     add_displaced(group, displaced, sample.indexed.arrival, displaced_[group.handle]);

@@ -50,8 +50,12 @@ bool is_only_observed(const store::ListedSample& sample, const Round& round) {
            });
 }
 
-// A history may have values from before the gap, if its instance ends with one from after it.
 bool may_overwrite_missed(const store::ListedSample& sample, const Round& round) {
+    const auto has_newest = [&](const Guid& source) {
+        return round.is_evicted(source, sample.instance) && !round.outdates_evicted(sample, source);
+    };
+    if (std::ranges::any_of(round.input().gaps.evictable, has_newest)) return true;
+    // A history may have values from before the gap, if its instance ends with one from after it.
     const OrderingRule& rule = round.input().rule;
     return std::ranges::any_of(round.input().gaps.missed, [&](const OrderedValue& missed) {
         const auto is_newer = [&](const OrderedValue& one) { return rule.outdates(one, missed); };

@@ -34,7 +34,8 @@ inline constexpr std::size_t verdict_count = 12;
 
 // Whether nobody asked to keep the sample, and it outdates no kept value.
 [[nodiscard]] bool is_only_observed(const store::ListedSample& sample, const Round& round);
-// Whether the newest value of the sample's instance may be one of StoreGaps::missed.
+// Whether the newest value of the sample's instance may be one that the store has missed or
+// evicted.
 [[nodiscard]] bool may_overwrite_missed(const store::ListedSample& sample, const Round& round);
 // Whether a writer that ended unseen may have written the instance last.
 [[nodiscard]] bool may_overwrite_unheard(const store::ListedSample& sample, const Round& round);

@@ -94,15 +94,9 @@ class RepeatCheck {
             return one.id.writer == source && rule_.needs_repeat(value_, one);
         };
         if (instance_has(is_older)) return true;
-        if (rule_.kind == OrderingRule::Kind::log || !round_.may_be_evicted(source)) return false;
-        // An evicted value is still the newest if its replacement has expired. So it is certainly
-        // older only than a value of its own group, or than one written after all of that group.
-        const WriterState& writer = round_.writer(source);
-        const auto is_later = [&](const OrderedValue& one) {
-            return round_.writer(one.id.writer).group == writer.group ||
-                   to_wall_time(one.order.written) > writer.group_written;
-        };
-        return is_later(value_) || instance_has(is_later);
+        return rule_.kind != OrderingRule::Kind::log &&
+               round_.may_be_evicted(source, sample_.instance) &&
+               round_.outdates_evicted(sample_, source);
     }
 
     const store::ListedSample& sample_;

@@ -17,7 +17,7 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
     const bool drops_older = input_.rule.drops_older();
     // A history's reader gets older values too, so values are compared only for these reasons.
     const bool compares = drops_older || !input_.reader.doubts.empty() ||
-                          !input_.gaps.missed.empty() || input_.has_contested_disposes();
+                          input_.gaps.has_lost_values() || input_.has_contested_disposes();
     for (const store::ListedSample& sample : page) {
         count_stored(sample, is_own);
         const Guid& source = sample.id.writer;
@@ -34,8 +34,7 @@ void Round::count_stored(const store::ListedSample& sample, bool is_own) {
     const bool has_moved = input_.moved.contains(source);
     if (has_moved && !is_own)
         other_copies_[{source, sample.id.number, sample.source_timestamp}] = sample.arrival;
-    if (input_.reader.doubts.order.early_writers.contains(source))
-        early_with_samples_.insert(source);
+    note_known(source);
     if (precedes_restart(sample)) return;
     if (const auto held = held_.find(source); is_own && held != held_.end())
         held->second.note(sample.instance, sample.id.number);
@@ -58,8 +57,15 @@ bool Round::may_precede_replay(const store::ListedSample& sample) const {
     return input_.rule.is_one_map || sample.arrival > state.heard_after;
 }
 
-void Round::note_overwritten(std::span<const Guid> sources) {
-    overwritten_.insert(sources.begin(), sources.end());
+void Round::note_known(const Guid& source) {
+    if (input_.reader.doubts.order.early_writers.contains(source)) known_early_.insert(source);
+}
+
+void Round::note_overwritten(const std::map<Guid, store::ReplacedInstances>& sources) {
+    for (const auto& [source, instances] : sources) {
+        overwritten_[source].add(instances);
+        note_known(source);
+    }
 }
 
 void Round::note_chosen(const store::ListedSample& sample) {
@@ -145,14 +151,31 @@ bool Round::is_second_copy(const store::ListedSample& sample) const {
     return other != other_copies_.end() && other->second < sample.arrival;
 }
 
-// The store does not say what it has evicted, and forgets an ended writer with its last sample.
-bool Round::may_be_evicted(const Guid& source) const {
+// The store forgets an ended writer with its last sample, and with it what was replaced.
+bool Round::may_be_evicted(const Guid& source, std::uint64_t instance) const {
     if (!input_.gaps.evicts) return false;
-    const bool is_overwritten = overwritten_.contains(source);
+    const bool is_overwritten =
+        overwritten_.contains(source) && overwritten_.at(source).may_contain(instance);
     const WriterShare* const share = input_.share(source);
-    if (share == nullptr) return is_overwritten || !early_with_samples_.contains(source);
+    if (share == nullptr) return is_overwritten || !known_early_.contains(source);
     const std::int64_t stored = stored_of_held_.contains(source) ? stored_of_held_.at(source) : 0;
     return is_overwritten && stored <= share->held.last.value - share->held.first.value;
+}
+
+bool Round::is_evicted(const Guid& source, std::uint64_t instance) const {
+    return overwritten_.contains(source) && overwritten_.at(source).contains(instance) &&
+           may_be_evicted(source, instance);
+}
+
+// An evicted value is the newest again when its replacement has expired. So it is certainly older
+// only than a value of its own group, or than one that was written after all of that group.
+bool Round::outdates_evicted(const store::ListedSample& sample, const Guid& source) const {
+    const WriterState& evicted = writer(source);
+    const auto is_later = [&](const OrderedValue& one) {
+        return writer(one.id.writer).group == evicted.group ||
+               to_wall_time(one.order.written) > evicted.group_written;
+    };
+    return is_later(value_of(sample)) || newest_.has(sample.instance, is_later);
 }
 
 // --- the order of values

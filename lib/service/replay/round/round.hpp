@@ -23,7 +23,7 @@ class Round {
     // The first pass, if RoundInput::needs_survey(). `is_own`: false for a competing group.
     void survey(std::span<const store::ListedSample> page, bool is_own = true);
     // See store::SamplesListed::overwritten.
-    void note_overwritten(std::span<const Guid> sources);
+    void note_overwritten(const std::map<Guid, store::ReplacedInstances>& sources);
     // The second pass has chosen the sample, so no older value may follow it.
     void note_chosen(const store::ListedSample& sample);
     // Frees the memory that only the search needs.
@@ -62,10 +62,16 @@ class Round {
     [[nodiscard]] bool is_outdated(const store::ListedSample& sample,
                                    bool comes_last = false) const;
     // Whether another writer's value may have evicted from the store one that the source sends.
-    [[nodiscard]] bool may_be_evicted(const Guid& source) const;
+    [[nodiscard]] bool may_be_evicted(const Guid& source, std::uint64_t instance) const;
+    // The same, and the store has named the instance.
+    [[nodiscard]] bool is_evicted(const Guid& source, std::uint64_t instance) const;
+    // Whether the sample's instance has a value that is certainly newer than such an evicted one.
+    [[nodiscard]] bool outdates_evicted(const store::ListedSample& sample,
+                                        const Guid& source) const;
 
   private:
     void count_stored(const store::ListedSample& sample, bool is_own);
+    void note_known(const Guid& source);
     [[nodiscard]] WriterState& update(const Guid& source);
     [[nodiscard]] bool precedes_restart(const store::ListedSample& sample) const;
     [[nodiscard]] bool is_held(const store::ListedSample& sample, SequenceRange announced) const;
@@ -78,8 +84,8 @@ class Round {
     NewestValues newest_;
     std::map<Guid, HeldSamples> held_;             // of RoundInput::sparse_writers
     std::map<Guid, std::int64_t> stored_of_held_;  // by source; see WriterShare::held
-    std::set<Guid> overwritten_;
-    std::set<Guid> early_with_samples_;  // of Reordering::early_writers, those still in the store
+    std::map<Guid, store::ReplacedInstances> overwritten_;
+    std::set<Guid> known_early_;  // of Reordering::early_writers, those that the store knows
     // Of RoundInput::moved, the arrival of each sample in the other group.
     std::map<std::tuple<Guid, SequenceNumber, Timestamp>, Arrival> other_copies_;
     // By source and instance, the arrival of the last value that an autodispose follows.

@@ -55,7 +55,7 @@ bool RoundInput::has_contested_disposes() const {
 
 bool RoundInput::needs_survey() const {
     if (!reader.doubts.order.empty() || !sparse_writers.empty() || !moved.empty() ||
-        !gaps.missed.empty() || gaps.unheard_after != 0 || has_contested_disposes())
+        gaps.has_lost_values() || gaps.unheard_after != 0 || has_contested_disposes())
         return true;
     return rule.drops_older() && (writers.size() > 1 || reader.has_other_input || rule.is_one_map);
 }

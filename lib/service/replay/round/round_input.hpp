@@ -102,6 +102,10 @@ struct StoreGaps {
     Arrival unheard_after{0};
     bool has_unrecorded_writer{false};  // which matches the reader
     bool evicts{false};                 // a contract of the topic is KEEP_LAST
+    // The live writers of other groups, whose history may hold values that the store has evicted.
+    std::vector<Guid> evictable{};
+
+    [[nodiscard]] bool has_lost_values() const { return !missed.empty() || !evictable.empty(); }
 };
 
 struct RoundInput {
