@@ -279,6 +279,26 @@ TEST_CASE_METHOD(Robot, "a store starts on a full disk after a power cut with re
     CHECK_FALSE(files.content("disk/recent.log"));
 }
 
+TEST_CASE_METHOD(Robot, "neither salvage nor repair keeps a retracted entity id") {
+    const Record retracted{RecordKind::identity, {'D', 1, 3, 1, 0, 0}, {3, 1, 0, 0}};
+    const Record displaced{
+        RecordKind::identity, source_key(RecordType::displaced, writer_guid(1)), {1}};
+    REQUIRE(world.open());
+    for (const Record& record : {retracted, displaced})
+        world.tell(SaveRecord{1, record.kind, record.key, record.value, true});
+    world.drop();
+    flip("disk/records.log", 0);
+    REQUIRE(world.open());
+    if (GENERATE(false, true)) {
+        REQUIRE(world.close());
+        REQUIRE(repair(files, {"disk"}, world.out).has_value());
+        REQUIRE(world.open());
+    }
+    const std::vector<Record> records = world.store->records(RecordKind::identity);
+    CHECK(std::ranges::count(records, displaced) == 1);
+    CHECK(std::ranges::count(records, retracted) == 0);
+}
+
 TEST_CASE_METHOD(Robot, "a flipped bit in any record is damage, and costs no other publisher") {
     REQUIRE(world.open());
     for (const std::uint8_t node : Buffer{1, 2, 3})

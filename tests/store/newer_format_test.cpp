@@ -256,6 +256,20 @@ TEST_CASE("newer records withhold no sample, and return behind those since") {
     CHECK(found['Q'].cover_end == Publisher::CoverEnd::replaced);
 }
 
+TEST_CASE("the retracted entity ids of an earlier identity do not return") {
+    Robot robot;
+    const Record retracted{RecordKind::identity, {'D', 1, 3, 1, 0, 0}, {3, 1, 0, 0}};
+    const Record displaced{
+        RecordKind::identity, source_key(RecordType::displaced, writer_guid(1)), {1}};
+    for (const Record& record : {retracted, displaced})
+        robot.world.tell(SaveRecord{0, record.kind, record.key, record.value});
+    robot.roll_back("records.log", true);
+    robot.upgrade();
+    const std::vector<Record> records = robot.world.store->records(RecordKind::identity);
+    CHECK(std::ranges::count(records, displaced) == 1);
+    CHECK(std::ranges::count(records, retracted) == 0);
+}
+
 TEST_CASE("a newer version outlasts rotation and limits, but not a purge") {
     Robot robot;
     robot.roll_back(".version", GENERATE(true, false));

@@ -99,7 +99,7 @@ inline constexpr auto record_schema = std::to_array<RecordSpec>({
     {RecordType::machine,          RecordKind::identity, 'h',        {1},               false},
     {RecordType::entity,           RecordKind::identity, 'e',        {3, any_key_size}, false},
     {RecordType::next_entity,      RecordKind::identity, 'N',        {2},               false},
-    {RecordType::retracted_entity, RecordKind::identity, 'D',        {6},               true},
+    {RecordType::retracted_entity, RecordKind::identity, 'D',        {6},               false},
     {RecordType::yield,            RecordKind::identity, 'y',        {13},              false},
     {RecordType::takeover,         RecordKind::identity, 't',        {13},              false},
     {RecordType::publisher,        RecordKind::identity, 'P',        {17},              true},
