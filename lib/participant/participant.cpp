@@ -281,9 +281,20 @@ void Participant::deliver(const Guid& writer,
 
 HeldData::Copies Participant::release_data(const Guid& writer, MonoTime now) {
     HeldData::Copies copies = held_data_.take(writer);
+    IngestReader* const reader = reader_of(writer);
+    if (reader == nullptr || !reader->reliable) return {};
     for (const HeldData::Copy& held : copies) {
-        std::visit([&](const auto& data) { deliver(writer, data, held.timestamp, now); },
-                   held.submessage);
+        if (const auto* data = std::get_if<wire::Data>(&held.submessage)) {
+            deliver(writer, *data, held.timestamp, now);
+        } else if (const auto* fragment = std::get_if<wire::DataFrag>(&held.submessage)) {
+            deliver(writer, *fragment, held.timestamp, now);
+        } else if (const auto* gap = std::get_if<wire::Gap>(&held.submessage)) {
+            reader->reliable->on_gap(writer, *gap, now, samples_);
+        } else {
+            // Only the reader gets this HEARTBEAT, which is too old to answer a probe.
+            reader->reliable->on_heartbeat(
+                writer, std::get<wire::Heartbeat>(held.submessage), now, outbox_, samples_);
+        }
     }
     return copies;
 }
@@ -323,7 +334,10 @@ void Participant::on(const wire::Heartbeat& heartbeat,
     const Guid writer{state.source, heartbeat.writer};
     if (!echoes_.empty()) answer_for_echoes(writer, heartbeat);
     IngestReader* reader = reader_of(writer);
-    if (reader == nullptr) return answer_refused(writer, heartbeat);
+    if (reader == nullptr) {
+        held_data_.add(writer, heartbeat);
+        return answer_refused(writer, heartbeat);
+    }
     if (!reader->reliable) return;
     note_alias_match(writer, heartbeat);
     reader->reliable->on_heartbeat(writer, heartbeat, now, outbox_, samples_);
@@ -352,7 +366,8 @@ void Participant::on(const wire::Gap& gap, const wire::ReceiverState& state, Mon
     if (is_taken_by_discovery(gap, state, now)) return;
     const Guid writer{state.source, gap.writer};
     IngestReader* reader = reader_of(writer);
-    if (reader != nullptr && reader->reliable) reader->reliable->on_gap(writer, gap, now, samples_);
+    if (reader == nullptr) return held_data_.add(writer, gap);
+    if (reader->reliable) reader->reliable->on_gap(writer, gap, now, samples_);
 }
 
 void Participant::on(const wire::AckNack& acknack, const wire::ReceiverState& state, MonoTime now) {

@@ -220,8 +220,13 @@ class Participant {
                       const discovery::EndpointData& writer,
                       const rtps::MatchOptions& options,
                       MonoTime now);
-    // The writer's samples are held from now until release_data() or unmatch_writer().
-    void hold_data(const Guid& writer) { held_data_.expect(writer); }
+    // The writer's samples are held from now until they are released or dropped, or it is
+    // unmatched.
+    void hold_data(const Guid& writer, HistoryKind history) { held_data_.expect(writer, history); }
+    [[nodiscard]] bool has_held_data(const Guid& writer) const {
+        return held_data_.has_data(writer);
+    }
+    void drop_held_data(const Guid& writer) { held_data_.take(writer); }
     // After match_writer(): receives the held samples. samples() borrows from the result.
     [[nodiscard]] HeldData::Copies release_data(const Guid& writer, MonoTime now);
     // `writer` matches this reader of ours as well, by its own decision (partitions overlap, say),

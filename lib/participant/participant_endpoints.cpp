@@ -185,6 +185,10 @@ void Participant::match_writer(EntityId reader,
                                MonoTime now) {
     const auto entry = readers_.find(reader);
     auto destination = destination_of(writer);
+    // The held samples of a participant that is gone are received, and answered nowhere.
+    if (destination == nullptr && held_data_.has_data(writer.guid))
+        destination = std::make_shared<rtps::Destination>(
+            rtps::Destination{writer.guid.prefix, {}, writer.vendor});
     if (entry == readers_.end() || destination == nullptr) return;
     share_keys(reader, writer.guid);
     writers_[writer.guid].reader = &entry->second;

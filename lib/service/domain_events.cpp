@@ -279,6 +279,8 @@ void DomainService::turn(Now now) {
         drain_events(side, now);
     }
     take_samples(now);
+    for (const EndedWriter& ended : ingest_->writers().finish_deferred_ends(now))
+        replay_->on_writer_ended(ended, now);
     for (const discovery::EndpointData& stream : ingest_->take_streams(now.mono))
         topics_->on_stream(group_key(stream).topic, now);
     topics_->on_writers_admitted(ingest_->admit_waiting(now), now);

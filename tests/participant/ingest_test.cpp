@@ -113,7 +113,7 @@ TEST_CASE("held samples are received after the match, as far as the limit allows
     const Buffer sample = payload(60'000);
     const bool is_forgotten_first = GENERATE(false, true);
     const auto flood = [&] {
-        node.participant.hold_data(remote_writer(2));
+        node.participant.hold_data(remote_writer(2), HistoryKind::keep_last);
         for (std::int64_t number = 1; number <= 200; ++number)
             node.receive(Message(2).data(writer_entity, number, sample));
         node.datagrams.clear();

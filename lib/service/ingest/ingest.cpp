@@ -45,6 +45,10 @@ Ingest::Ingest(Context& context,
 void Ingest::on_writer_found(const discovery::EndpointData& writer, Now now) {
     if (is_service(participant_, writer.guid.prefix, ServiceRole::replay))
         return read_daemon(writer, now);
+    if (writers_.cancel_end(writer.guid)) {
+        readers_.marks().review(writer, context_.groups.of_writer(writer.guid), now.mono);
+        return on_writer_changed(writer, now);
+    }
     Admission::Candidate candidate = admission_.judge(writer);
     ServedGroup* group = nullptr;
     if (candidate.verdict == ServeVerdict::serve) {
@@ -126,7 +130,8 @@ void Ingest::move_out_of(ServedGroup& confined,
                          Now now) {
     std::vector<discovery::EndpointData> live;
     for (const auto& [guid, writer] : confined.writers) {
-        if (moves_.is_waiting(writer.source)) live.push_back(writer.data);
+        if (moves_.is_waiting(writer.source) && !writers_.has_deferred_end(guid))
+            live.push_back(writer.data);
     }
     for (const discovery::EndpointData& writer : live) {
         if (move_live(confined, writer, now)) moved.push_back(writer);
@@ -180,6 +185,7 @@ std::optional<EndedWriter> Ingest::on_writer_lost(const discovery::WriterLost& l
     if (refused && refused->data.qos.durability != DurabilityKind::volatile_)
         publishers_.cover_ends().on_unrecorded_writer(group_key(refused->data).topic,
                                                       refused->location);
+    if (writers_.defer_end({lost.guid, end, last_heard})) return std::nullopt;
     const auto ended = writers_.remove(lost.guid, end, last_heard, now);
     if (ended) ++changes_;
     return ended;
@@ -281,6 +287,7 @@ std::vector<discovery::EndpointData> Ingest::take_streams(MonoTime now) {
 ServedGroup* Ingest::on_group_opened(const store::GroupOpened& opened, Now now) {
     ++changes_;
     ServedGroup* const group = opener_.on_group_opened(opened, now);
+    if (!opened.result) writers_.drop_held_of_failed_groups();
     if (group == nullptr) return nullptr;
     publishers_.on_group_opened(*group, *opened.result);
     writers_.owners().add_group(*group, now);
@@ -302,6 +309,7 @@ void Ingest::withdraw(ServedGroup& group, ServeVerdict verdict, Now now) {
     ++changes_;
     const TopicRule* rule = find_rule(context_.config.topics, group.meta.key);
     for (const auto& [guid, source] : group.writers) {
+        if (writers_.has_deferred_end(guid)) continue;
         admission_.refuse({source.data, verdict, rule, source.location});
         readers_.marks().review(source.data, nullptr, now.mono);
     }

@@ -34,7 +34,7 @@ class Ingest {
     void on_writer_changed(const discovery::EndpointData& writer, Now now);
     // The participant's location may have changed.
     void on_participant_changed(const GuidPrefix& participant, Now now);
-    // Nothing: the writer was not recorded.
+    // Nothing: the writer was not recorded, or its end is deferred (WriterTable::defer_end()).
     std::optional<EndedWriter> on_writer_lost(const discovery::WriterLost& lost, Now now);
     void on_participant_lost(const discovery::ParticipantLost& lost) { lost_[lost.prefix] = lost; }
     // Probes the local writers of maps and of covered topics.

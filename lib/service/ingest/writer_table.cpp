@@ -38,8 +38,46 @@ void note_missed(ServedGroup& group,
 SourceWriter& WriterTable::add(ServedGroup& group, const discovery::EndpointData& writer, Now now) {
     // Echo readers may have acknowledged for the writer so far.
     participant_.unmatch_writer(writer.guid);
-    return sources_.add_writer(
+    SourceWriter& added = sources_.add_writer(
         group, writer, discovery::location_of(participant_.spdp(), writer), now.mono);
+    // The writer may already be sending to the reader of another group, or of an earlier run.
+    if (group.state == ServedGroup::State::opening &&
+        writer.qos.reliability == ReliabilityKind::reliable)
+        hold_data(added);
+    return added;
+}
+
+void WriterTable::hold_data(const SourceWriter& writer) {
+    participant_.hold_data(writer.data.guid, writer.data.qos.history.kind);
+    unmatched_.note(writer.data.guid, describe(writer));
+}
+
+void WriterTable::drop_held_of_failed_groups() {
+    for (const auto& [key, group] : context_.groups.all()) {
+        if (group->state != ServedGroup::State::failed) continue;
+        for (const auto& [guid, writer] : group->writers)
+            participant_.drop_held_data(guid);
+    }
+}
+
+bool WriterTable::defer_end(const ResumingWriters::End& end) {
+    const ServedGroup* const group = context_.groups.of_writer(end.writer);
+    if (group == nullptr || !participant_.has_held_data(end.writer)) return false;
+    // The launch of a lost process without samples is forgotten, so its cover could never end.
+    if (group->policy.is_cover() && end.how != Publisher::End::exit) return false;
+    unmatched_.defer(end);
+    return true;
+}
+
+std::vector<EndedWriter> WriterTable::finish_deferred_ends(Now now) {
+    std::vector<EndedWriter> writers;
+    const auto deferred = unmatched_.deferred();  // remove() erases there
+    for (const auto& [writer, end] : deferred) {
+        if (participant_.has_held_data(writer)) continue;
+        if (const auto ended = remove(writer, end.how, end.last_heard, now))
+            writers.push_back(*ended);
+    }
+    return writers;
 }
 
 Publisher WriterTable::describe(const SourceWriter& writer) const {
@@ -50,6 +88,7 @@ Publisher WriterTable::describe(const SourceWriter& writer) const {
         publisher.program = program_of(owner->data);
     if (!discovery::is_fastdds(writer.source.prefix) && writer.data.vendor == vendor::eprosima)
         publisher.vendor = writer.data.vendor;
+    unmatched_.complete(writer.data.guid, publisher);
     return publisher;
 }
 
@@ -101,9 +140,8 @@ void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
     // A best-effort writer repeats nothing, so it cannot wait.
     if (writer.data.qos.reliability == ReliabilityKind::best_effort) {
         match(group, writer, {}, now);
-    } else if (writer.data.qos.history.kind == HistoryKind::keep_last) {
-        // Also the default, for a writer that announces no history. Others resend on request.
-        participant_.hold_data(guid);
+    } else {
+        hold_data(writer);
     }
 }
 
@@ -139,6 +177,7 @@ void WriterTable::match(ServedGroup& group,
                         SequenceNumber last_safe,
                         Now now) {
     writer.ingest_reader = parts_.readers.reader_for(group, writer.data);
+    unmatched_.on_matched(writer.data.guid);
     writer.sets = WriterSets{last_safe};
     rtps::MatchOptions options;
     options.resume_after = last_safe;
@@ -235,7 +274,9 @@ void WriterTable::on_described(const Guid& writer) {
         const SourceWriter& source = at->second;
         const bool is_concerned =
             at->first == writer || parent_writer(participant_.sedp(), source.data) == writer;
-        if (is_concerned && !sources_.is_silent(*group, source))
+        if (!is_concerned) continue;
+        if (source.ingest_reader == entity::unknown) unmatched_.note(at->first, describe(source));
+        if (!sources_.is_silent(*group, source))
             parts_.publishers.on_alive(*group, source, describe(source));
     }
 }
@@ -266,6 +307,7 @@ void WriterTable::detach(ServedGroup& group,
     if (!parts_.gate.exhausted_limit(guid).empty()) parts_.recorder.begin_again(group.handle, guid);
     parts_.gate.remove_writer(guid);
     checks_.erase(guid);
+    unmatched_.erase(guid);
     std::erase_if(resuming_, [&](const auto& entry) { return entry.second == guid; });
 }
 

@@ -8,6 +8,7 @@
 #include "service/ingest/owner_watch.hpp"
 #include "service/ingest/reader_table.hpp"
 #include "service/ingest/recorder.hpp"
+#include "service/ingest/resuming_writers.hpp"
 #include "service/ingest/standby_writers.hpp"
 #include "service/ingest/writer_moves.hpp"
 #include "service/ros/publishers.hpp"
@@ -18,6 +19,7 @@
 #include <optional>
 #include <set>
 #include <unordered_map>
+#include <vector>
 
 namespace durability::service {
 
@@ -61,6 +63,17 @@ class WriterTable {
                                       Publisher::End end,
                                       MonoTime last_heard,
                                       Now now);
+    // True: samples of the lost writer wait for the store's answer, and so does its end.
+    bool defer_end(const ResumingWriters::End& end);
+    // See ResumingWriters::cancel_end().
+    bool cancel_end(const Guid& writer) { return unmatched_.cancel_end(writer); }
+    [[nodiscard]] bool has_deferred_end(const Guid& writer) const {
+        return unmatched_.deferred().contains(writer);
+    }
+    // Removes the lost writers whose samples no longer wait.
+    [[nodiscard]] std::vector<EndedWriter> finish_deferred_ends(Now now);
+    // Drops the held samples of groups that the store could not open.
+    void drop_held_of_failed_groups();
     // Takes a writer that has not ended out of its group, so that it can join another one.
     void release(ServedGroup& group, const Guid& writer, Now now);
     // Stops recording the group. Its stored samples stay.
@@ -89,6 +102,7 @@ class WriterTable {
     [[nodiscard]] OwnerWatch& owners() { return owners_; }
 
   private:
+    void hold_data(const SourceWriter& writer);
     void match(ServedGroup& group, SourceWriter& writer, SequenceNumber last_safe, Now now);
     void detach(ServedGroup& group, SourceWriter& writer, std::string_view reason, Now now);
     // Does nothing unless the source is returning to the group.
@@ -117,6 +131,7 @@ class WriterTable {
     SourceTable& sources_;
     OwnerWatch owners_;
     std::unordered_map<std::uint64_t, Guid> resuming_;  // by ticket
+    ResumingWriters unmatched_;
     std::map<Guid, GroupHandle> daemon_writers_;
     std::map<Guid, IncarnationCheck> checks_;  // by writer
 };
