@@ -47,7 +47,7 @@ class ReplayNumbers {
         std::vector<SequenceRange> owned;  // ascending; what the reader is to be sent
         SequenceNumber first_fresh{1};     // numbers from here on were not used before
     };
-    // Numbers for `history` (ascending), such that number order is arrival order, and all of them
+    // Numbers for `history`, such that they ascend in the order of its ranges, and all of them
     // above `above`. Reuses what the process knows as long as that is possible, then continues with
     // fresh numbers.
     Assignment assign(std::span<const ArrivalRange> history,

@@ -595,8 +595,10 @@ std::vector<Arrival> ReplayReader::next_read(const ReplayContext& context) {
     while (arrivals.size() < replay_pace::max_samples_read) {
         const auto number = share_.next_owned(next_load_);
         if (!number) break;
-        next_load_ = next(*number);
         const auto arrival = context.numbers.find(*number);
+        // The store reads only ascending arrivals in one request.
+        if (arrival && !arrivals.empty() && *arrival <= arrivals.back()) break;
+        next_load_ = next(*number);
         if (!arrival) continue;
         reading_.push_back(*number);
         arrivals.push_back(*arrival);

@@ -113,7 +113,7 @@ ReplayWriter::Place ReplayWriter::find(const Guid& reader) const {
     return entry == index_.end() ? Place{} : entry->second;
 }
 
-void ReplayWriter::prepare(std::vector<ReplayShare> shares) {
+void ReplayWriter::prepare(std::vector<ReplayShare> shares, const HistoryOrder& order) {
     if (shares.size() > 1) {
         std::vector<ArrivalRange> owed;
         std::vector<ArrivalRange> open;
@@ -135,23 +135,26 @@ void ReplayWriter::prepare(std::vector<ReplayShare> shares) {
             std::stable_partition(shares.begin(), shares.end(), [&](const ReplayShare& share) {
                 return !overlap(owed, share.open);
             });
-        const std::vector<SequenceRange> first = process->numbers.assign(owed, above).owned;
+        const std::vector<SequenceRange> first =
+            process->numbers.assign(order.sorted(owed), above).owned;
         if (twice == shares.end())
-            process->numbers.assign(merge(std::move(open)),
+            process->numbers.assign(order.sorted(merge(std::move(open))),
                                     first.empty() ? above : first.back().last);
     }
     for (const ReplayShare& share : shares)
-        prepare(find(share.reader), share);
+        prepare(find(share.reader), share, order);
 }
 
-void ReplayWriter::prepare(const Place& place, const ReplayShare& share) {
+void ReplayWriter::prepare(const Place& place,
+                           const ReplayShare& share,
+                           const HistoryOrder& order) {
     const auto [process, target] = place;
     if (target == nullptr || (target->begun() && !target->has_its_share())) return;
     Process::Prepared& prepared = process->prepared[share.reader];
     SequenceNumber above = target->share().high();
-    prepared.owned = process->numbers.assign(share.owed, above).owned;
+    prepared.owned = process->numbers.assign(order.sorted(share.owed), above).owned;
     if (!prepared.owned.empty()) above = prepared.owned.back().last;
-    prepared.open = process->numbers.assign(share.open, above).owned;
+    prepared.open = process->numbers.assign(order.sorted(share.open), above).owned;
     prepared.end.reset();
     if (share.ends_sets && !(prepared.owned.empty() && prepared.open.empty()))
         prepared.end = process->numbers.skip();

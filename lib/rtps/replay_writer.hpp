@@ -8,6 +8,7 @@
 #pragma once
 
 #include "base/time.hpp"
+#include "model/history_order.hpp"
 #include "rtps/outbox.hpp"
 #include "rtps/replay_numbers.hpp"
 #include "rtps/replay_reader.hpp"
@@ -84,7 +85,7 @@ class ReplayWriter {
     // that any of them is owed, and nothing is numbered twice: a reader of Cyclone DDS takes what
     // is sent to another one of its process, and would deliver a sample under each of its numbers
     // (fact sheet 12.2, Race).
-    void prepare(std::vector<ReplayShare> shares);
+    void prepare(std::vector<ReplayShare> shares, const HistoryOrder& order = {});
     // Delivers what was prepared. `singly`: readers of its process with different shares begin with
     // it.
     void begin(const Guid& reader, MonoTime now, bool singly = false);
@@ -170,7 +171,7 @@ class ReplayWriter {
     };
     [[nodiscard]] Place find(const Guid& reader) const;
     [[nodiscard]] Process& process_of(const GuidPrefix& name);
-    void prepare(const Place& place, const ReplayShare& share);
+    void prepare(const Place& place, const ReplayShare& share, const HistoryOrder& order);
     [[nodiscard]] ReplayContext context(Process& process, const ReplayReader& reader);
     [[nodiscard]] bool others_confirmed(const Process& process,
                                         const Process::Barrier& barrier) const;

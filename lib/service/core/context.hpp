@@ -3,6 +3,7 @@
 
 #include "base/invariant.hpp"
 #include "durability/config.hpp"
+#include "model/history_order.hpp"
 #include "service/core/entity_ids.hpp"
 #include "service/core/event_log.hpp"
 #include "service/core/limit_book.hpp"
@@ -44,6 +45,7 @@ struct Context {
     bool store_blocked{false};
     LimitBook limits{};
     TopicAccess access{};
+    HistoryOrder history_order{};  // written by WriterMoves
 
     void report(Event event, std::string_view subject, Now now) {
         limits.note(event);

@@ -1,6 +1,7 @@
 #include "service/ingest/writer_moves.hpp"
 
 #include "base/invariant.hpp"
+#include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -23,6 +24,8 @@ void WriterMoves::restore(const store::Record& record) {
     if (record.kind != store::RecordKind::identity) return;
     if (const auto source = source_of_key(store::RecordType::moving, record.key))
         moving_.insert(*source);
+    if (const auto source = source_of_key(store::RecordType::moved_order, record.key))
+        context_.history_order.restore(*source, record.value);
 }
 
 void WriterMoves::begin(const std::string& topic, const Guid& source) {
@@ -87,10 +90,32 @@ void WriterMoves::on_copied(const store::WriterCopied& copied, Now now) {
     const Guid& source = copied.source_writer;
     if (!invariant(copies_.contains(source), "the store copies only what it is asked to")) return;
     if (copied.restarted_after != 0) sources_.on_restarted(source, copied.restarted_after);
+    keep_order(copied);
     // The originals and the record stay, so the next run tries again.
     if (!copied.is_complete) return;
     copies_.at(source).last = copied.last;
     if (copied.last == SequenceNumber{}) finish(source, now);
+}
+
+// The store syncs the record before it removes the originals.
+void WriterMoves::keep_order(const store::WriterCopied& copied) {
+    const Guid& source = copied.source_writer;
+    const ServedGroup* const to = context_.groups.find(copies_.at(source).to);
+    // A move that is repeated after the originals were evicted leaves the order as it is.
+    if (to == nullptr || !is_history(*to) || copied.moved.copies.empty()) return;
+    const bool had_record = context_.history_order.forget(source);
+    if (Buffer order = context_.history_order.add(source, copied.moved); !order.empty()) {
+        context_.save(store::RecordType::moved_order, source, std::move(order));
+    } else if (had_record) {
+        context_.erase(store::RecordType::moved_order, source);
+    }
+}
+
+void WriterMoves::forget_unknown() {
+    for (const Guid& source : context_.history_order.sources()) {
+        if (!sources_.contains(source) && context_.history_order.forget(source))
+            context_.erase(store::RecordType::moved_order, source);
+    }
 }
 
 void WriterMoves::on_committed(const store::Committed& committed, Now now) {

@@ -2,7 +2,7 @@
 // confined group to the topic's other one. The store copies them, commits the copies, and then
 // drops the originals. A record lasts from the correction until the drop, so that the next run
 // finishes the move. Releases up to 0.9.0 left the originals behind and wrote no record; those are
-// dropped. No I/O.
+// dropped. A second record keeps the copies' places in a history (Context::history_order). No I/O.
 #pragma once
 
 #include "service/core/context.hpp"
@@ -47,6 +47,8 @@ class WriterMoves {
     void on_copied(const store::WriterCopied& copied, Now now);
     void on_committed(const store::Committed& committed, Now now);
     void on_forgotten(const store::WriterForgotten& forgotten);
+    // Forgets the order of the copies of sources that SourceTable no longer knows.
+    void forget_unknown();
     // Whether a source has moved out of the group in this run. True only once for each move.
     [[nodiscard]] bool take_vacated(const GroupKey& key) { return vacated_.erase(key) != 0; }
 
@@ -57,6 +59,7 @@ class WriterMoves {
         std::optional<SequenceNumber> last{};  // nothing: the store has not copied them yet
         bool is_committed{false};
     };
+    void keep_order(const store::WriterCopied& copied);
     void finish(const Guid& source, Now now);
     void drop(ServedGroup& confined, const Guid& source, Now now);
     void report(const ServedGroup& confined, const Guid& source, std::string effect, Now now);

@@ -506,6 +506,7 @@ void WriterTable::on_forgotten(const store::WriterForgotten& forgotten) {
     if (!sources_.on_forgotten(forgotten)) return;
     parts_.relayed.forget(forgotten.source_writer);
     owners_.forget(forgotten.source_writer);
+    parts_.moves.forget_unknown();
 }
 
 void WriterTable::forget_unknown() {
@@ -515,6 +516,7 @@ void WriterTable::forget_unknown() {
     sources_.forget_all_but(known);
     parts_.relayed.forget_all_but(known);
     owners_.forget_all_but(known);
+    parts_.moves.forget_unknown();
 }
 
 }  // namespace durability::service

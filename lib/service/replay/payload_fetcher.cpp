@@ -88,14 +88,18 @@ void PayloadFetcher::request(Now now) {
 }
 
 Arrival PayloadFetcher::last_in_order(const Delivery& delivery, const Guid& reader) const {
+    const auto rank = [this](Arrival one) { return context_.history_order.rank_of(one); };
     Arrival last = store::max_arrival;
     for (const DeliveryTable::Match& match : deliveries_.of_reader(reader)) {
         const Delivery& other = *deliveries_.find(match.key);
         if (&other == &delivery || !(is_history(other.group()) || is_history(delivery.group())))
             continue;
         if (is_about_to_send(other.readers().at(reader))) return 0;
-        last = std::min(
-            last, facts_.replay_writer(other.group()).first_unacknowledged(reader).value_or(last));
+        last = std::ranges::min(
+            last,
+            facts_.replay_writer(other.group()).first_unacknowledged(reader).value_or(last),
+            {},
+            rank);
     }
     return last;
 }
@@ -103,9 +107,10 @@ Arrival PayloadFetcher::last_in_order(const Delivery& delivery, const Guid& read
 void PayloadFetcher::sort(Wanted wanted) {
     const Delivery* delivery = deliveries_.find(wanted.replay_writer, wanted.reader);
     if (delivery == nullptr) return;
-    const Arrival last = last_in_order(*delivery, wanted.reader);
-    const auto end =
-        std::ranges::find_if(wanted.arrivals, [last](Arrival one) { return one > last; });
+    const HistoryOrder& order = context_.history_order;
+    const HistoryOrder::Rank last = order.rank_of(last_in_order(*delivery, wanted.reader));
+    const auto end = std::ranges::find_if(wanted.arrivals,
+                                          [&](Arrival one) { return order.rank_of(one) > last; });
     if (end == wanted.arrivals.begin()) return parked_.push_back(std::move(wanted));
     wanted.arrivals.erase(end, wanted.arrivals.end());
     ready_.push_back(std::move(wanted));

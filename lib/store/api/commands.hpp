@@ -10,6 +10,7 @@
 #include "durability/error.hpp"
 #include "durability/event.hpp"
 #include "model/group.hpp"
+#include "model/history_order.hpp"
 #include "model/sample.hpp"
 #include "model/topic_history.hpp"
 #include "model/transfer.hpp"
@@ -475,6 +476,7 @@ struct WriterCopied {
     bool is_complete{false};     // false: a sample could not be read
     SequenceNumber last{};       // 0: there was nothing to copy
     Arrival restarted_after{0};  // among the copies; 0: their numbers do not begin anew
+    MovedSamples moved{};
 };
 struct GroupKept {
     GroupMeta meta;

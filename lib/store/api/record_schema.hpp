@@ -71,6 +71,7 @@ enum class RecordType : std::uint8_t {
     clock_epoch,       // a clock epoch
     unpinned,          // the last pins that an operator has ended
     withheld_purge,    // a purge of a withheld topic
+    moved_order,       // where a moved source's samples stand in a history
 };
 
 struct RecordSpec {
@@ -130,6 +131,7 @@ inline constexpr auto record_schema = std::to_array<RecordSpec>({
     {RecordType::clock_epoch,      RecordKind::store,    'c',        {9},               false},
     {RecordType::unpinned,         RecordKind::store,    'u',        {1},               false},
     {RecordType::withheld_purge,   RecordKind::store,    'w',        {33},              false},
+    {RecordType::moved_order,      RecordKind::identity, 'R',        {17},              true},
 });
 // clang-format on
 

@@ -1,7 +1,11 @@
 #include "store/operations/writer_clone.hpp"
 
+#include "store/read/topics.hpp"
+
 #include <algorithm>
 #include <functional>
+#include <map>
+#include <utility>
 
 namespace durability::store {
 namespace {
@@ -58,6 +62,35 @@ void add_as_written(GroupHandle group, const ReadSample& sample, AppendBatch& ba
               sample.received,
               Payload::borrowed(sample.payload),
               true);
+}
+
+// Pairs originals and copies by their content, so it also finds the copies of an interrupted move.
+MovedSamples describe_move(const WriterCloneParts& store, const CopyWriter& command) {
+    const auto visit = [&](const Group& group, bool is_of_source, const auto& take) {
+        visit_retained(group, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
+            const Guid& writer = group.writers[store.segments_[entry.log].writer].guid;
+            if ((writer == command.source) == is_of_source) take(entry);
+        });
+    };
+    std::map<std::pair<SequenceNumber, Timestamp>, Arrival> originals;
+    visit(*store.groups_[command.from], true, [&](const SampleIndex::Entry& entry) {
+        originals[{entry.number, entry.source_timestamp}] = entry.arrival;
+    });
+    MovedSamples moved;
+    const Group& to = *store.groups_[command.to];
+    visit(to, true, [&](const SampleIndex::Entry& entry) {
+        if (const auto original = originals.extract({entry.number, entry.source_timestamp}))
+            moved.copies.push_back({entry.arrival, original.mapped(), entry.source_timestamp});
+    });
+    if (moved.copies.empty()) return moved;
+    for (const Group* group : groups_of_topic(store.groups_, to.meta.key.topic)) {
+        visit(*group, false, [&](const SampleIndex::Entry& entry) {
+            if (entry.arrival > moved.copies.front().original &&
+                entry.arrival < moved.copies.back().arrival)
+                moved.others.push_back({entry.arrival, entry.source_timestamp});
+        });
+    }
+    return moved;
 }
 
 }  // namespace
@@ -121,6 +154,7 @@ WriterCopied copy_writer(const WriterCloneParts& store,
     later.erase(later.begin(), restart);
     if (!append_again(store, command.from, std::move(later), add, out)) answer.is_complete = false;
     if (answer.restarted_after != 0 && answer.last == SequenceNumber{}) answer.is_complete = false;
+    answer.moved = describe_move(store, command);
     return answer;
 }
 
