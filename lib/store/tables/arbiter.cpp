@@ -100,7 +100,8 @@ bool Arbiter::outdates(const SampleIndex::Entry& stored, const Candidate& sample
             return stored.source_timestamp > written;
         // A timestamp in the future is from a clock that is ahead, or was set back since.
         const WallTime later = to_wall_time(stored.source_timestamp);
-        return later <= sample.received && later - to_wall_time(written) > sample.clock_error;
+        return later <= std::max(sample.received, sample.moved) &&
+               later - to_wall_time(written) > sample.clock_error;
     }
     if (stored.source_timestamp != written) return stored.source_timestamp > written;
     return is_by_source(group_) && other.guid < writer.guid;

@@ -44,6 +44,7 @@ class Arbiter {
         bool from_daemon{false};
         Duration clock_error{infinite_duration};  // see AppendBatch::Entry
         std::span<const SampleId> rivals{};       // likewise
+        WallTime moved{};  // when the sample came from another group, if it did
     };
     [[nodiscard]] Ruling rule(const Candidate& sample) const;
     // Updates the claims of ownership for a sample that was ruled on, or read from a log.

@@ -24,7 +24,7 @@ struct Appender::Incoming {
     SampleIndex::Entry indexed;
     std::uint64_t size{0};  // of its frame
     Ruling ruling{Ruling::accept};
-    [[nodiscard]] Arbiter::Candidate candidate(const Group& group) const {
+    [[nodiscard]] Arbiter::Candidate candidate(const Group& group, WallTime now = {}) const {
         const SampleIndex& index = group.histories[group.writers[writer].history]->index;
         return {writer,
                 &indexed,
@@ -32,7 +32,8 @@ struct Appender::Incoming {
                 entry->received,
                 entry->must_be_newest,
                 entry->clock_error,
-                entry->rivals};
+                entry->rivals,
+                entry->is_moved ? now : WallTime{}};
     }
     [[nodiscard]] Contract contract(const Group& group) const {
         return group.writers[writer].policies.contract(group.meta);
@@ -233,7 +234,8 @@ Appender::Incoming Appender::prepare(Group& group,
 
 Ruling Appender::arbitrate(Group& group, Incoming& sample) {
     if (Arbiter::is_needed(group, group.writers[sample.writer], *sample.entry))
-        sample.ruling = Arbiter(group, segments_.slots()).rule(sample.candidate(group));
+        sample.ruling =
+            Arbiter(group, segments_.slots()).rule(sample.candidate(group, reporter_.now()));
     if (sample.ruling == Ruling::accept && sample.entry->reports_win) {
         won_.samples.push_back({group.handle,
                                 sample.meta.id,
