@@ -66,6 +66,9 @@ bool may_overwrite_missed(const store::ListedSample& sample, const Round& round)
 
 bool may_overwrite_unheard(const store::ListedSample& sample, const Round& round) {
     const Arrival unheard_after = round.input().gaps.unheard_after;
+    // Among parts, only the sample's own writer can have replaced it.
+    if (round.input().rule.is_per_writer)
+        return unheard_after != 0 && round.writer(sample.id.writer).ended_unseen;
     return sample.arrival <= unheard_after &&
            !round.newest().has(sample.instance, [&](const OrderedValue& value) {
                return value.order.received > unheard_after;

@@ -4,6 +4,7 @@
 #include "service/replay/decider.hpp"
 #include "service/replay/late_reader.hpp"
 #include "service/replay/writer_history.hpp"
+#include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
 
@@ -13,8 +14,9 @@ namespace {
 // Which values a writer may have replaced at the reader, in an outage that it has not outlived.
 void add_unheard(const ReaderScope& scope, RoundInput& input) {
     const LateReader& reader = scope.reader;
-    if (reader.rule.is_per_writer || discovery::ignores_older_values(reader.data) ||
-        !(newest_value_wins(scope.group) || reader.rule.drops_older()))
+    const bool is_keep_last = scope.group.meta.contract.history == ContractHistory::keep_last;
+    if (has_frames(scope.group) || discovery::ignores_older_values(reader.data) ||
+        !(is_keep_last || reader.rule.drops_older()))
         return;
     Arrival& unheard_after = input.gaps.unheard_after = reader.settling.unheard_after();
     if (!reader.was_served_before()) return;
