@@ -171,6 +171,11 @@ TEST_CASE("a late reader waits some seconds for a description, no longer") {
     world.add_writer(group, 1, information());
     world.types.on_group_opened(group, world.now);
     REQUIRE(group.types.state == GroupType::State::asked);
+    world.add_writer(group, 2, information());
+    world.now.mono = world.types.next_deadline();
+    world.types.tick(world.now);
+    CHECK(group.types.asked == prefix_of(2));
+    CHECK(group.types.is_awaited());
     CHECK(world.types.next_deadline() == group.types.wait_until);
     world.now.mono = group.types.wait_until;
     world.types.tick(world.now);
@@ -286,7 +291,7 @@ TEST_CASE("a writer without key hashes waits for a type that somebody may descri
         CHECK(group.types.state == GroupType::State::asked);
     }
     SECTION("and some seconds at most") {
-        world.now.mono = world.types.next_deadline();
+        world.now.mono += std::chrono::seconds{5};
         world.types.tick(world.now);
     }
     CHECK_FALSE(group.types.holds_up_keyless_writers());

@@ -18,6 +18,12 @@ namespace {
 constexpr Duration patience_with_name = std::chrono::seconds{1};
 constexpr Duration patience_with_keys = std::chrono::seconds{5};
 
+// When another process is asked. Values that are served without their disposes revive instances,
+// so on a keyed topic that process can still answer before the readers' timeout.
+MonoTime second_request(const ServedGroup& group) {
+    return group.types.wait_until - (group.meta.key.keyed ? patience_with_name : Duration{});
+}
+
 std::optional<types::TypeInformation> information_of(const ServedGroup& group) {
     return types::decode_type_information(group.meta.qos.type_information);
 }
@@ -85,7 +91,7 @@ void GroupTypes::begin(ServedGroup& group,
     types.overdue = types.in_vain.contains(peer);
     types.wait_until =
         after(now.mono, group.meta.key.keyed ? patience_with_keys : patience_with_name);
-    patience_.set(group.handle, types.overdue ? MonoTime::max() : types.wait_until);
+    patience_.set(group.handle, types.overdue ? MonoTime::max() : second_request(group));
     ask(group, peer, now);
 }
 
@@ -136,7 +142,8 @@ void GroupTypes::on_received(const discovery::TypesReceived& received, Now now) 
         types.insert(id);
     for (ServedGroup* group : waiting_for(types)) {
         // After a while anybody's answer will do, also a late one.
-        if (group->types.asked == received.peer || group->types.overdue)
+        if (group->types.asked == received.peer || group->types.overdue ||
+            now.mono >= second_request(*group))
             take(*group, received, now);
     }
 }
@@ -331,8 +338,12 @@ std::optional<GroupHandle> GroupTypes::next_settled() {
 void GroupTypes::tick(Now now) {
     for (const GroupHandle handle : patience_.take(now.mono)) {
         ServedGroup* const group = context_.groups.find(handle);
-        group->types.overdue = true;
-        settle(*group);
+        if (now.mono < group->types.wait_until) {
+            patience_.set(handle, group->types.wait_until);
+        } else {
+            group->types.overdue = true;
+            settle(*group);
+        }
         // The one that was asked may still answer.
         if (const auto peer = find_another(*group)) ask(*group, *peer, now);
     }
