@@ -263,6 +263,7 @@ TEST_CASE("a live writer's newest sample outdates its older ones, but not in a l
 
 TEST_CASE("a log has no hole where a keyed writer has dropped samples inside its range") {
     Reader reader = new_reader().with(1, {.is_live = true}).writer_sends(1, 1, 4);
+    reader.shares[source(1)].held = numbers(1, 4);
     reader.sparse_writers.emplace(source(1),
                                   HeldSamples({}, {SequenceNumber{1}, SequenceNumber{4}}));
     const Samples stored{Stored(1, 1, 1).of_instance(7),
@@ -271,6 +272,7 @@ TEST_CASE("a log has no hole where a keyed writer has dropped samples inside its
                          Stored(4, 1, 4).of_instance(8)};
     const Decision decision = reader.search(stored);
     CHECK(decision.owed == ArrivalSet{{2, 3}});
+    CHECK(decision.resent == 2);
 }
 
 TEST_CASE("a writer's depth follows from one HEARTBEAT, and unstored numbers count against it") {

@@ -82,6 +82,15 @@ TEST_CASE_METHOD(Bench, "a delivery resends after an outage, and counts that") {
     CHECK(group.resent == 1);
 }
 
+TEST_CASE_METHOD(Bench, "a delivery counts a recalled message as resent") {
+    subscribe();
+    run();
+    delivery.on_recalled(reader_id, source_id);
+    run();
+    CHECK(sent == std::vector<ArrivalRange>{{1, 1}, {1, 1}});
+    CHECK(group.resent == 1);
+}
+
 TEST_CASE_METHOD(Bench, "a delivery sends nothing to a VOLATILE reader") {
     subscribe(DurabilityKind::volatile_);
     run();

@@ -15,6 +15,7 @@ struct Facts : DeliveryFacts {
     WriterState source;
     Window discovery;
     WriterEvidence known;
+    bool crosses_link{false};
     bool has_unrecorded_writer{false};
     MonoTime hold{MonoTime::min()};
 
@@ -22,7 +23,7 @@ struct Facts : DeliveryFacts {
 
     std::optional<Pair::Traits> traits(const SourceWriter& writer,
                                        const LateReader&) const override {
-        return Pair::Traits{writer.source};
+        return Pair::Traits{.source = writer.source, .crosses_link = crosses_link};
     }
     Window window(const SourceWriter&, const LateReader&) const override { return discovery; }
     std::map<std::string, Guid> newer_frames(const ServedGroup&,

@@ -117,6 +117,18 @@ TEST_CASE_METHOD(Bench,
     CHECK(search().gaps.unheard_after == (answers ? 0 : 7));
 }
 
+TEST_CASE_METHOD(Bench, "a short outage is reported if a writer may have dropped samples in it") {
+    facts.crosses_link = true;
+    progress.note_arrivals(3, now.mono);
+    match();
+    run(2s);
+    const bool has_written = GENERATE(false, true);
+    if (has_written) progress.note_arrivals(5, now.mono);
+    settling.on_reader_answered(scope(),
+                                Outage{now.mono - 300ms, Reachability::Silence::short_outage});
+    CHECK(settling.assumption().empty() != has_written);
+}
+
 TEST_CASE_METHOD(Bench, "crash cover trusts a live writer without a window") {
     group.policy.outlives = ServePolicy::Outlives::crash;
     match();

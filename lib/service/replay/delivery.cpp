@@ -334,6 +334,12 @@ void Delivery::on_live(const Guid& reader, const LiveSample& live, std::size_t s
     late.note_superseded(superseded);
 }
 
+void Delivery::on_recalled(const Guid& reader, const Guid& source) {
+    resend(reader, source);
+    count_resent(readers_.at(reader), 1);
+    readers_.at(reader).resend_reason = resend_after_recall;
+}
+
 void Delivery::on_put(std::span<const Guid> sources, bool is_new) {
     for (auto& [guid, reader] : readers_) {
         if (!reader.wants_history()) continue;

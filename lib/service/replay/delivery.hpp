@@ -53,10 +53,8 @@ class Delivery {
     void on_live(const Guid& reader, const LiveSample& live, std::size_t superseded);
     // No reader has the samples of these writers.
     void on_put(std::span<const Guid> sources, bool is_new);
-    // The reader may lack any sample of the source.
-    void resend(const Guid& reader, const Guid& source) {
-        readers_.at(reader).withheld[source] = 0;
-    }
+    // A tf_static message of the source has left the reader's window, and is to be sent again.
+    void on_recalled(const Guid& reader, const Guid& source);
 
     // --- the store
     void on_listed(const store::SamplesListed& page, Now now);
@@ -79,6 +77,14 @@ class Delivery {
     void enter(LateReader& reader, State state, std::string_view reason);
     [[nodiscard]] std::vector<LateReader*> readers_in(State state);
     void serve_nothing(LateReader& reader, std::string reason);
+    // The reader may lack any sample of the source.
+    void resend(const Guid& reader, const Guid& source) {
+        readers_.at(reader).withheld[source] = 0;
+    }
+    void count_resent(LateReader& reader, std::uint64_t samples) {
+        reader.resent += samples;
+        group_.resent += samples;
+    }
     void note_progress(const LateReader& reader);
     void refuse(LateReader& reader, std::string_view reason, std::string_view cure, Now now);
     [[nodiscard]] ReaderScope scope(const LateReader& reader, MonoTime now) const {

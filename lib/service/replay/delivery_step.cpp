@@ -55,11 +55,6 @@ Event order_unverified(const LateReader& reader, std::string writer, std::string
                        {"cure", "publish the current value again"}});
 }
 
-void count_resent(ServedGroup& group, LateReader& reader, std::uint64_t samples) {
-    reader.resent += samples;
-    group.resent += samples;
-}
-
 }  // namespace
 
 MonoTime Delivery::step(Now now) {
@@ -105,7 +100,7 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
         after(reader.waiting_since, Timing::periodic_repair + Timing::unreachable);
     if (!decision.deferred.empty() && reader.orphaned.empty() && now < earliest) return earliest;
 
-    count_resent(group_, reader, reader.orphaned.count());
+    count_resent(reader, reader.orphaned.count());
     if (!reader.orphaned.empty()) reader.resend_reason = resend_after_short_life;
     decision.promised.clear();
     ArrivalSet send = reader.tail();
@@ -304,7 +299,9 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
         context_.report(event, reader.data.topic + " unknown", now);
     }
     reader.round.end_search();
-    count_resent(group_, reader, decision.resent);
+    count_resent(reader, decision.resent);
+    if (decision.resent > 0 && reader.resend_reason.empty())
+        reader.resend_reason = resend_beside_writer;
     if (!decision.repeats.empty()) reader.resend_reason = resend_after_reordering;
     decision.unordered_after =
         std::min(decision.unordered_after, reader.round.input().newer_after());

@@ -88,6 +88,10 @@ inline constexpr std::string_view resend_after_drop_in_outage =
     "the reader was unreachable, and the writer keeps only its last samples";
 inline constexpr std::string_view resend_after_restart =
     "the daemon restarted before live writers were certain to have reached the reader";
+inline constexpr std::string_view resend_beside_writer =
+    "a live writer may or may not send these samples itself";
+inline constexpr std::string_view resend_after_recall =
+    "a frame was published anew before the reader had acknowledged its old message";
 inline constexpr std::string_view resend_after_move =
     "the writer had seemed confined to the daemon's host";
 inline constexpr std::string_view resend_after_copy =

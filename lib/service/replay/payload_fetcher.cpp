@@ -259,7 +259,7 @@ void PayloadFetcher::recall_frames(Delivery& delivery,
         const auto all = [](Timestamp) { return true; };
         if (overlaps &&
             participant_.replay(delivery.key().writer)->supersede(reader, series, all, now) > 0)
-            delivery.resend(reader, source);
+            delivery.on_recalled(reader, source);
     }
 }
 

@@ -160,7 +160,7 @@ bool Settling::on_reader_answered(const ReaderScope& scope, std::optional<Outage
     const std::map<Guid, MonoTime> ended = std::exchange(ended_, {});
     silent_since_ = MonoTime::max();
     const bool is_long = outage && outage->is_long();
-    if (outage && !is_long) short_outages_.note(outage->since, scope.now);
+    if (outage && !is_long) note_short_outage(scope, *outage);
     for (const auto& [source, heard] : ended) {
         std::optional<MonoTime> since = short_outages_.unrepaired_since(heard);
         if (!since && is_long) since = outage->since;
@@ -174,6 +174,19 @@ bool Settling::on_reader_answered(const ReaderScope& scope, std::optional<Outage
     open_outage_windows(scope, *outage);
     cut_off_.on_outage(scope.progress.arrival_at(scope.now));
     return true;
+}
+
+void Settling::note_short_outage(const ReaderScope& scope, const Outage& outage) {
+    short_outages_.note(outage.since, scope.now);
+    // Random packet loss looks the same, so this opens no window.
+    if (outage.silence != Reachability::Silence::short_outage || scope.reader.rule.drops_older() ||
+        scope.progress.arrival_at(outage.since) == scope.progress.arrival_at(scope.now))
+        return;
+    for (const auto& [guid, writer] : scope.group.writers) {
+        if (pairs_.contains(guid) && pairs_.at(guid).traits.crosses_link && depth_of(writer.data))
+            assumption_ =
+                "a live writer may have dropped samples during a short outage of the link";
+    }
 }
 
 // Live writers repair the loss themselves, unless they end first or keep too little.
@@ -365,7 +378,8 @@ void Settling::rely_on(const ReaderScope& scope, const Guid& source, Arrival fir
 
 void Settling::step(const ReaderScope& scope) {
     for (auto& [writer, pair] : pairs_) {
-        has_assumed_ = has_assumed_ || pair.is_assumed();
+        if (pair.is_assumed())
+            assumption_ = "a short-lived writer may not have discovered the reader";
         if (pair.answer() == Pair::Answer::given && !pair.has_ended()) cut_off_.on_answer(writer);
         if (!pair.is_active() && pair.answer() != Pair::Answer::pending) continue;
         const WriterEvidence known = scope.evidence(writer, pair);

@@ -71,7 +71,8 @@ class Settling {
     }
     // Whether no window is open and no doubt is left.
     [[nodiscard]] bool is_settled() const;
-    [[nodiscard]] bool has_assumed() const { return has_assumed_; }  // see Pair::is_assumed()
+    // For the status: what the reader may lack although no doubt was raised. Empty: nothing.
+    [[nodiscard]] std::string_view assumption() const { return assumption_; }
     // The pair of a writer that sends the source's samples. Null: the daemon sends them.
     [[nodiscard]] const Pair* sender_of(const Guid& source) const;
     // The frames of tf_static that this run of the daemon has sent, and their sources.
@@ -85,6 +86,7 @@ class Settling {
     void open_discovery_window(const ReaderScope& scope, const SourceWriter& writer);
     void open_outage_windows(const ReaderScope& scope, const Outage& outage);
     void check_backlogs(const ReaderScope& scope);
+    void note_short_outage(const ReaderScope& scope, const Outage& outage);
     void take_ended_competitors(const ReaderScope& scope);
     void drop_obsolete(const ReaderScope& scope);
     void add_newer_frames(const ReaderScope& scope, Reordering& order) const;
@@ -92,7 +94,7 @@ class Settling {
     std::map<Guid, Pair> pairs_;  // by writer; an ended one stays until the end of the round
     Doubts doubts_;
     Doubts round_doubts_;
-    bool has_assumed_{false};
+    std::string_view assumption_;
     std::vector<DeliveryAction> probes_;
     std::map<std::string, Guid> frames_;
     std::map<Guid, Arrival> autodisposing_;  // see Covered

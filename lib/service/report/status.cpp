@@ -46,8 +46,7 @@ std::string_view why_unconfirmed(const Replay& replay,
     }
     if (decision.count(Verdict::live_writer) > 0)
         return "a live writer sends a part of the history itself, which the daemon cannot see";
-    if (reader.settling.has_assumed())
-        return "a short-lived writer may not have discovered the reader";
+    if (!reader.settling.assumption().empty()) return reader.settling.assumption();
     for (const Verdict skip : {Verdict::superseded, Verdict::foreign, Verdict::withheld}) {
         if (decision.count(skip) > 0) return name(skip);
     }

@@ -23,10 +23,10 @@ void add_to_send(const store::ListedSample& sample, Decision& decision) {
 void add_owed(const store::ListedSample& sample, const Round& round, Decision& decision) {
     add_to_send(sample, decision);
     decision.has_history = true;
-    // A writer that keeps no history may still send what it holds for other readers.
+    // A live writer may send any sample of its announced range, also one that is not left to it.
     const WriterShare* const share = round.input().share(sample.id.writer);
     if (!round.input().reader.misses(sample) ||
-        (share != nullptr && share->history.empty() && share->held.contains(sample.id.number)))
+        (share != nullptr && share->held.contains(sample.id.number)))
         ++decision.resent;
     if (round.writer(sample.id.writer).ended_unseen) decision.unverified = sample.id.writer;
 }
