@@ -7,6 +7,7 @@
 #include "config/deprecated.hpp"
 #include "config/installed_sources.hpp"
 #include "control/metrics.hpp"
+#include "daemon/command_handlers.hpp"
 #include "daemon/control_server.hpp"
 #include "daemon/event_followers.hpp"
 #include "daemon/event_sink.hpp"
@@ -98,7 +99,7 @@ Status act_as_owner_of_store(const Config::Store& store) {
     return act_as_owner_of(store.directory);
 }
 
-class App {
+class App final : public ProcessControl {
   public:
     App(const Options& options,
         const config::Loaded& loaded,
@@ -111,7 +112,7 @@ class App {
           sink_(sink) {}
     App(const App&) = delete;
     App& operator=(const App&) = delete;
-    ~App();
+    ~App() override;
 
     int run();
 
@@ -119,15 +120,16 @@ class App {
     Status start();
     void wait_for_signal();
     void on_signal(int signal);
-    ReloadVerdict reload();
+    ReloadVerdict reload() override;
     ReloadVerdict carry_out(ReloadPlan plan);
-    void on_request(const control::Request& request, ControlServer::Answer answer);
+    void on_request(const control::Request& request, const ControlServer::Answer& answer);
     void report_dropped_log_lines();
-    std::vector<std::string> pending_options();
-    void with_status(std::function<void(ServiceStatus)> done);
-    void with_metrics(control::MetricsFormat format, std::function<void(std::string)> done);
+    std::vector<std::string> pending_options() override;
+    void with_status(std::function<void(ServiceStatus)> done) override;
+    void with_metrics(control::MetricsFormat format,
+                      std::function<void(std::string)> done) override;
     void write_metrics();
-    void stop(std::string_view reason, bool goodbye);
+    void stop(std::string_view reason, bool goodbye) override;
     void write(EventKind kind, std::vector<std::pair<std::string_view, std::string>> fields) const;
 
     const Options& options_;
@@ -141,6 +143,7 @@ class App {
     std::unique_ptr<boost::asio::signal_set> signals_;
     std::unique_ptr<EventFollowers> followers_;
     std::unique_ptr<TransferServer> transfers_;
+    std::unique_ptr<control::Handlers> handlers_;
     std::unique_ptr<ControlServer> control_;
     std::unique_ptr<Supervision> supervision_;
     std::unique_ptr<HeapTrimmer> trimmer_;
@@ -213,15 +216,13 @@ Status App::start() {
         runtime_->context(),
         [this] { return runtime_->events(); },
         std::to_string(system_now().wall.time_since_epoch().count()));
-    auto server =
-        ControlServer::open(runtime_->context(),
-                            config::control_socket(loaded_.config),
-                            [this](const control::Request& request, ControlServer::Answer answer) {
-                                on_request(request, std::move(answer));
-                            });
+    auto server = ControlServer::open(runtime_->context(),
+                                      config::control_socket(loaded_.config),
+                                      std::bind_front(&App::on_request, this));
     if (!server) return tl::unexpected(server.error());
     control_ = *std::move(server);
     transfers_ = std::make_unique<TransferServer>(*runtime_);
+    handlers_ = make_command_handlers(*this, *runtime_, *followers_, *transfers_);
     control_->on_transfer(std::bind_front(&TransferServer::take, transfers_.get()));
     write_metrics();
     return {};
@@ -305,85 +306,10 @@ ReloadVerdict App::carry_out(ReloadPlan plan) {
     return std::move(plan.verdict);
 }
 
-void App::on_request(const control::Request& request, ControlServer::Answer answer) {
-    using control::Command;
-    using control::encode_reply;
-    const auto outcome = [answer](const auto& result) {
-        answer(result ? encode_reply(control::encode_data(*result)) : encode_reply(result.error()));
-    };
+void App::on_request(const control::Request& request, const ControlServer::Answer& answer) {
     if (stopping_)
-        return answer(encode_reply(Error{Errc::unavailable, 0, "the daemon is stopping"}));
-    switch (request.command) {
-        case Command::status:
-        case Command::topics:
-        case Command::writers:
-        case Command::readers:
-        case Command::limits:
-            return with_status([this, answer, command = request.command](ServiceStatus status) {
-                status.restart_pending = pending_options();
-                answer(encode_reply(control::encode_data(command, status)));
-            });
-        case Command::pending:
-            return answer(encode_reply(control::encode_pending(pending_options())));
-        case Command::events:
-            return followers_->ask(request, std::move(answer));
-        case Command::metrics:
-            return with_metrics(request.prometheus ? control::MetricsFormat::prometheus
-                                                   : control::MetricsFormat::openmetrics,
-                                [answer](const std::string& text) {
-                                    answer(encode_reply(control::encode_text(text)));
-                                });
-        case Command::purge:
-            return runtime_->purge(
-                request.domain,
-                {request.topic, request.writer, request.instance, request.dry_run, request.pinned},
-                outcome);
-        case Command::compact:
-            return runtime_->compact(request.domain, request.topic, outcome);
-        case Command::instances:
-            return runtime_->instances(request.domain, request.topic, outcome);
-        case Command::explain:
-            return runtime_->explain(request.domain, request.topic, outcome);
-        case Command::reload:
-            return answer(encode_reply(control::encode_data(reload())));
-        case Command::show:
-            return runtime_->show(request.domain, request.topic, outcome);
-        case Command::rules:
-            return answer(encode_reply(control::encode_data(runtime_->rules(request.topic))));
-        case Command::adopt:
-        case Command::dismiss: {
-            const auto count = [answer](const auto& groups) {
-                answer(groups ? encode_reply(fmt::format(R"({{"groups":{}}})", *groups))
-                              : encode_reply(groups.error()));
-            };
-            return request.command == Command::adopt
-                       ? runtime_->adopt(request.domain, request.topic, count)
-                       : runtime_->dismiss(request.domain, request.topic, count);
-        }
-        case Command::hold: {
-            const Status started = runtime_->start_hold(request.domain, request.topic);
-            return answer(started ? encode_reply("{}") : encode_reply(started.error()));
-        }
-        case Command::history:
-        case Command::pin:
-        case Command::unpin:
-            return transfers_->versions(request, std::move(answer));
-        case Command::feed:
-            return transfers_->feed(request, std::move(answer));
-        case Command::backup:
-            return transfers_->backup(request, answer);
-        case Command::get:  // these two go to TransferServer::take()
-        case Command::put:
-        case Command::data:
-        case Command::commit:
-            return answer(encode_reply(Error{Errc::invalid_argument, 0, "no put is in progress"}));
-        case Command::stop:
-            break;
-    }
-    // After this turn of the loop, so that the answer is written first.
-    boost::asio::post(runtime_->context(),
-                      [this, goodbye = request.goodbye] { stop("control socket", goodbye); });
-    answer(encode_reply("{}"));
+        return answer(control::encode_reply(Error{Errc::unavailable, 0, "the daemon is stopping"}));
+    control::row_of(request.command).serve(*handlers_, request, answer);
 }
 
 void App::stop(std::string_view reason, bool goodbye) {

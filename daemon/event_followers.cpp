@@ -20,13 +20,14 @@ EventFollowers::EventFollowers(boost::asio::io_context& context,
                                std::chrono::milliseconds wait)
     : timer_(context), latest_(std::move(latest)), run_(std::move(run)), wait_(wait) {}
 
-std::string EventFollowers::reply(const std::vector<Event>& events, std::uint64_t after) const {
+control::EventPage EventFollowers::reply(const std::vector<Event>& events,
+                                         std::uint64_t after) const {
     std::vector<Event> newer;
     std::copy_if(
         events.begin(), events.end(), std::back_inserter(newer), [after](const Event& event) {
             return event.number > after;
         });
-    return control::encode_reply(control::encode_data(newer, run_));
+    return control::event_page(newer, run_);
 }
 
 void EventFollowers::ask(const control::Request& request, Answer answer) {

@@ -24,8 +24,7 @@ class EventFollowers {
     static constexpr std::chrono::milliseconds wait_time{5'000};
     // The kept events, oldest first.
     using Latest = std::function<std::vector<Event>()>;
-    // Takes the line of the reply.
-    using Answer = std::function<void(std::string)>;
+    using Answer = control::Respond<control::EventPage>;
 
     // `run` names this run of the daemon.
     EventFollowers(boost::asio::io_context& context,
@@ -50,7 +49,8 @@ class EventFollowers {
         MonoTime until{};
         Answer answer;
     };
-    [[nodiscard]] std::string reply(const std::vector<Event>& events, std::uint64_t after) const;
+    [[nodiscard]] control::EventPage reply(const std::vector<Event>& events,
+                                           std::uint64_t after) const;
     void look();
     void arm();
 

@@ -46,9 +46,9 @@ void Supervision::note_progress() const {
 
 void Supervision::show_status() {
     shown_activity_ = runtime_.activity();
-    runtime_.summary([this, alive = alive_](const runtime::Summary& summary) {
-        if (!*alive || closed_) return;
-        if (const auto line = status_.update(summary, system_now().mono)) notifier_.status(*line);
+    runtime_.ask({}, runtime::Summarize{}, [this, alive = alive_](const auto& summary) {
+        if (!*alive || closed_ || !summary) return;
+        if (const auto line = status_.update(*summary, system_now().mono)) notifier_.status(*line);
     });
 }
 

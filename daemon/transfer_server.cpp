@@ -1,7 +1,6 @@
 #include "daemon/transfer_server.hpp"
 
 #include "base/clock.hpp"
-#include "control/transfer_protocol.hpp"
 #include "daemon/transfer_session.hpp"
 
 namespace durability::daemon {
@@ -11,13 +10,13 @@ struct TransferServer::FeedWait {
     std::string known_state;
     std::optional<FleetTopics> fleet;
     MonoTime until;
-    ControlServer::Answer answer;
+    control::Respond<Feed> answer;
     boost::asio::steady_timer timer;
 };
 
-void TransferServer::feed(const control::Request& request, ControlServer::Answer answer) {
+void TransferServer::feed(const control::Request& request, control::Respond<Feed> answer) {
     const auto transfers = runtime_.transfers(request.domain);
-    if (!transfers) return answer(control::encode_reply(transfers.error()));
+    if (!transfers) return answer(tl::unexpected(transfers.error()));
     const MonoTime now = system_now().mono;
     const bool is_paced = !request.state.empty() && now < after(last_feed_, feed_period);
     look(std::make_shared<FeedWait>(FeedWait{**transfers,
@@ -32,35 +31,16 @@ void TransferServer::feed(const control::Request& request, ControlServer::Answer
 void TransferServer::look(const std::shared_ptr<FeedWait>& wait, Duration delay) {
     const auto on_feed = [this, wait, is_open = is_open_](const Result<Feed>& feed) {
         if (!*is_open) return;
-        if (!feed) return wait->answer(control::encode_reply(feed.error()));
+        if (!feed) return wait->answer(feed);
         const MonoTime now = system_now().mono;
         if (feed->state == wait->known_state && now < wait->until) return look(wait, feed_period);
         last_feed_ = now;
-        wait->answer(control::encode_reply(control::encode_data(*feed)));
+        wait->answer(feed);
     };
     wait->timer.expires_after(delay);
     wait->timer.async_wait(
         [wait, on_feed, is_open = is_open_](const boost::system::error_code& error) {
             if (!error && *is_open) wait->transfers.feed(wait->fleet, on_feed);
-        });
-}
-
-void TransferServer::backup(const control::Request& request, const ControlServer::Answer& answer) {
-    const auto transfers = runtime_.transfers(request.domain);
-    if (!transfers) return answer(control::encode_reply(transfers.error()));
-    (*transfers)->on_backup_report(request.backup.value_or(BackupReport{}));
-    answer(control::encode_reply("{}"));
-}
-
-void TransferServer::versions(const control::Request& request, ControlServer::Answer answer) {
-    using Action = store::AskVersions::Action;
-    store::AskVersions question{.topic = request.topic, .number = request.number};
-    if (request.command == control::Command::pin) question.action = Action::pin;
-    if (request.command == control::Command::unpin) question.action = Action::unpin;
-    runtime_.versions(
-        request.domain, question, [answer = std::move(answer)](const Result<Histories>& all) {
-            answer(all ? control::encode_reply(control::encode_data(*all))
-                       : control::encode_reply(all.error()));
         });
 }
 

@@ -5,7 +5,7 @@
 
 #include "base/time.hpp"
 #include "base/unique_fd.hpp"
-#include "daemon/control_server.hpp"
+#include "control/commands.hpp"
 #include "runtime/runtime.hpp"
 
 #include <chrono>
@@ -29,10 +29,7 @@ class TransferServer {
     TransferServer& operator=(const TransferServer&) = delete;
     ~TransferServer() { close(); }
 
-    void feed(const control::Request& request, ControlServer::Answer answer);
-    void backup(const control::Request& request, const ControlServer::Answer& answer);
-    // `history`, `pin` and `unpin`.
-    void versions(const control::Request& request, ControlServer::Answer answer);
+    void feed(const control::Request& request, control::Respond<Feed> answer);
     // `input` was read behind the request's line.
     void take(const control::Request& request, UniqueFd socket, std::string input);
     // Ends all connections. A put that was not committed changes nothing.

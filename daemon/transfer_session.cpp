@@ -1,7 +1,7 @@
 #include "daemon/transfer_session.hpp"
 
 #include "base/text.hpp"
-#include "control/transfer_protocol.hpp"
+#include "control/protocol.hpp"
 #include "daemon/control_server.hpp"
 
 #include <boost/asio/read.hpp>

@@ -156,12 +156,6 @@ Result<std::string> exchange(const std::string& socket_path,
     return connection->receive_line();
 }
 
-Result<Reply> ask(const std::string& socket_path, const Request& request, Duration timeout) {
-    const auto line = exchange(socket_path, request, timeout);
-    if (!line) return tl::unexpected(line.error());
-    return decode_reply(*line);
-}
-
 bool has_no_listener(const std::string& path) {
     const auto socket = connect_to(path);
     return !socket && socket.error().code == Errc::unavailable && socket.error().sys_errno == 0;

@@ -42,9 +42,12 @@ class Connection {
 
 // The same, decoded. Errors: unavailable (no daemon answers at `socket_path`), permission, io
 // (time-out included), version, or what the daemon answered.
-[[nodiscard]] Result<Reply> ask(const std::string& socket_path,
-                                const Request& request,
-                                Duration timeout = std::chrono::seconds{10});
+template <class Data = NoData>
+[[nodiscard]] Result<Reply<Data>> ask(const std::string& socket_path,
+                                      const Request& request,
+                                      Duration timeout = std::chrono::seconds{10}) {
+    return decode_reply<Data>(request.command, exchange(socket_path, request, timeout));
+}
 
 // False also for a daemon that is busy, or closed to this user.
 [[nodiscard]] bool has_no_listener(const std::string& path);

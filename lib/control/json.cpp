@@ -41,22 +41,4 @@ std::optional<std::string> from_hex(std::string_view hex) {
     return text;
 }
 
-std::string get_name(const Json& json, const char* key) {
-    const std::string hex = json.value(std::string(key) + "_hex", std::string());
-    const auto text = hex.empty() ? std::nullopt : from_hex(hex);
-    return text ? *text : json.value(key, std::string());
-}
-
-std::string_view sync_name(SyncPolicy policy) {
-    switch (policy) {
-        case SyncPolicy::commit:
-            return "commit";
-        case SyncPolicy::interval:
-            return "interval";
-        case SyncPolicy::none:
-            return "none";
-    }
-    return "?";
-}
-
 }  // namespace durability::control

@@ -1,7 +1,5 @@
-// JSON as the control socket writes it. Private to this folder.
+// The JSON type of the control socket, and the encoding of names in it.
 #pragma once
-
-#include "durability/config.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -14,15 +12,12 @@ namespace durability::control {
 // Objects keep the order in which members were written, so that output is stable and readable.
 using Json = nlohmann::ordered_json;
 
+// One line, without its end.
 [[nodiscard]] std::string to_text(const Json& json);
-// Names from the network may hold any octets, JSON strings may not. One that is no UTF-8 is shown
-// escaped, and exactly given in hexadecimal beside it.
+// Names from the network may hold any bytes, but JSON strings may not. A name that is not UTF-8 is
+// written escaped, and exactly in a second member KEY_hex.
 void put_name(Json& json, const char* key, const std::string& text);
-// A member that is missing or of another type leaves the default.
-[[nodiscard]] std::string get_name(const Json& json, const char* key);
-// Octets of such a text; nothing when it is not pairs of lower-case digits.
+// Nothing unless `hex` consists of pairs of lower-case digits.
 [[nodiscard]] std::optional<std::string> from_hex(std::string_view hex);
-// "commit", "interval", "none"
-[[nodiscard]] std::string_view sync_name(SyncPolicy policy);
 
 }  // namespace durability::control

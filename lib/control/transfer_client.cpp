@@ -1,7 +1,6 @@
 #include "control/transfer_client.hpp"
 
 #include "control/client.hpp"
-#include "control/transfer_protocol.hpp"
 #include "model/sample_decoder.hpp"
 
 #include <algorithm>
@@ -17,11 +16,20 @@ Request transfer_request(Command command, const DaemonAddress& daemon, const std
     return request;
 }
 
+template <class Data>
+Result<Data> data_of(Result<Reply<Data>> reply) {
+    if (!reply) return tl::unexpected(reply.error());
+    return std::move(reply->data);
+}
+
+template <class Data>
+Result<Data> ask_for(const DaemonAddress& daemon, const Request& request) {
+    return data_of(ask<Data>(daemon.socket_path, request, daemon.timeout));
+}
+
 // Returns whether more pieces follow.
 Result<bool> receive_piece(Connection& connection, Buffer& piece) {
-    const auto line = connection.receive_line();
-    if (!line) return tl::unexpected(line.error());
-    const auto header = decode_piece_header(*line);
+    const auto header = data_of(decode_reply<PieceHeader>(Command::get, connection.receive_line()));
     if (!header) return tl::unexpected(header.error());
     piece.resize(header->bytes);
     if (auto done = connection.receive(piece); !done) return tl::unexpected(done.error());
@@ -56,15 +64,13 @@ Result<Feed> feed(const DaemonAddress& daemon,
     Request request = transfer_request(Command::feed, daemon, {});
     request.state = known_state;
     request.fleet = fleet;
-    const auto line = exchange(daemon.socket_path, request, daemon.timeout);
-    if (!line) return tl::unexpected(line.error());
-    return decode_feed(*line);
+    return ask_for<Feed>(daemon, request);
 }
 
 Status report_backup(const DaemonAddress& daemon, const BackupReport& report) {
     Request request = transfer_request(Command::backup, daemon, {});
     request.backup = report;
-    return ask(daemon.socket_path, request, daemon.timeout).map([](const Reply& /*empty*/) {});
+    return ask_for<NoData>(daemon, request).map([](NoData /*empty*/) {});
 }
 
 Result<std::unique_ptr<ContentSource>> get(const DaemonAddress& daemon,
@@ -87,10 +93,7 @@ Result<std::unique_ptr<ContentSource>> get(const DaemonAddress& daemon,
 }
 
 Result<Histories> history(const DaemonAddress& daemon, const std::string& topic) {
-    const auto line = exchange(
-        daemon.socket_path, transfer_request(Command::history, daemon, topic), daemon.timeout);
-    if (!line) return tl::unexpected(line.error());
-    return decode_histories(*line);
+    return ask_for<Histories>(daemon, transfer_request(Command::history, daemon, topic));
 }
 
 Result<Histories> set_pinned(const DaemonAddress& daemon,
@@ -99,9 +102,7 @@ Result<Histories> set_pinned(const DaemonAddress& daemon,
                              bool is_pinned) {
     Request request = transfer_request(is_pinned ? Command::pin : Command::unpin, daemon, topic);
     request.number = version;
-    const auto line = exchange(daemon.socket_path, request, daemon.timeout);
-    if (!line) return tl::unexpected(line.error());
-    return decode_histories(*line);
+    return ask_for<Histories>(daemon, request);
 }
 
 struct Put::Impl {
@@ -150,8 +151,7 @@ Result<std::unique_ptr<Put>> Put::begin(const DaemonAddress& daemon,
     request.dry_run = options.dry_run;
     request.bytes = encoded.size();
     if (auto sent = impl->send(request, encoded); !sent) return tl::unexpected(sent.error());
-    const auto line = impl->connection.receive_line();
-    const auto accepted = line ? decode_reply(*line) : tl::unexpected(line.error());
+    const auto accepted = decode_reply(Command::put, impl->connection.receive_line());
     if (!accepted) return tl::unexpected(accepted.error());
     return std::unique_ptr<Put>(new Put(std::move(impl)));
 }
@@ -175,8 +175,7 @@ Result<PutOutcome> Put::commit() {
     Status sent = impl_->flush();
     if (sent) sent = impl_->send(Request{Command::commit}, {});
     const auto line = sent ? impl_->connection.receive_line() : tl::unexpected(sent.error());
-    if (!line) return tl::unexpected(line.error());
-    return decode_put_outcome(*line);
+    return data_of(decode_reply<PutOutcome>(Command::commit, line));
 }
 
 Result<PutOutcome> put(const DaemonAddress& daemon,

@@ -86,14 +86,23 @@ class DomainRuntime {
     void ask_pulse();
     [[nodiscard]] bool has_pulse() const;
     [[nodiscard]] std::uint32_t domain() const { return domain_; }
-    // What an operator asks for: see StoreRequests.
-    void purge(PurgeRequest request, StoreRequests::PurgeDone done);
-    void compact(std::string topic, StoreRequests::CompactDone done);
-    void instances(std::string topic, StoreRequests::InstancesDone done);
     [[nodiscard]] Transfers& transfers() { return transfers_; }
-    // Both are answered like status().
-    void show(std::string topic, std::function<void(Result<Shown>)> done);
-    void explain(std::string topic, std::function<void(Result<Explanation>)> done);
+
+    // --- for runtime/requests.hpp
+    [[nodiscard]] StoreRequests& store_requests() { return requests_; }
+    // Calls `change` with the service, and then sends the commands and messages that result.
+    template <class Change>
+    void change_service(const Change& change) {
+        change(*service_);
+        turn();
+    }
+    // Calls `done` when the store has updated the figures of snapshot(), or after a second.
+    void with_store_status(std::function<void()> done);
+    // The same after a probe, so that a report shows a crash before the lease does.
+    void with_probed_status(std::function<void()> done);
+    // Valid until the next turn of the loop.
+    [[nodiscard]] service::DomainSnapshot snapshot() const;
+
     // Topics served at run time (domain_topics.cpp): see DomainService.
     void describe_type(const std::string& topic, service::TypeGiven given);
     // Called when no group of the topic is being opened any more. Error: what kept one of them from
@@ -104,11 +113,6 @@ class DomainRuntime {
 
   private:
     DomainRuntime(Shared shared, std::uint32_t domain, std::function<void()> on_turn);
-    // Calls when the store has said how it is, or after a second: last_status_ is as new as it can
-    // be then.
-    void with_store_status(std::function<void()> done);
-    // The same after a probe, so that a report shows a crash before the lease does.
-    void with_probed_status(std::function<void()> done);
     // Binds the sockets, and stores the identity.
     Status connect(service::DomainOptions& options, store::Store& store);
     void listen();

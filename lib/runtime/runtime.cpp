@@ -1,11 +1,8 @@
 #include "runtime/runtime.hpp"
 
-#include "base/advice.hpp"
 #include "base/clock.hpp"
-#include "base/text.hpp"
 #include "config/deprecated.hpp"
 #include "durability/version.hpp"
-#include "model/ros_names.hpp"
 #include "net/address_watch.hpp"
 #include "net/asio.hpp"
 #include "runtime/cleanup_thread.hpp"
@@ -55,7 +52,6 @@ struct Runtime::Impl {
     [[nodiscard]] std::uint64_t activity() const;
     void arm_event_timer();
     void stop(bool goodbye);
-    Result<std::vector<DomainRuntime*>> chosen(std::optional<std::uint32_t> domain);
 
     Config config;
     RuntimeHooks hooks;
@@ -264,99 +260,20 @@ boost::asio::io_context& Runtime::context() {
     return impl_->context;
 }
 
-namespace {
-
-// The domains' answers to one question, and what becomes of them when the last one is in.
-template <class Sum>
-struct Gathered {
-    Sum sum{};
-    std::optional<Error> error;
-    std::size_t open{0};
-};
-
-template <class Outcome>
-auto gather(std::size_t domains, std::function<void(Result<Outcome>)> done) {
-    auto gathered = std::make_shared<Gathered<Outcome>>();
-    gathered->open = domains;
-    return [gathered, done = std::move(done)](const Result<Outcome>& one) {
-        if (one) gathered->sum += *one;
-        if (!one && !gathered->error) gathered->error = one.error();
-        if (--gathered->open > 0) return;
-        if (gathered->error) return done(tl::unexpected(*gathered->error));
-        done(gathered->sum);
-    };
-}
-
-// A sum over no group means that nothing of that name is stored.
-template <class Outcome>
-std::function<void(Result<Outcome>)> or_not_found(std::string_view what,
-                                                  const std::string& topic,
-                                                  std::function<void(Result<Outcome>)> done) {
-    return [what = std::string(what), topic, done = std::move(done)](Result<Outcome> outcome) {
-        if (!outcome || outcome->groups > 0 || topic.empty()) return done(std::move(outcome));
-        if constexpr (std::is_same_v<Outcome, PurgeOutcome>) {
-            if (outcome->versions + outcome->kept_pins > 0) return done(std::move(outcome));
-        }
-        done(fail(
-            Errc::not_found,
-            format_advice("{} {}: no such topic is stored; 'sudo durabilityctl topics' lists them",
-                          what,
-                          quote_if_needed(topic))));
-    };
-}
-
-// With the names that may have been meant.
-Error not_known(std::string text, const std::vector<std::string>& near) {
-    std::vector<std::string> names;
-    for (const std::string& name : near)
-        names.push_back(quote_if_needed(ros_topic_of_dds(name).value_or(name)));
-    if (!names.empty()) text += fmt::format("; did you mean {}?", fmt::join(names, " or "));
-    return Error{Errc::not_found, 0, std::move(text)};
-}
-
-Error unknown_topic(const std::string& topic, const Explanation& explanation) {
-    std::string text =
-        not_known(
-            fmt::format("explain {}: the topic has no writer and no reader, and nothing is kept",
-                        quote_if_needed(topic)),
-            explanation.near)
-            .detail;
-    for (const TopicExplanation& one : explanation.topics) {
-        for (const std::string& remark : one.remarks)
-            text += fmt::format("\nIn domain {}, {}", one.domain, remark);
-    }
-    return Error{Errc::not_found, 0, std::move(text)};
-}
-
-// A topic that no domain has anything of: most likely another one was meant.
-std::function<void(Result<Explanation>)> or_near_topics(
-    const std::string& topic, std::function<void(Result<Explanation>)> done) {
-    return [topic, done = std::move(done)](Result<Explanation> outcome) {
-        if (!outcome) return done(std::move(outcome));
-        Error unknown = unknown_topic(topic, *outcome);
-        std::erase_if(outcome->topics, [](const auto& one) { return one.is_unknown(); });
-        if (!outcome->topics.empty()) return done(std::move(outcome));
-        done(tl::unexpected(std::move(unknown)));
-    };
-}
-
-}  // namespace
-
-Result<std::vector<DomainRuntime*>> Runtime::Impl::chosen(std::optional<std::uint32_t> domain) {
+Result<std::vector<DomainRuntime*>> Runtime::chosen(std::optional<std::uint32_t> domain) {
     std::vector<DomainRuntime*> result;
-    for (const auto& one : domains) {
+    for (const auto& one : impl_->domains) {
         if (!domain || one->domain() == *domain) result.push_back(one.get());
     }
     if (!result.empty()) return result;
     return fail(
         Errc::not_found,
         fmt::format(
-            "domain {}: this daemon serves domain {}", *domain, fmt::join(config.domains, ", ")));
+            "domain {}: this daemon serves domain {}", *domain, fmt::join(config().domains, ", ")));
 }
 
 void Runtime::status(std::function<void(ServiceStatus)> done) {
-    auto gathered = std::make_shared<Gathered<ServiceStatus>>();
-    ServiceStatus& status = gathered->sum;
+    ServiceStatus status;
     status.version = version();
     status.pid = ::getpid();
     status.uptime = system_now().mono - impl_->started.mono;
@@ -372,117 +289,20 @@ void Runtime::status(std::function<void(ServiceStatus)> done) {
         status.events.push_back(
             {std::string(name(static_cast<EventKind>(i))), impl_->events.counts()[i]});
     }
-    status.domains.resize(impl_->domains.size());
-    gathered->open = impl_->domains.size();
-    for (std::size_t i = 0; i < impl_->domains.size(); ++i) {
-        impl_->domains[i]->status([gathered, done, i](DomainStatus one) {
-            gathered->sum.domains[i] = std::move(one);
-            if (--gathered->open == 0) done(std::move(gathered->sum));
+    gather<DomainStatus>(
+        impl_->domains,
+        [](DomainRuntime& domain, auto answer) { domain.status(std::move(answer)); },
+        [status = std::move(status),
+         done = std::move(done)](std::vector<DomainStatus> all) mutable {
+            status.domains = std::move(all);
+            done(std::move(status));
         });
-    }
-}
-
-void Runtime::purge(std::optional<std::uint32_t> domain,
-                    const PurgeRequest& request,
-                    std::function<void(Result<PurgeOutcome>)> done) {
-    const auto domains = impl_->chosen(domain);
-    if (!domains) return done(tl::unexpected(domains.error()));
-    const auto add = gather<PurgeOutcome>(domains->size(),
-                                          or_not_found("purge", request.topic, std::move(done)));
-    for (DomainRuntime* const one : *domains)
-        one->purge(request, add);
-}
-
-void Runtime::compact(std::optional<std::uint32_t> domain,
-                      const std::string& topic,
-                      std::function<void(Result<CompactionOutcome>)> done) {
-    const auto domains = impl_->chosen(domain);
-    if (!domains) return done(tl::unexpected(domains.error()));
-    const auto add =
-        gather<CompactionOutcome>(domains->size(), or_not_found("compact", topic, std::move(done)));
-    for (DomainRuntime* const one : *domains)
-        one->compact(topic, add);
-}
-
-void Runtime::instances(std::optional<std::uint32_t> domain,
-                        const std::string& topic,
-                        std::function<void(Result<InstanceList>)> done) {
-    const auto domains = impl_->chosen(domain);
-    if (!domains) return done(tl::unexpected(domains.error()));
-    const auto add =
-        gather<InstanceList>(domains->size(), or_not_found("instances", topic, std::move(done)));
-    for (DomainRuntime* const one : *domains)
-        one->instances(topic, add);
 }
 
 Result<Transfers*> Runtime::transfers(std::optional<std::uint32_t> domain) {
-    const auto domains = impl_->chosen(domain);
+    const auto domains = chosen(domain);
     if (!domains) return tl::unexpected(domains.error());
     return &domains->front()->transfers();
-}
-
-void Runtime::versions(std::optional<std::uint32_t> domain,
-                       const store::AskVersions& request,
-                       std::function<void(Result<Histories>)> done) {
-    const auto domains = impl_->chosen(domain);
-    if (!domains) return done(tl::unexpected(domains.error()));
-    // The number of a version means something else in each domain.
-    const std::size_t asked =
-        request.action == store::AskVersions::Action::list ? domains->size() : 1;
-    const auto add = gather<Histories>(asked, std::move(done));
-    for (std::size_t i = 0; i < asked; ++i)
-        (*domains)[i]->transfers().versions(request, add);
-}
-
-void Runtime::adopt(std::optional<std::uint32_t> domain,
-                    const std::string& topic,
-                    std::function<void(Result<std::uint64_t>)> done) {
-    const auto domains = impl_->chosen(domain);
-    if (!domains) return done(tl::unexpected(domains.error()));
-    const auto add = gather<std::uint64_t>(
-        domains->size(), [topic, done = std::move(done)](Result<std::uint64_t> groups) {
-            if (!groups || *groups > 0) return done(std::move(groups));
-            done(fail(
-                Errc::not_found,
-                fmt::format("adopt {}: no samples of the topic are withheld for their protection",
-                            quote_if_needed(topic))));
-        });
-    for (DomainRuntime* const one : *domains)
-        one->transfers().adopt(topic, add);
-}
-
-void Runtime::dismiss(std::optional<std::uint32_t> domain,
-                      const std::string& topic,
-                      std::function<void(Result<std::uint64_t>)> done) {
-    const auto domains = impl_->chosen(domain);
-    if (!domains) return done(tl::unexpected(domains.error()));
-    const auto add = gather<std::uint64_t>(
-        domains->size(), [topic, done = std::move(done)](Result<std::uint64_t> groups) {
-            if (!groups || *groups > 0) return done(std::move(groups));
-            done(fail(
-                Errc::not_found,
-                fmt::format("dismiss {}: no such topic is incomplete", quote_if_needed(topic))));
-        });
-    for (DomainRuntime* const one : *domains)
-        one->transfers().dismiss(topic, add);
-}
-
-Status Runtime::start_hold(std::optional<std::uint32_t> domain, const std::string& topic) {
-    const auto domains = impl_->chosen(domain);
-    if (!domains) return tl::unexpected(domains.error());
-    for (DomainRuntime* const one : *domains)
-        one->transfers().start_hold(topic);
-    return {};
-}
-
-void Runtime::explain(std::optional<std::uint32_t> domain,
-                      const std::string& topic,
-                      std::function<void(Result<Explanation>)> done) {
-    const auto domains = impl_->chosen(domain);
-    if (!domains) return done(tl::unexpected(domains.error()));
-    const auto add = gather<Explanation>(domains->size(), or_near_topics(topic, std::move(done)));
-    for (DomainRuntime* const one : *domains)
-        one->explain(topic, add);
 }
 
 const Config& Runtime::config() const {
@@ -530,37 +350,22 @@ std::uint64_t Runtime::activity() const {
     return impl_->activity();
 }
 
-void Runtime::summary(std::function<void(const Summary&)> done) {
-    auto gathered = std::make_shared<Gathered<Summary>>();
-    gathered->open = impl_->domains.size();
-    for (const auto& domain : impl_->domains) {
-        domain->summary([gathered, done](const Summary& one) {
-            gathered->sum += one;
-            if (--gathered->open == 0) done(gathered->sum);
-        });
-    }
-}
-
 void Runtime::describe_type(const std::string& topic, const service::TypeGiven& given) {
     for (const auto& domain : impl_->domains)
         domain->describe_type(topic, given);
 }
 
 void Runtime::when_open(const std::string& topic, std::function<void(Status)> done) {
-    struct Waiting {
-        std::function<void(Status)> done;
-        Status outcome;
-        std::size_t open{0};
-    };
-    auto waiting = std::make_shared<Waiting>();
-    waiting->done = std::move(done);
-    waiting->open = impl_->domains.size();
-    for (const auto& domain : impl_->domains) {
-        domain->when_open(topic, [waiting](const Status& one) {
-            if (!one) waiting->outcome = one;
-            if (--waiting->open == 0) waiting->done(waiting->outcome);
+    gather<Status>(
+        impl_->domains,
+        [&](DomainRuntime& domain, auto answer) { domain.when_open(topic, std::move(answer)); },
+        [done = std::move(done)](const std::vector<Status>& all) {
+            Status outcome;
+            for (const Status& one : all) {
+                if (!one) outcome = one;
+            }
+            done(outcome);
         });
-    }
 }
 
 std::vector<const service::DomainService*> Runtime::services() const {
@@ -582,24 +387,6 @@ void Runtime::report(Event event, std::string_view subject) {
     }
     impl_->print_events();
     impl_->arm_event_timer();
-}
-
-void Runtime::show(std::optional<std::uint32_t> domain,
-                   const std::string& topic,
-                   std::function<void(Result<Shown>)> done) {
-    const auto domains = impl_->chosen(domain);
-    if (!domains) return done(tl::unexpected(domains.error()));
-    const auto add =
-        gather<Shown>(domains->size(), [topic, done = std::move(done)](Result<Shown> outcome) {
-            if (!outcome) return done(std::move(outcome));
-            std::erase_if(outcome->topics, [](const auto& one) { return one.groups.empty(); });
-            if (!outcome->topics.empty()) return done(std::move(outcome));
-            done(tl::unexpected(
-                not_known(fmt::format("show {}: no such topic is kept", quote_if_needed(topic)),
-                          outcome->near)));
-        });
-    for (DomainRuntime* const one : *domains)
-        one->show(topic, add);
 }
 
 void Runtime::stop() {

@@ -8,12 +8,11 @@
 #include "durability/config.hpp"
 #include "durability/error.hpp"
 #include "durability/event.hpp"
-#include "model/explanation.hpp"
 #include "model/reload.hpp"
 #include "model/shown_topic.hpp"
 #include "model/status.hpp"
-#include "runtime/store_requests.hpp"
-#include "runtime/summary.hpp"
+#include "runtime/gather.hpp"
+#include "runtime/requests.hpp"
 #include "runtime/transfers.hpp"
 
 #include <functional>
@@ -77,43 +76,24 @@ class Runtime {
     // `subject` are held back and counted; without one the event is not held back.
     void report(Event event, std::string_view subject = {});
 
-    // What an operator asks for; `done` is called on the loop when the stores have answered, which
-    // a stuck disk can put off without end. Without a domain: all of them. Errors: not_found (no
-    // such domain or topic), unavailable (a topic is degraded), io.
-    void purge(std::optional<std::uint32_t> domain,
-               const PurgeRequest& request,
-               std::function<void(Result<PurgeOutcome>)> done);
-    // Begins it, of all topics when none is named; status() says how far it is.
-    void compact(std::optional<std::uint32_t> domain,
-                 const std::string& topic,
-                 std::function<void(Result<CompactionOutcome>)> done);
-
-    void instances(std::optional<std::uint32_t> domain,
-                   const std::string& topic,
-                   std::function<void(Result<InstanceList>)> done);
+    // Carries out a request of runtime/requests.hpp in `domain`, or else in all domains. `done` is
+    // called on the loop when the stores have answered, which a stuck disk can put off without end.
+    // Errors: not_found (no such domain), or that of the first domain that has one.
+    template <class Request>
+    void ask(std::optional<std::uint32_t> domain,
+             const Request& request,
+             const Done<typename Request::Outcome>& done) {
+        using PerDomain = Result<typename Request::Outcome>;
+        const auto domains = chosen(domain);
+        if (!domains) return done(tl::unexpected(domains.error()));
+        gather<PerDomain>(
+            *domains,
+            [&](DomainRuntime& one, auto answer) { request.run(one, std::move(answer)); },
+            [request, done](const std::vector<PerDomain>& all) { done(combine(request, all)); });
+    }
 
     // Of that domain, or of the first. It lives as long as the runtime. Error: not_found.
     [[nodiscard]] Result<Transfers*> transfers(std::optional<std::uint32_t> domain);
-    // Without `domain`, a list is of all domains, and a change is made in the first.
-    void versions(std::optional<std::uint32_t> domain,
-                  const store::AskVersions& request,
-                  std::function<void(Result<Histories>)> done);
-    // Answers with the number of groups that were incomplete. Errors: not_found (none was).
-    void dismiss(std::optional<std::uint32_t> domain,
-                 const std::string& topic,
-                 std::function<void(Result<std::uint64_t>)> done);
-    // See DomainService::start_hold().
-    [[nodiscard]] Status start_hold(std::optional<std::uint32_t> domain, const std::string& topic);
-    // Answers with the number of groups. Errors: not_found (nothing is withheld), permission.
-    void adopt(std::optional<std::uint32_t> domain,
-               const std::string& topic,
-               std::function<void(Result<std::uint64_t>)> done);
-
-    // Why the writers and readers of the topic are served or not. An unknown topic is an error that
-    // names those it may have been meant for.
-    void explain(std::optional<std::uint32_t> domain,
-                 const std::string& topic,
-                 std::function<void(Result<Explanation>)> done);
 
     // --- for a program that serves topics by itself (durability/service.hpp)
     // See service::DomainService.
@@ -139,13 +119,6 @@ class Runtime {
 
     // Differs from the last time when anything was stored, or came, or went.
     [[nodiscard]] std::uint64_t activity() const;
-    // Called on the loop when the stores have answered; never while one does not.
-    void summary(std::function<void(const Summary&)> done);
-    // The effective contract of the topic's groups, and where each value comes from. An unknown
-    // topic is an error as with explain().
-    void show(std::optional<std::uint32_t> domain,
-              const std::string& topic,
-              std::function<void(Result<Shown>)> done);
 
     // Stops accepting, commits what was received, says good-bye where the configuration (or
     // `goodbye`) asks for it, releases the lease, and lets context().run() return. Bounded: a stuck
@@ -156,6 +129,9 @@ class Runtime {
   private:
     struct Impl;
     explicit Runtime(std::unique_ptr<Impl> impl);
+    // That domain, or else all. Error: not_found.
+    Result<std::vector<DomainRuntime*>> chosen(std::optional<std::uint32_t> domain);
+
     std::unique_ptr<Impl> impl_;
 };
 

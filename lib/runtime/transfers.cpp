@@ -185,26 +185,4 @@ void Transfers::versions(store::AskVersions request, std::function<void(Result<H
         });
 }
 
-void Transfers::adopt(const std::string& topic, std::function<void(Result<std::uint64_t>)> done) {
-    answer_synced(service_->adopt(topic, system_now()), std::move(done));
-}
-
-void Transfers::dismiss(const std::string& topic, std::function<void(Result<std::uint64_t>)> done) {
-    answer_synced(service_->dismiss(topic, system_now().mono), std::move(done));
-}
-
-void Transfers::start_hold(const std::string& topic) {
-    service_->start_hold(topic, system_now());
-    turn_();
-}
-
-void Transfers::answer_synced(Result<std::uint64_t> changed,
-                              std::function<void(Result<std::uint64_t>)> done) {
-    turn_();
-    if (!changed || *changed == 0) return done(std::move(changed));
-    requests_.sync_records([groups = *changed, done = std::move(done)](const Status& synced) {
-        done(synced.map([groups] { return groups; }));
-    });
-}
-
 }  // namespace durability::runtime

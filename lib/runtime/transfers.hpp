@@ -1,4 +1,4 @@
-// `feed`, `get`, `put`, `adopt` and the requests about versions in one domain: passes each step
+// `feed`, `get`, `put` and the requests about versions in one domain: passes each step
 // between service and store. Loop thread. Every callback is called once, on the loop; a stuck disk
 // can put that off without end.
 #pragma once
@@ -63,20 +63,12 @@ class Transfers {
 
     void versions(store::AskVersions request, std::function<void(Result<Histories>)> done);
 
-    // Answers with the number of groups that were withheld. Error: permission.
-    void dismiss(const std::string& topic, std::function<void(Result<std::uint64_t>)> done);
-    void start_hold(const std::string& topic);
-    void adopt(const std::string& topic, std::function<void(Result<std::uint64_t>)> done);
-
   private:
     struct WaitingGet {
         store::ReadContent command;
         std::function<void(Result<Piece>)> done;
         MonoTime until;
     };
-    // Answers when the records of the changed groups are durable.
-    void answer_synced(Result<std::uint64_t> changed,
-                       std::function<void(Result<std::uint64_t>)> done);
     StoreRequests& requests_;
     const std::unique_ptr<service::DomainService>& service_;
     std::function<void()> turn_;

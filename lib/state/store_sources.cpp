@@ -59,10 +59,10 @@ class DaemonState final : public StateSource {
         : daemon_(std::move(daemon)), fallback_(std::move(fallback)) {}
 
     Result<std::vector<TopicSummary>> topics() override {
-        const auto reply = control::ask(
+        const auto reply = control::ask<ServiceStatus>(
             daemon_.socket_path, control::Request{control::Command::topics}, daemon_.timeout);
         if (!reply) return tl::unexpected(reply.error());
-        for (const DomainStatus& domain : reply->status.domains) {
+        for (const DomainStatus& domain : reply->data.domains) {
             if (domain.domain == daemon_.domain) return summaries_of(domain);
         }
         return fail(Errc::not_found, "the daemon no longer serves the domain");

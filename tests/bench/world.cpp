@@ -126,11 +126,12 @@ void World::kill_daemon() {
 }
 
 Retained World::retained() const {
-    const auto reply = control::ask((directory_ / "run" / "control.sock").string(),
+    const auto reply =
+        control::ask<ServiceStatus>((directory_ / "run" / "control.sock").string(),
                                     control::Request{control::Command::topics, false});
     if (!reply) throw std::runtime_error(reply.error().text());
     Retained all;
-    for (const auto& domain : reply->status.domains) {
+    for (const auto& domain : reply->data.domains) {
         for (const auto& topic : domain.topics) {
             all.samples += topic.retained_samples;
             all.bytes += topic.retained_bytes;

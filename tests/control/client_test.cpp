@@ -69,9 +69,9 @@ TEST_CASE("the client asks in one line and reads one line") {
     ServiceStatus status;
     status.pid = 17;
     OneAnswer daemon(encode_reply(encode_data(Command::topics, status)) + "\n");
-    const auto reply = ask(daemon.path(), Request{Command::topics, false});
+    const auto reply = ask<ServiceStatus>(daemon.path(), Request{Command::topics, false});
     REQUIRE(reply.has_value());
-    CHECK(reply->status.pid == 17);
+    CHECK(reply->data.pid == 17);
     daemon.join();
     CHECK(daemon.request() == "{\"version\":1,\"command\":\"topics\"}\n");
 }
@@ -80,9 +80,9 @@ TEST_CASE("a reply larger than a socket buffer arrives whole") {
     ServiceStatus status;
     status.domains.emplace_back().topics.resize(20'000);
     OneAnswer daemon(encode_reply(encode_data(Command::topics, status)) + "\n");
-    const auto reply = ask(daemon.path(), Request{Command::topics, false});
+    const auto reply = ask<ServiceStatus>(daemon.path(), Request{Command::topics, false});
     REQUIRE(reply.has_value());
-    CHECK(reply->status.domains.at(0).topics.size() == 20'000);
+    CHECK(reply->data.domains.at(0).topics.size() == 20'000);
 }
 
 TEST_CASE("without a daemon the client says so") {

@@ -72,11 +72,11 @@ TEST_CASE("explain needs a topic and takes a domain") {
 TEST_CASE("an explanation comes back as it was sent") {
     const std::string line = encode_reply(encode_data(rich()));
     CHECK(line.find('\n') == std::string::npos);
-    const auto reply = decode_reply(line);
+    const auto reply = decode_reply<Explanation>(line);
     if (!reply) FAIL(reply.error().text());
     const Explanation sent = rich();
-    REQUIRE(reply->explanation.topics.size() == 1);
-    const TopicExplanation& topic = reply->explanation.topics.front();
+    REQUIRE(reply->data.topics.size() == 1);
+    const TopicExplanation& topic = reply->data.topics.front();
     CHECK(topic.domain == 7);
     CHECK(topic.topic == odd);
     CHECK(topic.remarks == sent.topics.front().remarks);
@@ -124,7 +124,7 @@ TEST_CASE("what no daemon explains is an error, not an exception") {
                              R"({"explained":[{"readers":[{"groups":[{"group":"x"}]}]}]})",
                              R"({"explained":[{"writers":[{"group":-1,"guid":5}]}]})"}) {
         CAPTURE(data);
-        CHECK_FALSE(decode_reply(encode_reply(data)).has_value());
+        CHECK_FALSE(decode_reply<Explanation>(encode_reply(data)).has_value());
     }
 }
 

@@ -87,10 +87,10 @@ ServiceStatus busy() {
     return status;
 }
 
-Reply round_trip(Command command, const ServiceStatus& status) {
+StatusReply round_trip(Command command, const ServiceStatus& status) {
     const auto line = encode_reply(encode_data(command, status));
     CHECK(line.find('\n') == std::string::npos);
-    auto reply = decode_reply(line);
+    auto reply = decode_reply<ServiceStatus>(line);
     if (!reply) FAIL(reply.error().text());
     return *std::move(reply);
 }
@@ -151,12 +151,12 @@ TEST_CASE("a list of instances comes back as it was sent") {
     one.operations = 2;
     one.writers = {Guid{GuidPrefix{{1, 2}}, EntityId{0x102}}};
     one.received_ns = 17;
-    const auto reply = decode_reply(encode_reply(encode_data(list)));
+    const auto reply = decode_reply<InstanceList>(encode_reply(encode_data(list)));
     REQUIRE(reply);
-    CHECK(reply->instances.total == 9U);
-    CHECK(reply->instances.keyed);
-    REQUIRE(reply->instances.instances.size() == 1U);
-    const InstanceStatus& read = reply->instances.instances.front();
+    CHECK(reply->data.total == 9U);
+    CHECK(reply->data.keyed);
+    REQUIRE(reply->data.instances.size() == 1U);
+    const InstanceStatus& read = reply->data.instances.front();
     CHECK(read.domain == 3U);
     CHECK(read.topic == one.topic);
     CHECK(read.type == one.type);
@@ -173,20 +173,20 @@ TEST_CASE("a list of instances comes back as it was sent") {
 
 TEST_CASE("what was done travels back") {
     PurgeOutcome purged{2, 17, true, false, 0, 3};
-    auto reply = decode_reply(encode_reply(encode_data(purged)));
+    auto reply = decode_reply<PurgeOutcome>(encode_reply(encode_data(purged)));
     REQUIRE(reply.has_value());
-    CHECK(reply->purged.groups == 2U);
-    CHECK(reply->purged.samples == 17U);
-    CHECK(reply->purged.writer_known);
-    CHECK_FALSE(reply->purged.keyed);
-    CHECK(reply->purged.damaged_files == 3U);
+    CHECK(reply->data.groups == 2U);
+    CHECK(reply->data.samples == 17U);
+    CHECK(reply->data.writer_known);
+    CHECK_FALSE(reply->data.keyed);
+    CHECK(reply->data.damaged_files == 3U);
     CompactionOutcome begun{3, 4, 5'000, 6'000};
-    reply = decode_reply(encode_reply(encode_data(begun)));
-    REQUIRE(reply.has_value());
-    CHECK(reply->compaction.groups == 3U);
-    CHECK(reply->compaction.files == 4U);
-    CHECK(reply->compaction.disk_bytes == 5'000U);
-    CHECK(reply->compaction.dead_bytes == 6'000U);
+    const auto compacted = decode_reply<CompactionOutcome>(encode_reply(encode_data(begun)));
+    REQUIRE(compacted.has_value());
+    CHECK(compacted->data.groups == 3U);
+    CHECK(compacted->data.files == 4U);
+    CHECK(compacted->data.disk_bytes == 5'000U);
+    CHECK(compacted->data.dead_bytes == 6'000U);
 }
 
 TEST_CASE("what is no request is refused with a reason") {
@@ -248,7 +248,7 @@ TEST_CASE("no request crashes the reader") {
 }
 
 TEST_CASE("a snapshot survives the way through the socket") {
-    const auto status = round_trip(Command::status, busy()).status;
+    const auto status = round_trip(Command::status, busy()).data;
     CHECK(status.version == "1.2.3");
     CHECK(status.pid == 4'211);
     CHECK(status.uptime == 90s);
@@ -300,15 +300,15 @@ TEST_CASE("a snapshot survives the way through the socket") {
     CHECK(domain.ingest_prefix == busy().domains[0].ingest_prefix);
     ServiceStatus less = status;
     less.domains[0].writers.clear();
-    CHECK(round_trip(Command::writers, less).status.domains[0].unsynced == 3U);
+    CHECK(round_trip(Command::writers, less).data.domains[0].unsynced == 3U);
 }
 
 TEST_CASE("a command gets its own part of the snapshot only") {
     const auto topics = round_trip(Command::topics, busy());
-    CHECK(topics.status.domains.at(0).topics.size() == 1);
-    CHECK(topics.status.domains.at(0).writers.empty());
-    CHECK(topics.data.find("\"writers\":[") == std::string::npos);
-    CHECK(round_trip(Command::writers, busy()).status.domains.at(0).topics.empty());
+    CHECK(topics.data.domains.at(0).topics.size() == 1);
+    CHECK(topics.data.domains.at(0).writers.empty());
+    CHECK(topics.json.find("\"writers\":[") == std::string::npos);
+    CHECK(round_trip(Command::writers, busy()).data.domains.at(0).topics.empty());
 }
 
 TEST_CASE("names that are no UTF-8 come back byte for byte") {
@@ -317,9 +317,9 @@ TEST_CASE("names that are no UTF-8 come back byte for byte") {
     status.domains[0].topics[0].topic = odd;
     status.domains[0].topics[0].partitions = {odd};
     const auto reply = round_trip(Command::topics, status);
-    CHECK(reply.status.domains.at(0).topics.at(0).topic == odd);
-    CHECK(reply.status.domains.at(0).topics.at(0).partitions.at(0) == odd);
-    CHECK_THAT(reply.data, Contains(R"("topic_hex":"61ff000a2262")"));
+    CHECK(reply.data.domains.at(0).topics.at(0).topic == odd);
+    CHECK(reply.data.domains.at(0).topics.at(0).partitions.at(0) == odd);
+    CHECK_THAT(reply.json, Contains(R"("topic_hex":"61ff000a2262")"));
 }
 
 TEST_CASE("events travel with their fields and their line") {
@@ -327,12 +327,12 @@ TEST_CASE("events travel with their fields and their line") {
     event.kind = EventKind::TornTailTruncated;
     event.fields = {{"file", "a b"}, {"bytes", "12"}};
     event.wall = 5s;
-    const auto reply = decode_reply(encode_reply(encode_data({event}, "1")));
+    const auto reply = decode_reply<EventPage>(encode_reply(encode_data(event_page({event}, "1"))));
     REQUIRE(reply.has_value());
-    REQUIRE(reply->events.size() == 1);
-    CHECK(reply->events[0].line == "event=TornTailTruncated file=\"a b\" bytes=12");
-    CHECK(reply->events[0].wall_ns == 5'000'000'000);
-    CHECK_THAT(reply->data, Contains(R"("fields":{"file":"a b","bytes":"12"})"));
+    REQUIRE(reply->data.events.size() == 1);
+    CHECK(reply->data.events[0].line == "event=TornTailTruncated file=\"a b\" bytes=12");
+    CHECK(reply->data.events[0].wall_ns == 5'000'000'000);
+    CHECK_THAT(reply->json, Contains(R"("fields":{"file":"a b","bytes":"12"})"));
 }
 
 TEST_CASE("an error of the daemon arrives as one with the same exit status") {
@@ -365,7 +365,7 @@ TEST_CASE("what no daemon sends is an error, not an exception") {
                              R"({"version":1,"ok":true,"data":{"pid":"x"}})",
                              R"({"version":1,"ok":true,"data":{"pid":7e99}})"}) {
         CAPTURE(line);
-        CHECK_FALSE(decode_reply(line).has_value());
+        CHECK_FALSE(decode_reply<ServiceStatus>(line).has_value());
     }
 }
 

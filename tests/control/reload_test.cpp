@@ -35,18 +35,18 @@ TEST_CASE("a verdict comes back as it was given") {
                             TopicEffect::Kind::to_memory}) {
         verdict.topics.push_back({7, odd, "Map", kind});
     }
-    const auto reply = decode_reply(encode_reply(encode_data(verdict)));
+    const auto reply = decode_reply<ReloadVerdict>(encode_reply(encode_data(verdict)));
     REQUIRE(reply.has_value());
-    CHECK(reply->reload == verdict);
+    CHECK(reply->data == verdict);
 }
 
 TEST_CASE("a refusal is an answer like any other") {
     ReloadVerdict verdict;
     verdict.problems = {{true, "/etc/d.yaml", 1, 1, "", "unknown option", "", "two\nlines\n"}};
-    const auto reply = decode_reply(encode_reply(encode_data(verdict)));
+    const auto reply = decode_reply<ReloadVerdict>(encode_reply(encode_data(verdict)));
     REQUIRE(reply.has_value());
-    CHECK(reply->reload == verdict);
-    CHECK_FALSE(reply->reload.accepted);
+    CHECK(reply->data == verdict);
+    CHECK_FALSE(reply->data.accepted);
     CHECK(decode_request(encode(Request{Command::reload}))->command == Command::reload);
     CHECK_FALSE(decode_request(R"({"version":1,"command":"reload","topic":"a"})").has_value());
 }

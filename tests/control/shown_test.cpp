@@ -16,10 +16,11 @@ using Catch::Contains;
 
 namespace {
 
-Reply read(const std::string& data) {
+template <class Data>
+Reply<Data> read(const std::string& data) {
     const auto line = encode_reply(data);
     CHECK(line.find('\n') == std::string::npos);
-    auto reply = decode_reply(line);
+    auto reply = decode_reply<Data>(line);
     if (!reply) FAIL(reply.error().text());
     return *std::move(reply);
 }
@@ -51,14 +52,14 @@ TEST_CASE("what is shown of a topic is read as it was written") {
         }
         shown.topics.push_back(topic);
     }
-    const Reply reply = read(encode_data(shown));
-    REQUIRE(reply.shown.topics.size() == 2);
+    const auto reply = read<Shown>(encode_data(shown));
+    REQUIRE(reply.data.topics.size() == 2);
     for (std::size_t i = 0; i < 2; ++i) {
-        CHECK(reply.shown.topics[i].domain == shown.topics[i].domain);
-        CHECK(reply.shown.topics[i].topic == "rt/map");
-        REQUIRE(reply.shown.topics[i].groups.size() == 2);
-        CHECK(reply.shown.topics[i].groups[1].topic.state == TopicState::stored);
-        CHECK(reply.shown.topics[i].groups[0].values == shown.topics[i].groups[0].values);
+        CHECK(reply.data.topics[i].domain == shown.topics[i].domain);
+        CHECK(reply.data.topics[i].topic == "rt/map");
+        REQUIRE(reply.data.topics[i].groups.size() == 2);
+        CHECK(reply.data.topics[i].groups[1].topic.state == TopicState::stored);
+        CHECK(reply.data.topics[i].groups[0].values == shown.topics[i].groups[0].values);
     }
 }
 
@@ -96,17 +97,17 @@ TEST_CASE("events come with their number, their severity and the run they are of
     event.number = 4'000'000'000'000;
     event.wall = 5ns;
     event.fields = {{"topic", "rt/m\xff"}, {"limit", "max_samples"}};
-    const Reply reply = read(encode_data(std::vector<Event>{event}, "17"));
-    CHECK(reply.run == "17");
-    CHECK(reply.newest == 4'000'000'000'000);
-    REQUIRE(reply.events.size() == 1);
-    CHECK(reply.events[0].number == 4'000'000'000'000);
-    CHECK(reply.events[0].name == "SampleRejected");
-    CHECK(reply.events[0].severity == "warning");
-    CHECK(reply.events[0].topic == "rt/m\xff");
-    CHECK(reply.events[0].wall_ns == 5);
-    CHECK_THAT(reply.events[0].json, Contains("\"event\":\"SampleRejected\""));
-    CHECK(read(encode_data(std::vector<Event>{}, "")).newest == 0);
+    const auto reply = read<EventPage>(encode_data(event_page(std::vector<Event>{event}, "17")));
+    CHECK(reply.data.run == "17");
+    CHECK(reply.data.newest() == 4'000'000'000'000);
+    REQUIRE(reply.data.events.size() == 1);
+    CHECK(reply.data.events[0].number == 4'000'000'000'000);
+    CHECK(reply.data.events[0].name == "SampleRejected");
+    CHECK(reply.data.events[0].severity == "warning");
+    CHECK(reply.data.events[0].topic == "rt/m\xff");
+    CHECK(reply.data.events[0].wall_ns == 5);
+    CHECK_THAT(reply.data.events[0].json, Contains("\"event\":\"SampleRejected\""));
+    CHECK(read<EventPage>(encode_data(event_page(std::vector<Event>{}, ""))).data.newest() == 0);
 }
 
 TEST_CASE("the rules for a topic come back as they were sent") {
@@ -114,7 +115,7 @@ TEST_CASE("the rules for a topic come back as they were sent") {
         {"/etc/a.yaml:3", true, StorageKind::memory},
         {"/etc/\xff.yaml:4", false, StorageKind::disk},
         {"/etc/b.yaml:5", false, {}, true, "    hold: 1s\n", true}};
-    CHECK(read(encode_data(rules)).rules == rules);
+    CHECK(read<TopicRules>(encode_data(TopicRules{rules})).data.rules == rules);
 }
 
 TEST_CASE("a question for newer events and one for metrics are read as they were written") {
@@ -160,7 +161,7 @@ TEST_CASE("crash cover and resends come back as they were sent") {
     ReaderStatus& reader = explained.readers.emplace_back().groups.emplace_back().served.emplace();
     reader.resent = 2;
     reader.resend_reason = "the reader was unreachable";
-    const TopicExplanation back = read(encode_data(sent)).explanation.topics.at(0);
+    const TopicExplanation back = read<Explanation>(encode_data(sent)).data.topics.at(0);
     CHECK(back.groups.at(0).topic.resent == 3);
     CHECK(back.groups.at(0).topic.crash_cover);
     CHECK(back.groups.at(0).topic.withheld == topic.withheld);

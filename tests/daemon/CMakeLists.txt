@@ -3,7 +3,7 @@ durabilityd_add_test(daemon_parts_test PROGRAM thread_tests LABELS unit threads
     SOURCES options_test.cpp check_config_test.cpp event_sink_test.cpp control_server_test.cpp store_requests_test.cpp descriptor_limit_test.cpp
         network_change_test.cpp reload_test.cpp rule_book_test.cpp status_line_test.cpp thread_settings_test.cpp watchdog_test.cpp
         control_clients_test.cpp event_followers_test.cpp metrics_file_test.cpp refusal_text_test.cpp private_tmp_test.cpp
-        output_thread_test.cpp
+        output_thread_test.cpp requests_test.cpp
     LIBS durability_daemon)
 
 # A callback can outlive the stack frame that it refers to. asan's check for stack use after return makes code 2.5 times

@@ -73,14 +73,15 @@ class Daemon : public House {
         REQUIRE_FALSE(process->wait(0ms));
     }
 
-    [[nodiscard]] Result<control::Reply> ask(control::Command command) const {
-        return control::ask(path("run/control.sock"), control::Request{command}, patience);
+    template <class Data = control::NoData>
+    [[nodiscard]] Result<control::Reply<Data>> ask(control::Command command) const {
+        return control::ask<Data>(path("run/control.sock"), control::Request{command}, patience);
     }
 
     [[nodiscard]] std::uint64_t dropped_lines() const {
-        const auto reply = ask(control::Command::status);
+        const auto reply = ask<ServiceStatus>(control::Command::status);
         REQUIRE(reply.has_value());
-        return reply->status.log_lines_dropped;
+        return reply->data.log_lines_dropped;
     }
 
     // Each rejected reload logs an event that quotes the mistake.
@@ -153,7 +154,7 @@ TEMPLATE_TEST_CASE("the daemon serves with a blocked log, and reports the droppe
     TestType log(daemon);
     daemon.overflow_log();
     const std::uint64_t dropped = daemon.dropped_lines();
-    CHECK_THAT(daemon.ask(control::Command::metrics).value().text,
+    CHECK_THAT(daemon.ask<control::MetricsPage>(control::Command::metrics).value().data.text,
                Contains(fmt::format("durabilityd_log_lines_dropped_total {}\n", dropped)));
     CHECK_THAT(log.read("LogLinesDropped"), Contains(fmt::format("lines={}\n", dropped)));
     CHECK(exit_after_sigterm(*daemon.process) == 0);

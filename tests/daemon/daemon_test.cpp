@@ -136,12 +136,12 @@ TEST_CASE("the control socket answers and stops the daemon") {
     const House house;
     const auto socket = house.path("run/control.sock");
     const auto daemon = house.serving({"--domain", "7"});
-    const auto status = control::ask(socket, {control::Command::status, false});
+    const auto status = control::ask<ServiceStatus>(socket, {control::Command::status, false});
     if (!status) FAIL(status.error().text());
-    CHECK(status->status.pid == daemon->pid());
-    REQUIRE(status->status.domains.size() == 1);
-    CHECK(status->status.domains[0].domain == 7U);
-    CHECK(status->status.domains_origin == "command line");
+    CHECK(status->data.pid == daemon->pid());
+    REQUIRE(status->data.domains.size() == 1);
+    CHECK(status->data.domains[0].domain == 7U);
+    CHECK(status->data.domains_origin == "command line");
     struct stat file {};
     REQUIRE(::stat(socket.c_str(), &file) == 0);
     CHECK((file.st_mode & 0777U) == 0660U);

@@ -32,21 +32,20 @@ struct Loop {
         followers->notify();
     }
     // The reply that comes into the returned place.
-    std::shared_ptr<std::optional<control::Reply>> ask(std::optional<std::uint64_t> after,
-                                                       const std::string& run = "17") {
-        auto place = std::make_shared<std::optional<control::Reply>>();
+    std::shared_ptr<std::optional<control::EventPage>> ask(std::optional<std::uint64_t> after,
+                                                           const std::string& run = "17") {
+        auto place = std::make_shared<std::optional<control::EventPage>>();
         control::Request request{control::Command::events};
         request.after = after;
         request.run = run;
-        followers->ask(request, [place](const std::string& line) {
-            auto reply = control::decode_reply(line);
+        followers->ask(request, [place](Result<control::EventPage> reply) {
             REQUIRE(reply.has_value());
             CHECK_FALSE(place->has_value());
             *place = *std::move(reply);
         });
         return place;
     }
-    void run_until(const std::shared_ptr<std::optional<control::Reply>>& place) {
+    void run_until(const std::shared_ptr<std::optional<control::EventPage>>& place) {
         const auto until = std::chrono::steady_clock::now() + test::patience;
         while (!place->has_value() && std::chrono::steady_clock::now() < until) {
             context.restart();
@@ -74,7 +73,7 @@ TEST_CASE("who has seen everything waits for what comes, and has it once") {
     loop.report();
     const auto newer = loop.ask(0);
     REQUIRE(newer->has_value());
-    CHECK((*newer)->newest == 1);
+    CHECK((*newer)->newest() == 1);
     const auto waits = loop.ask(1);
     CHECK_FALSE(waits->has_value());
     CHECK(loop.followers->waiting() == 1);
@@ -110,7 +109,7 @@ TEST_CASE("nobody waits for ever") {
 
 TEST_CASE("those who wait are bounded: the longest waiting one is let go") {
     Loop loop;
-    std::vector<std::shared_ptr<std::optional<control::Reply>>> waiting;
+    std::vector<std::shared_ptr<std::optional<control::EventPage>>> waiting;
     for (std::size_t i = 0; i < EventFollowers::most_waiting + 2; ++i)
         waiting.push_back(loop.ask(0));
     CHECK(loop.followers->waiting() == EventFollowers::most_waiting);

@@ -30,9 +30,9 @@ std::vector<TopicStatus> topics_once(const std::string& socket, Condition condit
     std::vector<TopicStatus> topics;
     std::ignore = wait_until(
         [&] {
-            const auto reply = control::ask(socket, {control::Command::topics});
+            const auto reply = control::ask<ServiceStatus>(socket, {control::Command::topics});
             if (!reply) FAIL(reply.error().text());
-            topics = reply->status.domains.at(0).topics;
+            topics = reply->data.domains.at(0).topics;
             return condition(topics);
         },
         patience);
@@ -150,14 +150,15 @@ TEST_CASE("a client that leaves before its answer leaves the daemon unharmed") {
         REQUIRE(::send(socket.get(), line.data(), line.size(), MSG_NOSIGNAL) > 0);
     }
     // Sixteen clients at once are served; those that have gone make room.
-    Result<control::Reply> reply = control::ask(path, {control::Command::topics});
+    Result<control::StatusReply> reply =
+        control::ask<ServiceStatus>(path, {control::Command::topics});
     const auto deadline = std::chrono::steady_clock::now() + patience;
-    while ((!reply || reply->status.domains.at(0).topics.at(0).retained_samples > 0) &&
+    while ((!reply || reply->data.domains.at(0).topics.at(0).retained_samples > 0) &&
            std::chrono::steady_clock::now() < deadline) {
-        reply = control::ask(path, {control::Command::topics});
+        reply = control::ask<ServiceStatus>(path, {control::Command::topics});
     }
     REQUIRE(reply.has_value());
-    CHECK(reply->status.domains.at(0).topics.at(0).retained_samples == 0);
+    CHECK(reply->data.domains.at(0).topics.at(0).retained_samples == 0);
     CHECK(exit_after_sigterm(*daemon) == 0);
 }
 

@@ -194,12 +194,13 @@ TEST_CASE("SIGHUP reloads; what is wrong is an event and in the log") {
     const auto reloaded = line_after_sighup(*daemon, "event=ConfigReloaded");
     REQUIRE(reloaded.has_value());
     CHECK_THAT(*reloaded, Contains("options=1") && Contains("restart=domains"));
-    const auto events =
-        control::ask(house.path("run/control.sock"), control::Request{control::Command::events});
+    const auto events = control::ask<control::EventPage>(
+        house.path("run/control.sock"), control::Request{control::Command::events});
     REQUIRE(events.has_value());
-    CHECK(std::count_if(events->events.begin(), events->events.end(), [](const auto& event) {
-              return event.line.find("event=ConfigRe") != std::string::npos;
-          }) == 2);
+    CHECK(std::count_if(
+              events->data.events.begin(), events->data.events.end(), [](const auto& event) {
+                  return event.line.find("event=ConfigRe") != std::string::npos;
+              }) == 2);
     // Options of the command line stay above the file.
     CHECK(std::filesystem::exists(house.path("run/control.sock")));
     CHECK(exit_after_sigterm(*daemon) == 0);
@@ -211,22 +212,22 @@ TEST_CASE("rules that are dropped in beside the file are found by a reload") {
     const auto daemon = house.serving({"--config", file});
     std::filesystem::create_directory(house.path("conf.d"));
     house.write("conf.d/robot.yaml", "topics:\n  - { topic: map, type: Map, keyed: yes }\n");
-    const auto reply =
-        control::ask(house.path("run/control.sock"), control::Request{control::Command::reload});
+    const auto reply = control::ask<ReloadVerdict>(house.path("run/control.sock"),
+                                                   control::Request{control::Command::reload});
     REQUIRE(reply.has_value());
-    CHECK(reply->reload.accepted);
-    CHECK(reply->reload.files.size() == 2);
-    CHECK(reply->reload.rules_added == 1);
-    REQUIRE(reply->reload.topics.size() == 1);
-    CHECK(reply->reload.topics[0].topic == "map");
+    CHECK(reply->data.accepted);
+    CHECK(reply->data.files.size() == 2);
+    CHECK(reply->data.rules_added == 1);
+    REQUIRE(reply->data.topics.size() == 1);
+    CHECK(reply->data.topics[0].topic == "map");
     // The same rule twice in a file is an error, and the daemon goes on.
     house.write("conf.d/robot.yaml", "topics: [{ topic: map }, { topic: map }]\n");
-    const auto refused =
-        control::ask(house.path("run/control.sock"), control::Request{control::Command::reload});
+    const auto refused = control::ask<ReloadVerdict>(house.path("run/control.sock"),
+                                                     control::Request{control::Command::reload});
     REQUIRE(refused.has_value());
-    CHECK_FALSE(refused->reload.accepted);
-    REQUIRE_FALSE(refused->reload.problems.empty());
-    CHECK_THAT(refused->reload.problems[0].file, Contains("robot.yaml"));
+    CHECK_FALSE(refused->data.accepted);
+    REQUIRE_FALSE(refused->data.problems.empty());
+    CHECK_THAT(refused->data.problems[0].file, Contains("robot.yaml"));
     CHECK(exit_after_sigterm(*daemon) == 0);
 }
 

@@ -23,13 +23,14 @@ using Catch::Contains;
 TEST_CASE("events of a running daemon begin with Ready, are numbered, and name their run") {
     const House house;
     const auto daemon = house.serving();
-    const auto reply = control::ask(house.path("run/control.sock"), {control::Command::events});
+    const auto reply = control::ask<control::EventPage>(house.path("run/control.sock"),
+                                                        {control::Command::events});
     if (!reply) FAIL(reply.error().text());
-    REQUIRE_FALSE(reply->events.empty());
-    CHECK_FALSE(reply->run.empty());
+    REQUIRE_FALSE(reply->data.events.empty());
+    CHECK_FALSE(reply->data.run.empty());
     std::uint64_t number = 0;
     bool ready = false;
-    for (const auto& event : reply->events) {
+    for (const auto& event : reply->data.events) {
         CHECK(event.number == ++number);
         ready = ready || event.name == "Ready";
     }
@@ -75,10 +76,10 @@ TEST_CASE("show tells the contract in force and where each value comes from") {
     const std::string rule = file + ":3";
     control::Request request{control::Command::show};
     request.topic = "rt/map";
-    const auto reply = control::ask(socket, request);
+    const auto reply = control::ask<Shown>(socket, request);
     if (!reply) FAIL(reply.error().text());
-    REQUIRE(reply->shown.topics.size() == 1);
-    const auto& group = reply->shown.topics[0].groups.at(0);
+    REQUIRE(reply->data.topics.size() == 1);
+    const auto& group = reply->data.topics[0].groups.at(0);
     CHECK(group.topic.state == TopicState::ok);
     const auto value = [&](const std::string& name) {
         for (const ShownValue& one : group.values) {

@@ -39,11 +39,11 @@ class Robot : public House {
         return ran.output;
     }
     [[nodiscard]] Names served() const {
-        const auto reply = control::ask(
+        const auto reply = control::ask<ServiceStatus>(
             path("run/control.sock"), control::Request{control::Command::topics}, patience);
         REQUIRE(reply);
         Names names;
-        for (const TopicStatus& row : reply->status.domains.at(0).topics) {
+        for (const TopicStatus& row : reply->data.domains.at(0).topics) {
             if (row.state != TopicState::stored) names.insert(row.topic);
         }
         return names;

@@ -67,7 +67,7 @@ class EventfulDaemon {
             event.number = i;
             event.fields = {{"topic", "rt/map"}, {"count", std::to_string(i)}};
         }
-        return control::encode_reply(control::encode_data(events, name));
+        return control::encode_reply(control::encode_data(control::event_page(events, name)));
     }
     std::atomic<std::uint64_t> newest{2};
     std::atomic<std::uint64_t> oldest{1};

@@ -44,7 +44,8 @@ ServiceStatus troubled_status() {
 
 std::string troubled_answer(const control::Request& request) {
     if (request.command == control::Command::events)
-        return control::encode_reply(control::encode_data(std::vector<Event>{}, "1"));
+        return control::encode_reply(
+            control::encode_data(control::event_page(std::vector<Event>{}, "1")));
     return control::encode_reply(control::encode_data(request.command, troubled_status()));
 }
 

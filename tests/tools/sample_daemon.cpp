@@ -232,8 +232,9 @@ std::string sample_answer(const control::Request& request) {
     const auto reply = [](const std::string& data) { return control::encode_reply(data); };
     switch (request.command) {
         case Command::events:
-            return reply(request.after ? encode_data(std::vector<Event>{}, "17")
-                                       : encode_data(sample_events(), "17"));
+            return reply(request.after
+                             ? encode_data(control::event_page(std::vector<Event>{}, "17"))
+                             : encode_data(control::event_page(sample_events(), "17")));
         case Command::explain:
             return reply(encode_data(sample_explanation()));
         case Command::show:
@@ -248,18 +249,18 @@ std::string sample_answer(const control::Request& request) {
         }
         case Command::metrics: {
             control::CounterMemory counters;
-            return reply(control::encode_text(
+            return reply(encode_data(control::MetricsPage{
                 control::metrics_text(sample_status(),
                                       counters,
                                       request.prometheus ? control::MetricsFormat::prometheus
-                                                         : control::MetricsFormat::openmetrics)));
+                                                         : control::MetricsFormat::openmetrics)}));
         }
         case Command::reload:
             return reply(encode_data(sample_verdict()));
         case Command::rules:
-            return reply(encode_data(std::vector<RuleForTopic>{}));
+            return reply(encode_data(control::TopicRules{}));
         case Command::pending:
-            return reply(control::encode_pending({}));
+            return reply(encode_data(control::PendingOptions{}));
         case Command::stop:
         case Command::compact:
         case Command::adopt:

@@ -92,7 +92,7 @@ TEST_CASE("status gives averages at first and rates of now when there was an ear
                Contains("1.1 stored and 0.5 replayed per second, since the start"));
     CHECK_THAT(details_text(&before, now, {}),
                Contains("15.0 stored and 5.0 replayed per second\n"));
-    std::vector<control::Reply::EventText> events(7);
+    std::vector<control::EventText> events(7);
     for (std::size_t i = 0; i < events.size(); ++i)
         events[i].line = "event=" + std::to_string(i);
     CHECK_THAT(details_text(nullptr, before, events),

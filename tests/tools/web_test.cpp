@@ -48,11 +48,11 @@ ReaderStatus late_reader(std::uint8_t number, const std::string& topic) {
     return reader;
 }
 
-control::Reply reply_about(const std::string& topic) {
-    control::Reply reply;
-    reply.status.version = "1.2.3";
-    reply.status.started = 1'699'999'000s;
-    DomainStatus& domain = reply.status.domains.emplace_back();
+control::StatusReply reply_about(const std::string& topic) {
+    control::StatusReply reply;
+    reply.data.version = "1.2.3";
+    reply.data.started = 1'699'999'000s;
+    DomainStatus& domain = reply.data.domains.emplace_back();
     TopicStatus& status = domain.topics.emplace_back();
     status.topic = topic;
     status.type = "nav_msgs::msg::dds_::OccupancyGrid_";
@@ -154,8 +154,8 @@ TEST_CASE("a topic is found by its path, whatever its name is") {
 }
 
 TEST_CASE("the page suggests a command that is quoted once, for the shell") {
-    control::Reply reply = reply_about("rt/it's;date");
-    TopicStatus& topic = reply.status.domains.front().topics.front();
+    control::StatusReply reply = reply_about("rt/it's;date");
+    TopicStatus& topic = reply.data.domains.front().topics.front();
     topic.state = TopicState::gone;
     topic.crash_cover = topic.withheld = true;
     topic.type = "nav_msgs::msg::dds_::OccupancyGrid_";
@@ -178,11 +178,11 @@ TEST_CASE("a daemon that is away leaves what was seen, and says why") {
 
 TEST_CASE("who came and went is remembered, and what nobody saw is not made up") {
     Attendance attendance;
-    ServiceStatus status = reply_about("rt/map").status;
+    ServiceStatus status = reply_about("rt/map").data;
     DomainStatus& domain = status.domains.front();
     domain.writers = {
         publisher(1, "rt/map", true), publisher(2, "rt/map", false), publisher(3, "rt/map", false)};
-    control::Reply::EventText retired;
+    control::EventText retired;
     retired.name = "WriterRetired";
     retired.wall_ns = (noon - 60s).time_since_epoch().count();
     retired.line = "event=WriterRetired topic=rt/map writer=" + to_string(guid(2)) + " retained=1";
@@ -211,7 +211,7 @@ TEST_CASE("who came and went is remembered, and what nobody saw is not made up")
 
 TEST_CASE("of those that are gone the latest are remembered") {
     Attendance attendance;
-    ServiceStatus status = reply_about("rt/map").status;
+    ServiceStatus status = reply_about("rt/map").data;
     for (int i = 0; i < Attendance::most_gone + 100; ++i) {
         ReaderStatus reader = late_reader(9, "rt/map");
         reader.guid.entity = EntityId{static_cast<std::uint32_t>(i)};

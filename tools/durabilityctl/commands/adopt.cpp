@@ -17,7 +17,7 @@ Outcome overrule(const Arguments& arguments, control::Command command, std::stri
     const auto reply = ask_daemon(arguments, request);
     if (!reply) return tl::unexpected(reply.error());
     if (arguments.json) {
-        print(reply->data + "\n");
+        print(reply->json + "\n");
     } else {
         print_text(fmt::format("{} {}\n", quote_if_needed(request.topic), effect));
     }

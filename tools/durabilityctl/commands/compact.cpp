@@ -36,10 +36,11 @@ struct Compacted {
 
 Result<Space> look(const Arguments& arguments) {
     // The reply is filtered by domain and topic.
-    const auto reply = ask_daemon(arguments, control::Request{control::Command::topics});
+    const auto reply =
+        ask_daemon<ServiceStatus>(arguments, control::Request{control::Command::topics});
     if (!reply) return tl::unexpected(reply.error());
     Space space;
-    for (const DomainStatus& domain : reply->status.domains) {
+    for (const DomainStatus& domain : reply->data.domains) {
         for (const TopicStatus& topic : domain.topics) {
             space.disk += topic.disk_bytes;
             space.dead += topic.dead_bytes;
@@ -53,9 +54,9 @@ Result<Compacted> compact_by_daemon(const Arguments& arguments) {
     control::Request request{control::Command::compact};
     if (!arguments.words.empty()) request.topic = arguments.words.front();
     if (arguments.domain >= 0) request.domain = static_cast<std::uint32_t>(arguments.domain);
-    const auto reply = ask_daemon(arguments, request);
+    const auto reply = ask_daemon<CompactionOutcome>(arguments, request);
     if (!reply) return tl::unexpected(reply.error());
-    Compacted result{reply->compaction, {}};
+    Compacted result{reply->data, {}};
     ProgressLine progress("compact", arguments.progress);
     for (;;) {
         const auto space = look(arguments);

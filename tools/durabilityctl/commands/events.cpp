@@ -16,7 +16,7 @@
 namespace durability::ctl {
 namespace {
 
-using Event = control::Reply::EventText;
+using Event = control::EventText;
 
 constexpr auto again_after = std::chrono::seconds{1};
 
@@ -60,15 +60,15 @@ void prepare_signals() {
 }
 
 // What is newer, again and again, over restarts of the daemon.
-Outcome follow(const Arguments& arguments, const control::Reply& first) {
+Outcome follow(const Arguments& arguments, const control::EventPage& first) {
     prepare_signals();
     if (!show(first.events, arguments)) return 0;
     control::Request request{control::Command::events};
-    request.after = first.newest;
+    request.after = first.newest();
     request.run = first.run;
     bool lost = false;
     while (!is_unread()) {
-        const auto reply = ask_again(arguments, request);
+        const auto reply = ask_again<control::EventPage>(arguments, request);
         if (!reply) {
             if (!lost) print_error(reply.error().text() + "; waiting for it to come back");
             lost = true;
@@ -76,17 +76,17 @@ Outcome follow(const Arguments& arguments, const control::Reply& first) {
             continue;
         }
         lost = false;
-        const bool restarted = reply->run != request.run;
+        const bool restarted = reply->data.run != request.run;
         if (restarted) print_error("the daemon has restarted; these are its events since then");
         const std::uint64_t expected = restarted ? 1 : *request.after + 1;
-        if (!reply->events.empty() && reply->events.front().number > expected) {
+        if (!reply->data.events.empty() && reply->data.events.front().number > expected) {
             print_error(fmt::format("{} events in between are no longer kept",
-                                    reply->events.front().number - expected));
+                                    reply->data.events.front().number - expected));
         }
-        if (!show(reply->events, arguments)) return 0;
-        request.run = reply->run;
-        if (restarted || reply->newest > *request.after) {
-            request.after = reply->newest;
+        if (!show(reply->data.events, arguments)) return 0;
+        request.run = reply->data.run;
+        if (restarted || reply->data.newest() > *request.after) {
+            request.after = reply->data.newest();
         } else {
             // Also when others wait as well and took our place.
             std::this_thread::sleep_for(std::chrono::milliseconds{100});
@@ -98,18 +98,19 @@ Outcome follow(const Arguments& arguments, const control::Reply& first) {
 }  // namespace
 
 Outcome run_events(const Arguments& arguments) {
-    const auto reply = ask_daemon(arguments, control::Request{control::Command::events});
+    const auto reply =
+        ask_daemon<control::EventPage>(arguments, control::Request{control::Command::events});
     if (!reply) return tl::unexpected(reply.error());
-    if (arguments.follow) return follow(arguments, *reply);
+    if (arguments.follow) return follow(arguments, reply->data);
     if (arguments.json) {
         std::string rows;
-        for (const Event& event : reply->events) {
+        for (const Event& event : reply->data.events) {
             if (is_wanted(event, arguments)) rows += (rows.empty() ? "" : ",") + event.json;
         }
-        print(fmt::format("{{\"run\":\"{}\",\"events\":[{}]}}\n", reply->run, rows));
+        print(fmt::format("{{\"run\":\"{}\",\"events\":[{}]}}\n", reply->data.run, rows));
         return 0;
     }
-    show(reply->events, arguments);
+    show(reply->data.events, arguments);
     return 0;
 }
 

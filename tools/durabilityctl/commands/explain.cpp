@@ -207,20 +207,21 @@ Outcome run_explain(const Arguments& arguments) {
     control::Request request{control::Command::explain};
     request.topic = arguments.words.front();
     if (arguments.domain >= 0) request.domain = static_cast<std::uint32_t>(arguments.domain);
-    const auto reply = ask_daemon(arguments, request);
+    const auto reply = ask_daemon<Explanation>(arguments, request);
     if (!reply) return tl::unexpected(reply.error());
     if (arguments.json) {
-        print(reply->data + "\n");
+        print(reply->json + "\n");
         return 0;
     }
     std::string text;
-    for (const TopicExplanation& topic : reply->explanation.topics)
+    for (const TopicExplanation& topic : reply->data.topics)
         text += (text.empty() ? "" : "\n") + topic_text(topic);
     if (arguments.domain < 0) {
-        const auto daemon = ask_daemon(arguments, control::Request{control::Command::status});
+        const auto daemon =
+            ask_daemon<ServiceStatus>(arguments, control::Request{control::Command::status});
         if (!daemon) return tl::unexpected(daemon.error());
         for (const Concern& concern :
-             concerns_of(look_around(callers_variable("ROS_DOMAIN_ID")), daemon->status))
+             concerns_of(look_around(callers_variable("ROS_DOMAIN_ID")), daemon->data))
             text += fmt::format("Note: {}\n    To do: {}.\n", concern.text, concern.cure);
     }
     print(wrapped_lines(text));

@@ -5,7 +5,7 @@
 #include "durabilityctl/views/history_view.hpp"
 
 #include "base/text.hpp"
-#include "control/transfer_protocol.hpp"
+#include "control/protocol.hpp"
 
 #include <fmt/format.h>
 

@@ -45,9 +45,9 @@ Result<InstanceList> list_of_daemon(const Arguments& arguments) {
     control::Request request{control::Command::instances};
     request.topic = arguments.words.front();
     if (arguments.domain >= 0) request.domain = static_cast<std::uint32_t>(arguments.domain);
-    auto reply = ask_daemon(arguments, request);
+    auto reply = ask_daemon<InstanceList>(arguments, request);
     if (!reply) return tl::unexpected(reply.error());
-    return std::move(reply->instances);
+    return std::move(reply->data);
 }
 
 // Keys that can be read stand in their order, the others by their hash.

@@ -56,32 +56,33 @@ std::vector<TopicStatus> rows_of(const ServiceStatus& status, const TopicSelecto
 // Also of other names than the one that was typed.
 Result<ServiceStatus> all_topics(Arguments arguments) {
     arguments.words.clear();
-    auto reply = ask_daemon(arguments, control::Request{control::Command::topics});
+    auto reply = ask_daemon<ServiceStatus>(arguments, control::Request{control::Command::topics});
     if (!reply) return tl::unexpected(reply.error());
-    return std::move(reply->status);
+    return std::move(reply->data);
 }
 
 Result<std::vector<RuleForTopic>> rules_for(const Arguments& arguments,
                                             const TopicSelector& topic) {
     control::Request request{control::Command::rules};
     request.topic = topic.pattern();
-    auto reply = ask_daemon(arguments, request);
+    auto reply = ask_daemon<control::TopicRules>(arguments, request);
     if (!reply) return tl::unexpected(reply.error());
-    return std::move(reply->rules);
+    return std::move(reply->data.rules);
 }
 
 // Has the rules read again, and waits until the store has done what that means for the topic.
 Status reload(const Arguments& arguments, const TopicSelector& topic) {
-    const auto reply = ask_daemon(arguments, control::Request{control::Command::reload});
+    const auto reply =
+        ask_daemon<ReloadVerdict>(arguments, control::Request{control::Command::reload});
     if (!reply) return tl::unexpected(reply.error());
-    for (const ReloadProblem& problem : reply->reload.problems) {
+    for (const ReloadProblem& problem : reply->data.problems) {
         if (problem.is_error) print_error(problem.text);
     }
-    if (!reply->reload.accepted) {
+    if (!reply->data.accepted) {
         return fail(Errc::configuration,
                     "the configuration has an error; the previous rules stay in effect");
     }
-    const auto& effects = reply->reload.topics;
+    const auto& effects = reply->data.topics;
     const bool is_opened = std::ranges::any_of(effects, [&](const TopicEffect& effect) {
         return topic.matches(effect.topic) && effect.kind != TopicEffect::Kind::not_served &&
                effect.kind != TopicEffect::Kind::contract;

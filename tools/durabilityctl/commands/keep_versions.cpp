@@ -34,10 +34,11 @@ std::set<std::string> versioned_maps(const DomainStatus& domain, const TopicSele
 
 Result<std::string> await_versions(Arguments arguments, const TopicSelector& topic) {
     arguments.words.clear();
-    const auto reply = ask_daemon(arguments, control::Request{control::Command::status});
+    const auto reply =
+        ask_daemon<ServiceStatus>(arguments, control::Request{control::Command::status});
     if (!reply) return tl::unexpected(reply.error());
     std::string text;
-    for (const DomainStatus& domain : reply->status.domains) {
+    for (const DomainStatus& domain : reply->data.domains) {
         for (const std::string& map : versioned_maps(domain, topic)) {
             // The daemon answers when the versions have moved, or cannot.
             const auto history = control::history({socket_path(arguments), domain.domain}, map);

@@ -43,7 +43,7 @@ std::string limits_text(const std::vector<DomainStatus>& domains, bool wide) {
 Outcome run_limits(const Arguments& arguments) {
     const auto reply = snapshot(arguments, control::Command::limits);
     if (!reply) return tl::unexpected(reply.error());
-    print(arguments.json ? reply->data + "\n" : limits_text(reply->status.domains, arguments.wide));
+    print(arguments.json ? reply->json + "\n" : limits_text(reply->data.domains, arguments.wide));
     return 0;
 }
 

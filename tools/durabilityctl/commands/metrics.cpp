@@ -7,9 +7,9 @@ namespace durability::ctl {
 Outcome run_metrics(const Arguments& arguments) {
     control::Request request{control::Command::metrics};
     request.prometheus = arguments.prometheus;
-    const auto reply = ask_daemon(arguments, request);
+    const auto reply = ask_daemon<control::MetricsPage>(arguments, request);
     if (!reply) return tl::unexpected(reply.error());
-    print(reply->text);
+    print(reply->data.text);
     return 0;
 }
 

@@ -8,8 +8,8 @@
 #include "durabilityctl/views/overview.hpp"
 
 #include "base/act_as_owner.hpp"
+#include "control/protocol.hpp"
 #include "control/transfer_client.hpp"
-#include "control/transfer_protocol.hpp"
 #include "store/fs/posix_file_system.hpp"
 
 #include <fmt/format.h>

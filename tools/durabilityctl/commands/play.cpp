@@ -21,10 +21,10 @@ namespace {
 
 // The robot's nodes would take the recording for the present, and the daemon would store it.
 Status check_domain_is_free(const Arguments& arguments, std::uint32_t domain) {
-    const auto reply = control::ask(socket_path(arguments), control::Request{});
+    const auto reply = control::ask<ServiceStatus>(socket_path(arguments), control::Request{});
     if (!reply && reply.error().code == Errc::unavailable) return {};
     // A daemon that we may not ask, or that does not answer, serves what is configured.
-    const auto served = reply ? domains_in(reply->status.domains) : configured_domains();
+    const auto served = reply ? domains_in(reply->data.domains) : configured_domains();
     if (std::ranges::count(served, domain) == 0) return {};
     return fail(
         Errc::in_use,

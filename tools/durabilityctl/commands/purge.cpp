@@ -109,9 +109,9 @@ Result<PurgeOutcome> purge_by_daemon(const Arguments& arguments) {
     request.dry_run = arguments.dry_run;
     request.pinned = arguments.pinned;
     if (arguments.domain >= 0) request.domain = static_cast<std::uint32_t>(arguments.domain);
-    const auto reply = ask_daemon(arguments, request);
+    const auto reply = ask_daemon<PurgeOutcome>(arguments, request);
     if (!reply) return tl::unexpected(reply.error());
-    return reply->purged;
+    return reply->data;
 }
 
 Result<PurgeOutcome> purge(const Arguments& arguments) {
@@ -146,13 +146,14 @@ std::string kept_pins_line(const Arguments& arguments, const PurgeOutcome& outco
 // Empty unless durability-fleet passes the purge on.
 std::string fleet_line(const Arguments& arguments, const PurgeOutcome& outcome) {
     if (outcome.samples == 0 || !arguments.state_dir.empty()) return "";
-    const auto reply = ask_daemon(arguments, control::Request{control::Command::topics});
+    const auto reply =
+        ask_daemon<ServiceStatus>(arguments, control::Request{control::Command::topics});
     const auto is_sent = [&](const DomainStatus& domain) {
         return std::ranges::any_of(domain.topics, [&](const TopicStatus& topic) {
             return topic.topic == arguments.words.front() && topic.is_sent_to_fleet;
         });
     };
-    if (!reply || std::ranges::none_of(reply->status.domains, is_sent)) return "";
+    if (!reply || std::ranges::none_of(reply->data.domains, is_sent)) return "";
     return "The purge also reaches the fleet's server, and from the site every robot.\n";
 }
 

@@ -93,10 +93,10 @@ Outcome run_readers(const Arguments& arguments) {
     const auto reply = snapshot(arguments, control::Command::readers);
     if (!reply) return tl::unexpected(reply.error());
     if (arguments.json) {
-        print(reply->data + "\n");
+        print(reply->json + "\n");
         return 0;
     }
-    const std::vector<DomainStatus>& domains = reply->status.domains;
+    const std::vector<DomainStatus>& domains = reply->data.domains;
     const std::string text = arguments.wide ? wide_readers(domains) : readers_text(domains);
     if (text.empty()) print_text(nobody(arguments));
     print(text);

@@ -77,12 +77,13 @@ void warn_of_missed_names(const ServiceStatus& status) {
 
 Outcome run_reload(const Arguments& arguments) {
     constexpr int refused = 78;
-    const auto reply = ask_daemon(arguments, control::Request{control::Command::reload});
+    const auto reply =
+        ask_daemon<ReloadVerdict>(arguments, control::Request{control::Command::reload});
     if (!reply) return tl::unexpected(reply.error());
-    const ReloadVerdict& verdict = reply->reload;
+    const ReloadVerdict& verdict = reply->data;
     const int status = verdict.accepted ? 0 : refused;
     if (arguments.json) {
-        print(reply->data + "\n");
+        print(reply->json + "\n");
         return status;
     }
     for (const ReloadProblem& problem : verdict.problems) {
@@ -94,9 +95,10 @@ Outcome run_reload(const Arguments& arguments) {
         print_error("the configuration was not reloaded; the previous one stays in effect");
         return status;
     }
-    const auto after = ask_daemon(arguments, control::Request{control::Command::topics});
-    if (after) warn_of_missed_names(after->status);
-    const std::string lines = text_of(verdict, after && has_store_in_memory(after->status));
+    const auto after =
+        ask_daemon<ServiceStatus>(arguments, control::Request{control::Command::topics});
+    if (after) warn_of_missed_names(after->data);
+    const std::string lines = text_of(verdict, after && has_store_in_memory(after->data));
     print_text(lines.empty() ? std::string("nothing has changed\n") : lines);
     return status;
 }

@@ -17,9 +17,10 @@ namespace durability::ctl {
 std::optional<std::vector<std::string>> pending_options(const std::string& socket) {
     // The daemon answers without its store, so a slow disk delays nothing.
     constexpr auto timeout = std::chrono::seconds{2};
-    auto reply = control::ask(socket, control::Request{control::Command::pending}, timeout);
+    auto reply = control::ask<control::PendingOptions>(
+        socket, control::Request{control::Command::pending}, timeout);
     if (!reply) return std::nullopt;
-    return std::move(reply->status.restart_pending);
+    return std::move(reply->data.options);
 }
 
 void warn_of_pending_restart(const Command& command, const Arguments& arguments) {

@@ -72,17 +72,18 @@ std::string copy_text(const EnclaveCopy& copy) {
 
 // A running daemon's command line may name other domains, or another store, than the file.
 void remark_on_domains(const std::string& socket, const Config& config) {
-    const auto reply = control::ask(socket, control::Request{control::Command::status});
-    if (!reply || reply->status.domains_origin != config::command_line) {
+    const auto reply =
+        control::ask<ServiceStatus>(socket, control::Request{control::Command::status});
+    if (!reply || reply->data.domains_origin != config::command_line) {
         return print(other_domain_advice(
-            reply ? reply->status.store_directory : config.store.directory, config.domains));
+            reply ? reply->data.store_directory : config.store.directory, config.domains));
     }
     print(
         wrapped(format_advice(
             "Note: The running daemon has --domain on its command line, which overrides the file. "
             "'systemctl cat durabilityd' shows it.")) +
         "\n");
-    print(other_domain_advice(reply->status.store_directory, domains_in(reply->status.domains)));
+    print(other_domain_advice(reply->data.store_directory, domains_in(reply->data.domains)));
 }
 
 // An empty line gives the default; the end of the input means no.

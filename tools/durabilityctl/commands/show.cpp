@@ -83,9 +83,9 @@ Result<Shown> show_of_daemon(const Arguments& arguments) {
     control::Request request{control::Command::show};
     request.topic = arguments.words.front();
     if (arguments.domain >= 0) request.domain = static_cast<std::uint32_t>(arguments.domain);
-    auto reply = ask_daemon(arguments, request);
+    auto reply = ask_daemon<Shown>(arguments, request);
     if (!reply) return tl::unexpected(reply.error());
-    return std::move(reply->shown);
+    return std::move(reply->data);
 }
 
 std::string origin_text(const ShownValue& value) {

@@ -40,35 +40,36 @@ Overview local_overview(const Arguments& arguments, const ServiceStatus& now) {
 std::string screen_text(const Arguments& arguments,
                         const ServiceStatus* before,
                         const ServiceStatus& now,
-                        const std::vector<control::Reply::EventText>& events) {
+                        const std::vector<control::EventText>& events) {
     std::string text = overview_text(local_overview(arguments, now));
     if (arguments.wide) text += "\n" + details_text(before, now, events);
     return text;
 }
 
-Outcome watch(const Arguments& arguments, control::Reply first) {
+Outcome watch(const Arguments& arguments, control::StatusReply first) {
     auto terminal = Terminal::open();
     if (!terminal) return tl::unexpected(terminal.error());
     Terminal& screen = **terminal;
-    ServiceStatus now = std::move(first.status);
+    ServiceStatus now = std::move(first.data);
     std::optional<ServiceStatus> before;
-    std::vector<control::Reply::EventText> events;
+    std::vector<control::EventText> events;
     std::string trouble;
     Refresh refresh;
     bool look_at_events = true;
     while (!screen.ended()) {
         if (std::exchange(look_at_events, false) && arguments.wide) {
-            if (auto latest = ask_again(arguments, the_events)) events = std::move(latest->events);
+            if (auto latest = ask_again<control::EventPage>(arguments, the_events))
+                events = std::move(latest->data.events);
         }
         std::string text = screen_text(arguments, before ? &*before : nullptr, now, events);
         if (!trouble.empty()) text = coloured(trouble, Colour::red) + "\n" + text;
         screen.draw(lines_of(text + "\nq quits\n"));
         if (const auto key = screen.key(refresh.left()); key && is_quit(*key)) break;
         if (!refresh.due()) continue;
-        auto reply = ask_again(arguments, the_status);
+        auto reply = ask_again<ServiceStatus>(arguments, the_status);
         trouble = reply ? std::string() : reply.error().text();
         if (!reply) continue;
-        before = std::exchange(now, std::move(reply->status));
+        before = std::exchange(now, std::move(reply->data));
         look_at_events = true;
     }
     return 0;
@@ -110,17 +111,18 @@ Outcome run_status(const Arguments& arguments) {
                     format_advice(
                         "--watch needs a terminal; for scripts: sudo durabilityctl status --json"));
     }
-    auto reply = ask_daemon(arguments, the_status);
+    auto reply = ask_daemon<ServiceStatus>(arguments, the_status);
     if (!reply) return tl::unexpected(reply.error());
     if (arguments.watch) return watch(arguments, *std::move(reply));
-    if (arguments.json) print(reply->data + "\n");
-    if (arguments.check) return check_health(arguments, reply->status);
+    if (arguments.json) print(reply->json + "\n");
+    if (arguments.check) return check_health(arguments, reply->data);
     if (arguments.json) return 0;
-    std::vector<control::Reply::EventText> events;
+    std::vector<control::EventText> events;
     if (arguments.wide) {
-        if (auto latest = ask_again(arguments, the_events)) events = std::move(latest->events);
+        if (auto latest = ask_again<control::EventPage>(arguments, the_events))
+            events = std::move(latest->data.events);
     }
-    print(screen_text(arguments, nullptr, reply->status, events));
+    print(screen_text(arguments, nullptr, reply->data, events));
     return 0;
 }
 

@@ -19,12 +19,12 @@ Outcome run_top(const Arguments& arguments) {
     }
     const control::Request request{control::Command::topics};
     // Before the screen is taken over: what is wrong is said where it stays.
-    auto first = ask_daemon(arguments, request);
+    auto first = ask_daemon<ServiceStatus>(arguments, request);
     if (!first) return tl::unexpected(first.error());
     auto terminal = Terminal::open();
     if (!terminal) return tl::unexpected(terminal.error());
     Terminal& screen = **terminal;
-    ServiceStatus now = std::move(first->status);
+    ServiceStatus now = std::move(first->data);
     ServiceStatus before = now;
     TopOrder order = TopOrder::rate;
     std::string trouble;
@@ -36,10 +36,10 @@ Outcome run_top(const Arguments& arguments) {
             order = order_by_key(*key, order);
         }
         if (!refresh.due()) continue;
-        auto reply = ask_again(arguments, request);
+        auto reply = ask_again<ServiceStatus>(arguments, request);
         trouble = reply ? std::string() : reply.error().text();
         if (!reply) continue;
-        before = std::exchange(now, std::move(reply->status));
+        before = std::exchange(now, std::move(reply->data));
     }
     return 0;
 }

@@ -85,12 +85,12 @@ Outcome run_topics(const Arguments& arguments) {
     const auto reply = snapshot(arguments, control::Command::topics);
     if (!reply) return tl::unexpected(reply.error());
     if (arguments.json) {
-        print(reply->data + "\n");
+        print(reply->json + "\n");
         return 0;
     }
     if (arguments.names) {
         std::set<std::string> names;
-        for (const DomainStatus& domain : reply->status.domains) {
+        for (const DomainStatus& domain : reply->data.domains) {
             for (const auto* topics : {&domain.topics, &domain.not_kept}) {
                 for (const TopicStatus& topic : *topics)
                     names.insert(printable(ros_topic_of_dds(topic.topic).value_or(topic.topic),
@@ -100,8 +100,8 @@ Outcome run_topics(const Arguments& arguments) {
         print_lines(names);
         return 0;
     }
-    const std::string text = arguments.wide ? wide_topics(reply->status.domains)
-                                            : topics_text(overview_of(reply->status).topics);
+    const std::string text = arguments.wide ? wide_topics(reply->data.domains)
+                                            : topics_text(overview_of(reply->data).topics);
     print(text.empty() ? "No latched topic has been seen yet.\n" : text);
     return 0;
 }

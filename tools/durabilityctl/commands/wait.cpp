@@ -54,10 +54,10 @@ Status start_hold(const control::DaemonAddress& daemon,
 Result<Prospect> ask_availability(const control::DaemonAddress& daemon,
                                   const std::string& typed,
                                   bool is_confined) {
-    auto reply = control::ask(
+    auto reply = control::ask<ServiceStatus>(
         daemon.socket_path, control::Request{control::Command::topics}, daemon.timeout);
     if (!reply) return tl::unexpected(reply.error());
-    std::vector<DomainStatus>& domains = reply->status.domains;
+    std::vector<DomainStatus>& domains = reply->data.domains;
     if (const auto wanted = daemon.domain) {
         std::erase_if(domains, [&](const DomainStatus& one) { return one.domain != wanted; });
         if (domains.empty())

@@ -21,11 +21,12 @@ Outcome run_web(const Arguments& arguments) {
     }
     Site site(is_loopback(at), arguments.show_protected, socket_path(arguments));
     const auto look = [&]() -> std::function<void()> {
-        auto status = ask_again(arguments, control::Request{});
-        std::vector<control::Reply::EventText> events;
+        auto status = ask_again<ServiceStatus>(arguments, control::Request{});
+        std::vector<control::EventText> events;
         if (status) {
-            auto latest = ask_again(arguments, control::Request{control::Command::events});
-            if (latest) events = std::move(latest->events);
+            auto latest = ask_again<control::EventPage>(arguments,
+                                                        control::Request{control::Command::events});
+            if (latest) events = std::move(latest->data.events);
         }
         return [&site, status = std::move(status), events = std::move(events)] {
             site.learn(status, events, system_now().wall);

@@ -87,10 +87,10 @@ Outcome run_writers(const Arguments& arguments) {
     const auto reply = snapshot(arguments, control::Command::writers);
     if (!reply) return tl::unexpected(reply.error());
     if (arguments.json) {
-        print(reply->data + "\n");
+        print(reply->json + "\n");
         return 0;
     }
-    const std::vector<DomainStatus>& domains = reply->status.domains;
+    const std::vector<DomainStatus>& domains = reply->data.domains;
     if (arguments.names) {
         std::set<std::string> guids;
         for (const DomainStatus& domain : domains) {

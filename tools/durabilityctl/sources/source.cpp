@@ -88,9 +88,9 @@ std::string meant_topic(const std::vector<DomainStatus>& domains, const std::str
 }
 
 // Rows of other domains and topics leave; the JSON is made anew from what remains.
-void filter(const Arguments& arguments, control::Command command, control::Reply& reply) {
+void filter(const Arguments& arguments, control::Command command, control::StatusReply& reply) {
     if (arguments.domain < 0 && arguments.words.empty()) return;
-    auto& domains = reply.status.domains;
+    auto& domains = reply.data.domains;
     if (arguments.domain >= 0) {
         std::erase_if(
             domains, [&](const DomainStatus& domain) { return domain.domain != arguments.domain; });
@@ -105,7 +105,7 @@ void filter(const Arguments& arguments, control::Command command, control::Reply
             std::erase_if(domain.readers, other);
         }
     }
-    reply.data = control::encode_data(command, reply.status);
+    reply.json = control::encode_data(command, reply.data);
 }
 
 }  // namespace
@@ -124,22 +124,28 @@ std::vector<std::uint32_t> configured_domains() {
     return config::installed_options().domains;
 }
 
-Result<control::Reply> ask_daemon(const Arguments& arguments, const control::Request& request) {
+Result<std::string> exchange_with_advice(const Arguments& arguments,
+                                         const control::Request& request) {
     // Longer than the daemon takes to say that its disk does not answer.
     constexpr auto patience = std::chrono::seconds{40};
-    const auto line = control::exchange(socket_path(arguments), request, patience);
-    if (line) {
-        auto reply = control::decode_reply(*line);
-        if (!reply || reply->status.domains.empty()) return reply;
-        const auto known = domains_in(reply->status.domains);
-        filter(arguments, request.command, *reply);
-        if (!reply->status.domains.empty()) return reply;
-        return fail(Errc::not_found,
-                    fmt::format("the daemon does not serve domain {}; it serves {}",
-                                arguments.domain,
-                                fmt::join(known, ", ")));
-    }
-    return with_advice(arguments, line.error());
+    auto line = control::exchange(socket_path(arguments), request, patience);
+    if (!line) return with_advice(arguments, line.error());
+    return line;
+}
+
+template <>
+Result<control::StatusReply> ask_daemon<ServiceStatus>(const Arguments& arguments,
+                                                       const control::Request& request) {
+    auto reply = control::decode_reply<ServiceStatus>(request.command,
+                                                      exchange_with_advice(arguments, request));
+    if (!reply || reply->data.domains.empty()) return reply;
+    const auto known = domains_in(reply->data.domains);
+    filter(arguments, request.command, *reply);
+    if (!reply->data.domains.empty()) return reply;
+    return fail(Errc::not_found,
+                fmt::format("the daemon does not serve domain {}; it serves {}",
+                            arguments.domain,
+                            fmt::join(known, ", ")));
 }
 
 tl::unexpected<Error> with_advice(const Arguments& arguments, Error error) {
@@ -157,23 +163,23 @@ tl::unexpected<Error> with_advice(const Arguments& arguments, Error error) {
     return tl::unexpected(std::move(error));
 }
 
-Result<control::Reply> ask_again(const Arguments& arguments, const control::Request& request) {
+Result<std::string> exchange_again(const Arguments& arguments, const control::Request& request) {
     // Longer than the daemon waits for an event or, with a disk that does not answer, for its
     // store.
     constexpr auto patience = std::chrono::seconds{8};
     static const std::string path = socket_path(arguments);
-    return control::ask(path, request, patience);
+    return control::exchange(path, request, patience);
 }
 
 StoreDirectories store_directories(const Arguments& arguments) {
     std::string directory = arguments.state_dir;
     std::string memory;
     if (directory.empty()) {
-        const auto reply = control::ask(socket_path(arguments), control::Request{});
+        const auto reply = control::ask<ServiceStatus>(socket_path(arguments), control::Request{});
         if (reply) {
             print_error(in_use_remark);
-            directory = reply->status.store_directory;
-            memory = reply->status.runtime_directory;
+            directory = reply->data.store_directory;
+            memory = reply->data.runtime_directory;
         } else {
             const Config config = config::installed_options();
             directory = config.store.directory;
@@ -191,24 +197,24 @@ std::string store_directory(const Arguments& arguments) {
     return store_directories(arguments).disk;
 }
 
-Result<control::Reply> snapshot(const Arguments& arguments, control::Command command) {
-    if (arguments.state_dir.empty()) return ask_daemon(arguments, control::Request{command, false});
+Result<control::StatusReply> snapshot(const Arguments& arguments, control::Command command) {
+    if (arguments.state_dir.empty())
+        return ask_daemon<ServiceStatus>(arguments, control::Request{command, false});
     store::PosixFileSystem files;
-    control::Reply reply;
-    reply.status.version = version();
-    reply.status.store_directory = store_directory(arguments);
-    const auto folders =
-        state::domain_folders(files, reply.status.store_directory, arguments.domain);
+    control::StatusReply reply;
+    reply.data.version = version();
+    reply.data.store_directory = store_directory(arguments);
+    const auto folders = state::domain_folders(files, reply.data.store_directory, arguments.domain);
     if (!folders) return tl::unexpected(folders.error());
     for (const state::DomainFolder& folder : *folders) {
         const auto store = state::StoreAtRest::open(files, folder);
         if (!store) return tl::unexpected(store.error());
         for (const std::string& remark : store->remarks())
             print_error(remark);
-        reply.status.domains.push_back(store->status());
+        reply.data.domains.push_back(store->status());
     }
     filter(arguments, command, reply);
-    if (reply.data.empty()) reply.data = control::encode_data(command, reply.status);
+    if (reply.json.empty()) reply.json = control::encode_data(command, reply.data);
     return reply;
 }
 

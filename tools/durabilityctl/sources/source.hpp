@@ -39,18 +39,35 @@ struct StoreDirectories {
 [[nodiscard]] StoreDirectories store_directories(const Arguments& arguments);
 [[nodiscard]] std::string store_directory(const Arguments& arguments);
 
+// The undecoded replies of ask_daemon() and ask_again().
+[[nodiscard]] Result<std::string> exchange_with_advice(const Arguments& arguments,
+                                                       const control::Request& request);
+[[nodiscard]] Result<std::string> exchange_again(const Arguments& arguments,
+                                                 const control::Request& request);
+
 // Asks the daemon. When none answers, the error also says what can be done.
-[[nodiscard]] Result<control::Reply> ask_daemon(const Arguments& arguments,
-                                                const control::Request& request);
+template <class Data = control::NoData>
+[[nodiscard]] Result<control::Reply<Data>> ask_daemon(const Arguments& arguments,
+                                                      const control::Request& request) {
+    return control::decode_reply<Data>(request.command, exchange_with_advice(arguments, request));
+}
+// A status has only the rows of the domain and topic that the arguments name.
+template <>
+Result<control::StatusReply> ask_daemon<ServiceStatus>(const Arguments& arguments,
+                                                       const control::Request& request);
 
 // An error on the way to the daemon, with what can be done.
 [[nodiscard]] tl::unexpected<Error> with_advice(const Arguments& arguments, Error error);
 
 // ask_daemon() for whoever asks again and again: with little patience, and without advice.
-[[nodiscard]] Result<control::Reply> ask_again(const Arguments& arguments,
-                                               const control::Request& request);
+template <class Data>
+[[nodiscard]] Result<control::Reply<Data>> ask_again(const Arguments& arguments,
+                                                     const control::Request& request) {
+    return control::decode_reply<Data>(request.command, exchange_again(arguments, request));
+}
 
 // Topics and writers of the store in --state-dir; else the daemon's answer.
-[[nodiscard]] Result<control::Reply> snapshot(const Arguments& arguments, control::Command command);
+[[nodiscard]] Result<control::StatusReply> snapshot(const Arguments& arguments,
+                                                    control::Command command);
 
 }  // namespace durability::ctl

@@ -172,11 +172,11 @@ Result<DomainStatus> ask_about_domain(const Arguments& arguments, control::Comma
     // The word of these commands is a file, and must not select a topic.
     Arguments without_words = arguments;
     without_words.words.clear();
-    auto reply = ask_daemon(without_words, control::Request{command});
+    auto reply = ask_daemon<ServiceStatus>(without_words, control::Request{command});
     if (!reply) return tl::unexpected(reply.error());
-    if (const auto domain = only_domain(domains_in(reply->status.domains)); !domain)
+    if (const auto domain = only_domain(domains_in(reply->data.domains)); !domain)
         return tl::unexpected(domain.error());
-    return std::move(reply->status.domains.front());
+    return std::move(reply->data.domains.front());
 }
 
 Result<std::uint32_t> only_domain(std::span<const std::uint32_t> domains) {

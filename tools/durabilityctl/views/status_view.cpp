@@ -206,7 +206,7 @@ std::string overview_text(const Overview& overview) {
 
 std::string details_text(const ServiceStatus* before,
                          const ServiceStatus& now,
-                         const std::vector<control::Reply::EventText>& events) {
+                         const std::vector<control::EventText>& events) {
     std::string text = fmt::format(
         "{}, pid {}, up {}\nstore {}, runtime {}, sync {}\n"
         "lease {}: a restart within it goes unnoticed\n",

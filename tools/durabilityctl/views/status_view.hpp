@@ -20,6 +20,6 @@ namespace durability::ctl {
 // of which five are shown.
 [[nodiscard]] std::string details_text(const ServiceStatus* before,
                                        const ServiceStatus& now,
-                                       const std::vector<control::Reply::EventText>& events);
+                                       const std::vector<control::EventText>& events);
 
 }  // namespace durability::ctl

@@ -7,7 +7,7 @@ namespace {
 
 // Nothing where the daemon no longer keeps the event.
 std::optional<WallTime> retired_at(const Guid& writer,
-                                   const std::vector<control::Reply::EventText>& events) {
+                                   const std::vector<control::EventText>& events) {
     const std::string field = " writer=" + to_string(writer);
     const auto found = std::ranges::find_if(events, [&](const auto& event) {
         return event.name == "WriterRetired" && event.line.find(field) != std::string::npos;
@@ -19,7 +19,7 @@ std::optional<WallTime> retired_at(const Guid& writer,
 }  // namespace
 
 void Attendance::learn(const ServiceStatus& status,
-                       const std::vector<control::Reply::EventText>& events,
+                       const std::vector<control::EventText>& events,
                        WallTime now) {
     const WallTime started{status.started};
     if (runs_.empty() || runs_.back().from != started) runs_.push_back({started, now});

@@ -41,7 +41,7 @@ class Attendance {
     static constexpr std::size_t most_runs = 64;
 
     void learn(const ServiceStatus& status,
-               const std::vector<control::Reply::EventText>& events,
+               const std::vector<control::EventText>& events,
                WallTime now);
 
     // When the first look was.

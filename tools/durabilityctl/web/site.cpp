@@ -48,12 +48,12 @@ std::optional<TopicId> topic_behind(std::string_view prefix, std::string_view ta
 
 }  // namespace
 
-void Site::learn(const Result<control::Reply>& status,
-                 std::vector<control::Reply::EventText> events,
+void Site::learn(const Result<control::StatusReply>& status,
+                 std::vector<control::EventText> events,
                  WallTime now) {
     seen_.trouble = status ? "" : status.error().text();
     if (!status) return;
-    seen_.status = status->status;
+    seen_.status = status->data;
     seen_.events = std::move(events);
     seen_.attendance.learn(seen_.status, seen_.events, now);
     seen_.at = now;

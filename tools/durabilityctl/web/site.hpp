@@ -35,8 +35,8 @@ class Site {
         : is_local_(is_local), shows_protected_(shows_protected), socket_(std::move(socket)) {}
 
     // What the daemon said, and its latest events.
-    void learn(const Result<control::Reply>& status,
-               std::vector<control::Reply::EventText> events,
+    void learn(const Result<control::StatusReply>& status,
+               std::vector<control::EventText> events,
                WallTime now);
 
     [[nodiscard]] std::variant<WebAnswer, Later> answer(const WebRequest& request,

@@ -90,7 +90,7 @@ Json groups_json(const ServiceStatus& status, const TopicId& id) {
 }
 
 // The latest ones about the topic.
-Json events_json(const std::vector<control::Reply::EventText>& events, const std::string& topic) {
+Json events_json(const std::vector<control::EventText>& events, const std::string& topic) {
     std::deque<Json> latest;
     for (const auto& event : events) {
         if (event.topic != topic) continue;

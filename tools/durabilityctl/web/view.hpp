@@ -17,7 +17,7 @@ namespace durability::ctl {
 // The daemon, as it was seen last.
 struct Seen {
     ServiceStatus status;
-    std::vector<control::Reply::EventText> events;
+    std::vector<control::EventText> events;
     Attendance attendance;
     WallTime at;          // when it answered last
     std::string trouble;  // why it does not answer now; empty: it does

@@ -1,11 +1,8 @@
-// What an operator asks of a domain.
-#include "types/topic_keys.hpp"
-
+// Collects a domain's status from its service, store and sockets.
 #include "base/clock.hpp"
 #include "runtime/domain_runtime.hpp"
 #include "runtime/host_facts.hpp"
 #include "service/core/timing.hpp"
-#include "service/rules/key_finders.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -57,8 +54,7 @@ void DomainRuntime::with_probed_status(std::function<void()> done) {
 void DomainRuntime::status(std::function<void(DomainStatus)> done) {
     transfers_.refresh_backup_status();
     with_probed_status([this, done = std::move(done)] {
-        DomainStatus status =
-            service::domain_status({service_->view(), last_status_, system_now()});
+        DomainStatus status = service::domain_status(snapshot());
         if (transports_) {
             status.datagrams_sent = transports_->sent();
             status.datagrams_dropped = transports_->dropped();
@@ -75,51 +71,8 @@ void DomainRuntime::status(std::function<void(DomainStatus)> done) {
     });
 }
 
-void DomainRuntime::show(std::string topic, std::function<void(Result<Shown>)> done) {
-    with_store_status([this, topic = std::move(topic), done = std::move(done)] {
-        Shown shown;
-        shown.topics.push_back(
-            service::show_topic({service_->view(), last_status_, system_now()}, topic));
-        if (shown.topics.front().groups.empty())
-            shown.near = service::topics_like(service_->view(), topic);
-        done(std::move(shown));
-    });
-}
-
-void DomainRuntime::explain(std::string topic, std::function<void(Result<Explanation>)> done) {
-    with_probed_status([this, topic = std::move(topic), done = std::move(done)] {
-        Explanation explanation;
-        explanation.topics.push_back(
-            service::explain_topic({service_->view(), last_status_, system_now()}, topic));
-        if (explanation.topics.front().is_unknown())
-            explanation.near = service::topics_like(service_->view(), topic);
-        done(std::move(explanation));
-    });
-}
-
-void DomainRuntime::purge(PurgeRequest request, StoreRequests::PurgeDone done) {
-    request.latched = service::latched(service_->view(), request.topic);
-    requests_.purge(std::move(request), std::move(done));
-}
-
-void DomainRuntime::instances(std::string topic, StoreRequests::InstancesDone done) {
-    const auto plan_keys = [this](const GroupMeta& meta) -> std::optional<types::KeyPlan> {
-        auto plan = types::plan_keys(meta, service::key_layout(service_->config(), meta.key));
-        if (!plan) return std::nullopt;
-        return *plan;
-    };
-    const auto named = [domain = domain_, done = std::move(done)](Result<InstanceList> list) {
-        if (list) {
-            for (InstanceStatus& instance : list->instances)
-                instance.domain = domain;
-        }
-        done(std::move(list));
-    };
-    requests_.instances(std::move(topic), plan_keys, named);
-}
-
-void DomainRuntime::compact(std::string topic, StoreRequests::CompactDone done) {
-    requests_.compact(std::move(topic), std::move(done));
+service::DomainSnapshot DomainRuntime::snapshot() const {
+    return {service_->view(), last_status_, system_now()};
 }
 
 }  // namespace durability::runtime
