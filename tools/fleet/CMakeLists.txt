@@ -13,7 +13,7 @@ function(durability_fleet_library name)
     durabilityd_optimize_less(${name})
 endfunction()
 
-durability_fleet_library(durability_fleet_protocol FOLDERS protocol settings LIBS durability::config)
+durability_fleet_library(durability_fleet_protocol FOLDERS protocol settings LIBS durability::config durability::control)
 set_target_properties(durability_fleet_protocol PROPERTIES EXCLUDE_FROM_ALL ON)
 if(DURABILITYD_FLEET_OBSTACLE)
     message(STATUS "durability-fleet is left out: ${DURABILITYD_FLEET_OBSTACLE}")

@@ -1,6 +1,6 @@
 #include "fleet/protocol/head.hpp"
 
-#include "fleet/protocol/entry_json.hpp"
+#include "fleet/protocol/document.hpp"
 
 #include "base/sha256.hpp"
 #include "base/text.hpp"
@@ -27,59 +27,6 @@ bool is_hex(std::string_view text, std::size_t digits) {
     return text.size() == digits && text.find_first_not_of("0123456789abcdef") == text.npos;
 }
 
-}  // namespace
-
-Json entries_json(const std::vector<Entry>& entries) {
-    Json list = Json::array();
-    for (const Entry& entry : entries) {
-        Json& item = list.emplace_back();
-        item["topic"] = entry.topic;
-        item["incarnation"] = entry.incarnation;
-        item["slot"] = std::string(1, entry.slot);
-        item["size"] = entry.size;
-        item["sha256"] = entry.sha256;
-        item["first_sequence"] = entry.first_sequence;
-        item["last_sequence"] = entry.last_sequence;
-        if (entry.number > 0) item["number"] = entry.number;
-        if (entry.since > 0) item["since"] = entry.since;
-        if (entry.stood) item["stood"] = *entry.stood;
-        if (entry.provenance == Provenance{}) continue;
-        item["content"] = entry.provenance.content;
-        item["published"] = entry.provenance.published;
-        item["source"] = entry.provenance.source;
-    }
-    return list;
-}
-
-// A list that is missing is an error, because an empty list of topics deletes them all.
-bool read_entries(const Json& json, const char* key, std::vector<Entry>& entries) {
-    if (!member_of(json, key).is_array()) return false;
-    for (const Json& item : list_of(json, key)) {
-        const std::string slot = text_of(item, "slot");
-        if (slot.size() != 1 || slot[0] < 'a' || slot[0] > 'z') return false;
-        Entry entry{
-            text_of(item, "topic"),
-            text_of(item, "incarnation"),
-            slot[0],
-            number_of(item, "size"),
-            text_of(item, "sha256"),
-            number_of(item, "first_sequence"),
-            number_of(item, "last_sequence"),
-            {text_of(item, "content"), number_of(item, "published"), text_of(item, "source")},
-            number_of(item, "number")};
-        if (!is_topic_name(entry.topic) || !is_hex(entry.incarnation, id_digits) ||
-            !is_hex(entry.sha256, 64) || entry.size == 0 || entry.size > largest_state ||
-            entry.number > largest_number || entry.provenance.published > largest_number)
-            return false;
-        entry.since = number_of(item, "since");
-        if (item.contains("stood")) entry.stood = number_of(item, "stood");
-        entries.push_back(std::move(entry));
-    }
-    return true;
-}
-
-namespace {
-
 bool has_each_topic_once(const std::vector<Entry>& entries) {
     std::set<std::string_view> topics;
     for (const Entry& entry : entries)
@@ -98,11 +45,8 @@ bool has_each_place_once(const Head& head) {
     return true;
 }
 
-bool read_versions(const Json& json, Head& head) {
-    if (!read_entries(json, "former", head.versions) || !has_each_topic_once(head.versions))
-        return false;
-    if (json.contains("older") && !read_entries(json, "older", head.versions)) return false;
-    head.last_number = number_of(json, "last_number");
+// Numbers the versions of format 1, and sorts all. False if a number is repeated or too large.
+bool number_versions(Head& head) {
     for (const Entry& version : head.versions)
         head.last_number = std::max(head.last_number, version.number);
     for (Entry& version : head.versions) {
@@ -124,15 +68,61 @@ std::pair<std::vector<Entry>, std::vector<Entry>> split_versions(const Head& hea
     return lists;
 }
 
-std::vector<std::string> texts_of(const Json& json, const char* key) {
-    std::vector<std::string> texts;
-    for (const Json& item : list_of(json, key)) {
-        if (item.is_string()) texts.push_back(item.get<std::string>());
+}  // namespace
+
+void fields(const Visitor& v, Entry& entry) {
+    v.field("topic", entry.topic);
+    v.field("incarnation", entry.incarnation);
+    std::string slot(1, entry.slot);
+    v.assume(slot, {});
+    v.field("slot", slot);
+    v.check(slot.size() == 1 && slot[0] >= 'a' && slot[0] <= 'z', "invalid slot");
+    entry.slot = slot[0];
+    v.field("size", entry.size);
+    v.field("sha256", entry.sha256);
+    v.field("first_sequence", entry.first_sequence);
+    v.field("last_sequence", entry.last_sequence);
+    v.optional("number", entry.number);
+    v.optional("since", entry.since);
+    v.optional("stood", entry.stood);
+    if (v.is_reading() || entry.provenance != Provenance{}) {
+        v.field("content", entry.provenance.content);
+        v.field("published", entry.provenance.published);
+        v.field("source", entry.provenance.source);
     }
-    return texts;
+    v.check(is_topic_name(entry.topic) && is_hex(entry.incarnation, id_digits) &&
+                is_hex(entry.sha256, 64) && entry.size > 0 && entry.size <= largest_state &&
+                entry.number <= largest_number && entry.provenance.published <= largest_number,
+            "invalid entry");
 }
 
-}  // namespace
+static void fields(const Visitor& v, Report::Received& received) {
+    v.field("topic", received.topic);
+    v.field("sha256", received.sha256);
+}
+
+static void fields(const Visitor& v, Head& head) {
+    v.output("version", head_version);
+    v.output("format", head_format);
+    v.field("lineage", head.lineage);
+    v.field("incarnation", head.incarnation);
+    v.field("count", head.count);
+    v.field("token", head.token);
+    v.required("topics", head.topics, strict_list);
+    auto [former, older] = split_versions(head);
+    v.required("former", former, strict_list);
+    v.check(has_each_topic_once(former), "a topic has two newest versions");
+    v.field("older", older, strict_list);
+    head.versions = std::move(former);
+    head.versions.insert(head.versions.end(), older.begin(), older.end());
+    v.field("last_number", head.last_number);
+    v.optional("domain", head.domain);
+    v.required("spent", head.spent, strict_list);
+    v.field("receive", head.report.receive, strings_only);
+    v.field("problems", head.report.problems, strings_only);
+    v.optional("received", head.report.received);
+    v.field("unsent_seconds", head.unsent_seconds);
+}
 
 std::size_t Entry::size_of_part(std::size_t part) const {
     return std::min<std::uint64_t>(part_size, size - part * part_size);
@@ -147,30 +137,8 @@ std::vector<Entry> former_states(const Head& head) {
     return split_versions(head).first;
 }
 
-Buffer encode_head(const Head& head) {
-    const auto [former, older] = split_versions(head);
-    Json json;
-    json["version"] = head_version;
-    json["format"] = head_format;
-    json["lineage"] = head.lineage;
-    json["incarnation"] = head.incarnation;
-    json["count"] = head.count;
-    json["token"] = head.token;
-    json["topics"] = entries_json(head.topics);
-    json["former"] = entries_json(former);
-    json["older"] = entries_json(older);
-    json["last_number"] = head.last_number;
-    if (head.domain) json["domain"] = *head.domain;
-    json["spent"] = entries_json(head.spent);
-    json["receive"] = head.report.receive;
-    json["problems"] = head.report.problems;
-    json["unsent_seconds"] = head.unsent_seconds;
-    for (const auto& [topic, sha256] : head.report.received) {
-        Json& item = json["received"].emplace_back();
-        item["topic"] = topic;
-        item["sha256"] = sha256;
-    }
-    const std::string text = to_text(json);
+Buffer encode_head(Head head) {
+    const std::string text = write_document([&](const Visitor& v) { fields(v, head); });
     return {text.begin(), text.end()};
 }
 
@@ -184,25 +152,15 @@ Result<Head> parse_head(ByteView bytes) {
                     fmt::format("the head has version {}; upgrade durability-fleet", version));
     }
     Head head;
-    head.lineage = text_of(json, "lineage");
-    head.incarnation = text_of(json, "incarnation");
-    head.count = number_of(json, "count");
-    head.token = text_of(json, "token");
+    const bool has_lists = read_document(json, [&](const Visitor& v) { fields(v, head); });
     if (!is_hex(head.lineage, id_digits) || !is_hex(head.incarnation, id_digits) ||
         !is_hex(head.token, id_digits) || head.count == 0 || head.count > largest_number)
         return fail(Errc::corrupt, "the head has no valid lineage, incarnation, count or token");
-    if (!read_entries(json, "topics", head.topics) || !read_versions(json, head) ||
-        !read_entries(json, "spent", head.spent) || head.topics.size() > most_topics ||
+    if (!has_lists || !number_versions(head) || head.topics.size() > most_topics ||
         !has_each_topic_once(head.topics) || !has_each_place_once(head))
         return fail(Errc::corrupt, "the head has an invalid list of topics");
-    if (json.contains("domain")) head.domain = number_of(json, "domain");
-    head.report.receive = texts_of(json, "receive");
-    head.report.problems = texts_of(json, "problems");
-    for (const Json& item : list_of(json, "received")) {
-        Report::Received received{text_of(item, "topic"), text_of(item, "sha256")};
-        if (is_hex(received.sha256, 64)) head.report.received.push_back(std::move(received));
-    }
-    head.unsent_seconds = std::min(number_of(json, "unsent_seconds"), largest_number);
+    std::erase_if(head.report.received, [](const auto& one) { return !is_hex(one.sha256, 64); });
+    head.unsent_seconds = std::min(head.unsent_seconds, largest_number);
     return head;
 }
 

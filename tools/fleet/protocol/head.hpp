@@ -99,7 +99,7 @@ struct Head {
 // The newest version of each topic.
 [[nodiscard]] std::vector<Entry> former_states(const Head& head);
 
-[[nodiscard]] Buffer encode_head(const Head& head);
+[[nodiscard]] Buffer encode_head(Head head);
 // The bytes are untrusted. Errors: corrupt, version.
 [[nodiscard]] Result<Head> parse_head(ByteView bytes);
 

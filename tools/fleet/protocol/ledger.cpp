@@ -1,8 +1,7 @@
 #include "fleet/protocol/ledger.hpp"
 
-#include "fleet/protocol/json.hpp"
+#include "fleet/protocol/document.hpp"
 
-#include <algorithm>
 #include <array>
 
 namespace durability::fleet {
@@ -13,51 +12,86 @@ constexpr std::uint64_t ledger_version = 2;
 constexpr std::array<std::string_view, 4> phase_names{
     "synced", "superseded", "unrestored", "adopted"};
 
-Json writers_json(const Writers& writers) {
-    Json list = Json::array();
-    for (const WriterMark& writer : writers) {
-        Json& item = list.emplace_back();
-        item["id"] = writer.id;
-        item["values"] = writer.values;
-        item["was_replaced"] = writer.was_replaced;
-    }
-    return list;
+// The format of a map: a list of objects, each with the map's key in the member `key`.
+template <class Format = control::ByType>
+auto keyed_by(const char* key, Format format = {}) {
+    return [key, format]<class T>(const Visitor& v, std::map<std::string, T>& map) {
+        const std::size_t size = v.array(map.size());
+        auto next = map.begin();
+        for (std::size_t i = 0; i < size; ++i) {
+            std::string name = v.is_reading() ? "" : (next++)->first;
+            v.element(i).field(key, name);
+            T& value = map[name];
+            v.assume(value, {});  // of two rows with one key, the later counts
+            format(v.element(i), value);
+        }
+    };
 }
 
-Writers writers_of(const Json& topic) {
-    Writers writers;
-    for (const Json& item : list_of(topic, "writers"))
-        writers.push_back({text_of(item, "id"),
-                           text_of(item, "values"),
-                           member_of(item, "was_replaced") == true});
-    return writers;
+void valid_revision(const Visitor& v, Revision& revision) {
+    v.parsed(revision, to_string(revision), parse_revision, "invalid revision");
 }
 
-Json leftovers_json(const Leftovers& leftovers) {
-    Json json;
-    json["name"] = leftovers.name;
-    json["pins"] = leftovers.pins;
-    for (const auto& [topic, leftover] : leftovers.topics) {
-        Json& item = json["topics"].emplace_back();
-        item["topic"] = topic;
-        item["unsent"] = leftover.is_unsent;
-        item["writers"] = writers_json(leftover.writers);
-    }
-    return json;
+void valid_token(const Visitor& v, std::string& token) {
+    v.check(v.json().is_string(), "invalid token");
+    v.scalar(token);
 }
 
-Leftovers leftovers_of(const Json& json) {
-    Leftovers leftovers{text_of(json, "name")};
-    for (const Json& item : list_of(json, "topics"))
-        leftovers.topics[text_of(item, "topic")] = {member_of(item, "unsent") == true,
-                                                    writers_of(item)};
-    for (const Json& id : list_of(json, "pins")) {
-        if (id.is_string()) leftovers.pins.insert(id.get<std::string>());
-    }
-    return leftovers;
+void topic_member(const Visitor& v, std::string& topic) {
+    v.field("topic", topic);
 }
 
 }  // namespace
+
+static void fields(const Visitor& v, WriterMark& writer) {
+    v.field("id", writer.id);
+    v.field("values", writer.values);
+    v.field("was_replaced", writer.was_replaced);
+}
+
+static void fields(const Visitor& v, OwnTopic::Phase& phase) {
+    v.check(v.word(phase, phase_names), "unknown phase");
+}
+
+static void fields(const Visitor& v, OwnTopic& own) {
+    v.required("phase", own.phase);
+    v.required("revision", own.revision, valid_revision);
+    v.field("sha256", own.sha256);
+    v.field("writers", own.writers);
+}
+
+static void fields(const Visitor& v, ReceivedTopic& received) {
+    v.field("lineage", received.lineage);
+    v.required("revision", received.revision, valid_revision);
+    v.field("sha256", received.sha256);
+}
+
+static void fields(const Visitor& v, LeftoverTopic& leftover) {
+    v.field("unsent", leftover.is_unsent);
+    v.field("writers", leftover.writers);
+}
+
+static void fields(const Visitor& v, Leftovers& leftovers) {
+    v.field("name", leftovers.name);
+    v.optional("topics", leftovers.topics, keyed_by("topic"));
+    std::vector<std::string> pins(leftovers.pins.begin(), leftovers.pins.end());
+    v.field("pins", pins, strings_only);
+    leftovers.pins.insert(pins.begin(), pins.end());
+}
+
+static void fields(const Visitor& v, Ledger& ledger) {
+    v.output("version", ledger_version);
+    v.field("name", ledger.name);
+    v.field("store", ledger.store);
+    v.field("incarnation", ledger.incarnation);
+    v.field("count", ledger.count);
+    v.field("tokens", ledger.tokens, control::each(valid_token));
+    v.field("site_count", ledger.site_count);
+    v.optional("own", ledger.own, keyed_by("topic"));
+    v.optional("received", ledger.received, keyed_by("topic"));
+    v.optional("leftovers", ledger.leftovers);
+    v.optional("unrestored", ledger.unrestored, keyed_by("pin", topic_member));
+}
 
 bool awaits_restore(const Entry& entry, const Ledger& ledger) {
     const auto own = ledger.own.find(entry.topic);
@@ -66,70 +100,18 @@ bool awaits_restore(const Entry& entry, const Ledger& ledger) {
            own->second.phase == OwnTopic::Phase::adopted;
 }
 
-std::string encode_ledger(const Ledger& ledger) {
-    Json json;
-    json["version"] = ledger_version;
-    json["name"] = ledger.name;
-    json["store"] = ledger.store;
-    json["incarnation"] = ledger.incarnation;
-    json["count"] = ledger.count;
-    json["tokens"] = ledger.tokens;
-    json["site_count"] = ledger.site_count;
-    for (const auto& [topic, own] : ledger.own) {
-        Json& item = json["own"].emplace_back();
-        item["topic"] = topic;
-        item["phase"] = std::string(phase_names.at(static_cast<std::size_t>(own.phase)));
-        item["revision"] = to_string(own.revision);
-        item["sha256"] = own.sha256;
-        item["writers"] = writers_json(own.writers);
-    }
-    for (const auto& [topic, received] : ledger.received) {
-        Json& item = json["received"].emplace_back();
-        item["topic"] = topic;
-        item["lineage"] = received.lineage;
-        item["revision"] = to_string(received.revision);
-        item["sha256"] = received.sha256;
-    }
-    if (ledger.leftovers != Leftovers{}) json["leftovers"] = leftovers_json(ledger.leftovers);
-    for (const auto& [id, topic] : ledger.unrestored) {
-        Json& item = json["unrestored"].emplace_back();
-        item["pin"] = id;
-        item["topic"] = topic;
-    }
-    return to_text(json) + '\n';
+std::string encode_ledger(Ledger ledger) {
+    return write_document([&](const Visitor& v) { fields(v, ledger); }) + '\n';
 }
 
 std::optional<Ledger> parse_ledger(std::string_view text) {
     const Json json = parse_json(bytes_of(text));
-    Ledger ledger{text_of(json, "name"), text_of(json, "store"), text_of(json, "incarnation")};
     const std::uint64_t version = number_of(json, "version");
-    if (version == 0 || version > ledger_version || ledger.incarnation.size() != 16)
+    if (version == 0 || version > ledger_version) return std::nullopt;
+    Ledger ledger;
+    if (!read_document(json, [&](const Visitor& v) { fields(v, ledger); }) ||
+        ledger.incarnation.size() != 16)
         return std::nullopt;
-    ledger.count = number_of(json, "count");
-    ledger.site_count = number_of(json, "site_count");
-    for (const Json& token : list_of(json, "tokens")) {
-        if (!token.is_string()) return std::nullopt;
-        ledger.tokens.push_back(token.get<std::string>());
-    }
-    for (const Json& item : list_of(json, "own")) {
-        const auto* phase = std::ranges::find(phase_names, text_of(item, "phase"));
-        const auto revision = parse_revision(text_of(item, "revision"));
-        if (phase == phase_names.end() || !revision) return std::nullopt;
-        ledger.own[text_of(item, "topic")] = {
-            static_cast<OwnTopic::Phase>(phase - phase_names.begin()),
-            *revision,
-            text_of(item, "sha256"),
-            writers_of(item)};
-    }
-    for (const Json& item : list_of(json, "received")) {
-        const auto revision = parse_revision(text_of(item, "revision"));
-        if (!revision) return std::nullopt;
-        ledger.received[text_of(item, "topic")] = {
-            text_of(item, "lineage"), text_of(item, "sha256"), *revision};
-    }
-    ledger.leftovers = leftovers_of(member_of(json, "leftovers"));
-    for (const Json& item : list_of(json, "unrestored"))
-        ledger.unrestored[text_of(item, "pin")] = text_of(item, "topic");
     return ledger;
 }
 

@@ -71,7 +71,7 @@ struct Ledger {
 // Until this is false, the topic is neither sent nor deleted.
 [[nodiscard]] bool awaits_restore(const Entry& entry, const Ledger& ledger);
 
-[[nodiscard]] std::string encode_ledger(const Ledger& ledger);
+[[nodiscard]] std::string encode_ledger(Ledger ledger);
 [[nodiscard]] std::optional<Ledger> parse_ledger(std::string_view text);
 
 }  // namespace durability::fleet

@@ -1,6 +1,6 @@
 #include "fleet/protocol/pin_list.hpp"
 
-#include "fleet/protocol/entry_json.hpp"
+#include "fleet/protocol/document.hpp"
 
 #include <fmt/format.h>
 
@@ -40,18 +40,21 @@ Entry pin_entry(const std::string& topic, ByteView file, const Provenance& prove
             .is_pinned = true};
 }
 
-Buffer encode_pin_list(const PinList& list) {
-    Json json;
-    json["version"] = pin_list_version;
-    json["pins"] = Json::array();
-    for (const Pin& pin : list.pins) {
-        Json& item = json["pins"].emplace_back(entries_json({pin.entry}).front());
-        item["id"] = pin.id;
-        item["holder"] = pin.holder;
-        if (pin.is_unrestored) item["unrestored"] = true;
-    }
-    json["spent"] = entries_json(list.spent);
-    const std::string text = to_text(json);
+static void fields(const Visitor& v, Pin& pin) {
+    fields(v, pin.entry);
+    v.field("id", pin.id);
+    v.field("holder", pin.holder);
+    v.optional("unrestored", pin.is_unrestored);
+}
+
+static void fields(const Visitor& v, PinList& list) {
+    v.output("version", pin_list_version);
+    v.required("pins", list.pins, strict_list);
+    v.required("spent", list.spent, strict_list);
+}
+
+Buffer encode_pin_list(PinList list) {
+    const std::string text = write_document([&](const Visitor& v) { fields(v, list); });
     return {text.begin(), text.end()};
 }
 
@@ -65,27 +68,23 @@ Result<PinList> parse_pin_list(ByteView bytes) {
             fmt::format("the list of pins has version {}; upgrade durability-fleet", version));
     }
     PinList list;
-    std::vector<Entry> entries;
-    if (version == 0 || !read_entries(json, "pins", entries) ||
-        !read_entries(json, "spent", list.spent))
+    if (version == 0 || !read_document(json, [&](const Visitor& v) { fields(v, list); }))
         return invalid_pin_list();
-    // With a place that is listed twice, emptying a spent one could destroy a pin.
     std::set<std::string> places;
-    for (auto* all : {&entries, &list.spent}) {
-        for (Entry& entry : *all) {
-            entry.is_pinned = true;
-            if (!places.insert(place_subject({}, entry)).second) return invalid_pin_list();
-        }
-    }
-    for (const Json& item : list_of(json, "pins")) {
-        Pin pin{entries[list.pins.size()],
-                text_of(item, "id"),
-                text_of(item, "holder"),
-                member_of(item, "unrestored") == true};
-        if (pin.id.size() != pin_id_digits || pin.entry.number <= list.last_number())
+    const auto add_place = [&places](Entry& entry) {
+        entry.is_pinned = true;
+        places.insert(place_subject({}, entry));
+    };
+    std::uint64_t last_number = 0;
+    for (Pin& pin : list.pins) {
+        if (pin.id.size() != pin_id_digits || pin.entry.number <= last_number)
             return invalid_pin_list();
-        list.pins.push_back(std::move(pin));
+        last_number = pin.entry.number;
+        add_place(pin.entry);
     }
+    std::ranges::for_each(list.spent, add_place);
+    // With a place that is listed twice, emptying a spent one could destroy a pin.
+    if (places.size() != list.pins.size() + list.spent.size()) return invalid_pin_list();
     return list;
 }
 

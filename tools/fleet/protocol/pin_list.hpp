@@ -47,7 +47,7 @@ struct LocalPin {
                               ByteView file,
                               const Provenance& provenance);
 
-[[nodiscard]] Buffer encode_pin_list(const PinList& list);
+[[nodiscard]] Buffer encode_pin_list(PinList list);
 // The bytes are untrusted. Errors: corrupt, version.
 [[nodiscard]] Result<PinList> parse_pin_list(ByteView bytes);
 [[nodiscard]] std::string pin_list_subject(std::string_view member);
