@@ -1,5 +1,6 @@
 // The member's PinList in the stream: the only code of a link that reads and writes it. It also
-// empties the list's spent places, and checks that the pins' parts are there.
+// empties the list's spent places, and checks that the pins' parts are there. The list is a message
+// beside the head, which older links leave alone.
 #pragma once
 
 #include "fleet/protocol/ownership.hpp"

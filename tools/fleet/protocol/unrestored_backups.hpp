@@ -1,5 +1,6 @@
-// A backup that gave way to a local publisher is a pin, on this computer and on the server. It is a
-// problem until an operator rolls back to it or unpins it.
+// Decides which pins are backups that await an operator's decision. A backup that gave way to a
+// local publisher is a pin, on this computer and on the server. It is a problem until an operator
+// rolls back to it or unpins it.
 #pragma once
 
 #include "fleet/protocol/pin_record.hpp"
