@@ -376,6 +376,23 @@ TEST_CASE_METHOD(Fleet, "the site's state does not displace a local publisher's 
     CHECK(head("r1").report.received.size() == 1);
 }
 
+TEST_CASE_METHOD(Fleet, "a delivery succeeds if a live publisher has brought its newest value") {
+    const std::size_t received = robot.count("TopicReceived");
+    robot.daemon.publish("site_map", "new").has_live_publisher = true;
+    site.daemon.publish("site_map", "old, new");
+    run_for(2min);
+    CHECK(robot.count("TopicReceived") == received + 1);
+    CHECK(head("r1").report.received.size() == 1);
+    CHECK(head("r1").report.problems.empty());
+    CHECK(robot.daemon.value("site_map") == "new");
+    if (GENERATE(false, true)) robot.start();
+    // The older sample must not follow the newer one when the publisher has ended.
+    robot.daemon.topics["site_map"].has_live_publisher = false;
+    run_for(2min);
+    CHECK(robot.daemon.value("site_map") == "new");
+    CHECK(robot.count("ReceiveFailed") == 0);
+}
+
 TEST_CASE_METHOD(Fleet, "a purged topic of the site is received again") {
     robot.daemon.topics.erase("site_map");
     run_for(3s);

@@ -116,6 +116,16 @@ class MemoryDaemon final : public Daemon {
         return PutOutcome{PutOutcome::Kind::stored, facts.revision};
     }
 
+    // A file "a, b" has the older sample a and the newest sample b.
+    Result<PutOutcome> put_live_part(const std::string& name,
+                                     ByteView file,
+                                     const PutOptions& options,
+                                     const PutOutcome& refused) override {
+        const std::string heard = value(name);
+        if (!std::string(file.begin(), file.end()).ends_with(", " + heard)) return refused;
+        return put(name, bytes_of(heard), options);
+    }
+
     void report_backup(const BackupReport& latest) override { report = latest; }
 
   private:

@@ -2,6 +2,7 @@
 
 #include "fleet/local/described_content.hpp"
 #include "fleet/protocol/head.hpp"
+#include "fleet/protocol/live_part.hpp"
 #include "state/schema/schema_finder.hpp"
 
 #include "base/text.hpp"
@@ -60,6 +61,27 @@ Result<PutOutcome> SocketDaemon::put(const std::string& topic,
     const auto state = open_state(source, topic);
     if (!state) return tl::unexpected(state.error());
     return control::put(address_, *(*state)->content(0), options);
+}
+
+Result<PutOutcome> SocketDaemon::put_live_part(const std::string& topic,
+                                               ByteView file,
+                                               const PutOptions& options,
+                                               const PutOutcome& refusal) {
+    exchange::MemorySource source(file);
+    const auto delivery = open_state(source, topic);
+    if (!delivery) return tl::unexpected(delivery.error());
+    const auto compared = control::get(address_, topic, 0, Authors::own);
+    if (!compared) return tl::unexpected(compared.error());
+    LivePart candidate(**compared, refusal.publishers);
+    const auto is_current = has_newest_values_of(candidate, *(*delivery)->content(0));
+    if (!is_current) return tl::unexpected(is_current.error());
+    if (!*is_current) return refusal;
+    // The comparison has used the first stream up.
+    const auto stored = control::get(address_, topic, 0, Authors::own);
+    if (!stored) return tl::unexpected(stored.error());
+    LivePart part(**stored, refusal.publishers);
+    if (part.description().revision != candidate.description().revision) return refusal;
+    return control::put(address_, part, options);
 }
 
 void SocketDaemon::report_backup(const BackupReport& report) {

@@ -29,6 +29,10 @@ class SocketDaemon final : public Daemon {
     Result<PutOutcome> put(const std::string& topic,
                            ByteView file,
                            const PutOptions& options) override;
+    Result<PutOutcome> put_live_part(const std::string& topic,
+                                     ByteView file,
+                                     const PutOptions& options,
+                                     const PutOutcome& refusal) override;
     void report_backup(const BackupReport& report) override;
 
   private:

@@ -77,7 +77,17 @@ Result<Daemon::State> LocalStore::get_pin(const FeedPin& pin) {
 Result<PutOutcome> LocalStore::put(const std::string& topic,
                                    ByteView file,
                                    const PutOptions& options) {
-    auto outcome = daemon_.put(topic, file, options);
+    return after_put(daemon_.put(topic, file, options));
+}
+
+Result<PutOutcome> LocalStore::put_live_part(const std::string& topic,
+                                             ByteView file,
+                                             const PutOptions& options,
+                                             const PutOutcome& refusal) {
+    return after_put(daemon_.put_live_part(topic, file, options, refusal));
+}
+
+Result<PutOutcome> LocalStore::after_put(Result<PutOutcome> outcome) {
     if (!outcome) return outcome;
     if (auto same = refresh(); !same) return tl::unexpected(same.error());
     if (outcome->revision.samples == 0) outcome->revision = {};

@@ -55,8 +55,13 @@ class LocalStore {
     // Fails unless the version is still that pin afterwards. `pin` must not refer into pins().
     Result<Daemon::State> get_pin(const FeedPin& pin);
     Result<PutOutcome> put(const std::string& topic, ByteView file, const PutOptions& options);
+    Result<PutOutcome> put_live_part(const std::string& topic,
+                                     ByteView file,
+                                     const PutOptions& options,
+                                     const PutOutcome& refusal);
 
   private:
+    Result<PutOutcome> after_put(Result<PutOutcome> outcome);
     Status refresh();
 
     Daemon& daemon_;

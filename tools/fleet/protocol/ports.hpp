@@ -68,6 +68,12 @@ class Daemon {
     virtual Result<PutOutcome> put(const std::string& topic,
                                    ByteView file,
                                    const PutOptions& options) = 0;
+    // After put() has answered `refusal`, of the kind kept_local: puts the topic's LivePart if that
+    // has the newest values of `file`. Otherwise it changes nothing, and returns `refusal`.
+    virtual Result<PutOutcome> put_live_part(const std::string& topic,
+                                             ByteView file,
+                                             const PutOptions& options,
+                                             const PutOutcome& refusal) = 0;
     // For the daemon's status. A report that fails is replaced by the next one.
     virtual void report_backup(const BackupReport& report) = 0;
 };

@@ -14,9 +14,12 @@ namespace {
 // Robots learn of a new state together. Each waits at random, at most 100 ms for each MiB.
 constexpr std::uint64_t spread_nanoseconds_per_byte = 100;
 
-// While a live local publisher holds the value, the put is one to repeat.
+// While a live publisher holds another value than the site has, the put is one to repeat.
 Result<PutOutcome> put_from_site(LocalStore& store, const std::string& topic, ByteView file) {
-    auto outcome = store.put(topic, file, {PutMode::replace, fleet_origin(site_name)});
+    const PutOptions options{PutMode::replace, fleet_origin(site_name)};
+    auto outcome = store.put(topic, file, options);
+    if (outcome && outcome->kind == PutOutcome::Kind::kept_local && !file.empty())
+        outcome = store.put_live_part(topic, file, options, *outcome);
     if (!outcome || outcome->kind != PutOutcome::Kind::kept_local) return outcome;
     return fail(Errc::in_use,
                 fmt::format("it waits until the local publisher has ended: {}",
