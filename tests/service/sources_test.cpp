@@ -83,6 +83,7 @@ struct Run : test::ServiceContext {
     }
     void cover() {
         TopicRule rule;
+        rule.serve = ServeKind::transient_local;
         rule.after = ServeAfter::crash;
         group.policy = policy_of(&rule, DurabilityKind::transient_local);
     }
