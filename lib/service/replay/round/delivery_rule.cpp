@@ -35,8 +35,9 @@ Verdict judge(const store::ListedSample& sample, const Round& round) {
     if (input.gaps.has_unrecorded_writer) return Verdict::unrecorded;
     if (may_overwrite_missed(sample, round)) return Verdict::missed;
     // An unseen end is no proof of a newer value, so it does not stop the reader's first history.
-    const bool is_first_history =
-        is_missing && sample.arrival <= input.reader.left_at && !writer.was_beside_reader;
+    const bool is_first_history = is_missing && !round.is_doubted(sample) &&
+                                  sample.arrival <= input.reader.left_at &&
+                                  !writer.was_beside_reader;
     return !is_first_history && may_overwrite_unheard(sample, round) ? Verdict::missed
                                                                      : Verdict::owed;
 }
