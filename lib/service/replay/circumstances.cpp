@@ -44,6 +44,8 @@ bool may_send_outdated(const ReaderScope& scope) {
 MonoTime known_writers_until(const ReaderScope& scope) {
     const LateReader& reader = scope.reader;
     MonoTime until = scope.facts.returning_until(scope.group);
+    // A sample that waits for its ownership ruling is not listed, and its doubt would be lost.
+    if (reader.request.is_resend_only) until = std::max(until, scope.group.undecided_until);
     // No repeat can correct what overwrites the value of a writer that keeps no history.
     const bool is_latched = scope.group.meta.key.durability == DurabilityKind::transient_local;
     const Duration search = is_latched ? Timing::endpoint_discovery : Timing::unreachable;
