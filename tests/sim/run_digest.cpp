@@ -21,16 +21,25 @@ std::unique_ptr<RunDigest> RunDigest::if_requested(const FaultyFileSystem& files
     return std::make_unique<RunDigest>(files);
 }
 
-// The files need another hash function: a CRC cannot tell apart frames that end with their own CRC.
+// Only the size of a file counts, because logs have random salts.
 RunDigest::~RunDigest() {
-    std::uint32_t stored = 0;
-    for (const std::string& path : files_.files()) {
-        const Buffer content = files_.content(path).value();
-        const std::size_t hash = std::hash<std::string_view>{}(
-            {reinterpret_cast<const char*>(content.data()), content.size()});
-        stored = crc_of_text(path + std::to_string(hash), stored);
-    }
+    std::uint32_t stored = records_;
+    for (const std::string& path : files_.files())
+        stored =
+            crc_of_text(fmt::format("{} {}", path, files_.content(path).value().size()), stored);
     fmt::print("digest datagrams={:08x} events={:08x} files={:08x}\n", datagrams_, events_, stored);
+}
+
+void RunDigest::add(const store::Command& command) {
+    const auto add_record = [this](const char* verb, const auto& record, ByteView value) {
+        const std::string heading =
+            fmt::format("{} {} {}", verb, static_cast<int>(record.kind), record.key.size());
+        records_ = crc32c(value, crc32c(record.key, crc_of_text(heading, records_)));
+    };
+    if (const auto* save = std::get_if<store::SaveRecord>(&command))
+        add_record("save", *save, save->value);
+    if (const auto* erase = std::get_if<store::EraseRecord>(&command))
+        add_record("erase", *erase, {});
 }
 
 void RunDigest::add(const rtps::Transmit& transmit, MonoTime now) {

@@ -5,6 +5,7 @@
 #include "base/time.hpp"
 #include "durability/event.hpp"
 #include "rtps/outbox.hpp"
+#include "store/api/commands.hpp"
 #include "support/faulty_file_system.hpp"
 
 #include <cstdint>
@@ -24,11 +25,13 @@ class RunDigest {
 
     void add(const rtps::Transmit& transmit, MonoTime now);
     void add(const Event& event);
+    void add(const store::Command& command);
 
   private:
     const FaultyFileSystem& files_;
     std::uint32_t datagrams_{0};
     std::uint32_t events_{0};
+    std::uint32_t records_{0};
 };
 
 }  // namespace durability::test

@@ -147,6 +147,7 @@ std::optional<rtps::Transmit> SimDaemon::next_transmit(service::Side side) {
 
 void SimDaemon::take_commands(Now now) {
     while (store::Command* command = service_->front_command()) {
+        if (digest_) digest_->add(*command);
         waiting_.push_back({after(now.mono, store_delay), std::move(*command)});
         service_->pop_command();
     }
