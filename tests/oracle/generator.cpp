@@ -117,7 +117,7 @@ class Generator {
     }
 
     Reader any_reader() {
-        Reader reader = any_endpoint();
+        Reader reader{any_endpoint()};
         // All parts share one instance, so a real reader's depth could drop one before it is taken.
         if (!is_simulated_ && scenario_.topic.has_writer_scope) reader.depth = keep_all;
         if (one_in(6))

@@ -41,7 +41,10 @@ enum class Cause : std::uint8_t {
     newest_again,
     outage,
     unacknowledged,
-    awaited_owner
+    awaited_owner,
+    power_cut,
+    failover,
+    shared_position
 };
 
 struct Finding {

@@ -87,7 +87,7 @@ bool Model::may_seem_alive(std::size_t operation, Time time) const {
 bool Model::is_connected(const Endpoint& endpoint, Period period) const {
     period.from -= time_to_rediscover;
     return !any_overlaps(outcome.daemon_down, period) &&
-           !(endpoint.is_remote && any_overlaps(outcome.link_down, period));
+           !(is_behind_link(endpoint) && any_overlaps(outcome.link_down, period));
 }
 
 bool Model::is_gone(std::size_t writer, Time time) const {
@@ -162,8 +162,12 @@ Answer Model::is_autodisposed(std::size_t value) const {
     // Another writer that has the instance registered keeps it alive.
     for (std::size_t other = 0; other < scenario.operations.size(); ++other) {
         const Operation& one = scenario.operations[other];
-        const bool is_rival = one.writer != own.writer && !is_gone(one.writer, record.life.to);
-        if (one.key == own.key && (other > value || is_rival)) return Answer::open;
+        const auto is_rival = [&](std::size_t holder) {
+            return holder != own.writer && !is_gone(holder, record.life.to);
+        };
+        if (one.key == own.key &&
+            (other > value || std::ranges::any_of(holders_of(other), is_rival)))
+            return Answer::open;
     }
     const bool is_seen = received(value) < record.life.to &&
                          scenario.network != Network::reordering &&
@@ -177,8 +181,8 @@ bool Model::may_dispose_at_end(std::size_t reader, std::size_t value, Time time)
     const Time started = outcome.readers[reader].started;
     // A lost link ends a writer's lease too.
     const bool seems_ended =
-        end <= time ||
-        (writer.is_remote && any_overlaps(outcome.link_down, {time - time_to_rediscover, time}));
+        end <= time || (is_behind_link(writer) &&
+                        any_overlaps(outcome.link_down, {time - time_to_rediscover, time}));
     return writer.vendor == Vendor::cyclone && writer.autodispose &&
            scenario.readers[reader].vendor == Vendor::cyclone && seems_ended &&
            started < end + time_in_flight;
@@ -186,7 +190,7 @@ bool Model::may_dispose_at_end(std::size_t reader, std::size_t value, Time time)
 
 bool Model::may_have_moved(std::size_t operation) const {
     const Writer& writer = writer_of(operation);
-    return writer.vendor == Vendor::fast_dds && !writer.is_remote &&
+    return writer.vendor == Vendor::fast_dds && (!writer.is_remote || has_two_daemons()) &&
            std::ranges::any_of(holders_of(operation), [this](std::size_t holder) {
                const Time start = outcome.writers[holder].life.from;
                return any_overlaps(outcome.daemon_down, {start, start + time_in_flight});
@@ -197,7 +201,7 @@ bool Model::may_have_moved(std::size_t operation) const {
 bool Model::may_seem_confined(std::size_t operation) const {
     constexpr Time announcement_period = 3'300ms;
     const Writer& writer = writer_of(operation);
-    if (writer.vendor != Vendor::fast_dds || writer.is_remote) return false;
+    if (writer.vendor != Vendor::fast_dds || (writer.is_remote && !has_two_daemons())) return false;
     for (std::size_t run = 0; run < scenario.writers.size(); ++run) {
         const Period life = outcome.writers[run].life;
         const auto ends_soon_after = [&](const Period& down) {
@@ -222,7 +226,8 @@ std::set<std::size_t> Model::holders_of(std::size_t operation) const {
 }
 
 bool Model::have_crossed(std::size_t older, std::size_t newer) const {
-    return received(older) >= received(newer) && can_cross(*this, older, newer);
+    return received(older) >= std::min(received(newer), outcome.operations[newer].first_seen) &&
+           can_cross(*this, older, newer);
 }
 
 bool Model::may_seem_newer(std::size_t older, std::size_t newer) const {
@@ -231,21 +236,21 @@ bool Model::may_seem_newer(std::size_t older, std::size_t newer) const {
 
 bool Model::may_seem_replaced(std::size_t operation) const {
     for (std::size_t older = 0; older < operation && !scenario.topic.is_by_source; ++older) {
-        if (received(older) != never && may_seem_newer(older, operation)) return true;
+        if (was_seen(older) && may_seem_newer(older, operation)) return true;
     }
     return false;
 }
 
 bool Model::is_followed_by_older(std::size_t operation) const {
     for (std::size_t older = 0; older < operation && !scenario.topic.is_by_source; ++older) {
-        if (received(older) != never && have_crossed(older, operation)) return true;
+        if (was_seen(older) && have_crossed(older, operation)) return true;
     }
     return false;
 }
 
 bool Model::is_overtaken(std::size_t operation) const {
     for (std::size_t later = operation + 1; later < scenario.operations.size(); ++later) {
-        if (received(later) != never && have_crossed(operation, later)) return true;
+        if (was_seen(later) && have_crossed(operation, later)) return true;
     }
     return false;
 }

@@ -48,7 +48,15 @@ class Model {
     [[nodiscard]] Time received(std::size_t operation) const {
         return std::min(outcome.operations[operation].received, deadlines_[operation]);
     }
-    [[nodiscard]] bool is_simulated() const { return outcome.store.has_value(); }
+    [[nodiscard]] bool is_simulated() const { return !outcome.stores.empty(); }
+    // The model takes two daemons for one service, which is in doubt while either is down.
+    [[nodiscard]] bool has_two_daemons() const {
+        return scenario.second_daemon != SecondDaemon::none;
+    }
+    // Whether the link lies between the endpoint and a daemon.
+    [[nodiscard]] bool is_behind_link(const Endpoint& endpoint) const {
+        return endpoint.is_remote || (has_two_daemons() && scenario.network == Network::two_hosts);
+    }
     [[nodiscard]] bool is_value(std::size_t operation) const {
         return scenario.operations[operation].change == Change::write;
     }
@@ -102,6 +110,9 @@ class Model {
     [[nodiscard]] bool may_have_moved(std::size_t operation) const;
 
   private:
+    [[nodiscard]] bool was_seen(std::size_t operation) const {
+        return std::min(received(operation), outcome.operations[operation].first_seen) != never;
+    }
     [[nodiscard]] Answer is_claimed(std::size_t operation, std::size_t stronger) const;
     [[nodiscard]] bool is_gone(std::size_t writer, Time time) const;
 

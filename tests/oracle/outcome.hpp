@@ -8,6 +8,9 @@
 
 namespace oracle {
 
+// A daemon that has vanished without a goodbye is given up after this time.
+inline constexpr Time daemon_lease = std::chrono::seconds{30};
+
 struct Period {
     Time from{never};
     Time to{never};
@@ -33,10 +36,13 @@ struct Sample {
 
 struct OperationRecord {
     Time written{never};
-    // When the daemon passed the sample to its store, or else acknowledged it.
+    // When the daemon passed the sample to its store, or else acknowledged it. Of two daemons, the
+    // later.
     Time received{never};
     std::set<std::size_t> addressed{};  // the readers that the writer had matched at the time
     bool is_held{false};                // a live writer has it in its history at the end
+    // When any daemon first had the sample, also as a copy or before a power cut.
+    Time first_seen{never};
 };
 
 struct WriterRecord {
@@ -56,6 +62,8 @@ struct ReaderRecord {
     std::map<int, Sender> ended_by{};
 };
 
+using StoredGroups = std::vector<std::vector<Sample>>;
+
 struct Outcome {
     Outcome() = default;
     explicit Outcome(const Scenario& scenario)
@@ -66,13 +74,18 @@ struct Outcome {
     std::vector<OperationRecord> operations;
     std::vector<WriterRecord> writers;
     std::vector<ReaderRecord> readers;
+    // A daemon is down, or the topic is out of the rules.
     std::vector<Period> daemon_down;
+    std::vector<Time> power_cuts;
     std::vector<Period> link_down;
-    // At the end, for each group of the topic. Nothing: the player cannot list it.
-    std::optional<std::vector<std::vector<Sample>>> store;
+    // At the end, for each running daemon. Empty: the player cannot list a store.
+    std::vector<StoredGroups> stores;
 
     // Records the time of a step.
     void note(const Step& step, Time now);
+
+  private:
+    int open_downtimes_{0};  // which overlap in the last of daemon_down
 };
 
 inline void Outcome::note(const Step& step, Time now) {
@@ -91,12 +104,22 @@ inline void Outcome::note(const Step& step, Time now) {
         case Action::start_reader:
             readers[step.subject].started = now;
             break;
+        case Action::cut_power:
+            power_cuts.push_back(now);
+            [[fallthrough]];
         case Action::stop_daemon:
         case Action::kill_daemon:
-            daemon_down.push_back({now, never});
+        case Action::withdraw_topic:
+            if (open_downtimes_++ == 0) daemon_down.push_back({now, never});
             break;
         case Action::start_daemon:
-            daemon_down.back().to = now;
+        case Action::restore_topic:
+            if (--open_downtimes_ == 0) daemon_down.back().to = now;
+            break;
+        case Action::remove_daemon:
+            daemon_down.push_back({now, now + daemon_lease});
+            break;
+        case Action::reload:
             break;
         case Action::drop_link:
             link_down.push_back({now, never});

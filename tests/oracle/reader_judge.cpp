@@ -79,6 +79,11 @@ class ReaderJudge {
                model_.is_of_owner(operation) == Answer::yes;
     }
 
+    [[nodiscard]] bool may_seem_out_of_reach(std::size_t operation) const {
+        return reader_.is_remote != model_.writer_of(operation).is_remote &&
+               model_.may_seem_confined(operation);
+    }
+
     // --- Each sample
 
     void take(const Sample& sample) {
@@ -260,7 +265,7 @@ class ReaderJudge {
                 cause = Cause::ended_unheard;
         } else if (model_.may_seem_replaced(newer)) {
             cause = Cause::received_in_that_order;
-        } else if (reader_.is_remote && model_.may_seem_confined(newer)) {
+        } else if (may_seem_out_of_reach(newer)) {
             cause = Cause::seemed_confined;
         }
         add(Flaw::harm, cause, newer);
@@ -354,7 +359,7 @@ class ReaderJudge {
             model_.writer_of(newer).vendor != reader_.vendor)
             return Cause::foreign_dispose;
         if (model_.may_seem_replaced(newer)) return Cause::received_in_that_order;
-        if (reader_.is_remote && model_.may_seem_confined(newer)) return Cause::seemed_confined;
+        if (may_seem_out_of_reach(newer)) return Cause::seemed_confined;
         if (!has(newer)) return why_lacking(newer);
         const bool is_live = last && last->sender == Sender::writer && is_sent_directly(newer) &&
                              record_.started < model_.written(last->operation);
@@ -416,10 +421,15 @@ class ReaderJudge {
     [[nodiscard]] Cause why_lacking(std::size_t operation) const {
         if (model_.received(operation) == never || is_dropped_unseen(operation))
             return Cause::never_received;
-        if (reader_.is_remote && model_.may_seem_confined(operation)) return Cause::seemed_confined;
+        if (may_seem_out_of_reach(operation)) return Cause::seemed_confined;
         const bool is_lost =
             is_addressed(operation) && !model_.outcome.operations[operation].is_held;
         if (is_lost && !is_lost_in_visible_outage(operation)) return Cause::lost_by_writer;
+        // Cyclone DDS gives such a reader no history from a writer that its process already knows.
+        if (reader_.process && reader_.vendor == Vendor::cyclone &&
+            reader_.durability >= Durability::transient &&
+            model_.written(operation) < record_.started)
+            return Cause::shared_position;
         return !announces_log() && may_have_missed_newer(operation) ? Cause::missed_newer
                                                                     : Cause::none;
     }

@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 Time round_trip(const Model& model, const Writer& writer) {
     if (!model.is_simulated()) return 1s;
     if (model.scenario.network == Network::lossy) return 5s;
-    return 30ms + (writer.is_remote ? 2 * model.scenario.link_delay : Time{});
+    return 30ms + (model.is_behind_link(writer) ? 2 * model.scenario.link_delay : Time{});
 }
 
 Time matched_at(const Model& model, std::size_t operation) {
@@ -52,7 +52,7 @@ bool share_clock(const Model& model, std::size_t older, std::size_t newer) {
         model.writer_of(newer).is_remote != is_remote)
         return false;
     // Once a remote writer has ended, its host may have rebooted with another time.
-    return !is_remote ||
+    return !model.is_behind_link(model.writer_of(older)) ||
            model.record_of_writer(newer).life.to >=
                std::min(notice_deadline(model, older), model.record_of_writer(older).life.to);
 }

@@ -114,7 +114,10 @@ std::string_view name(Cause cause) {
         "the newest value is repeated, because an older one may have followed it",
         "the daemon or the link was down",
         "an outage came before the reader's acknowledgement",
-        "a second outage came while the sample waited, unacknowledged, for an earlier owner");
+        "a second outage came while the sample waited, unacknowledged, for an earlier owner",
+        "a power cut may have taken the reader's progress record",
+        "either of two daemons may serve the reader after an outage",
+        "the readers of one Cyclone DDS process share their position in a writer's history");
 }
 
 std::string faults(const Findings& findings) {
@@ -136,8 +139,10 @@ std::string trace(const Scenario& scenario, const Outcome& outcome, const Findin
             out << " (" << key << " is disposed)";
         print_samples(out, outcome.readers[reader].samples);
     }
-    for (const auto& group : outcome.store.value_or(std::vector<std::vector<Sample>>{}))
-        print_samples(out << "store:", group);
+    for (std::size_t daemon = 0; daemon < outcome.stores.size(); ++daemon) {
+        for (const auto& group : outcome.stores[daemon])
+            print_samples(out << (daemon == 0 ? "store:" : "second store:"), group);
+    }
     std::set<std::tuple<Flaw, Cause, std::optional<std::size_t>>> shown;
     for (const Finding& finding : findings) {
         const bool is_first = shown.emplace(finding.flaw, finding.cause, finding.reader).second;

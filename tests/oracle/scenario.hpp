@@ -37,6 +37,13 @@ enum class Network : std::uint8_t {
     two_hosts  // the daemon is on the first host
 };
 
+// On the second of two hosts, or else on a host of its own.
+enum class SecondDaemon : std::uint8_t {
+    none,
+    standby,
+    preferred
+};
+
 struct Topic {
     int keys{0};   // 0: the type has no key
     int depth{1};  // of the contract
@@ -46,10 +53,11 @@ struct Topic {
     bool is_exclusive{false};
     bool is_by_source{false};
     bool has_versions{false};  // a ROS 2 topic whose endpoints announce a type hash
+    bool is_on_disk{false};    // by a rule, also for TRANSIENT writers
     bool operator==(const Topic&) const = default;
 };
 
-// Each endpoint has a process of its own.
+// Each endpoint has a process of its own, except for Reader::process.
 struct Endpoint {
     Vendor vendor{Vendor::cyclone};
     Durability durability{Durability::transient_local};
@@ -79,7 +87,11 @@ struct Writer : Endpoint {
     }
     bool operator==(const Writer&) const = default;
 };
-using Reader = Endpoint;
+
+struct Reader : Endpoint {
+    std::optional<std::size_t> process{};  // the first reader of the process that this one joins
+    bool operator==(const Reader&) const = default;
+};
 
 enum class Change : std::uint8_t {
     write,
@@ -101,11 +113,16 @@ enum class Action : std::uint8_t {
     delete_writer,
     crash_writer,
     start_reader,
-    stop_daemon,
+    stop_daemon,  // the subject is 1 for the second daemon
     kill_daemon,
     start_daemon,
     drop_link,
-    restore_link
+    restore_link,
+    cut_power,       // of a daemon that has its host to itself
+    remove_daemon,   // the second daemon is killed, and never returns
+    reload,          // changes the rule of another topic
+    withdraw_topic,  // a reload takes the topic out of the rules
+    restore_topic
 };
 
 struct Step {
@@ -121,6 +138,7 @@ struct Scenario {
     Network network{Network::clean};
     Time link_delay{500};
     bool is_secured{false};
+    SecondDaemon second_daemon{SecondDaemon::none};
     std::vector<Writer> writers;
     std::vector<Reader> readers;
     std::vector<Operation> operations;

@@ -23,6 +23,7 @@ constexpr std::array vendor_names{"cyclone", "fast_dds"};
 constexpr std::array durability_names{"volatile", "transient_local", "transient", "persistent"};
 constexpr std::array partition_names{"", "p1", "p2", "p1+p2", "p*"};
 constexpr std::array network_names{"clean", "lossy", "reordering", "two_hosts"};
+constexpr std::array second_daemon_names{"", "standby_daemon1", "preferred_daemon1"};
 constexpr std::array change_names{"writes", "disposes", "unregisters"};
 
 struct Phrase {
@@ -40,6 +41,11 @@ constexpr auto phrases = std::to_array<Phrase>({
     {Action::start_daemon, "daemon", "starts"},
     {Action::drop_link, "link", "drops"},
     {Action::restore_link, "link", "returns"},
+    {Action::cut_power, "daemon", "loses_power"},
+    {Action::remove_daemon, "daemon", "vanishes"},
+    {Action::reload, "rules", "reload"},
+    {Action::withdraw_topic, "rules", "drop_topic"},
+    {Action::restore_topic, "rules", "restore_topic"},
 });
 constexpr Time usual_interval = 1ms;  // between the operations of one line
 
@@ -52,12 +58,14 @@ void topic_fields(auto& line, auto& topic) {
     line.flag("exclusive", topic.is_exclusive);
     line.flag("by_source", topic.is_by_source);
     line.flag("versions", topic.has_versions);
+    line.flag("on_disk", topic.is_on_disk);
 }
 
 void world_fields(auto& line, auto& scenario) {
     line.choice(network_names, scenario.network);
     line.value("link_delay=", scenario.link_delay, Scenario{}.link_delay);
     line.flag("secured", scenario.is_secured);
+    line.choice(second_daemon_names, scenario.second_daemon);
     line.value("seed=", scenario.seed, std::uint64_t{0});
     line.value("until=", scenario.until, Time{});
 }
@@ -78,6 +86,11 @@ void writer_fields(auto& line, auto& writer, std::size_t index) {
     line.flag("autodispose", writer.autodispose);
     line.value("program=w", writer.program, index);
     line.reference("database=w", writer.database);
+}
+
+void reader_fields(auto& line, auto& reader) {
+    endpoint_fields(line, reader);
+    line.reference("process=r", reader.process);
 }
 
 // --- Printing
@@ -238,7 +251,9 @@ class ScenarioParser {
             expect(writer.lifespan % 1s == 0s, "a lifespan is whole seconds");
         } else if (phrase->action == Action::start_reader) {
             expect(subject == scenario_.readers.size(), "readers start in the order r0, r1, ...");
-            endpoint_fields(line, scenario_.readers.emplace_back());
+            Reader& reader = scenario_.readers.emplace_back();
+            reader_fields(line, reader);
+            expect(!reader.process || *reader.process < subject, "process names an earlier reader");
         }
         add({at, phrase->action, subject});
     }
@@ -298,7 +313,7 @@ std::string to_text(const Scenario& scenario, const Step& step) {
     line.add(phrase.verb);
     if (step.action == Action::start_writer)
         writer_fields(line, scenario.writers[step.subject], step.subject);
-    if (step.action == Action::start_reader) endpoint_fields(line, scenario.readers[step.subject]);
+    if (step.action == Action::start_reader) reader_fields(line, scenario.readers[step.subject]);
     return line.text;
 }
 

@@ -25,6 +25,7 @@ Scenario without_steps(const Scenario& whole, std::size_t first, std::size_t cou
     RunState state(whole);
     NewIndices writers;
     NewIndices programs;
+    NewIndices readers;
     for (std::size_t index = 0; index < whole.steps.size(); ++index) {
         Step step = whole.steps[index];
         if ((index >= first && index < first + count) || !state.apply(step)) continue;
@@ -39,8 +40,9 @@ Scenario without_steps(const Scenario& whole, std::size_t first, std::size_t cou
             writer.program = programs.try_emplace(writer.program, step.subject).first->second;
             writer.database = renumbered(writer.database, writers);
         } else if (step.action == Action::start_reader) {
-            step.subject = rest.readers.size();
-            rest.readers.push_back(whole.readers[old]);
+            step.subject = readers[old] = rest.readers.size();
+            Reader& reader = rest.readers.emplace_back(whole.readers[old]);
+            reader.process = renumbered(reader.process, readers);
         } else if (step.action == Action::delete_writer || step.action == Action::crash_writer) {
             step.subject = writers.at(old);
         }
@@ -91,6 +93,7 @@ class Shrinker {
 
     void simplify_world() {
         attempt([](Scenario& next) { next.is_secured = false; });
+        attempt([](Scenario& next) { next.second_daemon = SecondDaemon::none; });
         attempt([](Scenario& next) { next.link_delay = Scenario{}.link_delay; });
         attempt([](Scenario& next) { next.network = Network::clean; });
     }
@@ -99,6 +102,7 @@ class Shrinker {
         attempt([](Scenario& next) { next.topic.depth = 1; });
         attempt([](Scenario& next) { next.topic.has_writer_scope = false; });
         attempt([](Scenario& next) { next.topic.has_rule = false; });
+        attempt([](Scenario& next) { next.topic.is_on_disk = false; });
         attempt([](Scenario& next) { next.topic.is_by_source = false; });
         attempt([](Scenario& next) { reset_in_endpoints(next, &Endpoint::partitions); });
         attempt([](Scenario& next) {
@@ -137,6 +141,7 @@ class Shrinker {
         for (std::size_t index = 0; index < best_.readers.size(); ++index) {
             attempt([&](Scenario& next) { next.readers[index].durability = Reader{}.durability; });
             attempt([&](Scenario& next) { next.readers[index].depth = 1; });
+            attempt([&](Scenario& next) { next.readers[index].process.reset(); });
             attempt([&](Scenario& next) { next.readers[index].is_remote = false; });
         }
     }

@@ -12,7 +12,7 @@ void judge_reception(const Model& model, Findings& findings) {
         const bool was_offered =
             model.received(operation) != never ||
             (record.is_held && model.is_kept(operation) && !model.expires(operation));
-        if (was_offered && record.received == never)
+        if (was_offered && std::min(record.received, record.first_seen) == never)
             findings.push_back({Flaw::not_received, Cause::none, {}, operation});
     }
 }
@@ -25,6 +25,7 @@ void judge_instance(const Model& model,
     const bool is_log = model.scenario.topic.depth == keep_all;
     for (auto at = history.rbegin(); at != history.rend(); ++at) {
         const std::size_t operation = *at;
+        if (!is_log && stored.contains(operation)) return;
         if (model.received(operation) == never) continue;
         const bool may_lose = model.is_of_owner(operation) != Answer::yes ||
                               (model.scenario.topic.is_by_source && model.is_overtaken(operation));
@@ -61,13 +62,9 @@ void judge_surplus(const Model& model, const std::vector<Sample>& group, Finding
     }
 }
 
-}  // namespace
-
-void judge_store(const Model& model, Findings& findings) {
-    judge_reception(model, findings);
-    if (!model.outcome.store) return;
+void judge_groups(const Model& model, const StoredGroups& groups, Findings& findings) {
     std::set<std::size_t> stored;
-    for (const std::vector<Sample>& group : *model.outcome.store) {
+    for (const std::vector<Sample>& group : groups) {
         judge_surplus(model, group, findings);
         for (const Sample& sample : group) {
             if (!sample.is_autodispose && !stored.insert(sample.operation).second)
@@ -80,6 +77,14 @@ void judge_store(const Model& model, Findings& findings) {
     }
     for (const auto& [instance, history] : model.histories([](const Writer&) { return true; }))
         judge_instance(model, history, stored, findings);
+}
+
+}  // namespace
+
+void judge_store(const Model& model, Findings& findings) {
+    judge_reception(model, findings);
+    for (const StoredGroups& groups : model.outcome.stores)
+        judge_groups(model, groups, findings);
 }
 
 }  // namespace oracle

@@ -28,6 +28,11 @@ std::string_view why_qos_is_invalid(const Scenario& scenario) {
 
 }  // namespace
 
+bool RunState::has_daemon(std::size_t which) const {
+    return which == 0 ||
+           (which == 1 && scenario_.second_daemon != SecondDaemon::none && !is_second_removed_);
+}
+
 bool RunState::apply(const Operation& operation) {
     const int keys = scenario_.topic.keys;
     if (!live_writers_.contains(operation.writer)) return false;
@@ -53,12 +58,25 @@ bool RunState::apply(const Step& step) {
         case Action::crash_writer:
             return live_writers_.erase(step.subject) > 0;
         case Action::start_reader:
+        case Action::reload:
             return true;
+        case Action::cut_power:
+            if (scenario_.network == Network::two_hosts || !scenario_.topic.is_on_disk)
+                return false;
+            [[fallthrough]];
         case Action::stop_daemon:
         case Action::kill_daemon:
-            return !std::exchange(is_daemon_down_, true);
+            return has_daemon(step.subject) && stopped_daemons_.insert(step.subject).second;
         case Action::start_daemon:
-            return std::exchange(is_daemon_down_, false);
+            return stopped_daemons_.erase(step.subject) > 0;
+        case Action::remove_daemon:
+            if (step.subject != 1 || !has_daemon(1) || has_outage()) return false;
+            is_second_removed_ = true;
+            return true;
+        case Action::withdraw_topic:
+            return !std::exchange(is_withdrawn_, true);
+        case Action::restore_topic:
+            return std::exchange(is_withdrawn_, false);
         case Action::drop_link:
             return scenario_.network == Network::two_hosts && !std::exchange(is_link_down_, true);
         case Action::restore_link:
@@ -74,6 +92,12 @@ std::string_view why_invalid(const Scenario& scenario) {
         if (!state.apply(step)) return "a step is impossible";
     }
     if (state.has_outage()) return "an outage does not end";
+    for (const Reader& reader : scenario.readers) {
+        if (!reader.process) continue;
+        const Reader& first = scenario.readers[*reader.process];
+        if (first.process || first.vendor != reader.vendor || first.is_remote != reader.is_remote)
+            return "process names the first reader of a process with the same vendor and host";
+    }
     return why_qos_is_invalid(scenario);
 }
 

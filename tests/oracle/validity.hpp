@@ -16,15 +16,20 @@ class RunState {
 
     // Applies the step. False: it is impossible now, such as a write of an ended writer.
     [[nodiscard]] bool apply(const Step& step);
-    [[nodiscard]] bool has_outage() const { return is_daemon_down_ || is_link_down_; }
+    [[nodiscard]] bool has_outage() const {
+        return !stopped_daemons_.empty() || is_withdrawn_ || is_link_down_;
+    }
 
   private:
     [[nodiscard]] bool apply(const Operation& operation);
+    [[nodiscard]] bool has_daemon(std::size_t which) const;
 
     const Scenario& scenario_;
     std::set<std::size_t> live_writers_;
     std::set<std::pair<std::size_t, int>> registered_;  // writer and key
-    bool is_daemon_down_{false};
+    std::set<std::size_t> stopped_daemons_;
+    bool is_second_removed_{false};
+    bool is_withdrawn_{false};
     bool is_link_down_{false};
 };
 

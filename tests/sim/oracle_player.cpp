@@ -40,8 +40,9 @@ Config config_of(const oracle::Scenario& scenario) {
         }
         if (topic.has_writer_scope) rule.contract.scope = ContractScope::writer;
     }
+    if (topic.is_on_disk) rule.storage = StorageChoice::disk;
     Config config;
-    if (topic.has_rule || !rule.key.empty()) config.topics = {rule};
+    if (topic.has_rule || topic.is_on_disk || !rule.key.empty()) config.topics = {rule};
     return config;
 }
 
@@ -101,11 +102,15 @@ class ScenarioPlayer {
           outcome_(scenario) {
         if (scenario.network == oracle::Network::two_hosts) world_.use_hosts(2);
         world_.network.host_link.delay = scenario.link_delay;
-        world_.config = config_of(scenario);
+
         if (scenario.is_secured) world_.daemon_credentials = enclaves.daemon;
         world_.applications_describe_types = scenario.topic.keys > 0 && !scenario.is_secured;
-        start_daemon();
-        world_.run(1s);
+        daemons_.resize(scenario.second_daemon == oracle::SecondDaemon::none ? 1 : 2);
+        for (std::size_t which = 0; which < daemons_.size(); ++which) {
+            daemons_[which].received.assign(scenario.operations.size(), oracle::never);
+            start_daemon(which);
+        }
+        world_.run(daemons_.size() == 1 ? 1s : time_to_settle);
         start_ = world_.now();
     }
 
@@ -116,10 +121,15 @@ class ScenarioPlayer {
             perform(step);
         }
         run_to(std::max(elapsed(), scenario_.until) + time_to_settle);
-        world_.daemon().service().check_invariants();
         for (const Publisher& publisher : publishers_)
             note_acknowledgements(publisher);
-        list_store();
+        for (std::size_t index = 0; index < outcome_.operations.size(); ++index)
+            outcome_.operations[index].received =
+                std::max(daemons_.front().received[index], daemons_.back().received[index]);
+        for (std::size_t which = 0; world_.has_daemon(which); ++which) {
+            world_.daemon(which).service().check_invariants();
+            list_store(world_.daemon(which));
+        }
         return std::move(outcome_);
     }
 
@@ -130,7 +140,12 @@ class ScenarioPlayer {
         std::vector<std::size_t> operations{};  // by sequence number, from 1
         bool is_alive{true};
     };
+    struct DaemonState {
+        std::vector<oracle::Time> received;  // by operation
+        bool is_reload_due{false};
+    };
     struct Subscriber {
+        Application* process{nullptr};
         const AppReader* reader{nullptr};
         std::size_t taken{0};
     };
@@ -153,24 +168,82 @@ class ScenarioPlayer {
             case oracle::Action::start_reader:
                 return start_reader(scenario_.readers[step.subject]);
             case oracle::Action::stop_daemon:
-                return world_.end_daemon(Ending::stopped);
+                return world_.end_daemon(Ending::stopped, step.subject);
             case oracle::Action::kill_daemon:
-                return world_.end_daemon(Ending::killed);
+                return world_.end_daemon(Ending::killed, step.subject);
             case oracle::Action::start_daemon:
-                return start_daemon();
+                return start_daemon(step.subject);
+            case oracle::Action::cut_power:
+                return cut_power(step.subject);
+            case oracle::Action::remove_daemon:
+                return remove_daemon(step.subject);
+            case oracle::Action::reload:
+                return toggle_exclusion("other");
+            case oracle::Action::withdraw_topic:
+            case oracle::Action::restore_topic:
+                return toggle_exclusion(topic_name(scenario_.topic));
             case oracle::Action::drop_link:
             case oracle::Action::restore_link:
                 world_.network.host_link.is_up = step.action == oracle::Action::restore_link;
         }
     }
 
-    void start_daemon() {
+    void configure(std::size_t which) {
+        world_.config = config_of(scenario_);
+        if (daemons_.size() > 1 &&
+            (which == 1) == (scenario_.second_daemon == oracle::SecondDaemon::preferred))
+            ++world_.config.replay.priority;
+        for (const std::string& topic : excluded_) {
+            TopicRule& rule = *world_.config.topics.emplace(world_.config.topics.begin());
+            rule.topic = topic;
+            rule.serve = ServeKind::never;
+            rule.origin = "durabilityd.yaml:1";
+        }
+        daemons_[which].is_reload_due = false;
+    }
+
+    void toggle_exclusion(const std::string& topic) {
+        if (excluded_.erase(topic) == 0) excluded_.insert(topic);
+        for (DaemonState& daemon : daemons_)
+            daemon.is_reload_due = true;
+    }
+
+    // A daemon takes a reload only once it is ready.
+    void reload_if_due() {
+        for (std::size_t which = 0; which < daemons_.size(); ++which) {
+            if (!daemons_[which].is_reload_due || !world_.has_daemon(which) ||
+                !world_.daemon(which).service().serving())
+                continue;
+            configure(which);
+            if (tampering_.before_reload) tampering_.before_reload(world_);
+            std::ignore = world_.reload(which);
+        }
+    }
+
+    // What came during the last syncs counts as received only if it was acknowledged.
+    void cut_power(std::size_t which) {
+        const Duration unsynced = 3 * world_.daemon(which).sync_delay;
+        for (oracle::Time& received : daemons_[which].received) {
+            if (received > elapsed() - unsynced) received = oracle::never;
+        }
+        world_.restart_machine(which);
+    }
+
+    // After the lease, only what the remaining daemon has received matters.
+    void remove_daemon(std::size_t which) {
+        world_.end_daemon(Ending::killed, which);
+        std::ranges::replace(
+            daemons_[which].received, oracle::never, elapsed() + oracle::daemon_lease);
+    }
+
+    void start_daemon(std::size_t which) {
+        configure(which);
         if (tampering_.before_start) tampering_.before_start(world_);
-        SimDaemon& daemon = world_.start_daemon();
+        SimDaemon& daemon = world_.start_daemon(which);
         daemon.on_completion = tampering_.completion;
-        daemon.on_command = [this](store::Command& command) {
+        daemon.on_command = [this, which](store::Command& command) {
             if (const auto* append = std::get_if<store::Append>(&command))
-                note_receptions(append->batch);
+                note_receptions(daemons_[which], append->batch);
             if (tampering_.command) tampering_.command(command);
         };
     }
@@ -211,7 +284,9 @@ class ScenarioPlayer {
     void start_reader(const oracle::Reader& reader) {
         EndpointChoice choice = choice_of(scenario_.topic, reader);
         choice.adjust = [&](auto& data) { set_topic_policies(scenario_.topic, data.qos); };
-        subscribers_.push_back({&world_.create_reader(start_process(reader), choice)});
+        Application& process =
+            reader.process ? *subscribers_[*reader.process].process : start_process(reader);
+        subscribers_.push_back({&process, &world_.create_reader(process, choice)});
     }
 
     [[nodiscard]] InstanceChange change_of(std::size_t index) const {
@@ -249,34 +324,39 @@ class ScenarioPlayer {
             .operation = found->second, .is_autodispose = time != found->first, .at = elapsed()};
     }
 
-    void note_reception(std::size_t operation, oracle::Time time) {
-        oracle::Time& received = outcome_.operations[operation].received;
-        if (received == oracle::never) received = time;
+    // `receiver` is null unless one daemon is known to have the operation from its writer.
+    void note_reception(DaemonState* receiver, std::size_t operation, oracle::Time time) {
+        oracle::Time& first_seen = outcome_.operations[operation].first_seen;
+        if (first_seen == oracle::never) first_seen = time;
+        if (receiver != nullptr && receiver->received[operation] == oracle::never)
+            receiver->received[operation] = time;
     }
 
-    void note_receptions(const store::AppendBatch& batch) {
+    void note_receptions(DaemonState& daemon, const store::AppendBatch& batch) {
         for (const store::AppendBatch::Entry& entry : batch.entries()) {
             if (entry.kind != store::AppendBatch::Kind::sample) continue;
             if (const auto sample = identify(entry.meta.source_timestamp))
-                note_reception(sample->operation, elapsed());
+                note_reception(
+                    entry.must_be_newest ? nullptr : &daemon, sample->operation, elapsed());
         }
     }
 
     // What the daemon acknowledged counts as received, even if it never reached the store.
     void note_acknowledgements(const Publisher& publisher) {
+        DaemonState* const receiver = daemons_.size() == 1 ? &daemons_.front() : nullptr;
         std::int64_t number = 0;
         for (const std::size_t operation : publisher.operations) {
             const auto& delivered = publisher.writer->delivered();
             if (const auto found = delivered.find(++number); found != delivered.end())
-                note_reception(operation, since_start(found->second));
+                note_reception(receiver, operation, since_start(found->second));
             if (publisher.is_alive && publisher.writer->holds(number))
                 outcome_.operations[operation].is_held = true;
         }
     }
 
-    void list_store() {
-        auto& groups = outcome_.store.emplace();
-        for (const auto& retained : world_.daemon().retained()) {
+    void list_store(SimDaemon& daemon) {
+        auto& groups = outcome_.stores.emplace_back();
+        for (const auto& retained : daemon.retained()) {
             std::vector<oracle::Sample>& group = groups.emplace_back();
             for (const store::ListedSample& listed : retained) {
                 if (const auto sample = identify(listed.source_timestamp)) group.push_back(*sample);
@@ -312,10 +392,16 @@ class ScenarioPlayer {
     void run_to(Duration time) {
         const auto take_all = [this] {
             for (std::size_t index = 0; index < subscribers_.size(); ++index) {
-                auto& [reader, taken] = subscribers_[index];
-                while (taken < reader->count())
-                    take(reader->received[taken++], outcome_.readers[index]);
+                auto& [process, reader, taken] = subscribers_[index];
+                const bool is_skipped =
+                    tampering_.skips_siblings && scenario_.readers[index].process;
+                for (; taken < reader->count(); ++taken) {
+                    const Delivered& delivered = reader->received[taken];
+                    if (!is_skipped || !delivered.replayed)
+                        take(delivered, outcome_.readers[index]);
+                }
             }
+            reload_if_due();
             return false;
         };
         std::ignore = world_.run_until(take_all, start_.mono + time - world_.now().mono);
@@ -327,6 +413,8 @@ class ScenarioPlayer {
     World world_;
     Now start_{};
     oracle::Outcome outcome_;
+    std::vector<DaemonState> daemons_;
+    std::set<std::string> excluded_;  // the topics with `serve: never`
     std::vector<Publisher> publishers_;
     std::vector<Subscriber> subscribers_;
     std::map<oracle::Time, std::size_t> by_time_;

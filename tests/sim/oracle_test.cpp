@@ -1,6 +1,7 @@
 // Generated and written-out scenarios over all QoS, judged by the reference model of tests/oracle.
 // tests/README.md has the switches that trace, print and shrink a scenario.
 #include "oracle/ceilings.hpp"
+#include "oracle/disturbances.hpp"
 #include "oracle/generator.hpp"
 #include "oracle/report.hpp"
 #include "oracle/scenario_text.hpp"
@@ -64,6 +65,20 @@ oracle::Findings examine(const oracle::Scenario& scenario, const Enclaves& encla
     return findings;
 }
 
+// Checks that no seed's scenario has a fault, after `vary` has changed it.
+oracle::Tally play_seeds(std::uint64_t usual, const auto& vary) {
+    const Enclaves enclaves;
+    oracle::Tally tally;
+    run_schedules(usual, [&](std::uint64_t seed) {
+        const oracle::Scenario scenario = vary(oracle::generate(seed, oracle::Stage::simulator));
+        const oracle::Findings findings = examine(scenario, enclaves);
+        tally.add(scenario, findings);
+        return oracle::faults(findings);
+    });
+    fmt::print("{}", tally.table());
+    return tally;
+}
+
 std::set<std::filesystem::path> chosen_files() {
     const char* const chosen = std::getenv("DURABILITYD_SIM_FILE");
     const std::filesystem::path path =
@@ -90,6 +105,21 @@ bool is_caught(Flaw flaw,
         if (has_flaw && faults_of(scenario, enclaves).empty()) return true;
     }
     return false;
+}
+
+// The same for one scenario, in which a writer leaves a log of three samples before `steps`.
+bool is_caught_in(const std::string& steps, Flaw flaw, const Tampering& tampering) {
+    const oracle::Scenario scenario = oracle::parse_scenario(R"(
+        topic keep_all rule on_disk
+        0 w0 starts keep_all
+        1 w0 writes 0 0 0
+        2 w0 exits
+        )" + steps);
+    const Enclaves enclaves;
+    CHECK(faults_of(scenario, enclaves) == "");
+    return std::ranges::any_of(
+        oracle::judge(scenario, play_scenario(scenario, enclaves, tampering)),
+        [&](const oracle::Finding& one) { return one.flaw == flaw && one.is_fault(); });
 }
 
 // Whether the ceilings alone reveal the tampering, through findings that have an excuse.
@@ -138,16 +168,18 @@ Tampering listing(void (*change)(store::ListedSample&)) {
 
 TEST_CASE("oracle: every reader and the store end as the model says",
           "[oracle][scenarios][generator]") {
-    const Enclaves enclaves;
-    oracle::Tally tally;
-    run_schedules(1'000, [&](std::uint64_t seed) {
-        const oracle::Scenario scenario = oracle::generate(seed, oracle::Stage::simulator);
-        const oracle::Findings findings = examine(scenario, enclaves);
-        tally.add(scenario, findings);
-        return oracle::faults(findings);
-    });
-    fmt::print("{}", tally.table());
-    CHECK(oracle::above_ceilings(tally) == "");
+    CHECK(oracle::above_ceilings(play_seeds(1'000, std::identity{})) == "");
+}
+
+TEST_CASE("oracle: the model holds with reloads and power cuts",
+          "[oracle][interrupted][generator]") {
+    play_seeds(35, oracle::interrupt);
+}
+
+// In no tier, because the daemon fails some of these scenarios; see tests/README.md.
+TEST_CASE("oracle: the model holds with reloads, power cuts, two daemons and shared processes",
+          "[.][disturbed]") {
+    play_seeds(500, oracle::disturb);
 }
 
 TEST_CASE("oracle: no written-out scenario has a fault", "[oracle][named]") {
@@ -300,6 +332,52 @@ TEST_CASE("oracle: catches a daemon that sends only the newest sample of a histo
                std::ranges::none_of(scenario.steps, ends);
     }));
     CHECK(exceeds_a_ceiling(tampering));
+}
+
+TEST_CASE("oracle: catches a reload that trims the history", "[oracle][injected]") {
+    const Tampering tampering{.before_reload = [](World& world) {
+        world.config.topics.back().contract.history = ContractHistory::keep_last;
+        world.config.topics.back().contract.depth = 1;
+    }};
+    CHECK(is_caught_in("3 rules reload\n 4 r0 starts keep_all", Flaw::hole, tampering));
+}
+
+TEST_CASE("oracle: catches a reload that does not put a topic back", "[oracle][injected]") {
+    const Tampering tampering{
+        .before_reload = [](World& world) { world.config.topics.back().serve = ServeKind::never; }};
+    CHECK(is_caught_in(
+        "30 rules drop_topic\n 31 r0 starts\n 32 rules restore_topic", Flaw::absent, tampering));
+}
+
+TEST_CASE("oracle: catches a daemon that acknowledges without a sync", "[oracle][injected]") {
+    const Tampering tampering{
+        .before_start = [](World& world) { world.config.store.sync.policy = SyncPolicy::none; },
+        .before_reload = [](World& world) { world.daemon().disk_hangs = true; }};
+    const std::string writes = "3 w1 starts\n 4 rules reload\n 5 w1 writes 0\n 6 w1 exits\n";
+    CHECK(is_caught_in(
+        writes + "7 daemon loses_power\n 20 daemon starts", Flaw::not_stored, tampering));
+    CHECK_FALSE(
+        is_caught_in(writes + "7 daemon crashes\n 20 daemon starts", Flaw::not_stored, tampering));
+}
+
+TEST_CASE("oracle: catches two daemons that both serve a reader", "[oracle][injected]") {
+    const Tampering tampering{.before_reload = [](World& world) { world.cut(0, 1); }};
+    CHECK(is_caught_in(
+        "world standby_daemon1\n 3 rules reload\n 60 r0 starts", Flaw::duplicate, tampering));
+}
+
+TEST_CASE("oracle: catches a standby daemon that does not take over", "[oracle][injected]") {
+    const Tampering tampering{
+        .before_start = [](World& world) { world.config.network_lease = 1h; }};
+    CHECK(is_caught_in(
+        "world preferred_daemon1\n 3 r0 starts\n 20 daemon1 vanishes\n 60 r1 starts process=r0",
+        Flaw::absent,
+        tampering));
+}
+
+TEST_CASE("oracle: catches a daemon that serves one reader of a process", "[oracle][injected]") {
+    CHECK(is_caught_in(
+        "3 r0 starts\n 4 r1 starts process=r0", Flaw::absent, {.skips_siblings = true}));
 }
 
 }  // namespace oracle_test

@@ -1,4 +1,5 @@
 // The text form of the oracle's scenarios, and their shrinker.
+#include "oracle/disturbances.hpp"
 #include "oracle/generator.hpp"
 #include "oracle/scenario_text.hpp"
 #include "oracle/shrinker.hpp"
@@ -18,6 +19,9 @@ TEST_CASE("scenario text: a generated scenario is read back unchanged", "[oracle
         const Scenario scenario = generate(seed, Stage::simulator);
         INFO(to_text(scenario));
         CHECK(parse_scenario(to_text(scenario)) == scenario);
+        const Scenario disturbed = disturb(scenario);
+        CHECK(disturbed != scenario);
+        CHECK(parse_scenario(to_text(disturbed)) == disturbed);
     }
 }
 

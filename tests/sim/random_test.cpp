@@ -661,10 +661,6 @@ TEST_CASE("schedules in which a reader once had too little or too much") {
     }
 }
 
-TEST_CASE("and so it is while the topic is taken out of the rules and put back", "[generator]") {
-    play(500, {488, 4.2, 1'500}, [](std::uint64_t) { return Ingredients{.reloads = true}; });
-}
-
 TEST_CASE("and so it is while disks stall, the power fails and what is gone expires",
           "[generator]") {
     play(500, {485, 5.0, 1'500}, [](std::uint64_t seed) {

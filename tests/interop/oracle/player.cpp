@@ -157,6 +157,8 @@ class Player {
             case oracle::Action::drop_link:
             case oracle::Action::restore_link:
                 throw std::runtime_error("stock peers have no link to drop");
+            default:
+                throw std::runtime_error("only the simulator plays disturbances");
         }
     }
 
