@@ -57,7 +57,7 @@ struct Topic {
     bool operator==(const Topic&) const = default;
 };
 
-// Each endpoint has a process of its own, except for Reader::process.
+// Each endpoint has a process of its own, unless `process` is set.
 struct Endpoint {
     Vendor vendor{Vendor::cyclone};
     Durability durability{Durability::transient_local};
@@ -65,6 +65,8 @@ struct Endpoint {
     Partitions partitions{Partitions::none};
     int version{0};
     bool is_remote{false};  // on the second host
+    // Of a reader that joins a process: the first reader there.
+    std::optional<std::size_t> process{};
     bool operator==(const Endpoint&) const = default;
 };
 
@@ -87,11 +89,7 @@ struct Writer : Endpoint {
     }
     bool operator==(const Writer&) const = default;
 };
-
-struct Reader : Endpoint {
-    std::optional<std::size_t> process{};  // the first reader of the process that this one joins
-    bool operator==(const Reader&) const = default;
-};
+using Reader = Endpoint;
 
 enum class Change : std::uint8_t {
     write,

@@ -104,7 +104,7 @@ class Generator {
 
     std::size_t start_reader(Vendor vendor) {
         const std::size_t index = story_.scenario.readers.size();
-        story_.scenario.readers.push_back({endpoint_of(vendor)});
+        story_.scenario.readers.push_back(endpoint_of(vendor));
         if (vendor == Vendor::fast_dds) fast_dds_readers_.insert(index);
         add(Action::start_reader, index);
         return index;
