@@ -100,7 +100,7 @@ void DomainService::complete(store::Completion completion, Now now) {
         ingest_->writers().on_forgotten(*forgotten);
     } else if (const auto* copied = std::get_if<store::WriterCopied>(&completion)) {
         ingest_->moves().on_copied(*copied, now);
-        replay_->on_writer_moved(copied->source_writer, now);
+        replay_->on_writer_unconfined(copied->source_writer, now);
     } else if (auto* kept = std::get_if<store::GroupKept>(&completion)) {
         topics_->on_group_kept(*kept, now);
     } else if (auto* backlog = std::get_if<store::GroupBacklog>(&completion)) {
@@ -221,7 +221,11 @@ void DomainService::on_ingest_event(const participant::ParticipantEvent& event, 
         // announced until a crash is known.
         ingest_->look_for_crashes(now.mono);
     } else if (const auto* moved = std::get_if<discovery::ParticipantChanged>(&event)) {
-        ingest_->on_participant_changed(moved->data.guid.prefix, now);
+        for (const auto& [writer, source] :
+             ingest_->on_participant_changed(moved->data.guid.prefix, now)) {
+            replay_->on_writer_found(writer, now);
+            replay_->on_writer_unconfined(source, now);
+        }
     } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
         ingest_->on_participant_lost(*gone);
         launches_->on_lost(*gone, now.mono);
@@ -284,13 +288,7 @@ void DomainService::turn(Now now) {
     for (const discovery::EndpointData& stream : ingest_->take_streams(now.mono))
         topics_->on_stream(group_key(stream).topic, now);
     topics_->on_writers_admitted(ingest_->admit_waiting(now), now);
-    if (serving()) {
-        const std::vector<discovery::EndpointData> moved = ingest_->move_writers(now);
-        topics_->on_writers_admitted(moved, now);
-        // The source may have samples in its new group already, which had seemed confined too.
-        for (const discovery::EndpointData& writer : moved)
-            replay_->on_writer_moved(writer.persistence_guid.value_or(writer.guid), now);
-    }
+    if (serving()) topics_->on_writers_admitted(ingest_->move_writers(now), now);
     for (const auto& [group, writer] : ingest_->recorder().take_keyless())
         types_->on_keyless_sample(*group, writer, now);
     ingest_->flush(now);

@@ -95,7 +95,8 @@ void Ingest::on_writer_changed(const discovery::EndpointData& writer, Now now) {
     on_writer_found(writer, now);
 }
 
-void Ingest::on_participant_changed(const GuidPrefix& participant, Now now) {
+std::map<Guid, Guid> Ingest::on_participant_changed(const GuidPrefix& participant, Now now) {
+    std::map<Guid, Guid> unconfined;
     admission_.invalidate();
     const auto& writers = participant_.sedp().writers();
     for (auto at = writers.lower_bound({participant, {}});
@@ -105,12 +106,15 @@ void Ingest::on_participant_changed(const GuidPrefix& participant, Now now) {
         if (group == nullptr) continue;
         SourceWriter& writer = group->writers.at(at->first);
         const discovery::Location location = location_of(participant_.spdp(), at->second);
+        if (writer.location.is_confined && !location.is_confined && !group->meta.key.stays_on_host)
+            unconfined.emplace(at->first, writer.source);
         if (std::exchange(writer.location, location) == location) continue;
         const bool moves = group->meta.key.stays_on_host && !location.is_confined;
         if (moves) moves_.begin(group->meta.key.topic, writer.source);
         writers_.on_described(at->first);
         if (!moves) on_writer_changed(at->second, now);
     }
+    return unconfined;
 }
 
 std::vector<discovery::EndpointData> Ingest::move_writers(Now now) {

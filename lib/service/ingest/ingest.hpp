@@ -33,7 +33,9 @@ class Ingest {
     void on_writer_found(const discovery::EndpointData& writer, Now now);
     void on_writer_changed(const discovery::EndpointData& writer, Now now);
     // The participant's location may have changed.
-    void on_participant_changed(const GuidPrefix& participant, Now now);
+    // Returns the writers that no longer seem confined and stay in their group, with their sources.
+    [[nodiscard]] std::map<Guid, Guid> on_participant_changed(const GuidPrefix& participant,
+                                                              Now now);
     // Nothing: the writer was not recorded, or its end is deferred (WriterTable::defer_end()).
     std::optional<EndedWriter> on_writer_lost(const discovery::WriterLost& lost, Now now);
     void on_participant_lost(const discovery::ParticipantLost& lost) { lost_[lost.prefix] = lost; }

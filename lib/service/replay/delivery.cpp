@@ -320,10 +320,10 @@ void Delivery::on_writer_ended(const EndedWriter& ended, MonoTime now) {
     }
 }
 
-void Delivery::on_writer_moved(const Guid& source, MonoTime now) {
+void Delivery::on_writer_unconfined(const Guid& source, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
         if (reader.wants_history() && !reader.location.is_local)
-            reader.settling.on_moved(scope(reader, now), source);
+            reader.settling.on_writer_unconfined(scope(reader, now), source);
     }
 }
 

@@ -48,7 +48,7 @@ class Delivery {
     // The caller probes the readers, and on_reader_answered() follows.
     void on_writer_ended(const EndedWriter& ended, MonoTime now);
     // The source had seemed confined to this host, and its samples are now for other hosts too.
-    void on_writer_moved(const Guid& source, MonoTime now);
+    void on_writer_unconfined(const Guid& source, MonoTime now);
     // `superseded` of the samples in the reader's window were dropped for the live one.
     void on_live(const Guid& reader, const LiveSample& live, std::size_t superseded);
     // No reader has the samples of these writers.

@@ -113,9 +113,9 @@ void Replay::on_writer_ended(const EndedWriter& ended, Now now) {
         delivery->on_writer_ended(ended, now.mono);
 }
 
-void Replay::on_writer_moved(const Guid& source, Now now) {
+void Replay::on_writer_unconfined(const Guid& source, Now now) {
     for (Delivery* delivery : deliveries_.wake_topic(publishers_.sources().life_of(source).topic))
-        delivery->on_writer_moved(source, now.mono);
+        delivery->on_writer_unconfined(source, now.mono);
 }
 
 void Replay::on_put(const ServedGroup& group, std::span<const Guid> sources, bool is_new) {

@@ -44,7 +44,7 @@ class Replay {
     void on_writer_found(const Guid& writer, Now now);
     void on_writer_answered(const Guid& writer, SequenceRange held, Now now);
     void on_writer_ended(const EndedWriter& ended, Now now);
-    void on_writer_moved(const Guid& source, Now now);
+    void on_writer_unconfined(const Guid& source, Now now);
     void on_live(const LiveSample& live, Now now) { fetcher_.on_live(live, now.mono); }
     void on_copied(const CopiedSource& copied) { copied_.push_back(copied); }
     // A put has brought the samples of these writers, or has opened them to confined readers.

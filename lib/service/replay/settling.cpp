@@ -220,7 +220,7 @@ void Settling::on_unconfined(const Guid& source, bool is_overtaken) {
     doubts_.order.summary = 0;
 }
 
-void Settling::on_moved(const ReaderScope& scope, const Guid& source) {
+void Settling::on_writer_unconfined(const ReaderScope& scope, const Guid& source) {
     on_unconfined(source, served_ != MonoTime::min());
     if (scope.decider().has_windows() && !scope.reader.was_served_before())
         doubts_.add(source, {}, resend_after_move);

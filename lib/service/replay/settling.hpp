@@ -32,8 +32,8 @@ class Settling {
     // The reader had seemed confined to its host, so it may have the source's history after all.
     // `is_overtaken`: the daemon has sent values without regard to that source.
     void on_unconfined(const Guid& source, bool is_overtaken);
-    // Likewise for the source, whose samples have moved into a group that the reader matches.
-    void on_moved(const ReaderScope& scope, const Guid& source);
+    // Likewise for the source, which had seemed confined and now reaches the reader.
+    void on_writer_unconfined(const ReaderScope& scope, const Guid& source);
     // The daemon sends a value, in the round of `sender`: the same reader with any group.
     // `is_outdated`: only a sibling reader needs the value.
     void on_sent(const LateReader& sender, const store::ListedSample& value, bool is_outdated);
