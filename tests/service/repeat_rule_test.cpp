@@ -81,6 +81,9 @@ TEST_CASE("each reason for a repeat has its exceptions") {
              s.order().replayed = {store::unkeyed_instance};
          }},
         {"a writer has ended unseen", "SU", [](Scene& s) { s.input.gaps.unheard_after = 12; }},
+        {"that writer was behind the reader's link",
+         "S",
+         [](Scene& s) { s.input.gaps = {.unheard_after = 12, .is_behind_link = true}; }},
         {"timestamps and arrivals disagree",
          "SU",
          [](Scene& s) {

@@ -129,6 +129,20 @@ TEST_CASE_METHOD(Bench, "a short outage is reported if a writer may have dropped
     CHECK(settling.assumption().empty() != has_written);
 }
 
+TEST_CASE_METHOD(Bench, "a goodbye while only the reader is silent keeps no value back") {
+    group.meta.contract.history = ContractHistory::keep_last;
+    reader.location.is_local = false;
+    progress.note_arrivals(7, now.mono);
+    match();
+    run(2s);
+    const Outage outage{now.mono};
+    settling.on_end(scope(), {&group, source_id, source_id, now.mono, true});
+    group.writers.clear();
+    now.mono += 3s;
+    settling.on_reader_answered(scope(), outage);
+    CHECK(search().gaps.unheard_after == 0);
+}
+
 TEST_CASE_METHOD(Bench, "crash cover trusts a live writer without a window") {
     group.policy.outlives = ServePolicy::Outlives::crash;
     match();

@@ -3,34 +3,39 @@
 // it has done so. Pure.
 #pragma once
 
-#include "model/sample.hpp"
+#include "base/time.hpp"
+#include "model/guid.hpp"
 
 #include <algorithm>
 #include <cstddef>
 #include <map>
-#include <set>
 #include <utility>
 
 namespace durability::service {
 
 class CutOffWriters {
   public:
-    // The writer was cut off if the reader's next answer ends an outage.
-    void suspect(const Guid& writer) { suspects_.insert(writer); }
+    // The writer was cut off if the reader's next answer ends an outage. `exited`: when the daemon
+    // got the writer's goodbye, if it did.
+    void suspect(const Guid& writer, MonoTime exited = MonoTime::max()) {
+        suspects_[writer] = exited;
+    }
     void on_no_outage() { suspects_.clear(); }
-    // `last`: the store's last arrival at the end of the outage.
-    void on_outage(Arrival last) {
-        for (const Guid& writer : std::exchange(suspects_, {}))
-            unanswered_[writer] = last;
-        if (unanswered_.size() > most_writers) unanswered_ = {{Guid{}, last}};
+    // The link has returned within `probe_interval` before `end`. An earlier goodbye shows that
+    // only the reader was silent, or that the writer had ended before the outage.
+    void on_outage(MonoTime end, Duration probe_interval = {}) {
+        for (const auto& [writer, exited] : std::exchange(suspects_, {})) {
+            if (exited >= end - probe_interval) unanswered_[writer] = end;
+        }
+        if (unanswered_.size() > most_writers) unanswered_ = {{Guid{}, end}};
     }
     void on_answer(const Guid& writer) { unanswered_.erase(writer); }
 
-    // See StoreGaps::unheard_after.
-    [[nodiscard]] Arrival unheard_after() const {
-        Arrival last = 0;
-        for (const auto& [writer, arrival] : unanswered_)
-            last = std::max(last, arrival);
+    // The end of the last outage after which a writer has not answered. min(): all have.
+    [[nodiscard]] MonoTime unheard_until() const {
+        MonoTime last = MonoTime::min();
+        for (const auto& [writer, end] : unanswered_)
+            last = std::max(last, end);
         return last;
     }
 
@@ -38,8 +43,8 @@ class CutOffWriters {
     // More writers become one entry, which no answer removes.
     static constexpr std::size_t most_writers = 256;
 
-    std::set<Guid> suspects_;
-    std::map<Guid, Arrival> unanswered_;
+    std::map<Guid, MonoTime> suspects_;
+    std::map<Guid, MonoTime> unanswered_;
 };
 
 }  // namespace durability::service

@@ -104,6 +104,12 @@ void Settling::on_matched(const ReaderScope& scope, const SourceWriter& writer) 
         doubts_.order.overtaken.insert(guid);
         doubts_.order.has_false_disposes = true;
     }
+    // A writer that returns with the reader may end before it has said what it wrote meanwhile.
+    if (scope.reader.was_cut_off && is_beside_remote_reader(scope, *pair) &&
+        scope.reader.state == LateReader::State::waiting && !scope.reader.has_decided) {
+        cut_off_.suspect(guid);
+        cut_off_.on_outage(scope.reader.appeared);
+    }
     // The reader may have discovered the writer before the daemon did; see check_backlogs().
     if (served_ != MonoTime::min() && writer.samples == 0) {
         unchecked_.insert(guid);
@@ -140,7 +146,8 @@ void Settling::on_answer(const Guid& writer, SequenceRange held, MonoTime now) {
 void Settling::on_end(const ReaderScope& scope, const EndedWriter& ended) {
     if (const auto pair = pairs_.find(ended.writer); pair != pairs_.end()) {
         pair->second.on_end(ended, doubts_);
-        if (is_beside_remote_reader(scope, pair->second)) cut_off_.suspect(ended.writer);
+        if (is_beside_remote_reader(scope, pair->second))
+            cut_off_.suspect(ended.writer, ended.has_exited ? ended.last_heard : MonoTime::max());
     }
     if (ended.disposes_after) autodisposing_.erase(ended.source);  // the store has the disposes
     if (ended.group != &scope.group) return;
@@ -172,7 +179,7 @@ bool Settling::on_reader_answered(const ReaderScope& scope, std::optional<Outage
         return !ended.empty() || !unchecked_.empty();
     }
     open_outage_windows(scope, *outage);
-    cut_off_.on_outage(scope.progress.arrival_at(scope.now));
+    cut_off_.on_outage(scope.now, 2 * (is_long ? Timing::unreachable : Timing::probe_answer));
     return true;
 }
 

@@ -64,7 +64,7 @@ class Settling {
     [[nodiscard]] const Doubts& doubts() const { return doubts_; }
     [[nodiscard]] const Doubts& round_doubts() const { return round_doubts_; }
     [[nodiscard]] const std::map<Guid, Pair>& pairs() const { return pairs_; }
-    [[nodiscard]] Arrival unheard_after() const { return cut_off_.unheard_after(); }
+    [[nodiscard]] MonoTime unheard_until() const { return cut_off_.unheard_until(); }
     // Whether the writer appeared after the daemon's last values, and has shown no earlier sample.
     [[nodiscard]] bool is_after_replay(const SourceWriter& writer) const {
         return writer.appeared > served_ && !round_doubts_.order.overtaken.contains(writer.source);

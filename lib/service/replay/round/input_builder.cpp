@@ -18,15 +18,22 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
     if (has_frames(scope.group) || discovery::ignores_older_values(reader.data) ||
         !(is_keep_last || reader.rule.drops_older()))
         return;
-    Arrival& unheard_after = input.gaps.unheard_after = reader.settling.unheard_after();
-    if (!reader.was_served_before()) return;
+    std::optional<MonoTime> until;
+    MonoTime link_returned = reader.settling.unheard_until();
     for (const auto& [source, state] : input.writers) {
-        if (!state.ended_unseen) continue;
-        // A writer beside the reader may have written until the link returned.
-        const MonoTime until = state.was_beside_reader ? reader.appeared : *state.ended_unseen;
-        unheard_after = std::max(unheard_after, scope.progress.arrival_at(until));
-        if (state.was_beside_reader) input.reader.left_at = reader.request.left_at;
+        if (!reader.was_served_before()) break;
+        until = std::max(until, state.ended_unseen);
+        if (state.was_beside_reader && reader.was_cut_off)
+            link_returned = std::max(link_returned, reader.appeared);
     }
+    // A writer beside the reader may have written until the link returned. The backlogs that arrive
+    // just afterwards are no newer.
+    if (link_returned != MonoTime::min()) {
+        until = std::max(until, std::optional(after(link_returned, Timing::periodic_repair)));
+        input.reader.left_at = reader.request.left_at;
+        input.gaps.is_behind_link = true;
+    }
+    if (until) input.gaps.unheard_after = scope.progress.arrival_at(*until);
 }
 
 // The writers of the group's stored samples.

@@ -24,10 +24,14 @@ class RepeatCheck {
         if (!is_newest_value() || !may_be_sent() || is_safe_from_older_values()) return false;
         if (daemon_sent_older()) return true;
         const bool risks_missed = may_overwrite_missed(sample_, round_);
-        // After a value of the daemon's, the reader has no missed one left to lose.
-        if (daemon_may_have_sent_older()) return !risks_missed || order_.replayed.contains(series_);
-        if (risks_missed || may_overwrite_unheard(sample_, round_) || has_disputed_order())
-            return false;
+        const bool risks_unheard = may_overwrite_unheard(sample_, round_);
+        if (daemon_may_have_sent_older()) {
+            // After a recent value of the daemon's, the reader has no unstored one left to lose.
+            // Behind a failed link, the daemon's value is more likely the earlier of the two.
+            return order_.replayed.contains(series_) ||
+                   !(risks_missed || (risks_unheard && round_.input().gaps.is_behind_link));
+        }
+        if (risks_missed || risks_unheard || has_disputed_order()) return false;
         return std::ranges::any_of(order_.competing, [this](const Guid& source) {
             return writer_may_have_sent_older(source);
         });
