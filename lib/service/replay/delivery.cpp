@@ -205,7 +205,7 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
     }
     reader.location = announced.location;
     // A daemon that restarts within its lease has missed at most the samples of that time.
-    if (announced.is_daemon() &&
+    if (announced.is_daemon() && reader.wants_history() &&
         std::exchange(reader.daemon_run, announced.daemon_run) != announced.daemon_run)
         reader.settling.on_absence(scope(reader, now),
                                    progress_.arrival_at(now - context_.config.network_lease));
