@@ -3,6 +3,7 @@
 
 #include "base/invariant.hpp"
 #include "base/text.hpp"
+#include "service/replay/shared_position.hpp"
 
 #include <fmt/format.h>
 
@@ -21,14 +22,6 @@ constexpr std::string_view other_type =
     "them";
 constexpr std::string_view cure_of_other_type =
     "publish the topic again with the subscriber's version of the message type";
-
-// Whether the process can do without an empty first HEARTBEAT. A reader that does not request
-// history needs one; the other readers take it for the end of their history.
-bool all_ask(const std::map<Guid, LateReader>& readers) {
-    return std::ranges::all_of(readers, [](const auto& entry) {
-        return !entry.second.wants_history() || entry.second.asks_for_history();
-    });
-}
 
 }  // namespace
 
@@ -125,7 +118,7 @@ void Delivery::add_reader(LateReader added, Now now) {
     for (const LateReader* sibling : readers_in(State::waiting))
         reader.siblings_until = std::max(reader.siblings_until, sibling->siblings_until);
     // Sibling readers may have begun before this one was discovered.
-    if (reader.shares_position() && all_ask(readers_))
+    if (reader.shares_position() && all_ask_for_history(readers_))
         actions_.emplace_back(action::ExpectSingleReader{});
     // The link to another host may have come up just now. Writers that keep no history may be
     // behind it.
@@ -370,7 +363,7 @@ void Delivery::on_saved(std::uint64_t ticket, MonoTime now) {
     ticket_ = 0;
     const std::vector<LateReader*> recorded = readers_in(State::recording);
     const bool others_begin_later =
-        all_ask(readers_) && std::ranges::any_of(readers_, [](const auto& entry) {
+        all_ask_for_history(readers_) && std::ranges::any_of(readers_, [](const auto& entry) {
             return entry.second.state < State::recording;
         });
     const bool singly =

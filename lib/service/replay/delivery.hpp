@@ -113,6 +113,7 @@ class Delivery {
     void start_deciding(LateReader& reader, MonoTime now);
     void continue_search(Now now);
     void end_deciding(LateReader& reader, Now now);
+    void share_with_siblings(const LateReader& reader);
     void give_numbers();
 
     DeliveryKey key_;

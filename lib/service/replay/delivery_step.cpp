@@ -3,6 +3,7 @@
 #include "service/replay/circumstances.hpp"
 #include "service/replay/delivery.hpp"
 #include "service/replay/round/input_builder.hpp"
+#include "service/replay/shared_position.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -15,26 +16,6 @@ namespace {
 
 // A writer sends a history of this size without waiting for acknowledgements.
 constexpr std::uint64_t small_history = 64U << 10U;
-
-// The reader has had a part of its history, and has not been told which numbers that is. Whatever
-// is sent to a sibling reader would reach it again.
-bool blocks_siblings(const LateReader* monitoring) {
-    return monitoring->shares_position() && monitoring->was_served_before();
-}
-
-// A monitoring reader also takes what is sent to its siblings meanwhile, and would get a resend
-// behind the newer values of live writers.
-bool would_reach_sibling(const std::map<Guid, LateReader>& readers) {
-    const bool has_resend = std::ranges::any_of(readers, [](const auto& entry) {
-        return entry.second.state == LateReader::State::decided &&
-               entry.second.request.is_resend_only;
-    });
-    return std::ranges::any_of(readers, [&](const auto& entry) {
-        const LateReader& reader = entry.second;
-        return reader.state == LateReader::State::monitoring &&
-               (blocks_siblings(&reader) || (has_resend && reader.shares_position()));
-    });
-}
 
 std::string summary_of(const Decision& decision) {
     std::vector<std::string> parts;
@@ -130,13 +111,18 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
         reader.settling.on_not_served();
     const auto is_sending = [&](const ServedGroup* group) {
         return group->state == ServedGroup::State::open &&
-               facts_.replay_writer(*group).first_unacknowledged(guid);
+               std::ranges::any_of(readers_, [&](const auto& one) {
+                   return (one.first == guid || reader.shares_position()) &&
+                          facts_.replay_writer(*group).first_unacknowledged(one.first);
+               });
     };
-    // The order can be checked only when the reader has acknowledged the samples of all groups.
+    // The order can be checked only when all that may reach the reader is acknowledged, in any
+    // group.
     const bool checks_order =
         !doubts.order.empty() &&
         std::ranges::none_of(facts_.competing_groups(group_, reader), is_sending);
     if (!is_released && doubts.lacks.empty() && !checks_order) return;
+    if (decider_for(group_, reader).has_windows() && is_sibling_in_round(reader, readers_)) return;
     progress_.of(key_, guid).come(0);
     const std::string_view reason = doubts.lacks.empty() ? resend_after_reordering : doubts.reason;
     enter(reader, State::waiting, is_released ? "withheld samples are served now" : reason);
@@ -206,7 +192,7 @@ Wait Delivery::waits_for(const LateReader& reader, MonoTime now) const {
 // Starts a search for the readers that need not wait. Returns when to look again.
 MonoTime Delivery::start_ready(Now now) {
     std::vector<LateReader*> ready;
-    bool any_waits = std::ranges::any_of(readers_in(State::monitoring), blocks_siblings);
+    bool any_waits = std::ranges::any_of(readers_, blocks_siblings, &Siblings::value_type::second);
     MonoTime due = MonoTime::max();
     MonoTime sibling_timeout = MonoTime::max();
     for (LateReader* reader : readers_in(State::waiting)) {
@@ -312,8 +298,35 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
     enter(reader, next, summary_of(decision));
 }
 
+// Crash cover prefers a lost resend to a duplicate at the sibling.
+void Delivery::share_with_siblings(const LateReader& reader) {
+    if (!decider_for(group_, reader).has_windows()) return;
+    for (auto& [guid, sibling] : readers_) {
+        if (!must_join(sibling, reader)) continue;
+        Decision& decision = sibling.decision;
+        if (sibling.state == State::done) {
+            progress_.of(key_, guid).begin();
+            sibling.request.is_resend_only = true;
+            sibling.round = reader.round;
+            decision.spans = decision.repeats = {};
+            enter(sibling, State::decided, resend_to_sibling);
+        }
+        const ArrivalSet added = reader.decision.owed.without(decision.owed);
+        if (added.empty()) continue;
+        decision.owed.add(added);
+        decision.spans.add(added);
+        decision.unordered_after =
+            std::min(decision.unordered_after, reader.decision.unordered_after);
+        sibling.may_get_dispose = sibling.may_get_dispose || reader.may_get_dispose;
+        sibling.resend_reason = resend_to_sibling;
+        count_resent(sibling, added.count());
+    }
+}
+
 // The records go first, because the next run of the daemon must know what was sent.
 void Delivery::give_numbers() {
+    for (const LateReader* reader : readers_in(State::decided))
+        share_with_siblings(*reader);
     action::Prepare prepare;
     for (LateReader* reader : readers_in(State::decided)) {
         rtps::ReplayShare& share = prepare.shares.emplace_back();

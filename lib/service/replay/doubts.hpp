@@ -92,6 +92,8 @@ inline constexpr std::string_view resend_beside_writer =
     "a live writer may or may not send these samples itself";
 inline constexpr std::string_view resend_after_recall =
     "a frame was published anew before the reader had acknowledged its old message";
+inline constexpr std::string_view resend_to_sibling =
+    "another reader of the same Cyclone DDS process needed the samples";
 inline constexpr std::string_view resend_after_move =
     "the writer had seemed confined to the daemon's host";
 inline constexpr std::string_view resend_after_copy =

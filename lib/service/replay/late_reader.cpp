@@ -43,7 +43,7 @@ std::string_view name(LateReader::State state) {
 
 bool may_follow(LateReader::State before, LateReader::State after) {
     using State = LateReader::State;
-    constexpr std::array<std::pair<State, State>, 12> steps{{
+    constexpr std::array<std::pair<State, State>, 13> steps{{
         {State::waiting, State::deciding},
         {State::waiting, State::done},  // it gets nothing
         {State::deciding, State::monitoring},
@@ -56,6 +56,7 @@ bool may_follow(LateReader::State before, LateReader::State after) {
         {State::recording, State::done},
         {State::sending, State::done},
         {State::done, State::waiting},  // it may have missed something
+        {State::done, State::decided},  // it shares a resend to a sibling
     }};
     return std::ranges::find(steps, std::pair{before, after}) != steps.end();
 }

@@ -127,6 +127,25 @@ void PayloadFetcher::cancel(EntityId writer, const Guid& reader) {
     std::erase_if(parked_, is_cancelled);
 }
 
+std::vector<Settling*> PayloadFetcher::receivers_of(const Delivery& delivery,
+                                                    const LateReader& reader) const {
+    std::vector<Settling*> receivers;
+    if (reader.state != LateReader::State::sending) return receivers;  // all is acknowledged
+    for (const auto& [guid, one] : delivery.readers()) {
+        // A history also reaches a Cyclone DDS sibling that is still catching up with one value.
+        const bool may_receive =
+            &one == &reader ||
+            (one.shares_position() && one.rule.drops_older() && !reader.rule.drops_older());
+        if (!may_receive || !one.needs_repeats()) continue;
+        for (const DeliveryTable::Match& match : deliveries_.of_reader(guid)) {
+            Delivery& other = *deliveries_.find(match.key);
+            if (other.readers().at(guid).wants_history())
+                receivers.push_back(&other.settling(guid));
+        }
+    }
+    return receivers;
+}
+
 void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     const auto answered = requests_.extract(read.ticket);
     if (!answered) return;
@@ -143,13 +162,7 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     samples.reserve(read.samples.size());
     std::size_t superseded = 0;
     const ServedGroup& group = delivery->group();
-    const bool is_due = reader.state == LateReader::State::sending;  // else acknowledged by now
-    std::vector<Settling*> told;
-    for (const DeliveryTable::Match& match : deliveries_.of_reader(request.reader)) {
-        Delivery& one = *deliveries_.find(match.key);
-        if (is_due && reader.needs_repeats() && one.readers().at(match.reader).wants_history())
-            told.push_back(&one.settling(match.reader));
-    }
+    const std::vector<Settling*> told = receivers_of(*delivery, reader);
     for (store::ReadSample& sample : read.samples) {
         if (reader.may_get_dispose && sample.meta.lifecycle == Lifecycle::data &&
             reader.round.is_write_dispose(

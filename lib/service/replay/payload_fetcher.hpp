@@ -57,6 +57,9 @@ class PayloadFetcher {
     [[nodiscard]] Arrival last_in_order(const Delivery& delivery, const Guid& reader) const;
     // Puts the request into `ready_`, cut to what may be sent now, or else into `parked_`.
     void sort(Wanted wanted);
+    // Whose order of values the reader's round can disturb, in any group of the topic.
+    [[nodiscard]] std::vector<Settling*> receivers_of(const Delivery& delivery,
+                                                      const LateReader& reader) const;
     // Removes what has become outdated from `replay`. False: nothing of the sample is left.
     [[nodiscard]] bool screen(const Target& to, const Stored& sample, Outgoing& replay) const;
     [[nodiscard]] bool screen_frames(const Target& to,

@@ -220,7 +220,8 @@ void Replay::on_acknowledgement(const participant::ParticipantEvent& event, Now 
         Delivery* const delivery = deliveries_.find(delivered->replay_writer, delivered->reader);
         if (delivery == nullptr) return;
         delivery->on_delivered(delivered->reader, now.mono);
-        deliveries_.wake_reader(delivered->reader);
+        for (const auto& [reader, sibling] : delivery->readers())
+            deliveries_.wake_reader(reader);
     }
 }
 

@@ -1,0 +1,48 @@
+#include "service/replay/shared_position.hpp"
+
+#include <algorithm>
+
+namespace durability::service {
+
+bool all_ask_for_history(const Siblings& readers) {
+    return std::ranges::all_of(readers, [](const auto& entry) {
+        return !entry.second.wants_history() || entry.second.asks_for_history();
+    });
+}
+
+bool blocks_siblings(const LateReader& reader) {
+    return reader.state == LateReader::State::monitoring && reader.shares_position() &&
+           reader.was_served_before();
+}
+
+// A monitoring reader would get a resend behind the newer values of live writers.
+bool would_reach_sibling(const Siblings& readers) {
+    const bool has_resend = std::ranges::any_of(readers, [](const auto& entry) {
+        return entry.second.state == LateReader::State::decided &&
+               entry.second.request.is_resend_only;
+    });
+    return std::ranges::any_of(readers, [&](const auto& entry) {
+        const LateReader& reader = entry.second;
+        return blocks_siblings(reader) || (has_resend && reader.shares_position() &&
+                                           reader.state == LateReader::State::monitoring);
+    });
+}
+
+bool is_sibling_in_round(const LateReader& reader, const Siblings& readers) {
+    return reader.shares_position() && std::ranges::any_of(readers, [](const auto& entry) {
+               const LateReader::State state = entry.second.state;
+               return state != LateReader::State::waiting && state != LateReader::State::done;
+           });
+}
+
+bool must_join(const LateReader& sibling, const LateReader& reader) {
+    if (&sibling == &reader || !reader.shares_position() || reader.decision.owed.empty() ||
+        !sibling.wants_history() || !sibling.reason.empty())
+        return false;
+    // In its first round, a reader that requests history has a position of its own.
+    if (sibling.state == LateReader::State::decided)
+        return reader.request.is_resend_only || !reader.asks_for_history();
+    return sibling.state == LateReader::State::done && reader.request.is_resend_only;
+}
+
+}  // namespace durability::service

@@ -1,0 +1,27 @@
+// The readers of one Cyclone DDS process share a position in a writer's sequence numbers (fact
+// sheet 12.1). Once they have caught up, a DATA for one reaches them all, and a GAP for one takes
+// the number from them all. These rules say what that means for their rounds. Pure.
+#pragma once
+
+#include "service/replay/late_reader.hpp"
+
+#include <map>
+
+namespace durability::service {
+
+using Siblings = std::map<Guid, LateReader>;  // the readers of one delivery
+
+// Whether the process can do without an empty first HEARTBEAT. A reader that does not request
+// history needs one; the other readers take it for the end of their history.
+[[nodiscard]] bool all_ask_for_history(const Siblings& readers);
+// Whether the reader is monitoring after it has had a part of its history. It has not been told
+// which numbers that part has, so whatever is sent to a sibling would reach it again.
+[[nodiscard]] bool blocks_siblings(const LateReader& reader);
+// Whether the decided readers must wait for a monitoring one, which would also get their samples.
+[[nodiscard]] bool would_reach_sibling(const Siblings& readers);
+// Whether a resend to the reader must wait, because the GAPs of a sibling's round would skip it.
+[[nodiscard]] bool is_sibling_in_round(const LateReader& reader, const Siblings& readers);
+// Whether `sibling` must also take the samples that are decided for `reader`, for the same reason.
+[[nodiscard]] bool must_join(const LateReader& sibling, const LateReader& reader);
+
+}  // namespace durability::service
