@@ -1,6 +1,13 @@
 // One served group towards one remote process. The readers of a Cyclone DDS process share a
 // position in the replay writer's numbers, so they are decided on, and begin, together.
 //
+// A reader is served in rounds; section 7 of semantics.md has the timelines.
+//   1. Ask      begin_waiting() probes the live writers, and circumstances.hpp says what to await.
+//   2. Decide   start_deciding() builds the RoundInput, and HistorySearch has each sample judged.
+//   3. Send     give_numbers() saves the decision, and PayloadFetcher feeds the replay writer.
+//   4. Watch    Settling turns writers' drops and ends, and the daemon's own samples, into doubts.
+//   5. Resolve  reopen() starts the next round for those doubts.
+//
 // Events change facts. step() moves the readers on, and returns what is to be done. No I/O.
 #pragma once
 

@@ -1,6 +1,14 @@
 // One reader and one writer that match. During a settling window the writer may not reach the
 // reader yet. At the window's end a probe shows what the writer still holds, and the rest becomes
 // a doubt. Pure; tests/service/pair_test.cpp is its table.
+//
+//     either appears or returns
+//                 |
+//                 v     end_of(), or 800 ms     the last answer, and its samples are stored
+//               open ---------------------> probed ---------------------> settled
+//                 ^                           |                              |
+//                 +--- the window goes on ----+                              |
+//                 +--------- an outage, or a lost probe between hosts -------+
 #pragma once
 
 #include "service/core/timing.hpp"
