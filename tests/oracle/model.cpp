@@ -141,8 +141,9 @@ bool Model::may_be_lost_waiting(std::size_t operation) const {
     if (!scenario.topic.is_exclusive || second == outages.begin() || second == outages.end())
         return false;
     const Period first = *std::prev(second);
-    if (second->from > first.to + longest_lease ||
-        record_of_writer(operation).life.to > second->to + time_to_rediscover)
+    const Time last_chance =
+        std::min(record_of_writer(operation).life.to, held_until(*this, operation));
+    if (second->from > first.to + longest_lease || last_chance > second->to + time_to_rediscover)
         return false;
     for (std::size_t earlier = 0; earlier < operation; ++earlier) {
         if (written(earlier) < first.from && record_of_writer(earlier).life.to < first.to &&
