@@ -120,19 +120,18 @@ RoundInput build_round_input(const ReaderScope& scope,
                              std::uint64_t samples_taken) {
     const LateReader& reader = scope.reader;
     const std::vector<const ServedGroup*> groups = scope.competing_groups();
-    RoundInput input{
-        .rule = reader.rule,
-        .reader = {.missing = progress.missing,
-                   .acknowledged = progress.acknowledged,
-                   .released = reader.request.released,
-                   .doubts = reader.settling.round_doubts(),
-                   .has_other_input =
-                       reader.has_decided || reader.was_served_before() || groups.size() > 1},
-        .gaps = scope.decider().gaps(scope),
-        .backlog = reader.was_served_before() ? ArrivalRange{} : scope.progress.backlog(),
-        .samples_taken = samples_taken,
-        .is_cover = scope.group.policy.is_cover(),
-        .is_resend_only = reader.request.is_resend_only};
+    RoundInput input{.rule = reader.rule,
+                     .reader = {.missing = progress.missing,
+                                .acknowledged = progress.acknowledged,
+                                .released = reader.request.released,
+                                .doubts = reader.settling.round_doubts(),
+                                .has_other_input = reader.has_decided ||
+                                                   reader.was_served_before() || groups.size() > 1},
+                     .gaps = scope.decider().gaps(scope),
+                     .backlog = scope.progress.backlog(),
+                     .samples_taken = samples_taken,
+                     .is_cover = scope.group.policy.is_cover(),
+                     .is_resend_only = reader.request.is_resend_only};
     for (const ServedGroup* group : groups) {
         if (group != &scope.group) add_writers(scope, *group, input);
         add_limits(*group, input.gaps);
