@@ -174,8 +174,8 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
     const bool is_back =
         reader.was_cut_off && window.since < after(reader.appeared, Timing::rediscovery);
     // A reader that started just before the restart may still be unknown to the writer.
-    const bool is_young = after(reader.created, Timing::periodic_repair) > reader.appeared &&
-                          discovery::relies_on_service(writer.data);
+    const bool has_just_started = after(reader.created, Timing::periodic_repair) > reader.appeared;
+    const bool is_young = has_just_started && discovery::relies_on_service(writer.data);
     if (!is_young && have_stayed_matched(writer, reader)) window.since = MonoTime::min();
     if (const auto status = from_.writers.status(writer.data.guid))
         window.written = status->committed;
@@ -186,6 +186,9 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
     // record gets the newest values in any case.
     window.is_trusted = window.since < after(started_, context_.timing().writer_answer) &&
                         !is_back && (reader.entry == Entry::stayed || !reader.rule.drops_older());
+    // A reader that has started just before the daemon has had no time for that.
+    if (reader.precedes_daemon && reader.entry != Entry::stayed && has_just_started)
+        window.is_trusted = false;
     window.is_between_hosts = !writer.location.is_local || !reader.location.is_local;
     window.may_await_heartbeat =
         discovery::may_await_periodic_heartbeat(reader.data.vendor, writer.data.vendor);
