@@ -341,7 +341,7 @@ class ReaderJudge {
         const std::size_t newer = *known;
         // Without a kept value, the daemon serves nothing of a writer that it only observes.
         const auto is_kept_here = [this](std::size_t one) {
-            return model_.is_kept(one) && model_.received(one) != never;
+            return model_.is_kept(one) && model_.received(one) != never && !model_.expires(one);
         };
         if (std::ranges::none_of(history, is_kept_here)) return Cause::never_received;
         if (newer != history.back()) {
