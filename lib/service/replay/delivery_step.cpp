@@ -234,6 +234,8 @@ void Delivery::start_deciding(LateReader& reader, MonoTime now) {
     reader.rule = decider_for(group_, reader).ordering(group_, reader);
     if (!reader.request.is_resend_only)
         reader.request.released.merge(std::exchange(reader.withheld, {}));
+    reader.request.spares_sibling =
+        reader.request.is_resend_only && has_stricter_sibling(reader, readers_);
     const std::uint64_t samples_taken = context_.groups.samples_taken(group_.meta.key.topic);
     const ReaderScope around = scope(reader, now);
     reader.settling.begin_search(around, samples_taken);

@@ -43,6 +43,7 @@ struct LateReader {
     // Why the current round runs, besides missing samples and doubts. See RoundInput.
     struct Request {
         bool is_resend_only{false};
+        bool spares_sibling{false};  // so only the newest values are resent
         Arrival left_at{store::max_arrival};
         std::map<Guid, Arrival> released{};
     };

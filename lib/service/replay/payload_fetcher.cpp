@@ -2,6 +2,7 @@
 
 #include "discovery/peer_facts.hpp"
 #include "service/replay/replay_sample.hpp"
+#include "service/replay/shared_position.hpp"
 #include "service/replay/writer_history.hpp"
 #include "service/rules/static_transforms.hpp"
 #include "service/rules/topic_kind.hpp"
@@ -94,12 +95,13 @@ Arrival PayloadFetcher::last_in_order(const Delivery& delivery, const Guid& read
         const Delivery& other = *deliveries_.find(match.key);
         if (&other == &delivery || !(is_history(other.group()) || is_history(delivery.group())))
             continue;
-        if (is_about_to_send(other.readers().at(reader))) return 0;
-        last = std::ranges::min(
-            last,
-            facts_.replay_writer(other.group()).first_unacknowledged(reader).value_or(last),
-            {},
-            rank);
+        for (const auto& [guid, one] : other.readers()) {
+            // A sample for one reader of a Cyclone DDS process can reach the others too.
+            if (guid != reader && !(one.shares_position() && one.knows_us)) continue;
+            if (is_about_to_send(one)) return 0;
+            const auto next = facts_.replay_writer(other.group()).first_unacknowledged(guid);
+            last = std::ranges::min(last, next.value_or(last), {}, rank);
+        }
     }
     return last;
 }
@@ -132,10 +134,7 @@ std::vector<Settling*> PayloadFetcher::receivers_of(const Delivery& delivery,
     std::vector<Settling*> receivers;
     if (reader.state != LateReader::State::sending) return receivers;  // all is acknowledged
     for (const auto& [guid, one] : delivery.readers()) {
-        // A history also reaches a Cyclone DDS sibling that is still catching up with one value.
-        const bool may_receive =
-            &one == &reader ||
-            (one.shares_position() && one.rule.drops_older() && !reader.rule.drops_older());
+        const bool may_receive = &one == &reader || may_overhear(one, reader);
         if (!may_receive || !one.needs_repeats()) continue;
         for (const DeliveryTable::Match& match : deliveries_.of_reader(guid)) {
             Delivery& other = *deliveries_.find(match.key);

@@ -320,6 +320,9 @@ void Settling::begin_search(const ReaderScope& scope, std::uint64_t samples_take
     for (const auto& [source, lack] : std::exchange(doubts_.lacks, {}))
         round_doubts_.add(source, lack, doubts_.reason);
     Reordering& order = round_doubts_.order;
+    if (scope.reader.request.spares_sibling && !round_doubts_.lacks.empty())
+        assumption_ =
+            "a reader of depth 1 in the same Cyclone DDS process prevents resends of older samples";
     take_ended_competitors(scope);
     if (goes_by_frames(scope.group)) add_newer_frames(scope, order);
     for (const auto& [writer, pair] : pairs_) {

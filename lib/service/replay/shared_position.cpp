@@ -35,6 +35,20 @@ bool is_sibling_in_round(const LateReader& reader, const Siblings& readers) {
            });
 }
 
+bool has_stricter_sibling(const LateReader& reader, const Siblings& readers) {
+    return reader.shares_position() && !reader.rule.drops_older() &&
+           std::ranges::any_of(readers, [](const auto& entry) {
+               return entry.second.wants_history() && entry.second.rule.drops_older();
+           });
+}
+
+// A reader that is still catching up takes any DATA that arrives before its own GAP.
+bool may_overhear(const LateReader& sibling, const LateReader& reader) {
+    return sibling.shares_position() &&
+           (sibling.state == LateReader::State::monitoring ||
+            (sibling.rule.drops_older() && !reader.rule.drops_older()));
+}
+
 bool must_join(const LateReader& sibling, const LateReader& reader) {
     if (&sibling == &reader || !reader.shares_position() || reader.decision.owed.empty() ||
         !sibling.wants_history() || !sibling.reason.empty())

@@ -21,7 +21,12 @@ using Siblings = std::map<Guid, LateReader>;  // the readers of one delivery
 [[nodiscard]] bool would_reach_sibling(const Siblings& readers);
 // Whether a resend to the reader must wait, because the GAPs of a sibling's round would skip it.
 [[nodiscard]] bool is_sibling_in_round(const LateReader& reader, const Siblings& readers);
-// Whether `sibling` must also take the samples that are decided for `reader`, for the same reason.
+// Whether a resend of the reader's older samples would reach a sibling that keeps only one value.
+[[nodiscard]] bool has_stricter_sibling(const LateReader& reader, const Siblings& readers);
+// Whether the reader's round can reach the sibling without being that sibling's round too.
+[[nodiscard]] bool may_overhear(const LateReader& sibling, const LateReader& reader);
+// Whether `sibling` must also take the samples that are decided for `reader`, because a GAP would
+// skip them for both.
 [[nodiscard]] bool must_join(const LateReader& sibling, const LateReader& reader);
 
 }  // namespace durability::service

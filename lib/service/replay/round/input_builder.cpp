@@ -132,6 +132,7 @@ RoundInput build_round_input(const ReaderScope& scope,
                      .samples_taken = samples_taken,
                      .is_cover = scope.group.policy.is_cover(),
                      .is_resend_only = reader.request.is_resend_only};
+    if (reader.request.spares_sibling) input.rule.kind = OrderingRule::Kind::newest_only;
     for (const ServedGroup* group : groups) {
         if (group != &scope.group) add_writers(scope, *group, input);
         add_limits(*group, input.gaps);
