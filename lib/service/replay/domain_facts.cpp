@@ -43,10 +43,56 @@ bool is_foreign(const ServedGroup& group, const Publisher& publisher, const Late
     return !discovery::could_discover(publisher.location, reader.location);
 }
 
-Duration time_to_meet(const Window& window, const SourceWriter& writer, const LateReader& reader) {
+// Whether a periodic announcement may still be needed for a writer to discover the reader.
+bool has_just_started(const LateReader& reader) {
+    return after(reader.created, Timing::periodic_repair) > reader.appeared;
+}
+
+// Whether the writer's depth can drop samples of the reader's history.
+bool keeps_too_little(const SourceWriter& writer, const LateReader& reader) {
+    return !reader.rule.drops_older() && depth_of(writer.data);
+}
+
+// How long discovery and the first repair take while both participants answer every probe.
+Duration time_to_settle(const Window& window,
+                        const SourceWriter& writer,
+                        const LateReader& reader) {
+    if (keeps_too_little(writer, reader))
+        return Timing::first_repair +
+               (window.is_between_hosts ? Timing::endpoint_discovery : Timing::probe_answer);
+    // A writer that exits on the daemon's first acknowledgement took the daemon for its reader.
+    const bool may_exit_early = !window.may_drop && window.is_writer_new;
+    return Timing::endpoint_discovery +
+           (may_exit_early ? Timing::first_acknowledgement : Duration{});
+}
+
+// How long discovery takes without that evidence.
+Duration time_to_discover(const Window& window,
+                          const SourceWriter& writer,
+                          const LateReader& reader) {
     const VendorId present = window.is_writer_new ? reader.data.vendor : writer.data.vendor;
     const VendorId starting = window.is_writer_new ? writer.data.vendor : reader.data.vendor;
     return discovery::time_to_meet(present, starting, window.is_between_hosts);
+}
+
+// The part of a writer's state that follows from its stored record.
+WriterState recorded_state(const ServedGroup& group,
+                           const Publisher& publisher,
+                           const LateReader& reader) {
+    WriterState state{group.handle, group.last_written};
+    state.is_copy = publisher.origin == Publisher::Origin::copied;
+    state.is_observed = is_observed(group);
+    state.clock = publisher.clock();
+    state.restarted_after = publisher.restarted_after;
+    if (publisher.origin == Publisher::Origin::discovered && !publisher.location.host.empty())
+        state.host = std::hash<std::string>{}(publisher.location.host);
+    if (group.meta.key.keyed) {
+        state.autodisposes_after = publisher.autodisposed_at;
+    } else if (reader.data.vendor != vendor::eprosima && !reader.is_daemon()) {
+        // Fast DDS drops the data of a sample that also disposes.
+        state.autodisposed_at = publisher.autodisposed_at;
+    }
+    return state;
 }
 
 }  // namespace
@@ -167,54 +213,60 @@ std::optional<Pair::Traits> DomainFacts::traits(const SourceWriter& writer,
 }
 
 Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader) const {
-    using Entry = LateReader::Entry;
     const bool serves_history = traits(writer, reader).value().serves_history;
-    const bool keeps_too_little = !reader.rule.drops_older() && depth_of(writer.data);
+    const bool relies_on_service = discovery::relies_on_service(writer.data);
+
+    // When did the two begin to discover each other?
     Window window{.since = std::max(writer.appeared, reader.appeared)};
     const bool is_back =
         reader.was_cut_off && window.since < after(reader.appeared, Timing::rediscovery);
-    // A reader that started just before the restart may still be unknown to the writer.
-    const bool has_just_started = after(reader.created, Timing::periodic_repair) > reader.appeared;
-    const bool is_young = has_just_started && discovery::relies_on_service(writer.data);
-    if (!is_young && have_stayed_matched(writer, reader)) window.since = MonoTime::min();
+    if (have_stayed_matched(writer, reader) && !(relies_on_service && has_just_started(reader)))
+        window.since = MonoTime::min();
+    window.is_writer_new =
+        !is_back && (reader.appeared <= writer.appeared || reader.entry != LateReader::Entry::late);
+    window.is_trusted = !is_back && may_have_matched_before_start(window, reader);
     if (const auto status = from_.writers.status(writer.data.guid))
         window.written = status->committed;
-    window.may_drop = !serves_history || keeps_too_little;
-    window.is_writer_new =
-        !is_back && (reader.appeared <= writer.appeared || reader.entry != Entry::late);
-    // Endpoints that the daemon finds at its start may have matched long ago. A reader without a
-    // record gets the newest values in any case.
-    window.is_trusted = window.since < after(started_, context_.timing().writer_answer) &&
-                        !is_back && (reader.entry == Entry::stayed || !reader.rule.drops_older());
-    // A reader that has started just before the daemon has had no time for that.
-    if (reader.precedes_daemon && reader.entry != Entry::stayed && has_just_started)
-        window.is_trusted = false;
+
+    // What can go wrong until they have?
+    window.may_drop = !serves_history || keeps_too_little(writer, reader);
+    window.competes = serves_history && has_old_samples(window, writer, reader);
+    window.writes_early = serves_history && window.is_writer_new && relies_on_service;
+
+    // How long does that take?
     window.is_between_hosts = !writer.location.is_local || !reader.location.is_local;
     window.may_await_heartbeat =
         discovery::may_await_periodic_heartbeat(reader.data.vendor, writer.data.vendor);
-    // A writer with stored samples has a history for a late reader, or is back with one. Of the
-    // endpoints that the daemon finds at its start, it cannot tell which came first.
-    const bool has_history =
-        context_.groups.of_writer(writer.data.guid)->authors.contains(writer.source) ||
-        !window.is_writer_new ||
-        (reader.precedes_daemon && reader.entry != Entry::stayed &&
-         writer.appeared <= after(reader.appeared, Timing::unreachable));
-    const bool has_crashed = writer.has_written && !from_.publishers.of(writer.source).is_live();
-    window.competes = serves_history && has_history && !has_crashed &&
-                      (reader.entry != Entry::before_writers || writer.appeared > reader.appeared);
-    window.writes_early =
-        serves_history && window.is_writer_new && discovery::relies_on_service(writer.data);
-    window.if_responsive = Timing::endpoint_discovery;
-    if (keeps_too_little)
-        window.if_responsive =
-            Timing::first_repair +
-            (window.is_between_hosts ? Timing::endpoint_discovery : Timing::probe_answer);
-    // A writer that exits on the daemon's first acknowledgement took the daemon for its reader.
-    if (!window.may_drop && window.is_writer_new)
-        window.if_responsive += Timing::first_acknowledgement;
-    if (is_back) window.if_responsive = Timing::rediscovery;
-    window.timeout = std::max(window.if_responsive, time_to_meet(window, writer, reader));
+    window.if_responsive = is_back ? Timing::rediscovery : time_to_settle(window, writer, reader);
+    window.timeout = std::max(window.if_responsive, time_to_discover(window, writer, reader));
     return window;
+}
+
+// Endpoints that the daemon finds at its start may have matched long ago.
+bool DomainFacts::may_have_matched_before_start(const Window& window,
+                                                const LateReader& reader) const {
+    if (window.since >= after(started_, context_.timing().writer_answer)) return false;
+    if (reader.entry == LateReader::Entry::stayed) return true;
+    // A reader without a record gets the newest values in any case.
+    return !reader.rule.drops_older() && !(reader.precedes_daemon && has_just_started(reader));
+}
+
+// Whether the writer may send the reader samples from before their match.
+bool DomainFacts::has_old_samples(const Window& window,
+                                  const SourceWriter& writer,
+                                  const LateReader& reader) const {
+    using Entry = LateReader::Entry;
+    const bool has_crashed = writer.has_written && !from_.publishers.of(writer.source).is_live();
+    const bool is_first =
+        reader.entry == Entry::before_writers && writer.appeared <= reader.appeared;
+    if (has_crashed || is_first) return false;
+    // A new writer with stored samples is back with its history.
+    if (!window.is_writer_new ||
+        context_.groups.of_writer(writer.data.guid)->authors.contains(writer.source))
+        return true;
+    // Of the endpoints that the daemon finds at its start, it cannot tell which came first.
+    return reader.precedes_daemon && reader.entry != Entry::stayed &&
+           writer.appeared <= after(reader.appeared, Timing::unreachable);
 }
 
 // While the daemon was down, or did not serve the topic.
@@ -356,38 +408,34 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
                                       const LateReader& reader) const {
     const PublisherLife& life = from_.publishers.life_of(source);
     const Publisher& publisher = life.publisher;
-    WriterState result{group.handle, group.last_written};
+    WriterState result = recorded_state(group, publisher, reader);
+
+    // Is the writer live? For crash cover it is until its end is seen.
     result.is_live =
         publisher.is_live() && (group.has_writer_of(source) || group.policy.is_cover());
     result.has_ended = !result.is_live;
-    result.is_copy = publisher.origin == Publisher::Origin::copied;
-    result.clock = publisher.clock();
-    result.restarted_after = publisher.restarted_after;
-    if (group.meta.key.keyed) {
-        result.autodisposes_after = publisher.autodisposed_at;
-    } else if (reader.data.vendor != vendor::eprosima && !reader.is_daemon()) {
-        // Fast DDS drops the data of a sample that also disposes.
-        result.autodisposed_at = publisher.autodisposed_at;
-    }
-    result.is_observed = is_observed(group);
-    result.is_heard = publisher.origin == Publisher::Origin::discovered &&
-                      (publisher.is_live() || reader.entry == LateReader::Entry::returned ||
-                       life.ended > reader.present_since);
-    const bool may_be_unseen = !result.is_live && decider_for(group, reader).has_windows();
-    if (may_be_unseen && may_have_met_unseen(life, reader)) result.ended_unseen = life.ended;
-    result.was_beside_reader = result.ended_unseen && was_cut_off_with(life, reader);
-    if ((result.ended_unseen || (may_be_unseen && reader.precedes_daemon && result.is_heard)) &&
-        !reader.was_served_before() && may_keep_history(group, source)) {
-        result.is_heard = true;
-        result.heard_after = 0;
-    }
     const auto* owner = from_.writers.participants().find(source.prefix);
     const MonoTime heard = owner != nullptr && result.is_live ? owner->heard : MonoTime::min();
     result.last_heard = std::max(heard, life.ended);
-    if (publisher.origin == Publisher::Origin::discovered && !publisher.location.host.empty())
-        result.host = std::hash<std::string>{}(publisher.location.host);
     result.has_successor = publisher.is_live() && (owner != nullptr || !result.is_live) &&
                            has_successor(from_.publishers, group, source, heard);
+
+    // What may the reader have from the writer itself?
+    result.is_heard = publisher.origin == Publisher::Origin::discovered &&
+                      (publisher.is_live() || reader.entry == LateReader::Entry::returned ||
+                       life.ended > reader.present_since);
+    if (!result.is_live && decider_for(group, reader).has_windows()) {
+        if (may_have_met_unseen(life, reader)) result.ended_unseen = life.ended;
+        result.was_beside_reader = result.ended_unseen && was_cut_off_with(life, reader);
+        const bool has_matched_unseen =
+            result.ended_unseen || (reader.precedes_daemon && result.is_heard);
+        if (has_matched_unseen && !reader.was_served_before() && may_keep_history(group, source)) {
+            result.is_heard = true;
+            result.heard_after = 0;
+        }
+    }
+
+    // May the daemon send the reader the writer's samples?
     result.is_foreign = is_foreign(group, publisher, reader) ||
                         (reader.is_daemon() && !is_passed_to_daemons(source, publisher)) ||
                         (!sends_key_hashes(source) && matches_only_fastdds(group, reader.data));

@@ -96,6 +96,11 @@ class DomainFacts final : public DeliveryFacts {
                                            const LateReader& reader) const;
     // Whether such a writer was on the reader's host when the link to that host failed.
     [[nodiscard]] bool was_cut_off_with(const PublisherLife& life, const LateReader& reader) const;
+    [[nodiscard]] bool may_have_matched_before_start(const Window& window,
+                                                     const LateReader& reader) const;
+    [[nodiscard]] bool has_old_samples(const Window& window,
+                                       const SourceWriter& writer,
+                                       const LateReader& reader) const;
     [[nodiscard]] bool have_stayed_matched(const SourceWriter& writer,
                                            const LateReader& reader) const;
 
